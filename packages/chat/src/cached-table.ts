@@ -12,6 +12,8 @@ export class CachedTable<Row extends Tracked> {
   readonly #delete: Statement;
   readonly #select: Statement;
   readonly #changed = new Set<Row>();
+  /** In the hash, but not yet in the table. */
+  readonly #unwritten = new Set<Row>();
   readonly #removed = new Set<Row>();
 
   constructor(db: ChatDatabase, definition: TableDefinition<Row>) {
@@ -54,11 +56,12 @@ export class CachedTable<Row extends Tracked> {
   /** The row is gone for good. */
   remove(row: Row): void {
     this.#changed.delete(row);
+    this.#unwritten.delete(row);
     if (row.stored) this.#removed.add(row);
   }
 
-  /** Writes what changed and folds it into `sum`. */
-  flush(sum: HashSum, hasher: RowHasher): void {
+  /** Folds what changed into `sum`, and deletes what is gone. */
+  fold(sum: HashSum, hasher: RowHasher): void {
     const { tag, key, added } = this.#definition;
     for (const row of this.#removed) {
       sum.subtract(row.hashA, row.hashB);
@@ -74,8 +77,14 @@ export class CachedTable<Row extends Tracked> {
       row.hashB = hasher.b;
       row.stored = true;
       sum.add(row.hashA, row.hashB);
-      this.#upsert.run(...values);
+      this.#unwritten.add(row);
     }
     this.#changed.clear();
+  }
+
+  /** Writes what was folded in. */
+  write(): void {
+    for (const row of this.#unwritten) this.#upsert.run(...this.#definition.values(row));
+    this.#unwritten.clear();
   }
 }

@@ -356,6 +356,7 @@ function opProblem(op: Op): ParleyError | undefined {
 }
 
 function clientFileIdsProblem(ids: readonly string[]): ParleyError | undefined {
+  if (ids.length === 0) return undefined;
   if (ids.length > LIMITS.filesPerMessageMax) {
     const { filesPerMessageMax: limit } = LIMITS;
     const message = `At most ${limit} files in a message.`;

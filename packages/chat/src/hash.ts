@@ -12,6 +12,14 @@ const TWO_31 = 2 ** 31;
 const TWO_32 = 2 ** 32;
 const NONE: readonly SqlValue[] = [];
 
+/** How many values are left when the `defaults` that they end with are cut off. */
+export function lengthWithout(values: readonly SqlValue[], defaults = NONE): number {
+  let { length } = values;
+  const first = length - defaults.length;
+  while (length > first && values[length - 1] === defaults[length - 1 - first]) length--;
+  return length;
+}
+
 /** Hash of one row (or of any list of values), in two lanes. Reused: read the lanes before the next. */
 export class RowHasher {
   a = 0;
@@ -24,9 +32,7 @@ export class RowHasher {
   hash(tag: number, values: readonly SqlValue[], defaults: readonly SqlValue[] = NONE): void {
     this.a = 0x243f6a88 ^ tag;
     this.b = 0x13198a2e + tag;
-    let { length } = values;
-    const first = length - defaults.length;
-    while (length > first && values[length - 1] === defaults[length - 1 - first]) length--;
+    const length = lengthWithout(values, defaults);
     for (let at = 0; at < length; at++) {
       const value = values[at] as SqlValue;
       if (typeof value === "number") this.#number(value);

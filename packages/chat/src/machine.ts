@@ -142,10 +142,7 @@ export class ChatMachine {
   apply(entries: readonly CommittedEntry[], confState?: Uint8Array): AppliedBatch {
     this.#assertUsable();
     this.#assertContiguous(entries);
-    const applied: AppliedEntry[] = [];
-    this.#write(() => {
-      for (const entry of entries) applied.push(this.#applyEntry(entry));
-    });
+    const applied = this.#write(() => entries.map((entry) => this.#applyEntry(entry)));
     if (confState !== undefined) this.#confState = confState;
     return { appliedIndex: this.#appliedIndex, entries: applied };
   }
@@ -172,25 +169,36 @@ export class ChatMachine {
 
   /** Whether so much waits for the full-text index that a slice is worth its transaction. */
   get indexingDue(): boolean {
-    return this.#search.isDue;
+    return this.#search.isDue(this.#appliedIndex);
+  }
+
+  /** Whether that slice must not wait for a quiet moment. */
+  get indexingOverdue(): boolean {
+    return this.#search.isOverdue(this.#appliedIndex);
   }
 
   /**
-   * Brings the full-text index one slice further, some milliseconds, and commits. Search does not depend on it but for
-   * its speed, nor does anything else. Throws what SQLite throws; then the machine answers no more.
+   * Brings the full-text index one slice further, a few milliseconds, and returns by how many
+   * messages. Only the speed of searches depends on it. Throws what SQLite throws; then the machine
+   * answers no more.
    */
-  index(): void {
+  indexSlice(): number {
     this.#assertUsable();
-    this.#write(() => this.#search.advance(this.#appliedIndex));
+    return this.#write(() => this.#search.advance(this.#appliedIndex));
+  }
+
+  /** One slice, and a commit. */
+  index(): void {
+    this.indexSlice();
     this.commit();
   }
 
   /** In the transaction that is open, or in a new one. */
-  #write(rows: () => void): void {
+  #write<T>(rows: () => T): T {
     try {
       if (!this.#isOpen) this.#begin.run();
       this.#isOpen = true;
-      rows();
+      return rows();
     } catch (cause) {
       this.#isBroken = true;
       this.#rollBack();
@@ -242,11 +250,11 @@ export class ChatMachine {
     let index = this.#appliedIndex;
     let term = this.#appliedTerm;
     for (const entry of entries) {
-      invariant(
-        entry.index === index + 1,
-        `entry ${entry.index} does not follow on the applied index ${index}`,
-      );
-      invariant(entry.term >= term, `entry ${entry.index} has term ${entry.term} after ${term}`);
+      if (entry.index !== index + 1 || entry.term < term) {
+        throw new InvariantViolation(
+          `entry ${entry.index} of term ${entry.term} does not follow on the applied index ${index} of term ${term}`,
+        );
+      }
       index = entry.index;
       term = entry.term;
     }
@@ -298,7 +306,6 @@ export class ChatMachine {
   }
 
   #keepHash(index: number): void {
-    this.#state.flush();
     this.#addHash.run(index, this.#digest());
     this.#dropHashes.run(index - HASHES_KEPT * HASH_INTERVAL);
   }

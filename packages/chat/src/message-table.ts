@@ -1,15 +1,25 @@
 // The messages: appended, and turned into tombstones. Never cached; SQLite finds them by index.
 import { type ChatDatabase, prepare, prepareArrays, type Statement } from "./database.ts";
-import type { HashSum, RowHasher, SqlValue } from "./hash.ts";
+import { type HashSum, lengthWithout, type RowHasher, type SqlValue } from "./hash.ts";
 import { MESSAGES, type MessageRow } from "./message-rows.ts";
+import { RecentIds } from "./recent-ids.ts";
 import { columnsOf, firstArray } from "./schema.ts";
 import type { SearchIndex } from "./search/index-table.ts";
 
+/** Most messages fill only the columns that have no preset, and each bound value costs. */
+const PLAIN_COLUMNS = MESSAGES.columns.indexOf("version");
+
+function insertOf(columns: readonly string[]): string {
+  return `INSERT INTO messages (${columns.join()}) VALUES (${columns.map(() => "?").join()})`;
+}
+
 export class MessageTable {
+  readonly ids: RecentIds;
   readonly #sum: HashSum;
   readonly #hasher: RowHasher;
   readonly #search: SearchIndex;
   readonly #insert: Statement;
+  readonly #insertPlain: Statement;
   readonly #update: Statement;
   readonly #byClientId: Statement;
   readonly #bySeq: Statement;
@@ -23,10 +33,9 @@ export class MessageTable {
     this.#hasher = hasher;
     this.#search = search;
     const columns = columnsOf(MESSAGES);
-    this.#insert = prepare(
-      db,
-      `INSERT INTO messages (${columns}) VALUES (${MESSAGES.columns.map(() => "?").join(", ")})`,
-    );
+    this.ids = new RecentIds(db);
+    this.#insert = prepare(db, insertOf(MESSAGES.columns));
+    this.#insertPlain = prepare(db, insertOf(MESSAGES.columns.slice(0, PLAIN_COLUMNS)));
     this.#update = prepare(
       db,
       `UPDATE messages SET body = ?, deleted = ?, changed_revision = ?, version = ?, edited_at_ms = ?,
@@ -59,6 +68,7 @@ export class MessageTable {
   }
 
   byClientId(authorId: number, clientMessageId: string): MessageRow | undefined {
+    if (this.ids.roomOf(authorId, clientMessageId) === undefined) return undefined;
     const values = firstArray(this.#byClientId, authorId, clientMessageId);
     return values === undefined ? undefined : MESSAGES.row(values);
   }
@@ -97,10 +107,12 @@ export class MessageTable {
 
   append(message: MessageRow): void {
     const values = MESSAGES.values(message);
-    this.#insert.run(...values);
+    if (lengthWithout(values, MESSAGES.added) > PLAIN_COLUMNS) this.#insert.run(...values);
+    else this.#insertPlain.run(...values.slice(0, PLAIN_COLUMNS));
+    this.ids.add(message);
     this.#hash(values);
     this.#sum.add(this.#hasher.a, this.#hasher.b);
-    this.#search.appended();
+    this.#search.appended(message);
   }
 
   /** Replaces `before` with a later form of it: body, tombstone, edits, reactions, pin, thread, files and change revision. */

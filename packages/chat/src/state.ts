@@ -68,6 +68,7 @@ export class ChatState {
   readonly #memberTable: CachedTable<MemberRow>;
   readonly #senderTable: CachedTable<SenderRow>;
   readonly #inviteTable: CachedTable<InviteRow>;
+  readonly #tables: readonly Pick<CachedTable<never>, "fold" | "write">[];
   readonly #invites = new Map<number, InviteRow>();
   readonly #inviteBySecret = new Map<string, InviteRow>();
   readonly #invitesByAccount = new Map<number, Set<InviteRow>>();
@@ -125,6 +126,14 @@ export class ChatState {
     this.#memberTable = new CachedTable(db, MEMBERS);
     this.#senderTable = new CachedTable(db, SENDERS);
     this.#inviteTable = new CachedTable(db, INVITES);
+    this.#tables = [
+      this.#accountTable,
+      this.#sessionTable,
+      this.#roomTable,
+      this.#memberTable,
+      this.#senderTable,
+      this.#inviteTable,
+    ];
     for (const invite of this.#inviteTable.load(this.hasher)) this.#indexInvite(invite);
     for (const account of this.#accountTable.load(this.hasher)) this.#indexAccount(account);
     for (const session of this.#sessionTable.load(this.hasher)) this.#indexSession(session);
@@ -133,18 +142,19 @@ export class ChatState {
     for (const sender of this.#senderTable.load(this.hasher)) this.#indexSender(sender);
   }
 
-  /** Writes what changed since the last flush and folds it into the hash. */
+  /** Writes what changed since the last flush. */
   flush(): void {
-    this.#accountTable.flush(this.sum, this.hasher);
-    this.#sessionTable.flush(this.sum, this.hasher);
-    this.#roomTable.flush(this.sum, this.hasher);
-    this.#memberTable.flush(this.sum, this.hasher);
-    this.#senderTable.flush(this.sum, this.hasher);
-    this.#inviteTable.flush(this.sum, this.hasher);
+    this.#fold();
+    for (const table of this.#tables) table.write();
   }
 
-  /** The state hash as of the given entry; everything must be flushed. */
+  #fold(): void {
+    for (const table of this.#tables) table.fold(this.sum, this.hasher);
+  }
+
+  /** The state hash as of the given entry. */
   digest(appliedIndex: number, appliedTerm: number): string {
+    this.#fold();
     const { time, registerFloor, stateVersion, registration } = this;
     const scalars = [
       time.ageMs,

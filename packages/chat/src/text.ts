@@ -35,15 +35,7 @@ function longerThan(text: string, bytesMax: number): boolean {
 }
 
 /** C0, C1, DEL, line and paragraph separators: never in a name, a topic or an id. */
-function hasControl(text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    const unit = text.charCodeAt(i);
-    if (unit < 0x20 || (unit >= 0x7f && unit < 0xa0) || unit === 0x2028 || unit === 0x2029) {
-      return true;
-    }
-  }
-  return false;
-}
+const CONTROL = /[^ -~\xa0-\u2027\u202a-\uffff]/;
 
 const VISIBLE = /[\p{L}\p{N}\p{P}\p{S}]/u;
 
@@ -82,7 +74,7 @@ export function lineProblem(
     const message = `${what} is longer than ${bytesMax} bytes.`;
     return new ParleyError("TOO_LARGE", message, { subject, limit: bytesMax });
   }
-  if (hasControl(text)) {
+  if (CONTROL.test(text)) {
     return new ParleyError("INVALID_ARGUMENT", `${what} contains a control character.`, {
       subject,
     });

@@ -4,6 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import { gunzipSync } from "node:zlib";
 import {
   BlockList,
+  Command,
   LIMITS,
   MentionList,
   messageOf,
@@ -300,7 +301,7 @@ test("P11: a page looks at so many messages and no more, and the search goes on 
   const { world, anna, bob, roomId } = trio();
   const alone = world.room(bob, "Alone");
   world.send(anna, roomId, "needle");
-  const bytes = world.sendOf(bob, alone, "hay");
+  const bytes = world.sendOf(bob, alone, "hay 🌾");
   for (let n = 0; n < 5_100; n += 1)
     world.apply({
       ...bytes,
@@ -417,6 +418,37 @@ test("an index that Node made with another version of Unicode is made anew: no w
   world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
   while (world.machine.indexingDue) world.machine.index();
   expect([countOf("secret"), countOf("older")]).toEqual([0, 0]);
+});
+
+test("P11: the index may lag far behind plain texts, and little behind those that cost a search more", () => {
+  const { world, anna, bob, roomId } = trio();
+  world.machine.index();
+  world.send(anna, roomId, "A NEEDLE, @bob: HTTPS://example.org");
+  for (let n = 0; n < 5_100; n += 1) world.send(bob, roomId, "hay");
+  expect([world.machine.indexingDue, world.machine.indexingOverdue]).toEqual([true, false]);
+  for (const query of ["needle", "nee*", '"a needle"', "from:@anna", "has:link", "has:mention"]) {
+    const { hits, nextPageToken } = pageOf(world.db, bob.accountId, { query });
+    expect([hits.length, nextPageToken], query).toEqual([1, ""]);
+  }
+  for (let n = 0; n < 300; n += 1) world.send(bob, roomId, "сено ".repeat(200));
+  expect(world.machine.indexingOverdue).toBe(true);
+  world.reopen();
+  expect(world.machine.indexingOverdue).toBe(true);
+  while (world.machine.indexingOverdue) world.machine.index();
+  expect(world.machine.indexingDue).toBe(false);
+});
+
+test("every word of an ASCII text leaves the index, also before its slice was committed", () => {
+  const { world, anna, roomId } = trio();
+  const body = Array.from({ length: 127 }, (_, n) => `Ab${String.fromCharCode(n + 1)}c${n}`);
+  world.send(anna, roomId, body.join(" "));
+  world.machine.indexSlice();
+  const deletion = deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna);
+  const command = Command.encode({ ...deletion, stampMs: world.nowMs }).finish();
+  world.machine.apply([{ index: world.revision + 1, term: 1, command }]);
+  world.machine.index();
+  world.db.exec("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, search_words, row)");
+  expect(world.db.prepare("SELECT term FROM terms").all()).toEqual([]);
 });
 
 test("a copy carries the index, and goes on from it", () => {

@@ -22,27 +22,36 @@ const EVERYONE: Audience = { kind: "everyone" };
 const OUTCOME = { empty: 0, ok: 1, refused: 2 } as const;
 const AUDIENCE = { everyone: 0, room: 1, account: 2 } as const;
 
+export interface ApplyAnswer {
+  readonly batch: AppliedBatch;
+  readonly durableApplied: number;
+  /** The WAL's length from when a checkpoint is due until it is done; otherwise 0. */
+  readonly walFrames: number;
+}
+
 export interface UnpackedRequest {
   readonly entries: readonly CommittedEntry[];
   /** Encoded; see `conf-state-codec.ts`. */
   readonly confState: Uint8Array | undefined;
 }
 
-export function packApplyRequest(request: ApplyRequest): Uint8Array<ArrayBuffer> {
-  let bytes = 256;
-  for (const { command } of request.entries) bytes += 20 + command.byteLength;
-  const writer = new ByteWriter(bytes).u8(request.confState === undefined ? 0 : 1);
-  if (request.confState !== undefined) writer.bytes(encodeConfState(request.confState));
+/** One for each thread: to allocate a buffer costs more than to fill it. */
+const writer = new ByteWriter();
+
+export function packApplyRequest(request: ApplyRequest): ArrayBuffer {
+  const confState = request.confState && encodeConfState(request.confState);
+  writer.u8(confState === undefined ? 0 : 1);
+  if (confState !== undefined) writer.bytes(confState);
   writer.u32(request.entries.length);
   for (const { index, term, command } of request.entries) {
     writer.u53(index).u53(term).bytes(command);
   }
-  return writer.finish();
+  return writer.take();
 }
 
 /** The commands are views into `packed`. */
-export function unpackApplyRequest(packed: Uint8Array): UnpackedRequest {
-  const reader = new ByteReader(packed);
+export function unpackApplyRequest(packed: ArrayBuffer): UnpackedRequest {
+  const reader = new ByteReader(new Uint8Array(packed));
   const confState = reader.u8() === 0 ? undefined : reader.bytes();
   const entries: CommittedEntry[] = [];
   for (let left = reader.u32(); left > 0; left--) {
@@ -51,44 +60,40 @@ export function unpackApplyRequest(packed: Uint8Array): UnpackedRequest {
   return { entries, confState };
 }
 
-export function packBatch(batch: AppliedBatch): Uint8Array<ArrayBuffer> {
-  const writer = new ByteWriter(1024 + batch.entries.length * 1024);
-  writer.u53(batch.appliedIndex).u32(batch.entries.length);
+export function packBatch({ batch, durableApplied, walFrames }: ApplyAnswer): ArrayBuffer {
+  writer.u53(durableApplied).u32(walFrames).u53(batch.appliedIndex).u32(batch.entries.length);
   for (const entry of batch.entries) {
     writer.u53(entry.index).u53(entry.term);
-    packOutcome(writer, entry.outcome);
+    packOutcome(entry.outcome);
     // Rare and of many shapes: not worth a layout of their own.
-    writer.text(entry.changes.length === 0 ? "" : JSON.stringify(entry.changes));
+    if (entry.changes.length === 0) writer.u8(0);
+    else writer.u8(1).text(JSON.stringify(entry.changes));
     writer.u32(entry.deliveries.length);
-    for (const delivery of entry.deliveries) packDelivery(writer, delivery);
+    for (const delivery of entry.deliveries) packDelivery(delivery);
   }
-  return writer.finish();
+  return writer.take();
 }
 
 /** Responses and events are views into `packed`. */
-export function unpackBatch(packed: Uint8Array): AppliedBatch {
-  const reader = new ByteReader(packed);
+export function unpackBatch(packed: ArrayBuffer): ApplyAnswer {
+  const reader = new ByteReader(new Uint8Array(packed));
+  const durableApplied = reader.u53();
+  const walFrames = reader.u32();
   const appliedIndex = reader.u53();
   const entries: AppliedEntry[] = [];
   for (let left = reader.u32(); left > 0; left--) {
     const index = reader.u53();
     const term = reader.u53();
     const outcome = unpackOutcome(reader);
-    const changes = reader.text();
+    const changes = reader.u8() === 0 ? NO_CHANGES : JSON.parse(reader.text());
     const deliveries: Delivery[] = [];
     for (let count = reader.u32(); count > 0; count--) deliveries.push(unpackDelivery(reader));
-    entries.push({
-      index,
-      term,
-      outcome,
-      changes: changes === "" ? NO_CHANGES : (JSON.parse(changes) as AdmissionChange[]),
-      deliveries,
-    });
+    entries.push({ index, term, outcome, changes, deliveries });
   }
-  return { appliedIndex, entries };
+  return { batch: { appliedIndex, entries }, durableApplied, walFrames };
 }
 
-function packOutcome(writer: ByteWriter, outcome: Outcome): void {
+function packOutcome(outcome: Outcome): void {
   switch (outcome.kind) {
     case "empty":
       writer.u8(OUTCOME.empty);
@@ -116,7 +121,7 @@ function unpackOutcome(reader: ByteReader): Outcome {
   }
 }
 
-function packDelivery(writer: ByteWriter, { audience, event }: Delivery): void {
+function packDelivery({ audience, event }: Delivery): void {
   switch (audience.kind) {
     case "everyone":
       writer.u8(AUDIENCE.everyone);

@@ -66,6 +66,13 @@ export class ByteWriter {
     return this.buffer.subarray(0, this.length);
   }
 
+  /** A copy of what was written. The writer begins anew, in the buffer that it has. */
+  take(): ArrayBuffer {
+    const { length } = this;
+    this.length = 0;
+    return this.buffer.buffer.slice(0, length);
+  }
+
   private reserve(more: number): void {
     const needed = this.length + more;
     if (needed <= this.buffer.byteLength) return;

@@ -5,13 +5,20 @@ import type { ChatStoreState, Membership } from "@parley/node/ports";
 import { packBatch, unpackApplyRequest } from "./apply-codec.ts";
 import { type ChatEngineModule, ChatFile, ChatFileDamage } from "./chat-file.ts";
 import { StorageError } from "./errors.ts";
-import type { CloseRequest, WorkerReply, WorkerRequest } from "./worker-link.ts";
+import {
+  type CloseRequest,
+  OLDEST,
+  postBare,
+  type WorkerReply,
+  type WorkerRequest,
+} from "./worker-link.ts";
 
 export interface ChatWorkerData {
   /** A module that exports ChatMachine and ChatReader; undefined = the chat. */
   readonly module: string | undefined;
 }
 
+/** Entries to apply come as a bare buffer instead: see `apply-codec.ts`. */
 export type ApplyThreadRequest =
   | {
       readonly kind: "open";
@@ -20,7 +27,6 @@ export type ApplyThreadRequest =
       readonly logBeginsAfter: number;
       readonly verifyBytesMax: number;
     }
-  | { readonly kind: "apply"; readonly packed: Uint8Array<ArrayBuffer> }
   | { readonly kind: "commit" }
   | { readonly kind: "state-hash"; readonly atIndex: number }
   | { readonly kind: "checkpoint" }
@@ -31,11 +37,6 @@ export type OpenOutcome =
   | { readonly kind: "opened"; readonly state: ChatStoreState; readonly durableApplied: number }
   | { readonly kind: "damaged"; readonly found: string };
 
-export interface AppliedMessage {
-  readonly packed: Uint8Array<ArrayBuffer>;
-  readonly durableApplied: number;
-}
-
 /**
  * Answers go out before the rows are committed, because the log has the entries. The rows follow together, whichever comes first of these, or
  * when somebody wants to read them.
@@ -43,6 +44,8 @@ export interface AppliedMessage {
 const COMMIT_AFTER_MS = 100;
 const COMMIT_ENTRIES = 2_048;
 const COMMIT_BYTES = 4 * 1024 * 1024;
+/** With fewer entries from one commit to the next, there is time for the full-text index. */
+const QUIET_ENTRIES = 16;
 
 if (parentPort === null) throw new Error("chat-apply-worker.ts runs as a worker thread");
 const port = parentPort;
@@ -56,36 +59,43 @@ let failure: StorageError | undefined;
 let uncommittedEntries = 0;
 let uncommittedBytes = 0;
 let commitTimer: NodeJS.Timeout | undefined;
-let isIndexing = false;
+let nextSlice: NodeJS.Immediate | undefined;
 
-port.on("message", ({ id, body }: WorkerRequest<ApplyThreadRequest | CloseRequest>) => {
-  const path = body.kind === "open" ? body.path : (file?.path ?? "the chat file");
+port.on("message", (request: WorkerRequest<ApplyThreadRequest | CloseRequest> | ArrayBuffer) => {
+  const isBare = request instanceof ArrayBuffer;
+  const body = isBare ? undefined : request.body;
+  const path = body?.kind === "open" ? body.path : (file?.path ?? "the chat file");
   try {
-    if (failure !== undefined && body.kind !== "close") throw failure;
-    handle(id, body);
+    if (failure !== undefined && body?.kind !== "close") throw failure;
+    if (isBare) apply(request);
+    else handle(request.id, request.body);
   } catch (cause) {
-    failure ??= StorageError.from(cause, path, `the chat file's ${body.kind}`);
-    reply({ id, error: failure.toData() });
+    failure ??= StorageError.from(cause, path, `the chat file's ${body?.kind ?? "apply"}`);
+    reply({ id: isBare ? OLDEST : request.id, error: failure.toData() });
   }
 });
+
+function apply(packed: ArrayBuffer): void {
+  const { entries, confState } = unpackApplyRequest(packed);
+  const batch = opened().apply(entries, confState);
+  const { durableApplied, walFrames } = opened();
+  postBare(port, packBatch({ batch, durableApplied, walFrames }));
+  behindAnswers("indexing the chat file", ({ engine }) => {
+    // As many messages as have come, so that no load gets further ahead of the index (P11).
+    let left = entries.length;
+    while (left > 0 && engine.indexingOverdue) left -= engine.indexSlice() || left;
+  });
+  uncommittedEntries += entries.length;
+  uncommittedBytes += packed.byteLength;
+  if (uncommittedEntries >= COMMIT_ENTRIES || uncommittedBytes >= COMMIT_BYTES) commit();
+  else commitSoon();
+}
 
 function handle(id: number, body: ApplyThreadRequest | CloseRequest): void {
   switch (body.kind) {
     case "open":
       reply({ id, value: open(body) });
       return;
-    case "apply": {
-      const { entries, confState } = unpackApplyRequest(body.packed);
-      const packed = packBatch(opened().apply(entries, confState));
-      const value: AppliedMessage = { packed, durableApplied: opened().durableApplied };
-      reply({ id, value }, [packed.buffer]);
-      uncommittedEntries += entries.length;
-      uncommittedBytes += body.packed.byteLength;
-      // After the answer, so that only what comes next waits for it.
-      if (uncommittedEntries >= COMMIT_ENTRIES || uncommittedBytes >= COMMIT_BYTES) commit();
-      else commitTimer ??= setTimeout(commit, COMMIT_AFTER_MS);
-      return;
-    }
     case "commit":
       opened().commit();
       reply({ id });
@@ -106,6 +116,7 @@ function handle(id: number, body: ApplyThreadRequest | CloseRequest): void {
       return;
     case "close":
       clearTimeout(commitTimer);
+      clearImmediate(nextSlice);
       if (failure === undefined) file?.commit();
       file?.close();
       file = undefined;
@@ -115,31 +126,39 @@ function handle(id: number, body: ApplyThreadRequest | CloseRequest): void {
   }
 }
 
+function commitSoon(): void {
+  commitTimer ??= setTimeout(commit, COMMIT_AFTER_MS);
+}
+
+/** Leaves no timer behind unless the index has work left. */
 function commit(): void {
+  const entries = uncommittedEntries;
   clearTimeout(commitTimer);
   commitTimer = undefined;
   uncommittedEntries = 0;
   uncommittedBytes = 0;
   behindAnswers("committing to the chat file", (target) => {
     target.commit();
-    afterCommit(target);
+    target.measureWal();
+    // While entries come, their answers tell the store, which has another thread wait for the disk.
+    if (entries === 0 && target.walFrames > 0) target.checkpoint();
+    if (!target.engine.indexingDue) return;
+    commitSoon();
+    if (entries < QUIET_ENTRIES || target.engine.indexingOverdue) {
+      nextSlice ??= setImmediate(catchUp);
+    }
   });
 }
 
-function afterCommit(target: ChatFile): void {
-  if (target.checkpointDue) target.checkpoint();
-  if (!target.indexingDue || isIndexing) return;
-  isIndexing = true;
-  setImmediate(indexSlice);
-}
-
 /** The full-text index, a slice at a time, with what has been asked meanwhile in between. */
-function indexSlice(): void {
-  isIndexing = false;
-  behindAnswers("indexing the chat file", (target) => {
-    if (!target.indexingDue) return;
-    target.index();
-    afterCommit(target);
+function catchUp(): void {
+  nextSlice = undefined;
+  behindAnswers("indexing the chat file", ({ engine }) => {
+    const isQuiet = uncommittedEntries < QUIET_ENTRIES;
+    if (!(isQuiet ? engine.indexingDue : engine.indexingOverdue)) return;
+    engine.indexSlice();
+    commitSoon();
+    nextSlice = setImmediate(catchUp);
   });
 }
 
@@ -164,8 +183,8 @@ function open(request: ApplyThreadRequest & { readonly kind: "open" }): OpenOutc
     throw cause;
   }
   // The first slice takes an older program's index out, seconds in a large chat: now, when nothing waits to be applied.
-  if (file.indexingDue) file.index();
-  afterCommit(file);
+  if (file.engine.indexingDue) file.engine.indexSlice();
+  commit();
   const state = { admission: file.admissionSnapshot(), confState: file.confState() };
   return { kind: "opened", state, durableApplied: file.durableApplied };
 }
@@ -175,8 +194,8 @@ function opened(): ChatFile {
   return file;
 }
 
-function reply(message: WorkerReply, transfer: readonly ArrayBuffer[] = []): void {
-  port.postMessage(message, [...transfer]);
+function reply(message: WorkerReply): void {
+  port.postMessage(message);
 }
 
 // For the next process: this one may be killed, and tells nobody then.

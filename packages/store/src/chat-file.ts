@@ -25,8 +25,10 @@ export interface ChatEngine {
   readonly hasDeletedFiles: boolean;
   /** Whether a slice of the full-text index is due. */
   readonly indexingDue: boolean;
-  /** Brings it one slice further. */
-  index(): void;
+  /** Whether it must not wait for a quiet moment. */
+  readonly indexingOverdue: boolean;
+  /** Brings the index one slice further; returns by how many messages. */
+  indexSlice(): number;
 }
 
 export interface ChatEngineModule {
@@ -34,8 +36,8 @@ export interface ChatEngineModule {
 }
 
 /**
- * Frames of the WAL that are not in the main file yet: above this a checkpoint is due. However often a page
- * was written since the last one (the newest of each index is, all the time), it is moved once.
+ * With this many frames of the WAL to move, a checkpoint is due. However often a page was written
+ * since the last one (the newest of each index is, all the time), it is moved once.
  */
 const CHECKPOINT_FRAMES = 4_000;
 /** A WAL that readers keep from starting over: above this they are waited for, for a moment. */
@@ -50,10 +52,12 @@ export class ChatFileDamage extends Error {
 
 export class ChatFile {
   readonly path: string;
+  readonly engine: ChatEngine;
   /** A copy is being made: its read transaction is longer than anybody should wait for. */
   isBeingCopied = false;
+  /** The WAL's length from when a checkpoint is due until it is done; otherwise 0. */
+  walFrames = 0;
   private readonly db: DatabaseSync;
-  private readonly engine: ChatEngine;
   /** Tells how long the WAL is, and moves nothing. */
   private readonly walState: StatementSync;
   private durable: number;
@@ -137,21 +141,14 @@ export class ChatFile {
     this.engine.commit();
   }
 
-  get indexingDue(): boolean {
-    return this.engine.indexingDue;
-  }
-
-  index(): void {
-    this.engine.index();
-  }
-
   stateHash(atIndex: number): ReturnType<ChatEngine["stateHash"]> {
     return this.engine.stateHash(atIndex);
   }
 
-  get checkpointDue(): boolean {
+  /** Sets {@link walFrames}. Only after a commit. */
+  measureWal(): void {
     const { log, checkpointed } = resultOf(this.walState);
-    return log - checkpointed >= CHECKPOINT_FRAMES;
+    if (this.walFrames > 0 || log - checkpointed >= CHECKPOINT_FRAMES) this.walFrames = log;
   }
 
   /**
@@ -159,6 +156,7 @@ export class ChatFile {
    * moves {@link durableApplied}, to the applied index from before it (P1: the log is truncated by it).
    */
   checkpoint(): number {
+    this.walFrames = 0;
     this.engine.commit();
     const applied = this.engine.appliedIndex;
     let done = this.runCheckpoint("PASSIVE");

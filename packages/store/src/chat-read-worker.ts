@@ -17,6 +17,7 @@ export interface ReadWorkerData {
 
 export type ReadThreadRequest =
   | { readonly kind: "open"; readonly path: string }
+  | { readonly kind: "checkpoint" }
   | { readonly kind: "read"; readonly query: ChatQuery };
 
 interface ReaderModule {
@@ -66,6 +67,17 @@ function handle(id: number, body: ReadThreadRequest | CloseRequest): void {
       if (opened === undefined) throw new StorageError("closed", path, `${path} is not open`);
       const { answer, transfer } = packAnswer(opened.reader.read(body.query));
       port.postMessage({ id, value: answer }, [...transfer]);
+      return;
+    }
+    case "checkpoint": {
+      // A read-only connection can't. This one takes no lock that the apply thread writes under.
+      const db = new DatabaseSync(path, { timeout: BUSY_TIMEOUT_MS });
+      try {
+        db.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_checkpoint(PASSIVE)");
+      } finally {
+        db.close();
+      }
+      port.postMessage({ id });
       return;
     }
     case "close":

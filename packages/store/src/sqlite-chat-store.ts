@@ -16,12 +16,7 @@ import type {
 import type { HardState } from "@parley/raft";
 import { detachedQuery, type PackedAnswer, unpackAnswer } from "./answer-codec.ts";
 import { packApplyRequest, unpackBatch } from "./apply-codec.ts";
-import type {
-  AppliedMessage,
-  ApplyThreadRequest,
-  ChatWorkerData,
-  OpenOutcome,
-} from "./chat-apply-worker.ts";
+import type { ApplyThreadRequest, ChatWorkerData, OpenOutcome } from "./chat-apply-worker.ts";
 import type { ReadThreadRequest, ReadWorkerData } from "./chat-read-worker.ts";
 import { StorageError } from "./errors.ts";
 import {
@@ -39,6 +34,12 @@ import { WorkerLink } from "./worker-link.ts";
 const APPLY_WORKER = new URL("./chat-apply-worker.ts", import.meta.url);
 const READ_WORKER = new URL("./chat-read-worker.ts", import.meta.url);
 const READERS_MAX_DEFAULT = 2;
+/** Each round of a checkpoint moves what was applied during the one before, so less and less. */
+const CHECKPOINT_ROUNDS = 3;
+/** A read thread that moves the WAL counts as busy with this many reads. */
+const CHECKPOINT_READS = 100;
+/** With a WAL of this many frames, apply waits for the checkpoint. */
+const WAL_FRAMES_WAIT = 8_000;
 const VERIFY_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
 
 /** The raft file's side of the chat file: which generation is current. `SqliteLogStore` is one. */
@@ -75,7 +76,7 @@ interface Reader {
 export class SqliteChatStore implements ChatStore {
   readonly copies: SqliteCopies;
   private readonly options: SqliteChatStoreOptions;
-  private readonly applier: WorkerLink<ApplyThreadRequest>;
+  private readonly applier: WorkerLink<ApplyThreadRequest | ArrayBuffer>;
   /** Started at once, so that it has loaded its code when the file is open. */
   private readonly firstReader: Reader;
   private readonly readers: Reader[] = [];
@@ -87,6 +88,8 @@ export class SqliteChatStore implements ChatStore {
   private isAhead = false;
   /** The newest commit that was asked for. */
   private committed: Promise<unknown> | undefined;
+  /** The checkpoints that are under way, one after the other. Never rejects. */
+  private checkpointing: Promise<unknown> | undefined;
   private failure: StorageError | undefined;
 
   constructor(options: SqliteChatStoreOptions) {
@@ -117,12 +120,15 @@ export class SqliteChatStore implements ChatStore {
   }
 
   async apply(request: ApplyRequest): Promise<AppliedBatch> {
-    const packed = packApplyRequest(request);
-    const reply = await this.guarded(this.applier.call({ kind: "apply", packed }, [packed.buffer]));
-    const message = reply as AppliedMessage;
+    const packed = await this.guarded(this.applier.call(packApplyRequest(request)));
+    const { batch, durableApplied, walFrames } = unpackBatch(packed as ArrayBuffer);
     this.isAhead = true;
-    this.noteDurable(message.durableApplied);
-    return unpackBatch(message.packed);
+    this.noteDurable(durableApplied);
+    // A failure is kept, and rejects whatever is asked next.
+    if (walFrames > 0 && this.checkpointing === undefined) void this.checkpoint();
+    // The disk does not keep up (P11).
+    if (walFrames >= WAL_FRAMES_WAIT) await this.checkpointing;
+    return batch;
   }
 
   async read(query: ChatQuery): Promise<ChatAnswer> {
@@ -133,12 +139,16 @@ export class SqliteChatStore implements ChatStore {
     await this.committed;
     const isSearch = query.kind === "operation" && query.operation === "search";
     const reader = isSearch ? this.searchingReader() : this.leastBusyReader();
-    reader.underWay += 1;
+    const answer = await this.ask(reader, { kind: "read", query: detachedQuery(query) }, 1);
+    return unpackAnswer(answer as PackedAnswer);
+  }
+
+  private async ask(reader: Reader, request: ReadThreadRequest, weight: number): Promise<unknown> {
+    reader.underWay += weight;
     try {
-      const call = reader.link.call({ kind: "read", query: detachedQuery(query) });
-      return unpackAnswer((await this.guarded(call)) as PackedAnswer);
+      return await this.guarded(reader.link.call(request));
     } finally {
-      reader.underWay -= 1;
+      reader.underWay -= weight;
     }
   }
 
@@ -158,13 +168,33 @@ export class SqliteChatStore implements ChatStore {
   }
 
   /** Moves what is applied into the main file; resolves with {@link durableApplied}. */
-  async checkpoint(): Promise<number> {
+  checkpoint(): Promise<number> {
+    const moved = this.moveWal(this.checkpointing);
+    const end = () => {
+      if (this.checkpointing === ended) this.checkpointing = undefined;
+    };
+    const ended = moved.then(end, end);
+    this.checkpointing = ended;
+    return moved;
+  }
+
+  /**
+   * A read thread waits for the disk while entries are applied. The apply thread moves the last few
+   * pages, because the WAL starts over only if nothing was written meanwhile.
+   */
+  private async moveWal(after: Promise<unknown> | undefined): Promise<number> {
+    await after;
+    for (let round = 0; round < CHECKPOINT_ROUNDS; round++) {
+      await this.guarded(this.applier.call({ kind: "commit" }));
+      await this.ask(this.firstReader, { kind: "checkpoint" }, CHECKPOINT_READS);
+    }
     const durable = await this.guarded(this.applier.call({ kind: "checkpoint" }));
     this.noteDurable(durable as number);
     return this.durable;
   }
 
   async eraseDeleted(): Promise<Erasure> {
+    await this.checkpointing;
     const erasure = (await this.guarded(this.applier.call({ kind: "erase-deleted" }))) as Erasure;
     if (erasure === "done") await this.copies.discardAbandoned();
     return erasure;
@@ -191,6 +221,7 @@ export class SqliteChatStore implements ChatStore {
     hardState: HardState | undefined,
   ): Promise<InstalledCopy> {
     const { dbPath, owner } = this.options;
+    await this.checkpointing;
     const before = this.path;
     const generation = owner.chatGeneration + 1;
     await this.copies.giveTo(head, chatPath(dbPath, generation));
@@ -218,6 +249,7 @@ export class SqliteChatStore implements ChatStore {
   }
 
   async close(): Promise<void> {
+    await this.checkpointing;
     await this.copies.close();
     await Promise.all([this.firstReader, ...this.allReaders].map(({ link }) => link.close()));
     // Last: the connection that goes last moves the WAL into the main file.

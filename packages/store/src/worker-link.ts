@@ -2,7 +2,7 @@
  * Requests to a worker thread and their answers. A storage failure is final: the first one rejects
  * everything that is under way and everything that comes after it (P1).
  */
-import { Worker } from "node:worker_threads";
+import { type MessagePort, Worker } from "node:worker_threads";
 import { StorageError, type StorageErrorData } from "./errors.ts";
 
 export interface WorkerRequest<Body> {
@@ -29,6 +29,19 @@ export interface CloseRequest {
   readonly kind: "close";
 }
 
+/**
+ * A request or an answer that is an ArrayBuffer travels bare, because an object around it would
+ * cost more than its bytes. It has no id, so its thread must answer in order. An error for it
+ * names this id: the oldest request under way.
+ */
+export const OLDEST = 0;
+/** Smaller buffers are cheaper to copy than to hand over. */
+const TRANSFER_BYTES_MIN = 16 * 1024;
+
+export function postBare(port: Worker | MessagePort, buffer: ArrayBuffer): void {
+  port.postMessage(buffer, buffer.byteLength < TRANSFER_BYTES_MIN ? [] : [buffer]);
+}
+
 export class WorkerLink<Body> {
   private readonly file: string;
   private readonly worker: Worker;
@@ -43,7 +56,9 @@ export class WorkerLink<Body> {
   constructor(script: URL, workerData: unknown, file: string) {
     this.file = file;
     this.worker = new Worker(script, { workerData, execArgv: [] });
-    this.worker.on("message", (reply: WorkerReply) => this.settle(reply));
+    this.worker.on("message", (reply: WorkerReply | ArrayBuffer) => {
+      this.settle(reply instanceof ArrayBuffer ? { id: OLDEST, value: reply } : reply);
+    });
     this.worker.on("error", (cause) => {
       this.fail(StorageError.from(cause, file, "running the storage thread"));
     });
@@ -95,14 +110,16 @@ export class WorkerLink<Body> {
     const id = this.nextId++;
     return new Promise((resolve, reject) => {
       this.pending.set(id, { resolve, reject });
-      this.worker.postMessage({ id, body } satisfies WorkerRequest<Body | CloseRequest>, transfer);
+      if (body instanceof ArrayBuffer) postBare(this.worker, body);
+      else this.worker.postMessage({ id, body } satisfies WorkerRequest<unknown>, transfer);
     });
   }
 
   private settle(reply: WorkerReply): void {
-    const pending = this.pending.get(reply.id);
+    const id = reply.id === OLDEST ? (this.pending.keys().next().value ?? OLDEST) : reply.id;
+    const pending = this.pending.get(id);
     if (pending === undefined) return;
-    this.pending.delete(reply.id);
+    this.pending.delete(id);
     if (reply.error === undefined) {
       pending.resolve(reply.value);
       return;

@@ -73,11 +73,12 @@ export class ChatMachine {
     return { appliedIndex: this.appliedIndex, hash: this.hash.toString(16) };
   }
 
-  get indexingDue(): boolean {
-    return false;
-  }
+  readonly indexingDue = false;
+  readonly indexingOverdue = false;
 
-  index(): void {}
+  indexSlice(): number {
+    return 0;
+  }
 
   recomputeHash(): string {
     return hashOfRows(this.db);

@@ -5,6 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
+import { LAG_REVISIONS_MAX } from "../../chat/src/search/index-table.ts";
 import { hashAndSync } from "../src/copy-out.ts";
 import { chatPath } from "../src/files.ts";
 import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
@@ -79,6 +80,20 @@ test("messages are found as soon as they are applied, and indexed in the backgro
   expect(found.hits[0]?.ranges.length).toBeGreaterThan(4);
   await expect.poll(() => unindexed(directory)).toBeLessThan(256);
   expect(await search(chat, "message revision 119*")).toEqual(found);
+});
+
+test("P11: under a load that never pauses, the index keeps within its bound", async () => {
+  const directory = scratch();
+  const { chat } = await openOn(directory);
+  await applyAll(chat);
+  const command = new Uint8Array(0);
+  const term = ENTRIES.at(-1)?.term ?? 0;
+  for (let index = ENTRIES.length; index <= ENTRIES.length + LAG_REVISIONS_MAX; ) {
+    const entries = Array.from({ length: 2_048 }, () => ({ index: ++index, term, command }));
+    await chat.apply({ entries, confState: undefined });
+  }
+  await chat.stateHash(0);
+  expect(unindexed(directory)).toBe(0);
 });
 
 test("a chat file without an index gets one while it serves", async () => {

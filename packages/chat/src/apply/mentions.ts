@@ -15,6 +15,11 @@ export interface Mentions {
   readonly called: MentionList;
 }
 
+const NOBODY: Mentions = {
+  said: undefined,
+  called: { accountIds: [], room: false, silentIds: [] },
+};
+
 /**
  * Of those whom the text names, the members; everybody, if the author may. It does not count for who has blocked the author, but an
  * admin speaks to everybody in a large room.
@@ -24,6 +29,7 @@ export function mentionsOf(
   { room, member }: Membership,
   command: SendCommand,
 ): Mentions {
+  if (command.mentionIds.length === 0 && !command.mentionsRoom) return NOBODY;
   const isSmall = room.memberCount <= LIMITS.roomMentionMembersMax;
   const toAll = command.mentionsRoom && (isSmall || member.role >= RoomRole.ROOM_ROLE_ADMIN);
   const isReached = (accountId: number) => !state.blockedBy(accountId).has(member.accountId);

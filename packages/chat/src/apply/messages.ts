@@ -19,7 +19,7 @@ import {
 import { contentHash } from "../hash.ts";
 import { hiddenUpTo } from "../hidden.ts";
 import type { MessageRow } from "../message-rows.ts";
-import type { AccountRow, RoomRow, SenderRow } from "../rows.ts";
+import type { AccountRow, SenderRow } from "../rows.ts";
 import { EDITS_FORGOTTEN_SINCE } from "../state-version.ts";
 import {
   authorName,
@@ -83,19 +83,6 @@ function withoutOthers(row: MessageRow): MessageRow {
   return { ...row, changedRevision: 0, reactions: null, pinnedRevision: 0, thread: null };
 }
 
-/** What numbers a reply in its thread; zeros for a message of the room itself. */
-function threadNumbers(
-  { state }: ApplyContext,
-  room: RoomRow,
-  authorId: number,
-  threadRootSeq: number,
-): Pick<MessageRow, "threadRootSeq" | "threadSeq" | "authorThreadSeq"> {
-  if (threadRootSeq === 0) return { threadRootSeq, threadSeq: 0, authorThreadSeq: 0 };
-  const { threadSeq } = state.messages.lastInThread(room.id, threadRootSeq);
-  const own = state.messages.repliesOf(room.id, threadRootSeq, authorId);
-  return { threadRootSeq, threadSeq: threadSeq + 1, authorThreadSeq: own + 1 };
-}
-
 /** P2, P3: once, the next number of its room, after its predecessor. */
 export function send(context: ApplyContext, account: AccountRow, command: SendCommand): Result {
   const { state, revision } = context;
@@ -112,11 +99,9 @@ export function send(context: ApplyContext, account: AccountRow, command: SendCo
   if (command.replyToSeq > room.lastSeq) {
     return refuse("MESSAGE_NOT_FOUND", "The message that this one answers does not exist.");
   }
-  if (command.afterClientMessageId !== "") {
-    const predecessor = state.messages.byClientId(account.id, command.afterClientMessageId);
-    if (predecessor?.roomId !== room.id) {
-      return refuse("PREDECESSOR_MISSING", "The message before this one has not arrived.");
-    }
+  const after = command.afterClientMessageId;
+  if (after !== "" && state.messages.ids.roomOf(account.id, after) !== room.id) {
+    return refuse("PREDECESSOR_MISSING", "The message before this one has not arrived.");
   }
   const root =
     command.threadRootSeq === 0 ? undefined : threadRoot(context, found, command.threadRootSeq);
@@ -155,7 +140,9 @@ export function send(context: ApplyContext, account: AccountRow, command: SendCo
     reactions: null,
     pinnedRevision: 0,
     mentions: said === undefined ? null : MentionList.encode(said).finish(),
-    ...threadNumbers(context, room, account.id, command.threadRootSeq),
+    threadRootSeq: command.threadRootSeq,
+    threadSeq: root ? state.messages.lastInThread(room.id, root.seq).threadSeq + 1 : 0,
+    authorThreadSeq: root ? state.messages.repliesOf(room.id, root.seq, account.id) + 1 : 0,
     repliesSoFar: room.replyCount + replies,
     authorRepliesSoFar: sender.replyCount + replies,
     thread: null,

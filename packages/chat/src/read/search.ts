@@ -15,7 +15,7 @@ import { hiddenUpTo } from "../hidden.ts";
 import { MESSAGES, type MessageRow } from "../message-rows.ts";
 import { blockedIds, MEMBERS, ROOMS } from "../rows.ts";
 import { allArrays, columnsOf, firstArray } from "../schema.ts";
-import { followedTo, tagsOf } from "../search/index-table.ts";
+import { followedTo, LAG_REVISIONS_MAX, PLAIN_BYTES_MAX, tagsOf } from "../search/index-table.ts";
 import { expressionOf, findPhrases } from "../search/phrases.ts";
 import { parseSearch, type SearchQuery } from "../search/query.ts";
 import { normaliseRoomName, normaliseUsername } from "../text.ts";
@@ -29,12 +29,16 @@ const LOOKED_AT_MAX = 5_000;
 const CHARACTERS_MAX = 1024 * 1024;
 /** Up to so many rooms are part of what the index is asked; of more, each candidate's is looked at. */
 const ROOMS_ASKED_MAX = 64;
+/** Of what the index lacks, SQLite sifts this much for a page: all, unless it is made anew. */
+const SIFTED_MAX = 2 * LAG_REVISIONS_MAX;
 
 /** A query whose names have been looked up. */
 interface Search {
   readonly query: SearchQuery;
   /** The rooms in question: messages up to the number are not shown. */
   readonly rooms: ReadonlyMap<number, number>;
+  /** Empty = anybody. */
+  readonly authorIds: readonly number[];
   /** A message has one of each list, in the words of tagsOf. */
   readonly tags: readonly (readonly string[])[];
   /** Whose messages are left out: who is blocked mentions the blocker no more. */
@@ -53,6 +57,7 @@ export class SearchReads {
   readonly #dateBack: Statement;
   readonly #inIndex: Statement;
   readonly #between: Statement;
+  readonly #sift: Statement;
   readonly #changed: Statement;
   readonly #look: Statement;
   readonly #message: Statement;
@@ -84,6 +89,16 @@ export class SearchReads {
     );
     const between = "WHERE id >= ? AND id < ? ORDER BY id DESC";
     this.#between = prepareArrays(db, `SELECT id FROM messages ${between}`);
+    // The pluses keep SQLite from the indexes by room and author, which have all messages.
+    this.#sift = prepareArrays(
+      db,
+      `SELECT id FROM messages WHERE id >= ? AND id < ?
+       AND +room_id IN (SELECT value FROM json_each(?))
+       AND (? OR +author_id IN (SELECT value FROM json_each(?))) AND (? OR mentions IS NOT NULL)
+       AND (octet_length(body) > ${PLAIN_BYTES_MAX} OR octet_length(body) > length(body)
+         OR body LIKE ? AND body LIKE ? AND body LIKE ?)
+       ORDER BY id DESC`,
+    );
     this.#changed = prepareArrays(db, `SELECT id FROM search_changed ${between}`);
     this.#look = prepareArrays(
       db,
@@ -127,7 +142,7 @@ export class SearchReads {
       query.beforeMs === Number.MAX_SAFE_INTEGER
         ? beforeId
         : Math.min(beforeId, this.#firstSince(query.beforeMs, revision));
-    return { query, rooms, tags, notBy, fromId, beforeId: endId };
+    return { query, rooms, authorIds, tags, notBy, fromId, beforeId: endId };
   }
 
   #accountId(name: string): number {
@@ -235,7 +250,8 @@ export class SearchReads {
   }
 
   /** Ids in descending order, each once; of messages that may fit, and of all that do. */
-  *#candidates({ query, tags, fromId, beforeId }: Search): Generator<number> {
+  *#candidates(search: Search): Generator<number> {
+    const { query, tags, fromId, beforeId } = search;
     const expression = [
       ...query.phrases.map((phrase) => `{body} : ${expressionOf(phrase)}`),
       ...tags.map((any) => `{tags} : (${any.join(" OR ")})`),
@@ -245,12 +261,24 @@ export class SearchReads {
       return;
     }
     const indexed = this.#indexed();
-    yield* idsOf(this.#between, Math.max(fromId, indexed + 1), beforeId);
+    yield* this.#notIndexed(search, Math.max(fromId, indexed + 1));
     const last = Math.min(beforeId, indexed + 1);
     yield* mergeDescending(
       idsOf(this.#inIndex, expression, fromId, last),
       idsOf(this.#changed, fromId, last),
     );
+  }
+
+  /** Candidates among the messages from `fromId` on, which the index lacks. */
+  *#notIndexed({ query, rooms, authorIds, beforeId }: Search, fromId: number): Generator<number> {
+    const patterns = query.phrases.map(({ words }) => `%${words.replaceAll(" ", "%")}%`);
+    if (query.has.has("link")) patterns.push("%http%://%");
+    const longest = [...patterns.sort((x, y) => y.length - x.length), "%", "%", "%"].slice(0, 3);
+    const siftedId = Math.max(fromId, beforeId - SIFTED_MAX);
+    const where = [siftedId, beforeId, JSON.stringify([...rooms.keys()])];
+    const who = [Number(authorIds.length === 0), JSON.stringify(authorIds)];
+    yield* idsOf(this.#sift, ...where, ...who, Number(!query.has.has("mention")), ...longest);
+    yield* idsOf(this.#between, fromId, siftedId);
   }
 
   /** What the rows say; it costs less than the text. Whoever is no member any more finds nothing. */

@@ -14,13 +14,26 @@ import type { MessageRow } from "../message-rows.ts";
 import { allArrays, firstArray } from "../schema.ts";
 import { OLDER_INDEX } from "./tables.ts";
 import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
-import { wordsOf } from "./words.ts";
+import { ASCII, wordsOf } from "./words.ts";
 
 /** Messages and bytes of text in one slice: milliseconds for whoever waits behind it. */
 const SLICE_MESSAGES = 256;
 const SLICE_CHARACTERS = 256 * 1024;
 /** Taking a message out looks for each of its words. */
 const SLICE_CHANGES = 8;
+
+/** While the chat is busy, the index may fall behind by this many revisions (P11), … */
+export const LAG_REVISIONS_MAX = 65_536;
+/** … and by this many characters of texts that are not plain: a search takes each of them apart. */
+const LAG_CHARACTERS_MAX = 256 * 1024;
+/** What it costs to look at a message at all, in characters. */
+const ROW_CHARACTERS = 64;
+/** A text is plain if it is ASCII and no longer than this: SQLite's LIKE sifts those quickly. */
+export const PLAIN_BYTES_MAX = 1_024;
+
+function lagOf(body: string): number {
+  return body.length <= PLAIN_BYTES_MAX && ASCII.test(body) ? 0 : body.length + ROW_CHARACTERS;
+}
 
 const LINK = /https?:\/\/\S/i;
 
@@ -67,7 +80,6 @@ export class SearchIndex {
   readonly #forgetAllChanged: Statement;
   readonly #after: Statement;
   readonly #byId: Statement;
-  readonly #countAfter: Statement;
   readonly #put: Statement;
   readonly #take: Statement;
   readonly #takeAll: Statement;
@@ -76,8 +88,8 @@ export class SearchIndex {
   /** Nothing that is in the index counts. */
   #mustStartOver: boolean;
   #changes: number;
-  /** Messages after `indexed`, counted up to a slice of them. */
-  #waiting: number;
+  /** Of the messages after `indexed`; infinite = not known. */
+  #lagCharacters = 0;
 
   constructor(db: ChatDatabase, { indexed, followed }: SearchPosition, appliedIndex: number) {
     this.#noteChanged = prepare(
@@ -90,10 +102,6 @@ export class SearchIndex {
     const columns = "SELECT id, room_id, author_id, body, mentions, deleted FROM messages";
     this.#after = prepareArrays(db, `${columns} WHERE id > ? ORDER BY id LIMIT ?`);
     this.#byId = prepareArrays(db, `${columns} WHERE id = ?`);
-    this.#countAfter = prepareArrays(
-      db,
-      "SELECT count(*) FROM (SELECT 1 FROM messages WHERE id > ? LIMIT ?)",
-    );
     this.#put = prepare(db, "INSERT INTO search_words (rowid, body, tags) VALUES (?, ?, ?)");
     this.#take = prepare(
       db,
@@ -105,7 +113,7 @@ export class SearchIndex {
     this.#indexed = this.#mustStartOver ? 0 : indexed;
     const changes = firstArray(prepareArrays(db, "SELECT count(*) FROM search_changed"));
     this.#changes = this.#mustStartOver ? 0 : (changes?.[0] as number);
-    this.#waiting = this.#count();
+    if (this.isDue(appliedIndex)) this.#lagCharacters = Number.POSITIVE_INFINITY;
   }
 
   /** To be stored with the state as of `appliedIndex`. */
@@ -116,27 +124,39 @@ export class SearchIndex {
     };
   }
 
-  /** Whether enough waits for a slice. What was deleted never waits, nor does an index that is no longer followed. */
-  get isDue(): boolean {
-    return this.#mustStartOver || this.#changes > 0 || this.#waiting >= SLICE_MESSAGES;
+  /** Whether enough waits for a slice. */
+  isDue(appliedIndex: number): boolean {
+    return appliedIndex - this.#indexed >= SLICE_MESSAGES || this.isOverdue(appliedIndex);
   }
 
-  /** A message was appended. */
-  appended(): void {
-    this.#waiting += 1;
+  /** Whether too much waits. What was deleted never waits, nor does an index that is made anew. */
+  isOverdue(appliedIndex: number): boolean {
+    return (
+      this.#mustStartOver ||
+      this.#changes > 0 ||
+      appliedIndex - this.#indexed > LAG_REVISIONS_MAX ||
+      this.#lagCharacters > LAG_CHARACTERS_MAX
+    );
+  }
+
+  appended({ body }: MessageRow): void {
+    this.#lagCharacters += lagOf(body);
   }
 
   /** The message `before` has become another one. */
   replaced(before: MessageRow, after: MessageRow): void {
-    if (before.id > this.#indexed) return;
+    if (before.id > this.#indexed) {
+      this.#lagCharacters += lagOf(after.body) - lagOf(before.body);
+      return;
+    }
     if (before.body === after.body && before.deleted === after.deleted) return;
     // As it is in the index: a second change before the next slice is none of it.
     const { changes } = this.#noteChanged.run(before.id, before.body, tagsOf(before));
     this.#changes += Number(changes);
   }
 
-  /** One slice: changes first, then messages in their order. `appliedIndex`: that of the state. */
-  advance(appliedIndex: number): void {
+  /** One slice: changes first, then messages in their order. Returns how many of these. */
+  advance(appliedIndex: number): number {
     if (this.#mustStartOver) {
       this.#takeAll.run();
       this.#dropOlder.run();
@@ -158,10 +178,12 @@ export class SearchIndex {
       if (taken > 0 && characters > SLICE_CHARACTERS) break;
       this.#putRow(row);
       this.#indexed = row[0] as number;
+      this.#lagCharacters = Math.max(0, this.#lagCharacters - lagOf(row[3] as string));
       taken += 1;
     }
     if (taken === rows.length && rows.length < SLICE_MESSAGES) this.#indexed = appliedIndex;
-    this.#waiting = this.#count();
+    if (this.#indexed === appliedIndex) this.#lagCharacters = 0;
+    return taken;
   }
 
   #putRow(row: readonly unknown[]): void {
@@ -174,10 +196,8 @@ export class SearchIndex {
       number,
     ];
     if (isDeleted !== 0) return;
-    this.#put.run(id, wordsOf(body), tagsOf({ roomId, authorId, body, mentions }));
-  }
-
-  #count(): number {
-    return firstArray(this.#countAfter, this.#indexed, SLICE_MESSAGES)?.[0] as number;
+    // In ASCII the tokenizer finds the same words by itself.
+    const words = ASCII.test(body) ? body : wordsOf(body);
+    this.#put.run(id, words, tagsOf({ roomId, authorId, body, mentions }));
   }
 }

@@ -22,7 +22,7 @@ const WORD = new RegExp(
 /** No part of a Korean syllable. */
 const WHOLE_LETTER = new RegExp(String.raw`[[${UNSPACED}]--[\u1100-\u11ff]]`, "v");
 
-const ASCII = /^[\0-\x7f]*$/;
+export const ASCII = /^[\0-\x7f]*$/;
 /** Not to become letters, as ™ would. */
 const SYMBOLS = /\p{S}+/gu;
 /** Korean ones that stand alone, as in ㅠㅠ. Not to become syllables. */

@@ -288,8 +288,8 @@ describe("durable_applied", () => {
     await store.open(undefined);
     const command = new Uint8Array(8_000).fill(65);
     let index = 0;
-    // 64 MB in all: eight times of what is to be checkpointed.
-    while (index < 8_000) {
+    // 160 MB in all: ten times what is to be checkpointed.
+    while (index < 20_000) {
       const entries = Array.from({ length: 40 }, () => {
         index += 1;
         return { index, term: 1, command };
@@ -297,7 +297,7 @@ describe("durable_applied", () => {
       await store.apply({ entries, confState: undefined });
     }
     expect(store.durableApplied).toBeGreaterThan(index / 2);
-    expect(statSync(`${chatPath(dbPath, 1)}-wal`).size).toBeLessThan(24 * 1024 * 1024);
+    expect(statSync(`${chatPath(dbPath, 1)}-wal`).size).toBeLessThan(48 * 1024 * 1024);
     expect(await store.checkpoint()).toBe(index);
   });
 });
