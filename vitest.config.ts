@@ -24,7 +24,11 @@ export default defineConfig({
       {
         test: {
           name: "rules",
-          include: ["packages/*/{src,test}/**/*.test.ts", "apps/web/src/**/*.test.{ts,tsx}"],
+          include: [
+            "packages/*/{src,test}/**/*.test.ts",
+            "apps/web/src/**/*.test.{ts,tsx}",
+            "bench/**/*.test.ts",
+          ],
           exclude: [NODE_MODULES, WORLDS],
           setupFiles: "tests/harness/brief-properties.ts",
           // What all share is loaded once, which halves the processor time.

@@ -1,11 +1,13 @@
 // Clients of the public SDK for the benchmarks: each has a session of its own on some node; a few
 // accounts are shared among them, because registering costs an argon2id hash.
-import { ParleyClient } from "@parley/client";
+import { type Carrier, ParleyClient } from "@parley/client";
 import { grpcCarrier } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
-import type { Writers } from "./peers/contestant.ts";
+import { inTurn } from "./load.ts";
 
 const ACCOUNTS = 16;
+const DIALS_AT_ONCE = 64;
+const ONLINE_MS_MAX = 60_000;
 const PASSWORD = "benchmark-password";
 
 export interface Fleet {
@@ -13,14 +15,25 @@ export interface Fleet {
   readonly rooms: readonly number[];
 }
 
+export interface FleetOptions {
+  readonly accounts?: number;
+  readonly carrier?: Carrier;
+  /** What the first account needs beyond loopback. */
+  readonly setupToken?: string;
+}
+
 /** Registers the accounts and gives each a room that it writes to. */
-export async function prepareFleet(servers: readonly string[], prefix: string): Promise<Fleet> {
+export async function prepareFleet(
+  servers: readonly string[],
+  prefix: string,
+  { accounts = ACCOUNTS, carrier = grpcCarrier(), setupToken = "" }: FleetOptions = {},
+): Promise<Fleet> {
   const tokens: string[] = [];
   const rooms: number[] = [];
-  for (let at = 0; at < ACCOUNTS; at += 1) {
-    const client = new ParleyClient({ servers, carrier: grpcCarrier() });
+  for (let at = 0; at < accounts; at += 1) {
+    const client = new ParleyClient({ servers, carrier });
     await client.start();
-    await client.register({ username: `${prefix}-${at}`, password: PASSWORD });
+    await client.register({ username: `${prefix}-${at}`, password: PASSWORD, setupToken });
     const created = await client.call("createRoom", {
       name: `${prefix}-${at}`,
       visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC,
@@ -37,48 +50,27 @@ export interface Writer {
   readonly roomId: number;
 }
 
-/** `count` clients, online, spread over the nodes. */
+/** `count` clients, online, spread evenly over `servers`. Disposing of the list closes them. */
 export async function connectWriters(
   servers: readonly string[],
-  fleet: Fleet,
+  { tokens, rooms }: Fleet,
   count: number,
-): Promise<readonly Writer[]> {
+  carrier: Carrier = grpcCarrier(),
+): Promise<readonly Writer[] & AsyncDisposable> {
   const writers = Array.from({ length: count }, (_, at) => ({
-    client: new ParleyClient({
-      servers: [...servers.slice(at % servers.length), ...servers.slice(0, at % servers.length)],
-      carrier: grpcCarrier(),
-      token: fleet.tokens[at % ACCOUNTS],
-    }),
-    roomId: fleet.rooms[at % ACCOUNTS] ?? 0,
+    client: new ParleyClient({ servers: inTurn(servers, at), carrier, token: inTurn(tokens, at) }),
+    roomId: inTurn(rooms, at),
   }));
-  for (let at = 0; at < writers.length; at += 64) {
-    const batch = writers.slice(at, at + 64);
-    await Promise.all(
-      batch.map(async ({ client }) => {
-        await client.start();
-        await client.online();
-      }),
-    );
+  for (let at = 0; at < count; at += DIALS_AT_ONCE) {
+    const dials = writers.slice(at, at + DIALS_AT_ONCE).map(async ({ client }) => {
+      await client.start();
+      await client.online(AbortSignal.timeout(ONLINE_MS_MAX));
+    });
+    await Promise.all(dials);
   }
-  return writers;
+  return Object.assign(writers, { [Symbol.asyncDispose]: () => closeWriters(writers) });
 }
 
 export async function closeWriters(writers: readonly Writer[]): Promise<void> {
   await Promise.all(writers.map(({ client }) => client.close()));
-}
-
-/** Any number of writers over so many sessions. */
-export async function writersOf(
-  servers: readonly string[],
-  fleet: Fleet,
-  sessions: number,
-): Promise<Writers> {
-  const open = await connectWriters(servers, fleet, sessions);
-  return {
-    write: (writer, text) => {
-      const { client, roomId } = open[writer % open.length] as Writer;
-      return client.send(roomId, text);
-    },
-    close: () => closeWriters(open),
-  };
 }

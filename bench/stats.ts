@@ -1,5 +1,4 @@
-// Percentiles and CPU accounting for the benchmarks.
-import { readFileSync } from "node:fs";
+// Percentiles, and how figures are written.
 
 /** The value at or below which `share` (0–1) of the sorted samples lie. */
 export function percentile(sorted: readonly number[], share: number): number {
@@ -14,18 +13,34 @@ export function median(samples: readonly number[]): number {
   );
 }
 
-/** CPU seconds that a process has used, user and system, all threads (Linux). */
-export function cpuSeconds(pid: number): number {
-  try {
-    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-    return (Number(fields[11]) + Number(fields[12])) / 100;
-  } catch {
-    return 0;
-  }
+/** The median of one figure of each sample; NaN without samples. */
+export function medianOf<Sample>(
+  samples: readonly Sample[],
+  figure: (sample: Sample) => number,
+): number {
+  return median(samples.map(figure));
 }
 
-/** Rows as a Markdown table. */
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** Rounded, with commas between the thousands. */
+export function whole(value: number): string {
+  return Math.round(value).toLocaleString("en-US");
+}
+
+/** To two digits, for estimates. */
+export function roughly(value: number): string {
+  return whole(Number(value.toPrecision(2)));
+}
+
+/** Rows as a Markdown table, aligned as the formatter wants it. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [header, header.map(() => "---"), ...rows];
-  return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  const widths = header.map((title, at) =>
+    Math.max(3, title.length, ...rows.map((cells) => cells[at]?.length ?? 0)),
+  );
+  const lines = [header, widths.map((width) => "-".repeat(width)), ...rows];
+  const pad = (cell: string, at: number): string => cell.padEnd(widths[at] ?? 0);
+  return lines.map((cells) => `| ${cells.map(pad).join(" | ")} |`).join("\n");
 }

@@ -1,48 +1,24 @@
-// Who is compared: three nodes on this machine, asked for the same work.
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+// The work that Parley and its peers are given alike.
 
+/** A running cluster that stores texts. */
 export interface Contestant {
   /** With its version. */
   readonly name: string;
-  /** Of its servers. */
-  readonly pids: readonly number[];
-  /** So many writers, each with one write under way. */
+  /** Where a text is when it is acknowledged. */
+  readonly durability: string;
   connect(writers: number): Promise<Writers>;
-  stop(): Promise<void>;
+  /** The leader's place among the server processes, where that is known. */
+  leaderAt?(): Promise<number>;
 }
 
-export interface Writers {
-  /** Resolves when a majority has the text on disk. */
+/** A running cluster that passes texts on to everybody in one room. */
+export interface Broadcaster {
+  readonly name: string;
+  /** Connects so many listeners, spread over the nodes, and one writer. */
+  connect(listeners: number, onText: (text: string) => void): Promise<Writers>;
+}
+
+export interface Writers extends AsyncDisposable {
+  /** Resolves with the acknowledgement. */
   write(writer: number, text: string): Promise<unknown>;
-  close(): Promise<void>;
-}
-
-/** The server processes of one that is not Parley. They end with this process. */
-export class Servers {
-  readonly #running: ChildProcess[] = [];
-
-  start(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): void {
-    const child = spawn(command, args, { stdio: "ignore", env: { ...process.env, ...env } });
-    const end = () => child.kill("SIGKILL");
-    process.once("exit", end);
-    child.once("exit", () => process.off("exit", end));
-    child.once("error", (error) => console.error(`${command}: ${error.message}`));
-    this.#running.push(child);
-  }
-
-  get pids(): readonly number[] {
-    return this.#running.flatMap(({ pid }) => pid ?? []);
-  }
-
-  /** Nobody needs what they hold any more. */
-  async stop(): Promise<void> {
-    const ends = this.#running.map(async (child) => {
-      if (child.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
-      const ended = once(child, "exit");
-      child.kill("SIGKILL");
-      await ended;
-    });
-    await Promise.all(ends);
-  }
 }

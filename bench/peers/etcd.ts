@@ -1,44 +1,35 @@
-// etcd: each write puts a new key. It is answered once a majority has synced it, like a message of Parley.
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+// etcd: each write puts a new key.
 import { type ClientHttp2Session, connect } from "node:http2";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { joinBytes, lengthDelimitedField } from "@parley/protocol";
-import { until } from "../../tests/harness/dev-cluster.ts";
-import { freePort } from "../../tests/harness/joining.ts";
-import { type Contestant, Servers, type Writers } from "./contestant.ts";
+import { freePorts, NODES, type Servers } from "../servers.ts";
+import type { Contestant, Writers } from "./contestant.ts";
+import { versionOf } from "./packages.ts";
 
-const NODES = 3;
 const PUT = "/etcdserverpb.KV/Put";
-/** Of PutRequest. */
+/** Fields of PutRequest. */
 const [KEY, VALUE] = [1, 2];
 
-export async function startEtcd(): Promise<Contestant> {
-  const dir = mkdtempSync(join(tmpdir(), "parley-bench-etcd-"));
-  const ports = [];
-  for (let at = 0; at < 2 * NODES; at += 1) ports.push(await freePort());
-  const clients = ports.slice(0, NODES).map((port) => `http://127.0.0.1:${port}`);
-  const peers = ports.slice(NODES).map((port) => `http://127.0.0.1:${port}`);
+/** Three members with etcd's default settings. */
+export async function startEtcd(servers: Servers): Promise<Contestant> {
+  const urlOf = (port: number | undefined): string => `http://127.0.0.1:${port}`;
+  const ports = await freePorts(NODES);
+  const peers = (await freePorts(NODES)).map(urlOf);
   const cluster = peers.map((url, at) => `n${at}=${url}`).join(",");
-  const servers = new Servers();
   for (const [at, peer] of peers.entries()) {
-    const client = clients[at] ?? "";
+    const client = urlOf(ports[at]);
     servers.start("etcd", [
-      ...["--name", `n${at}`, "--data-dir", join(dir, `n${at}`), "--initial-cluster", cluster],
+      ...["--name", `n${at}`, "--data-dir", join(servers.dir, `n${at}`)],
       ...["--listen-client-urls", client, "--advertise-client-urls", client],
       ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer],
+      ...["--initial-cluster", cluster],
     ]);
   }
-  const version = execFileSync("etcd", ["--version"], { encoding: "utf8" });
+  await servers.listening(ports);
   return {
-    name: `etcd ${/\d+\.\d+\.\d+/.exec(version)?.[0]}`,
-    pids: servers.pids,
-    connect: () => connectWriters(clients),
-    stop: async () => {
-      await servers.stop();
-      rmSync(dir, { recursive: true, force: true });
-    },
+    name: `etcd ${versionOf("etcd")}`,
+    durability: "synced on 2 of 3",
+    connect: () => connectWriters(ports.map(urlOf)),
   };
 }
 
@@ -53,15 +44,11 @@ async function connectWriters(urls: readonly string[]): Promise<Writers> {
     const key = lengthDelimitedField(KEY, Buffer.from(`${run}/${count}`));
     await call(session, joinBytes([key, lengthDelimitedField(VALUE, Buffer.from(text))]));
   };
-  const answers = (writer: number) =>
-    write(writer, "").then(
-      () => true,
-      () => false,
-    );
-  for (const at of sessions.keys()) await until(() => answers(at), "etcd to answer");
+  // A member answers once there is a leader.
+  for (const at of sessions.keys()) await write(at, "");
   return {
     write,
-    close: async () => {
+    [Symbol.asyncDispose]: async () => {
       for (const session of sessions) session.destroy();
     },
   };

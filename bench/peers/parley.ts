@@ -1,30 +1,57 @@
 // Parley through its own SDK.
-import { readFileSync } from "node:fs";
-import { DevCluster } from "../../tests/harness/dev-cluster.ts";
-import { prepareFleet, writersOf } from "../fleet.ts";
-import type { Contestant } from "./contestant.ts";
+import type { SubscriptionItem } from "@parley/client";
+import { VERSION } from "../../apps/parley/src/version.ts";
+import { statusOf } from "../../tests/harness/status.ts";
+import { Cluster } from "../cluster.ts";
+import { closeWriters, connectWriters, prepareFleet, type Writer } from "../fleet.ts";
+import { inTurn } from "../load.ts";
+import { NODES, type Servers } from "../servers.ts";
+import type { Broadcaster, Contestant, Writers } from "./contestant.ts";
 
-const NODES = 3;
-const PACKAGE = new URL("../../apps/parley/package.json", import.meta.url);
-
-/** Three sessions carry all writers, as the other clients' connections do. */
-export function startParley(): Promise<Contestant> {
-  return start("", () => NODES);
-}
-
-/** Each writer has a session, as people have. */
-export function startParleyForPeople(): Promise<Contestant> {
-  return start(", a session for each writer", (writers) => writers);
-}
-
-async function start(how: string, sessionsFor: (writers: number) => number): Promise<Contestant> {
-  const cluster = await DevCluster.start(NODES);
-  const fleet = await prepareFleet(cluster.addresses, "bench");
-  const { version } = JSON.parse(readFileSync(PACKAGE, "utf8"));
+/** `shared`: a session on each node carries all writers. `sdk`: each writer has its own. */
+export async function startParley(
+  servers: Servers,
+  program: string,
+  mode: "shared" | "sdk",
+): Promise<Contestant> {
+  const cluster = await Cluster.start(servers, { program });
+  const { addresses } = cluster;
+  const isShared = mode === "shared";
+  const fleet = await prepareFleet(addresses, "bench", isShared ? { accounts: NODES } : {});
   return {
-    name: `Parley ${version}${how}`,
-    pids: cluster.nodes.flatMap(({ pid }) => pid ?? []),
-    connect: (writers) => writersOf(cluster.addresses, fleet, sessionsFor(writers)),
-    stop: () => cluster.destroy(),
+    name: `Parley ${VERSION}, ${mode}`,
+    durability: "synced on 2 of 3",
+    connect: async (count) =>
+      writersOver(await connectWriters(addresses, fleet, isShared ? NODES : count)),
+    leaderAt: async () => cluster.ids.indexOf((await statusOf(cluster.grpc(1)))?.leaderId ?? 0),
+  };
+}
+
+/** One room. The listeners are sessions of the writer's account. */
+export async function startParleyRoom(servers: Servers, program: string): Promise<Broadcaster> {
+  const { addresses } = await Cluster.start(servers, { program });
+  const fleet = await prepareFleet(addresses, "bench", { accounts: 1 });
+  return {
+    name: `Parley ${VERSION}`,
+    connect: async (listeners, onText) => {
+      const sessions = await connectWriters(addresses, fleet, 1 + listeners);
+      const onItem = (item: SubscriptionItem): void => {
+        if (item.kind === "resync" || item.event.event?.$case !== "message") return;
+        onText(item.event.event.value.body);
+      };
+      for (const { client } of sessions.slice(1)) client.subscribe({ afterRevision: 0, onItem });
+      return writersOver(sessions);
+    },
+  };
+}
+
+/** Any number of writers over these sessions. */
+export function writersOver(sessions: readonly Writer[]): Writers {
+  return {
+    write: (writer, text) => {
+      const { client, roomId } = inTurn(sessions, writer);
+      return client.send(roomId, text);
+    },
+    [Symbol.asyncDispose]: () => closeWriters(sessions),
   };
 }

@@ -1,0 +1,128 @@
+// Three nodes of Parley, each started by `parley server` as an operator would.
+import { type ChildProcess, execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Machines } from "../tests/harness/machines.ts";
+import { inTurn } from "./load.ts";
+import { freePorts, NODES, type Servers } from "./servers.ts";
+
+const PROBE = new URL("probe.mjs", import.meta.url).href;
+/** A few accounts write for everybody. This is the only limit that is not at its default. */
+const LIMITS = "limits: {sends_per_second: 1000000, sends_burst: 1000000}";
+const HTTP_OFFSET = 1_000;
+
+export interface ClusterOptions {
+  readonly program: string;
+  readonly tls?: boolean;
+  /** Node N runs on machine N. By default all are on loopback. */
+  readonly machines?: Machines | undefined;
+}
+
+export class Cluster {
+  readonly ids: readonly number[] = Array.from({ length: NODES }, (_, at) => at + 1);
+  readonly #servers: Servers;
+  readonly #options: ClusterOptions;
+  readonly #ports: readonly number[];
+  readonly #config: string;
+  readonly #nodes: ChildProcess[] = [];
+
+  /** Resolves when the nodes listen. Clients wait for a leader by themselves. */
+  static async start(servers: Servers, options: ClusterOptions): Promise<Cluster> {
+    const ports = await freePorts(NODES);
+    const cluster = new Cluster(servers, options, ports);
+    if (options.tls === true) cluster.#certify();
+    for (const id of cluster.ids) cluster.start(id);
+    if (options.machines === undefined) await servers.listening(ports);
+    else await servers.until("the set-up token", () => cluster.setupToken !== "");
+    return cluster;
+  }
+
+  private constructor(servers: Servers, options: ClusterOptions, ports: readonly number[]) {
+    this.#servers = servers;
+    this.#options = options;
+    this.#ports = ports;
+    const nodes = this.ids.map((id) => ({ id, ...this.#place(id), db_path: `n${id}/parley.db` }));
+    // Machines are not on loopback, but their switch is connected to nothing else.
+    const insecure = `insecure: ${options.machines !== undefined}`;
+    this.#config = servers.file("cluster.yaml", [
+      `nodes: ${JSON.stringify(nodes)}`,
+      LIMITS,
+      insecure,
+    ]);
+  }
+
+  get addresses(): readonly string[] {
+    return this.ids.map((id) => this.grpc(id));
+  }
+
+  /** Empty on loopback, where none is needed. */
+  get setupToken(): string {
+    return /--setup-token (\S+)/.exec(this.#servers.output)?.[1] ?? "";
+  }
+
+  /** The authority's certificate, of a cluster with TLS. */
+  get ca(): string {
+    return readFileSync(join(this.#servers.dir, "certs/ca.crt"), "utf8");
+  }
+
+  grpc(id: number): string {
+    const { host, port } = this.#place(id);
+    return `${host}:${port}`;
+  }
+
+  http(id: number): string {
+    const { host, port } = this.#place(id);
+    return `${host}:${port + HTTP_OFFSET}`;
+  }
+
+  start(id: number): void {
+    const { program, machines } = this.#options;
+    const args = ["--import", PROBE, program, "server", "--id", `${id}`, "--config", this.#config];
+    const [command, rest] = machines?.command(id, args) ?? [process.execPath, args];
+    this.#nodes[id - 1] = this.#servers.start(command, rest);
+  }
+
+  /** Resolves when the node says that clients can use it. On loopback, without TLS. */
+  ready(id: number): Promise<void> {
+    const url = `http://${this.http(id)}/readyz`;
+    return this.#servers.until(url, () =>
+      fetch(url).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
+  }
+
+  kill(id: number): Promise<void> {
+    return this.#servers.kill(inTurn(this.#nodes, id - 1));
+  }
+
+  /** The longest time between two turns of the node's loop, in the window that begins now. */
+  longestStallMs(id: number, windowMs: number): Promise<number> {
+    return this.#ask(id, { kind: "stall", windowMs });
+  }
+
+  /** After a full garbage collection. */
+  memory(id: number): Promise<NodeJS.MemoryUsage> {
+    return this.#ask(id, { kind: "memory" });
+  }
+
+  async #ask<Answer>(id: number, question: object): Promise<Answer> {
+    const node = inTurn(this.#nodes, id - 1);
+    node.send(question);
+    const [answer] = await once(node, "message");
+    return answer;
+  }
+
+  #place(id: number): { host: string; port: number } {
+    const host = this.#options.machines === undefined ? "127.0.0.1" : Machines.address(id);
+    return { host, port: inTurn(this.#ports, id - 1) };
+  }
+
+  #certify(): void {
+    const certs = [this.#options.program, "certs"];
+    execFileSync(process.execPath, [...certs, "init", "--dir", join(this.#servers.dir, "certs")]);
+    execFileSync(process.execPath, [...certs, "node", "--config", this.#config]);
+  }
+}

@@ -1,0 +1,95 @@
+// The command line of `npm run bench`.
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { ROOT } from "./pages.ts";
+import { install, isInstalled, PEERS, type Peer } from "./peers/packages.ts";
+
+export interface Options {
+  readonly parts: readonly string[];
+  /** Those that were asked for and are installed. */
+  readonly peers: readonly Peer[];
+  /** The `parley` command whose servers are measured. */
+  readonly program: string;
+  /** Numbers of writers, ascending. */
+  readonly writers: readonly number[];
+  readonly rounds: number;
+  /** The length of one measurement. Warm-ups and long measurements are multiples of it. */
+  readonly windowMs: number;
+  readonly failovers: number;
+  readonly sessions: number;
+  readonly messages: number;
+  readonly writesDocs: boolean;
+}
+
+const FLAGS = {
+  peers: { type: "string" },
+  only: { type: "string" },
+  install: { type: "boolean", default: false },
+  quick: { type: "boolean", default: false },
+  print: { type: "boolean", default: false },
+  checkout: { type: "string" },
+  writers: { type: "string" },
+  rounds: { type: "string", default: "3" },
+  seconds: { type: "string", default: "3" },
+  failovers: { type: "string", default: "20" },
+  sessions: { type: "string", default: "1000" },
+  messages: { type: "string", default: "1000000" },
+} as const;
+
+/** Installs the peers if told to. Ends the process with a sentence when an option is wrong. */
+export function readOptions(parts: readonly string[]): Options {
+  try {
+    return parse(parts);
+  } catch (cause) {
+    console.error(`${(cause as Error).message}\nThe options are listed in docs/performance.md.`);
+    process.exit(2);
+  }
+}
+
+function parse(parts: readonly string[]): Options {
+  const { values } = parseArgs({ options: FLAGS });
+  const { quick, checkout } = values;
+  const program = resolve(checkout ?? ROOT, "apps/parley/bin/parley.mjs");
+  if (!existsSync(program)) throw new Error(`${checkout} is no checkout of Parley.`);
+  const writers = (values.writers ?? (quick ? "16,256" : "1,16,256,1024")).split(",");
+  return {
+    parts: chosen(values.only ?? (quick ? "sends" : undefined), parts),
+    program,
+    writers: writers.map((text) => count("writers", text)).sort((a, b) => a - b),
+    rounds: count("rounds", values.rounds),
+    windowMs: count("seconds", values.seconds) * 1_000,
+    failovers: count("failovers", values.failovers),
+    sessions: count("sessions", values.sessions),
+    messages: count("messages", values.messages),
+    writesDocs: !quick && !values.print && checkout === undefined,
+    peers: available(chosen(values.peers ?? (quick ? "etcd" : undefined), PEERS), values.install),
+  };
+}
+
+function available(peers: readonly Peer[], mayInstall: boolean): readonly Peer[] {
+  const missing = peers.filter((peer) => !isInstalled(peer));
+  if (missing.length === 0) return peers;
+  if (mayInstall) install(missing);
+  else console.error(`Not installed, so left out: ${missing.join(", ")}. --install adds them.`);
+  return peers.filter(isInstalled);
+}
+
+/** Without a list, all that are known. */
+function chosen<Name extends string>(
+  list: string | undefined,
+  known: readonly Name[],
+): readonly Name[] {
+  if (list === undefined) return known;
+  if (list === "none") return [];
+  return list.split(",").map((text) => {
+    const name = known.find((one) => one === text);
+    if (name === undefined) throw new Error(`"${text}" is not one of ${known.join(", ")}.`);
+    return name;
+  });
+}
+
+function count(flag: string, text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new Error(`--${flag} takes a whole number above 0, not "${text}".`);
+}

@@ -1,0 +1,24 @@
+// The generated parts of the pages under docs/.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Plot, svgOf } from "./plot.ts";
+
+export const ROOT = fileURLToPath(new URL("..", import.meta.url));
+
+type Page = "performance" | "scaling";
+
+/** Replaces what stands between `<!-- section -->` and `<!-- /section -->`. */
+export function writeSection(page: Page, section: string, markdown: string): void {
+  const path = join(ROOT, `docs/${page}.md`);
+  const text = readFileSync(path, "utf8");
+  const opening = `<!-- ${section} -->`;
+  const [from, to] = [text.indexOf(opening), text.indexOf(`<!-- /${section} -->`)];
+  if (from < 0 || to < from) throw new Error(`${path} has no markers for "${section}"`);
+  writeFileSync(path, `${text.slice(0, from)}${opening}\n\n${markdown}\n\n${text.slice(to)}`);
+}
+
+/** Each page has one plot, which bears its name. */
+export function writePlot(page: Page, plot: Plot): void {
+  writeFileSync(join(ROOT, `docs/images/${page}.svg`), svgOf(plot));
+}

@@ -1,0 +1,71 @@
+// A cluster under pressure: how long its loops stand still at full load, and what it gets done
+// when it is offered three times what it can take.
+import { Cluster } from "../cluster.ts";
+import { connectWriters, type Fleet, prepareFleet } from "../fleet.ts";
+import { closedLoop, inTurn, openLoop, perSecondSince, TEXTS } from "../load.ts";
+import type { Options } from "../options.ts";
+import { writersOver } from "../peers/parley.ts";
+import { NODES, Servers } from "../servers.ts";
+import { table, whole } from "../stats.ts";
+import type { Report } from "./part.ts";
+
+/** The SDK has 1,024 sends under way at most. So many sessions exceed what three nodes admit. */
+const SESSIONS = 64;
+const OVERLOAD = 3;
+/** The best of these is the peak. One that is taken too low would flatter the ratio. */
+const PEAK_WRITERS = [1_024, 2_048, 4_096];
+
+export async function overload({ program, windowMs }: Options): Promise<Report> {
+  await using servers = new Servers();
+  const cluster = await Cluster.start(servers, { program });
+  const fleet = await prepareFleet(cluster.addresses, "bench");
+  const stalls = await stallsTable(cluster, fleet, windowMs);
+  return { sections: { stalls, overload: await floodTable(cluster, fleet, windowMs) } };
+}
+
+async function stallsTable(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<string> {
+  await using writers = writersOver(await connectWriters(cluster.addresses, fleet, NODES));
+  await closedLoop(writers, { count: 256, warmUpMs: 2 * windowMs, windowMs: 0 });
+  const longMs = 4 * windowMs;
+  const [{ perSecond }, ...stallsMs] = await Promise.all([
+    closedLoop(writers, { count: 256, warmUpMs: 0, windowMs: longMs }),
+    ...cluster.ids.map((id) => cluster.longestStallMs(id, longMs)),
+  ]);
+  return table(
+    ["messages meanwhile", "longest stall of each node, ms", "of any, ms"],
+    [
+      [
+        whole((perSecond * longMs) / 1_000),
+        stallsMs.map(whole).join(" / "),
+        `**${whole(Math.max(...stallsMs))}**`,
+      ],
+    ],
+  );
+}
+
+async function floodTable(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<string> {
+  await using writers = writersOver(await connectWriters(cluster.addresses, fleet, SESSIONS));
+  let peak = 0;
+  for (const count of PEAK_WRITERS) {
+    const { perSecond } = await closedLoop(writers, { count, warmUpMs: windowMs / 2, windowMs });
+    peak = Math.max(peak, perSecond);
+  }
+  let [acknowledged, refused] = [0, 0];
+  const write = (turn: number): void => {
+    writers.write(turn, inTurn(TEXTS, turn)).then(
+      () => acknowledged++,
+      () => refused++,
+    );
+  };
+  // The queues fill first.
+  await openLoop(OVERLOAD * peak, windowMs, write);
+  [acknowledged, refused] = [0, 0];
+  const beganMs = performance.now();
+  const offered = await openLoop(OVERLOAD * peak, 2 * windowMs, write);
+  const rates = [offered, refused, acknowledged].map((count) => perSecondSince(beganMs, count));
+  const ratio = perSecondSince(beganMs, acknowledged) / peak;
+  return table(
+    ["peak, a second", "offered", "refused", "acknowledged", "acknowledged : peak"],
+    [[whole(peak), ...rates.map(whole), `**${ratio.toFixed(2)}**`]],
+  );
+}

@@ -1,0 +1,15 @@
+// What every part of the benchmark is.
+import type { Options } from "../options.ts";
+import type { Plot } from "../plot.ts";
+import type { Costs } from "../scaling/costs.ts";
+
+/** Starts its own clusters, measures, and ends them. */
+export type Part = (options: Options) => Promise<Report>;
+
+export interface Report {
+  /** Markdown, by the name of its markers in docs/performance.md. */
+  readonly sections: Readonly<Record<string, string>>;
+  readonly plot?: Plot;
+  /** For the model of growth. */
+  readonly costs?: Partial<Costs>;
+}

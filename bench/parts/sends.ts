@@ -1,0 +1,149 @@
+// Durable sends a second, by Parley and its peers. They take turns, each on a new cluster, because
+// a machine's minutes differ.
+import { total } from "../cpu.ts";
+import { closedLoop } from "../load.ts";
+import type { Options } from "../options.ts";
+import type { Contestant } from "../peers/contestant.ts";
+import { startEjabberd } from "../peers/ejabberd.ts";
+import { startEtcd } from "../peers/etcd.ts";
+import { startParley } from "../peers/parley.ts";
+import { startRabbitMq } from "../peers/rabbitmq.ts";
+import type { Plot } from "../plot.ts";
+import { Servers } from "../servers.ts";
+import { medianOf, sum, table, whole } from "../stats.ts";
+import type { Report } from "./part.ts";
+import { costsOf, type Sample, threadsTable } from "./threads.ts";
+
+/** The number of writers at which latency and processor time are told. */
+const BUSY = 256;
+
+interface Entrant {
+  readonly id: string;
+  start(servers: Servers, program: string): Promise<Contestant>;
+  /** Leaves out numbers of writers that would take time and show nothing new. */
+  skips?(writers: number): boolean;
+}
+
+const OURS: readonly Entrant[] = [
+  { id: "shared", start: (servers, program) => startParley(servers, program, "shared") },
+  {
+    id: "sdk",
+    start: (servers, program) => startParley(servers, program, "sdk"),
+    skips: (writers) => writers < BUSY,
+  },
+];
+const THEIRS: readonly Entrant[] = [
+  { id: "etcd", start: startEtcd },
+  { id: "rabbitmq", start: startRabbitMq },
+  { id: "ejabberd", start: startEjabberd, skips: (writers) => writers === 1 || writers > BUSY },
+];
+
+/** One contestant's samples, of all rounds. */
+interface Series extends Pick<Contestant, "name" | "durability"> {
+  readonly samples: readonly Sample[];
+}
+
+export async function sends(options: Options): Promise<Report> {
+  const entrants = [
+    ...OURS,
+    ...THEIRS.filter(({ id }) => options.peers.some((peer) => peer === id)),
+  ];
+  const results = new Map<string, Series>();
+  for (let round = 0; round < options.rounds; round += 1) {
+    for (const entrant of entrants) {
+      const series = await measure(entrant, options);
+      const samples = [...(results.get(entrant.id)?.samples ?? []), ...series.samples];
+      if (samples.length > 0) results.set(entrant.id, { ...series, samples });
+    }
+  }
+  const all = [...results.values()];
+  const rates = ratesTable(results, options);
+  const plot = plotOf(all, options.writers);
+  if (!options.writers.includes(BUSY)) return { sections: { sends: rates }, plot };
+  const [shared, sdk] = [at(results.get("shared"), BUSY), at(results.get("sdk"), BUSY)];
+  return {
+    sections: { sends: `${rates}\n\n${busyTable(all)}`, threads: threadsTable(shared, sdk) },
+    plot,
+    costs: costsOf(shared, sdk),
+  };
+}
+
+/** The most writers come first, after a long warm-up: by then the hot code is compiled. */
+async function measure({ start, skips }: Entrant, options: Options): Promise<Series> {
+  const { windowMs } = options;
+  await using servers = new Servers();
+  const { name, durability, connect, leaderAt } = await start(servers, options.program);
+  const pids = [process.pid, ...servers.pids];
+  const samples: Sample[] = [];
+  for (const count of options.writers.toReversed()) {
+    if (skips?.(count)) continue;
+    await using writers = await connect(count);
+    const warmUpMs = samples.length === 0 ? 2 * windowMs : windowMs / 3;
+    const result = await closedLoop(writers, { count, warmUpMs, windowMs, pids });
+    console.error(`${name}, ${count} at once: ${whole(result.perSecond)} a second`);
+    samples.push({ ...result, writers: count, leaderAt: await leaderAt?.() });
+  }
+  return { name, durability, samples };
+}
+
+function at(series: Series | undefined, count: number): readonly Sample[] {
+  return series?.samples.filter(({ writers }) => writers === count) ?? [];
+}
+
+/** NaN where it was not measured. */
+function rate(series: Series | undefined, count: number): number {
+  return medianOf(at(series, count), ({ perSecond }) => perSecond);
+}
+
+function ratesTable(results: ReadonlyMap<string, Series>, { writers, rounds }: Options): string {
+  const cells = (figure: (count: number) => number, write: (value: number) => string): string[] =>
+    writers.map(figure).map((value) => (Number.isNaN(value) ? "–" : write(value)));
+  const rows = [...results.values()].map((series) => [
+    series.name,
+    series.durability,
+    ...cells((count) => rate(series, count), whole),
+  ]);
+  for (const { id } of OURS) {
+    for (const peer of THEIRS.flatMap((entrant) => results.get(entrant.id) ?? [])) {
+      const ratio = (count: number): number => rate(results.get(id), count) / rate(peer, count);
+      rows.push([
+        `${id} : ${peer.name}`,
+        "",
+        ...cells(ratio, (value) => `**${value.toFixed(2)}**`),
+      ]);
+    }
+  }
+  const counts = writers.map((count) => (count === 1 ? "1 writer" : `${whole(count)} writers`));
+  return table([`sends a second, median of ${rounds}`, "acknowledged when", ...counts], rows);
+}
+
+function busyTable(all: readonly Series[]): string {
+  const rows = all.map((series) => {
+    const samples = at(series, BUSY);
+    return [
+      series.name,
+      medianOf(samples, ({ p50Ms }) => p50Ms).toFixed(1),
+      medianOf(samples, ({ p99Ms }) => p99Ms).toFixed(1),
+      medianOf(samples, ({ p50Ms, p99Ms }) => p99Ms / p50Ms).toFixed(1),
+      whole(medianOf(samples, ({ cpu, perSecond }) => total(cpu, "all") / perSecond)),
+      whole(sum(series.samples.map(({ errors }) => errors))),
+    ];
+  });
+  const latency = ["p50, ms", "p99, ms", "p99 : p50"];
+  return table(
+    [`${BUSY} writers`, ...latency, "processor time a send, µs", "errors at any load"],
+    rows,
+  );
+}
+
+function plotOf(all: readonly Series[], writers: readonly number[]): Plot {
+  return {
+    title: "Durable sends a second",
+    xLabel: "writers",
+    xTicks: writers,
+    lines: all.map((series) => ({
+      name: series.name,
+      points: writers.map((x) => ({ x, y: rate(series, x) })).filter(({ y }) => !Number.isNaN(y)),
+    })),
+  };
+}

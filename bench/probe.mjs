@@ -1,0 +1,26 @@
+// Loaded into each node with `--import`. It tells the benchmark what cannot be seen from outside,
+// and does nothing until asked. Plain JavaScript: stripping types would slow the node's start.
+import { monitorEventLoopDelay } from "node:perf_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+
+const answers = {
+  async stall({ windowMs }) {
+    const delay = monitorEventLoopDelay({ resolution: 1 });
+    delay.enable();
+    await sleep(windowMs);
+    delay.disable();
+    return delay.max / 1e6;
+  },
+  async memory() {
+    setFlagsFromString("--expose-gc");
+    runInNewContext("gc")({ type: "major", execution: "sync", flavor: "last-resort" });
+    // Freed pages go back to the system from another thread.
+    await sleep(100);
+    return process.memoryUsage();
+  },
+};
+
+process.on("message", async (question) => process.send(await answers[question.kind](question)));
+process.channel?.unref();

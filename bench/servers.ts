@@ -1,0 +1,108 @@
+// The server processes of one cluster and the folder of their data. Both go when the cluster is
+// disposed of, or with this process.
+import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "../tests/harness/joining.ts";
+
+export const NODES = 3;
+const WAIT_MS_MAX = 120_000;
+const POLL_MS = 20;
+
+export class Servers implements AsyncDisposable {
+  readonly dir = mkdtempSync(join(tmpdir(), "parley-bench-"));
+  readonly #log = join(this.dir, "output.log");
+  readonly #running = new Set<ChildProcess>();
+
+  readonly #remove = (): void => {
+    for (const child of this.#running) child.kill("SIGKILL");
+    rmSync(this.dir, { recursive: true, force: true, maxRetries: 5 });
+  };
+
+  constructor() {
+    process.once("exit", this.#remove);
+  }
+
+  /** Of those that run, in the order of their starts. */
+  get pids(): readonly number[] {
+    return [...this.#running].flatMap(({ pid }) => pid ?? []);
+  }
+
+  /** All that they have printed. */
+  get output(): string {
+    return readFileSync(this.#log, "utf8");
+  }
+
+  /** Writes a file into the folder and returns its path. */
+  file(name: string, lines: readonly string[]): string {
+    const path = join(this.dir, name);
+    writeFileSync(path, `${lines.join("\n")}\n`, { mode: 0o600 });
+    return path;
+  }
+
+  /** A Node process also gets a channel for messages. */
+  start(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): ChildProcess {
+    const log = openSync(this.#log, "a");
+    const stdio: StdioOptions = [
+      "ignore",
+      log,
+      log,
+      command === process.execPath ? "ipc" : "ignore",
+    ];
+    const child = spawn(command, args, { cwd: this.dir, stdio, env: { ...process.env, ...env } });
+    closeSync(log);
+    this.#running.add(child);
+    child.once("close", () => this.#running.delete(child));
+    child.on("error", (error) => console.error(`${command}: ${error.message}`));
+    return child;
+  }
+
+  /** `kill -9`; resolves when the process is gone. */
+  async kill(child: ChildProcess): Promise<void> {
+    if (!this.#running.has(child)) return;
+    child.kill("SIGKILL");
+    await once(child, "close");
+  }
+
+  /** Waits for the condition. After two minutes it throws, with the servers' last words. */
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const deadlineMs = performance.now() + WAIT_MS_MAX;
+    while (!(await condition())) {
+      if (performance.now() > deadlineMs || this.#running.size === 0) {
+        throw new Error(`waited in vain for ${what}:\n${this.output.slice(-3_000)}`);
+      }
+      await sleep(POLL_MS);
+    }
+  }
+
+  async listening(ports: readonly number[]): Promise<void> {
+    for (const port of ports) await this.until(`port ${port}`, () => isListening(port));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#running].map((child) => this.kill(child)));
+    process.off("exit", this.#remove);
+    this.#remove();
+  }
+}
+
+/** On loopback. The port 1000 above each is free as well. */
+export async function freePorts(count: number): Promise<number[]> {
+  const ports: number[] = [];
+  while (ports.length < count) ports.push(await freePort());
+  return ports;
+}
+
+function isListening(port: number): Promise<boolean> {
+  const socket = connect(port, "127.0.0.1");
+  return once(socket, "connect")
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}
