@@ -8,10 +8,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../tests/harness/joining.ts";
+import { total, watchCpu } from "./cpu.ts";
 
 export const NODES = 3;
 const WAIT_MS_MAX = 120_000;
 const POLL_MS = 20;
+/** Servers that together use less processor time a second are idle. */
+const QUIET_US = 300_000;
 
 export class Servers implements AsyncDisposable {
   readonly dir = mkdtempSync(join(tmpdir(), "parley-bench-"));
@@ -81,6 +84,15 @@ export class Servers implements AsyncDisposable {
 
   async listening(ports: readonly number[]): Promise<void> {
     for (const port of ports) await this.until(`port ${port}`, () => isListening(port));
+  }
+
+  /** Waits until they have done what they put off under load, such as indexing. */
+  quiet(): Promise<void> {
+    return this.until("the servers to rest", async () => {
+      const usage = watchCpu(this.pids);
+      await sleep(400);
+      return total(usage(), "all") < QUIET_US;
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

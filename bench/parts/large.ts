@@ -1,8 +1,6 @@
 // A large chat against a small one. Both are filled through the SDK, started anew, and then asked
 // in turn, one request at a time.
-import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../cluster.ts";
-import { total, watchCpu } from "../cpu.ts";
 import { connectWriters, type Fleet, prepareFleet, type Writer } from "../fleet.ts";
 import { inTurn, TEXTS } from "../load.ts";
 import type { Options } from "../options.ts";
@@ -14,8 +12,6 @@ import type { Report } from "./part.ts";
 
 const SMALL = 10_000;
 const FILLERS = 3_000;
-/** Three nodes that use less processor time a second have nothing left to index. */
-const QUIET_US = 250_000;
 
 interface Chat extends Writer, AsyncDisposable {
   /** In the room of this session. */
@@ -58,13 +54,13 @@ async function prepare(servers: Servers, program: string, messages: number): Pro
   const cluster = await Cluster.start(servers, { program });
   const fleet = await prepareFleet(cluster.addresses, "bench", { accounts: NODES });
   await fill(cluster, fleet, messages);
-  await quiet(servers);
+  await servers.quiet();
   const startsMs: number[] = [];
   for (const id of cluster.ids) {
     await cluster.kill(id);
     startsMs.push(await timeMs(() => startAndRead(cluster, fleet, id)));
   }
-  await quiet(servers);
+  await servers.quiet();
   // Both chats are asked at their leaders, or one send would have a longer way than the other.
   await using scouts = await connectWriters(cluster.addresses, fleet, 1);
   const leader = cluster.grpc(inTurn(scouts, 0).client.state.leaderId);
@@ -84,14 +80,6 @@ async function fill(cluster: Cluster, fleet: Fleet, messages: number): Promise<v
     while (sent < messages) await writers.write(sent++, textOfWords(2 + Math.floor(random() * 19)));
   });
   await Promise.all(loops);
-}
-
-function quiet(servers: Servers): Promise<void> {
-  return servers.until("the nodes to rest", async () => {
-    const usage = watchCpu(servers.pids);
-    await sleep(500);
-    return total(usage(), "all") < QUIET_US;
-  });
 }
 
 async function startAndRead(cluster: Cluster, fleet: Fleet, id: number): Promise<void> {

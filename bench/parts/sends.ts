@@ -77,6 +77,9 @@ async function measure({ start, skips }: Entrant, options: Options): Promise<Ser
   const samples: Sample[] = [];
   for (const count of options.writers.toReversed()) {
     if (skips?.(count)) continue;
+    // A light load must not pay for a heavy one. Heavy ones inherit the backlog, as they would if
+    // they lasted.
+    if (count < BUSY) await servers.quiet();
     await using writers = await connect(count);
     const warmUpMs = samples.length === 0 ? 2 * windowMs : windowMs / 3;
     const result = await closedLoop(writers, { count, warmUpMs, windowMs, pids });

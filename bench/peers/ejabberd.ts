@@ -25,7 +25,9 @@ export async function startEjabberd(servers: Servers): Promise<Contestant> {
     "loglevel: error",
     "sql_type: sqlite",
     `sql_database: ${join(servers.dir, "archive.db")}`,
-    "modules: {mod_mam: {db_type: sql}, mod_muc: {default_room_options: {mam: true}}}",
+    "modules:",
+    "  mod_mam: {db_type: sql, clear_archive_on_room_destroy: false}",
+    "  mod_muc: {default_room_options: {mam: true}}",
   ]);
   servers.start("erl", ["-noinput", "-s", "ejabberd"], {
     HOME: servers.dir,
