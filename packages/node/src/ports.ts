@@ -231,7 +231,7 @@ export interface OutgoingLinkEvents {
 }
 
 export interface OutgoingLink {
-  /** Queues an encoded PeerFrame in order; false = the backlog is full and the frame was dropped. */
+  /** After `onOpen`: queues a frame in order. False = the backlog is full, and it was dropped. */
   send(frame: Uint8Array): boolean;
   close(): void;
 }

@@ -36,11 +36,11 @@ async function relayTo(port: number): Promise<{ readonly address: string; mute()
   };
 }
 
-test("a peer on a long way gets on with megabytes before it hears that the first were read", async () => {
+test("a copy on a long way gets on with megabytes before it hears that the first were read", async () => {
   widenWindows();
   const transport = new GrpcPeerTransport();
   let bytesRead = 0;
-  transport.listen((link) => ({
+  transport.listenForCopies((link) => ({
     onFrame: (frame) => {
       bytesRead += frame.length;
       link.send(frame.subarray(0, 1));
@@ -50,8 +50,8 @@ test("a peer on a long way gets on with megabytes before it hears that the first
   const server = new Server();
   cleanUp.push(() => server.forceShutdown());
   const none = () => {};
-  const peer = (call: PeerCall) => transport.onCall(call, "peer");
-  server.addService(rawService(RaftService), { peer, installCopy: none });
+  const installCopy = (call: PeerCall) => transport.onCall(call, "installCopy");
+  server.addService(rawService(RaftService), { peer: none, installCopy });
   const port = await new Promise<number>((resolve) => {
     const credentials = ServerCredentials.createInsecure();
     server.bindAsync("127.0.0.1:0", credentials, (_, bound) => resolve(bound));
@@ -59,7 +59,7 @@ test("a peer on a long way gets on with megabytes before it hears that the first
   const relay = await relayTo(port);
   let answers = 0;
   const events = { onOpen: none, onFrame: () => (answers += 1), onEnd: none, onDrain: none };
-  const link = transport.dial(relay.address, events);
+  const link = transport.dialCopy(relay.address, events);
   cleanUp.push(() => link.close());
   link.send(Buffer.alloc(1));
   await eventually("an answer", () => answers === 1);

@@ -13,7 +13,7 @@ import { isLoopback } from "../config/addresses.ts";
 import { systemClock } from "../platform/clock.ts";
 import { callerCertificate } from "../tls/caller.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import { judgePreface } from "./preface.ts";
+import { judgePreface, PEER_PREFACE } from "./preface.ts";
 import { isOwnSocket } from "./socket-owner.ts";
 
 export interface GateOptions {
@@ -24,8 +24,8 @@ export interface GateOptions {
   readonly logger: Logger;
   /** Left out: plain text. */
   readonly tls?: NodeTls | undefined;
-  /** Takes over a connection that speaks HTTP/2; its first bytes are still to be read. */
-  readonly accept: (socket: Socket) => void;
+  /** Takes over a connection. One that speaks HTTP/2 has its preface still to be read. */
+  readonly accept: (socket: Socket, speaks: "http2" | "peer") => void;
 }
 
 /** Record with a fatal alert "protocol_version": a caller in TLS learns that there is none here (RFC 8446, 6). */
@@ -38,7 +38,7 @@ function wrongPort(protocol: string): string {
 }
 
 /** As grpc-js names a caller. */
-function peerOf(socket: Socket): string {
+export function peerOf(socket: Socket): string {
   return `${socket.remoteAddress}:${socket.remotePort}`;
 }
 
@@ -162,9 +162,9 @@ export class Gate {
     });
     // A reset is an ordinary end; without a listener it would end the process.
     socket.on("error", () => {});
-    const admit = (opened: Socket) => {
+    const admit: GateOptions["accept"] = (opened, speaks) => {
       clearTimeout(timer);
-      this.#options.accept(opened);
+      this.#options.accept(opened, speaks);
     };
     if (this.#tlsServer === undefined) {
       this.#awaitPreface(socket, "h2c", admit);
@@ -245,7 +245,7 @@ export class Gate {
 
   // ---- HTTP/2 ----------------------------------------------------------------------------------
 
-  #awaitPreface(socket: Socket, protocol: "h2" | "h2c", admit: (socket: Socket) => void): void {
+  #awaitPreface(socket: Socket, protocol: "h2" | "h2c", admit: GateOptions["accept"]): void {
     // Held here, not put back: bytes that are put back count as new ones, again and again.
     let held: Buffer = Buffer.alloc(0);
     const onReadable = () => {
@@ -257,9 +257,10 @@ export class Gate {
         case "incomplete":
           return;
         case "http2":
+        case "peer":
           socket.removeListener("readable", onReadable);
-          socket.unshift(held);
-          admit(socket);
+          socket.unshift(verdict.kind === "peer" ? held.subarray(PEER_PREFACE.length) : held);
+          admit(socket, verdict.kind);
           return;
         case "http1":
           socket.end(wrongPort(protocol), () => socket.destroy());

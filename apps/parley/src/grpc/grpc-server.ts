@@ -61,7 +61,10 @@ export class GrpcServer {
       logger: parts.logger,
       tls: parts.tls,
       // TLS has been taken off by then, so the engine itself speaks plain HTTP/2.
-      accept: (socket) => injector.injectConnection(socket),
+      accept: (socket, speaks) => {
+        if (speaks === "http2") injector.injectConnection(socket);
+        else void parts.transport.onSocket(socket, this.#gate);
+      },
     });
     const destroyConnection = (peer: string) => this.#gate.destroyConnection(peer);
     const certificateOf = (peer: string) => this.#gate.certificateOf(peer);

@@ -1,4 +1,4 @@
-// One outgoing link to a peer: a fresh channel, one stream, no retry of its own.
+// One outgoing link to a peer by gRPC: a fresh channel, one stream, no retry of its own.
 import {
   type ChannelCredentials,
   type ClientDuplexStream,
@@ -26,7 +26,7 @@ const MESSAGE_SLACK_BYTES = 1024;
 const PROBE_TIMEOUT_MS = 500;
 
 /** Sent as the name, because an address may not be (RFC 6066, 3), and peers are not known by their hosts. */
-const PEER_NAME = "peer.invalid";
+export const PEER_NAME = "peer.invalid";
 
 const CHANNEL_OPTIONS = {
   // With a fresh connection: its state says what is true now, not before.

@@ -61,7 +61,7 @@ class Peer {
     const { transport, tls } = peer;
     transport.listen((link) => {
       peer.links.push(link);
-      return { onFrame: (frame) => peer.frames.push(String(frame)), onEnd: () => {} };
+      return { onFrame: (frame) => peer.frames.push(String(Buffer.from(frame))), onEnd: () => {} };
     });
     const clock = systemClock;
     const services = () => undefined;

@@ -1,12 +1,17 @@
 import { spawn } from "node:child_process";
-import { createServer, type Server as TcpServer } from "node:net";
+import { connect, createServer, type Server as TcpServer } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { IncomingLink, LinkEnd, OutgoingLink } from "@parley/node";
 import { RaftService } from "@parley/protocol/services";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { Networks } from "../config/networks.ts";
+import { systemClock } from "../platform/clock.ts";
 import { eventually, freePort } from "../testing/running-server.ts";
+import { GrpcServer } from "./grpc-server.ts";
 import { LINK_BACKLOG_BYTES_MAX } from "./peer-dial.ts";
+import { KEEPALIVE_MS, SILENT_TURNS_MAX } from "./peer-socket.ts";
 import { GrpcPeerTransport, type PeerCall } from "./peer-transport.ts";
+import { PEER_ACCEPTED, PEER_PREFACE } from "./preface.ts";
 import { rawService } from "./raw-service.ts";
 
 /** A peer that takes links, keeps what it gets, and can be killed with all its connections. */
@@ -18,7 +23,9 @@ class Peer {
   ended = 0;
   port = 0;
 
-  async start(port = 0): Promise<string> {
+  kill = () => this.server.forceShutdown();
+
+  async start(speaks: string, port: number): Promise<string> {
     this.transport.listen((link) => {
       this.links.push(link);
       return {
@@ -26,6 +33,21 @@ class Peer {
         onEnd: () => (this.ended += 1),
       };
     });
+    if (speaks === "sockets") {
+      // Whoever falls back to gRPC gets nowhere.
+      this.transport.onCall = async () => {};
+      const server = new GrpcServer({
+        services: () => undefined,
+        transport: this.transport,
+        clock: systemClock,
+        logger: { debug() {}, info() {}, warn() {}, error() {} },
+        connectionsMax: 64,
+        proxies: new Networks([]),
+      });
+      this.kill = () => server.close();
+      this.port = await server.listen("127.0.0.1", port);
+      return `127.0.0.1:${this.port}`;
+    }
     this.server.addService(rawService(RaftService), {
       peer: (call: PeerCall) => this.transport.onCall(call, "peer"),
     });
@@ -37,10 +59,6 @@ class Peer {
       });
     });
     return `127.0.0.1:${this.port}`;
-  }
-
-  kill(): void {
-    this.server.forceShutdown();
   }
 }
 
@@ -55,6 +73,7 @@ interface Dialled {
 const transport = new GrpcPeerTransport();
 const cleanUp: (() => void)[] = [];
 afterEach(() => {
+  vi.useRealTimers();
   for (const action of cleanUp.splice(0)) action();
 });
 
@@ -78,13 +97,45 @@ function dial(address: string): Dialled {
   return dialled;
 }
 
-async function startPeer(port = 0): Promise<{ peer: Peer; address: string }> {
+async function peerThat(speaks: string, port = 0): Promise<{ peer: Peer; address: string }> {
   const peer = new Peer();
   cleanUp.push(() => peer.kill());
-  return { peer, address: await peer.start(port) };
+  return { peer, address: await peer.start(speaks, port) };
 }
 
-describe("a link between peers", () => {
+describe("a link on a socket", () => {
+  it("ends when the other end stays silent, and says itself that it is there", async () => {
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    let heard = 0;
+    const server = createServer((socket) => {
+      socket.on("data", (bytes) => (heard += bytes.length)).on("error", () => {});
+      socket.write(PEER_ACCEPTED);
+    });
+    const port = await freePort();
+    await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
+    cleanUp.push(() => server.close());
+    const dialled = dial(`127.0.0.1:${port}`);
+    await eventually("open", () => dialled.opened);
+    vi.advanceTimersByTime(SILENT_TURNS_MAX * KEEPALIVE_MS);
+    await eventually("a keepalive", () => heard > PEER_PREFACE.length);
+    expect(dialled.end).toBeUndefined();
+    vi.advanceTimersByTime(KEEPALIVE_MS);
+    await eventually("its end", () => dialled.end === "closed");
+  });
+
+  it("P11: ends at a frame that says it has gigabytes", async () => {
+    const { peer } = await peerThat("sockets");
+    const socket = connect(peer.port, "127.0.0.1").on("error", () => {});
+    cleanUp.push(() => socket.destroy());
+    socket.write(Buffer.concat([PEER_PREFACE, Uint8Array.of(0, 0, 0, 0, 1, 7, 0, 255, 0, 0, 0)]));
+    await eventually("its end", () => peer.ended === 1);
+    expect(peer.frames).toEqual([Buffer.of(7)]);
+  });
+});
+
+describe.each(["sockets", "gRPC alone"])("a link to a peer that speaks %s", (speaks) => {
+  const startPeer = (port = 0) => peerThat(speaks, port);
+
   it("opens, and carries frames in order, both ways", async () => {
     const { peer, address } = await startPeer();
     const dialled = dial(address);
@@ -160,10 +211,13 @@ describe("a link between peers", () => {
   it("P11: takes 8 MiB that wait, refuses more, and tells when there is room again", async () => {
     const { peer, address } = await startPeer();
     const dialled = dial(address);
+    await eventually("open", () => dialled.opened);
     const frame = Buffer.alloc(1024 * 1024);
     let taken = 0;
     while (dialled.link.send(frame)) taken += 1;
-    expect(taken).toBe(LINK_BACKLOG_BYTES_MAX / frame.length);
+    // Beside what the kernel has taken.
+    expect(taken + 1).toBeGreaterThanOrEqual(LINK_BACKLOG_BYTES_MAX / frame.length);
+    expect(taken).toBeLessThan((2 * LINK_BACKLOG_BYTES_MAX) / frame.length);
     expect(dialled.drained).toBe(0);
     await eventually("room again", () => dialled.drained === 1);
     await eventually("every taken frame", () => peer.frames.length === taken);

@@ -1,5 +1,6 @@
-// Peers over gRPC: outgoing links are dialled one by one, incoming ones are calls of Raft.Peer, or of
-// Raft.InstallCopy for copies of the chat file.
+// Links to and from peers: sockets of their own, or calls of Raft.Peer where one end knows only
+// those. Copies of the chat file are calls of Raft.InstallCopy.
+import type { Socket } from "node:net";
 import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
 import type {
   Attempt,
@@ -14,10 +15,12 @@ import type {
 import { ParleyError } from "@parley/protocol";
 import type { NodeTls } from "../tls/node-tls.ts";
 import { whenGone } from "./calls.ts";
-import type { Gate } from "./gate.ts";
+import { type Gate, peerOf } from "./gate.ts";
 import { StreamOutbox } from "./outbox.ts";
 import { dialPeer, NOT_OUR_USER, type PeerSecurity, type RaftStream } from "./peer-dial.ts";
 import { PeerProblems } from "./peer-problems.ts";
+import { PeerDialler, PeerSocket } from "./peer-socket.ts";
+import { PEER_ACCEPTED } from "./preface.ts";
 import { knock } from "./probe.ts";
 import { toStatusError } from "./status.ts";
 
@@ -51,6 +54,7 @@ function certifiedId(certificate: CallerCertificate): number | ParleyError {
 export class GrpcPeerTransport implements PeerTransport {
   readonly #security: PeerSecurity | undefined;
   readonly #accept = new Map<RaftStream, (link: IncomingLink) => IncomingLinkEvents>();
+  readonly #dialler = new PeerDialler();
   #incoming = 0;
 
   /** `security` left out: anybody who reaches this node may be a peer. */
@@ -74,7 +78,7 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   dial(address: string, events: OutgoingLinkEvents, nodeId = 0): OutgoingLink {
-    return dialPeer({ address, nodeId, security: this.#security }, "peer", events);
+    return this.#dialler.dial({ address, nodeId, security: this.#security }, events);
   }
 
   listen(accept: (link: IncomingLink) => IncomingLinkEvents): void {
@@ -87,6 +91,29 @@ export class GrpcPeerTransport implements PeerTransport {
 
   listenForCopies(accept: (link: IncomingLink) => IncomingLinkEvents): void {
     this.#accept.set("installCopy", accept);
+  }
+
+  /** A connection that began with PEER_PREFACE. Who is refused asks again by gRPC, and hears why. */
+  async onSocket(socket: Socket, callers: Callers): Promise<void> {
+    const remote = peerOf(socket);
+    const certifiedId = await this.#callerOf(remote, callers);
+    if (certifiedId instanceof ParleyError || socket.destroyed) {
+      socket.destroy();
+      return;
+    }
+    socket.write(PEER_ACCEPTED);
+    const link = new PeerSocket(socket, {
+      onFrame: (frame) => events?.onFrame(frame),
+      onEnd: () => events?.onEnd(),
+      onDrain: () => {},
+    });
+    const events = this.#accept.get("peer")?.({
+      remote,
+      certifiedId,
+      send: (frame) => socket.writableLength < ANSWER_BACKLOG_BYTES_MAX && link.send(frame),
+      close: () => link.close(),
+    });
+    if (events === undefined) link.close();
   }
 
   /** Handler of Raft.Peer and Raft.InstallCopy. */

@@ -10,6 +10,12 @@ function codesOf(error: unknown): readonly string[] {
   return typeof code === "string" ? [code] : [];
 }
 
+/** Every address of the host has answered with a reset. */
+export function isRefusal(error: unknown): boolean {
+  const codes = codesOf(error);
+  return codes.length > 0 && codes.every((code) => code === "ECONNREFUSED");
+}
+
 /**
  * `refused` only when every address of the host answers a connection attempt with a reset: nothing
  * listens there. `timeout` without an answer in time, `closed` for all else.
@@ -28,10 +34,8 @@ export function probe(address: string, timeoutMs: number): Promise<LinkEnd> {
     const timer = setTimeout(() => setImmediate(finish, "timeout"), timeoutMs);
     socket.once("connect", () => finish("closed"));
     socket.on("error", (error) => {
-      const codes = codesOf(error);
-      const refused = codes.length > 0 && codes.every((code) => code === "ECONNREFUSED");
-      const timedOut = codes.includes("ETIMEDOUT");
-      finish(refused ? "refused" : timedOut ? "timeout" : "closed");
+      const timedOut = codesOf(error).includes("ETIMEDOUT");
+      finish(isRefusal(error) ? "refused" : timedOut ? "timeout" : "closed");
     });
   });
 }

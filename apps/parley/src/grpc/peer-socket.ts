@@ -1,0 +1,153 @@
+// A link between two nodes on a socket of its own, without HTTP/2. The dialler says PEER_PREFACE,
+// the other end PEER_ACCEPTED, and frames follow. Any other answer leads to a call by gRPC.
+import { connect, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
+import type { OutgoingLink, OutgoingLinkEvents } from "@parley/node";
+import { LIMITS } from "@parley/protocol";
+import { type HostPort, parseAddress } from "../config/addresses.ts";
+import { nodeMismatch } from "../tls/inspect.ts";
+import { FrameReader, framed } from "./frames.ts";
+import { type DialTarget, dialPeer, LINK_BACKLOG_BYTES_MAX, PEER_NAME } from "./peer-dial.ts";
+import { PEER_ACCEPTED, PEER_PREFACE } from "./preface.ts";
+import { isRefusal } from "./probe.ts";
+import { isOwnSocket } from "./socket-owner.ts";
+
+/** Both ends send an empty frame so often, and give up after so many turns without a byte. */
+export const KEEPALIVE_MS = 2_500;
+export const SILENT_TURNS_MAX = 3;
+const KEEPALIVE = framed(new Uint8Array(0));
+
+type SocketEvents = Omit<OutgoingLinkEvents, "onOpen">;
+
+/** Either end, after the prefaces. `onEnd` is called once, also after `close`. */
+export class PeerSocket implements OutgoingLink {
+  readonly #socket: Socket;
+  #refusedSend = false;
+
+  constructor(socket: Socket, events: SocketEvents) {
+    this.#socket = socket;
+    let silentTurns = 0;
+    const reader = new FrameReader(LIMITS.peerFrameBytesMax, (frame) => {
+      if (frame.length > 0 && socket.writable) events.onFrame(frame);
+    });
+    const keepalive = setInterval(() => {
+      silentTurns += 1;
+      if (silentTurns > SILENT_TURNS_MAX) socket.destroy(new Error("the other end is silent"));
+      else if (socket.writable && socket.writableLength === 0) socket.write(KEEPALIVE);
+    }, KEEPALIVE_MS).unref();
+    socket.on("data", (chunk: Buffer) => {
+      // Talking does not keep a closed link open.
+      if (!socket.writable) return;
+      silentTurns = 0;
+      if (!reader.read(chunk)) socket.destroy(new Error("a frame is too long"));
+    });
+    socket.on("drain", () => {
+      if (!this.#refusedSend) return;
+      this.#refusedSend = false;
+      events.onDrain();
+    });
+    socket.once("close", () => {
+      clearInterval(keepalive);
+      events.onEnd("closed", socket.errored?.message ?? "");
+    });
+    socket.resume();
+  }
+
+  send(frame: Uint8Array): boolean {
+    const socket = this.#socket;
+    if (!socket.writable) return false;
+    if (socket.writableNeedDrain && socket.writableLength + frame.length > LINK_BACKLOG_BYTES_MAX) {
+      this.#refusedSend = true;
+      return false;
+    }
+    socket.write(framed(frame));
+    return true;
+  }
+
+  /** What was sent still goes out: the last frame may say why. */
+  close(): void {
+    this.#socket.end();
+  }
+}
+
+function connectTo(place: HostPort, { nodeId, security }: DialTarget): Socket {
+  if (security?.tls === undefined) return connect(place);
+  const { material, dialContext } = security.tls;
+  return connectTls({
+    ...place,
+    servername: PEER_NAME,
+    secureContext: dialContext,
+    rejectUnauthorized: true,
+    checkServerIdentity: (_, certificate) =>
+      nodeMismatch(certificate, material.own.cluster, nodeId),
+  });
+}
+
+/** Whether the node at the other end takes such links, and may be spoken to (P10). */
+async function exchangePrefaces(socket: Socket, { security }: DialTarget): Promise<boolean> {
+  socket.setNoDelay().write(PEER_PREFACE);
+  const answer = await new Promise<Buffer | undefined>((resolve) => {
+    socket.on("error", () => {});
+    socket.once("close", () => resolve(undefined));
+    socket.once("data", (bytes: Buffer) => {
+      socket.pause().unshift(bytes.subarray(1));
+      resolve(bytes);
+    });
+  });
+  if (answer?.[0] !== PEER_ACCEPTED[0]) return false;
+  if (security === undefined || security.tls !== undefined) return true;
+  const { remoteAddress, remotePort } = socket;
+  return remoteAddress !== undefined && isOwnSocket(`${remoteAddress}:${remotePort}`);
+}
+
+/** Dials peers: on a socket where that works, else by gRPC, which also says why a link fails. */
+export class PeerDialler {
+  /** Addresses whose last dial was given up during its second try: a slow line has time for one. */
+  readonly #grpcNext = new Set<string>();
+
+  /** Dials once. `onEnd` is called once, unless the caller closes the link itself. */
+  dial(target: DialTarget, events: OutgoingLinkEvents): OutgoingLink {
+    const { address, security } = target;
+    const place = parseAddress(address);
+    if (place === undefined || this.#grpcNext.delete(address)) {
+      return dialPeer(target, "peer", events);
+    }
+    const socket = connectTo(place, target);
+    let link: OutgoingLink | undefined;
+    let state: "dialing" | "open" | "ended" = "dialing";
+    const own: OutgoingLinkEvents = {
+      ...events,
+      onOpen: () => {
+        state = "open";
+        security?.problems.forget(address);
+        events.onOpen();
+      },
+      onEnd: (end, detail) => {
+        if (state === "ended") return;
+        state = "ended";
+        events.onEnd(end, detail);
+      },
+    };
+    void exchangePrefaces(socket, target).then((isTaken) => {
+      if (state === "ended") return;
+      if (isRefusal(socket.errored)) own.onEnd("refused", "nothing listens there");
+      else if (!isTaken) {
+        socket.destroy();
+        link = dialPeer(target, "peer", own);
+      } else if (socket.destroyed) own.onEnd("closed", "it takes no link now");
+      else {
+        link = new PeerSocket(socket, own);
+        own.onOpen();
+      }
+    });
+    return {
+      send: (frame) => link?.send(frame) ?? false,
+      close: () => {
+        if (state === "dialing" && link !== undefined) this.#grpcNext.add(address);
+        state = "ended";
+        link?.close();
+        socket.destroy();
+      },
+    };
+  }
+}
