@@ -204,9 +204,11 @@ export class Outbox {
    */
   enqueue(roomId: number, body: string, options: SendOptions = {}): QueuedSend {
     const clientMessageId = options.clientMessageId ?? this.#options.newId();
+    const { clusterId, accountId } = this.#options.account();
     const item: OutboxItem = {
       clientMessageId,
-      ...this.#options.account(),
+      clusterId,
+      accountId,
       roomId,
       body,
       replyToSeq: options.replyToSeq ?? 0,
@@ -590,7 +592,7 @@ export class Outbox {
     }
     entry.settle?.({ value: result });
     this.#changed({ kind: "committed", item: entry.item, result });
-    this.#withdrawals.wake();
+    if (entry.state === "deleting") this.#withdrawals.wake();
   }
 
   /** It can never succeed: it is kept for its author to see, and blocks nothing else. */

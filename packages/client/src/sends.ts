@@ -59,10 +59,12 @@ export interface OutboxLoad {
 }
 
 const encoder = new TextEncoder();
+const scratch = new Uint8Array(LIMITS.bodyBytesMax);
 
 /** Bytes of a text as they travel. */
 export function sizeOf(text: string): number {
-  return encoder.encode(text).length;
+  const { read, written } = encoder.encodeInto(text, scratch);
+  return read === text.length ? written : encoder.encode(text).length;
 }
 
 function isSeqOrNone(seq: number): boolean {

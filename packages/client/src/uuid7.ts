@@ -3,12 +3,19 @@
 import type { Clock, Random } from "./ports.ts";
 
 const COUNTER_MAX = 0xfff;
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+const HEX = "0123456789abcdef";
+/** Where each byte stands in the text; dashes are between. */
+const PLACES = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
+const codes: number[] = Array(36).fill("-".charCodeAt(0));
 
-function hex(bytes: Uint8Array, from: number, to: number): string {
-  let text = "";
-  for (let at = from; at < to; at++) text += HEX[bytes[at] ?? 0];
-  return text;
+/** In one piece: a text that was joined from twenty is slow as a key. */
+function format(bytes: Uint8Array): string {
+  PLACES.forEach((place, at) => {
+    const byte = bytes[at] ?? 0;
+    codes[place] = HEX.charCodeAt(byte >> 4);
+    codes[place + 1] = HEX.charCodeAt(byte & 15);
+  });
+  return String.fromCharCode(...codes);
 }
 
 /** A source of ids, each greater than the one before it. */
@@ -38,12 +45,12 @@ export class Uuid7Source {
     }
     let ms = this.#lastMs;
     for (let at = 5; at >= 0; at--) {
-      bytes[at] = ms % 256;
+      bytes[at] = ms & 0xff;
       ms = Math.floor(ms / 256);
     }
     bytes[6] = 0x70 | (this.#counter >> 8);
     bytes[7] = this.#counter & 0xff;
     bytes[8] = 0x80 | ((bytes[8] ?? 0) & 0x3f);
-    return `${hex(bytes, 0, 4)}-${hex(bytes, 4, 6)}-${hex(bytes, 6, 8)}-${hex(bytes, 8, 10)}-${hex(bytes, 10, 16)}`;
+    return format(bytes);
   }
 }

@@ -9,7 +9,7 @@ export interface Encoder<T> {
 }
 
 /** A writer that grew beyond this is replaced, so that one large message does not pin its size for ever. */
-const KEPT_BYTES_MAX = 64 * 1024;
+const KEPT_BYTES_MAX = 512 * 1024;
 
 /**
  * The part of the library's writer that `finish` would copy and reset. It is private there; the version is

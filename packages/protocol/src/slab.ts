@@ -2,11 +2,11 @@
 // times, and a backing store of its own for each step costs more than the step: the allocator and the
 // collector of backing stores were a tenth of a server's work.
 
-const SLAB_BYTES = 32 * 1024;
+const SLAB_BYTES = 64 * 1024;
 /** Larger arrays get a store of their own, so that they don't pin a slab with others in it. */
-const PIECE_BYTES_MAX = 2 * 1024;
+const PIECE_BYTES_MAX = 8 * 1024;
 
-let slab = new Uint8Array(SLAB_BYTES);
+let slab = new ArrayBuffer(SLAB_BYTES);
 let used = 0;
 
 /**
@@ -16,10 +16,10 @@ let used = 0;
 export function allocate(length: number): Uint8Array {
   if (length > PIECE_BYTES_MAX) return new Uint8Array(length);
   if (used + length > SLAB_BYTES) {
-    slab = new Uint8Array(SLAB_BYTES);
+    slab = new ArrayBuffer(SLAB_BYTES);
     used = 0;
   }
-  const piece = slab.subarray(used, used + length);
+  const piece = new Uint8Array(slab, used, length);
   used += length;
   return piece;
 }

@@ -19,6 +19,8 @@ interface WriterState {
 export function readUint64(reader: BinaryReader): number {
   const state = reader as unknown as ReaderState;
   state.varint64();
+  // Without arithmetic it stays a small integer, and no object that holds it needs a box for it.
+  if (state.varint64Hi === 0) return state.varint64Lo >>> 0;
   const value = (state.varint64Hi >>> 0) * HIGH + (state.varint64Lo >>> 0);
   if (value > Number.MAX_SAFE_INTEGER) {
     throw new Error("Value is larger than Number.MAX_SAFE_INTEGER");

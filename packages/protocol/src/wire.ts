@@ -7,11 +7,7 @@ const NO_BYTES = new Uint8Array(0);
 /** Bytes that a varint takes. `value` is a safe integer ≥ 0. */
 function varintLength(value: number): number {
   let length = 1;
-  let rest = value;
-  while (rest >= 0x80) {
-    rest = Math.floor(rest / 0x80);
-    length += 1;
-  }
+  for (let bound = 0x80; value >= bound; bound *= 0x80) length += 1;
   return length;
 }
 
@@ -19,7 +15,7 @@ function writeVarint(target: Uint8Array, offset: number, value: number): number 
   let rest = value;
   let at = offset;
   while (rest >= 0x80) {
-    target[at++] = (rest % 0x80) | 0x80;
+    target[at++] = (rest & 0x7f) | 0x80;
     rest = Math.floor(rest / 0x80);
   }
   target[at++] = rest;

@@ -47,7 +47,9 @@ export function makeReady(r: RaftState, told: Told): Ready {
   const entries = r.log.unstable.nextEntries();
   const snapshot = r.log.unstable.nextSnapshot();
   const committedEntries = r.log.nextCommitted(!asynchronous);
-  const work: Omit<Ready, "messages"> = {
+  const { messages } = r;
+  const work: Ready = {
+    messages,
     softState: softChanged(r, told) ? r.softState() : null,
     hardState,
     readStates: r.readStates,
@@ -56,14 +58,13 @@ export function makeReady(r: RaftState, told: Told): Ready {
     committedEntries,
     mustSync: entries.length > 0 || r.term !== told.hard.term || r.vote !== told.hard.vote,
   };
-  const messages = r.messages;
   if (asynchronous) {
     if (needsAppend(r, work)) messages.push(storageAppend(r, work));
     if (committedEntries.length > 0) messages.push(storageApply(r, committedEntries));
   } else {
     for (const m of r.messagesAfterAppend) if (m.to !== r.id) messages.push(m);
   }
-  return { ...work, messages };
+  return work;
 }
 
 /** The work has been taken. Returns what is to be stepped once it is done, in the synchronous contract. */
@@ -87,7 +88,7 @@ export function acceptReady(r: RaftState, ready: Ready): Message[] {
   return onAdvance;
 }
 
-function needsAppend(r: RaftState, work: Omit<Ready, "messages">): boolean {
+function needsAppend(r: RaftState, work: Ready): boolean {
   return (
     work.entries.length > 0 ||
     work.hardState !== null ||
@@ -96,7 +97,7 @@ function needsAppend(r: RaftState, work: Omit<Ready, "messages">): boolean {
   );
 }
 
-function storageAppend(r: RaftState, work: Omit<Ready, "messages">): Message {
+function storageAppend(r: RaftState, work: Ready): Message {
   const { hardState, entries, snapshot } = work;
   const responses = r.messagesAfterAppend;
   // After this member's own acknowledgement, which finds the entries' terms in the unstable log.
@@ -115,11 +116,11 @@ function storageAppend(r: RaftState, work: Omit<Ready, "messages">): Message {
 }
 
 /** Also while earlier entries are being written: an answer that was of an older term has said nothing. */
-function needsAppendResponse(r: RaftState, work: Omit<Ready, "messages">): boolean {
+function needsAppendResponse(r: RaftState, work: Ready): boolean {
   return r.log.unstable.length > 0 || work.snapshot !== null;
 }
 
-function storageAppendResponse(r: RaftState, work: Omit<Ready, "messages">): Message {
+function storageAppendResponse(r: RaftState, work: Ready): Message {
   const stable = r.log.unstable.length > 0 ? r.log.lastEntryId() : { index: 0, term: 0 };
   return makeMessage({
     type: "MsgStorageAppendResp",

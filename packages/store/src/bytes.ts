@@ -73,6 +73,12 @@ export class ByteWriter {
     return this.buffer.buffer.slice(0, length);
   }
 
+  /** Begins anew in the buffer that it has, over what `finish` gave. */
+  reset(): this {
+    this.length = 0;
+    return this;
+  }
+
   private reserve(more: number): void {
     const needed = this.length + more;
     if (needed <= this.buffer.byteLength) return;
@@ -134,12 +140,14 @@ export class ByteReader {
 }
 
 export function putU53(view: DataView, offset: number, value: number): void {
-  view.setUint32(offset, value % TWO_32, true);
+  view.setUint32(offset, value >>> 0, true);
   view.setUint32(offset + 4, Math.floor(value / TWO_32), true);
 }
 
 export function getU53(view: DataView, offset: number): number {
-  return view.getUint32(offset + 4, true) * TWO_32 + view.getUint32(offset, true);
+  const low = view.getUint32(offset, true);
+  const high = view.getUint32(offset + 4, true);
+  return high === 0 ? low : high * TWO_32 + low;
 }
 
 /** Bytes that fill their buffer, so that posting them to a thread does not clone what lies around. */

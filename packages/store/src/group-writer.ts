@@ -3,7 +3,7 @@ import { close, constants, open, openSync, write } from "node:fs";
 import { promisify } from "node:util";
 import { StorageError } from "./errors.ts";
 import { segmentPath } from "./files.ts";
-import { encodeGroup, type Group } from "./log-group.ts";
+import { encodeGroup, type Group, groupBytes } from "./log-group.ts";
 import { SECTOR_BYTES, sectorsFor, toSectors } from "./log-sectors.ts";
 import { type NewSegment, placeOf } from "./segment-files.ts";
 import { SEGMENT_BYTES, segmentBytesFor } from "./segment-writer.ts";
@@ -37,12 +37,12 @@ export class GroupWriter {
   }
 
   /** Resolves with the group's place. */
-  async write(group: Omit<Group, "after">): Promise<number> {
-    const payload = encodeGroup({ ...group, after: this.end });
-    const sectors = sectorsFor(payload.byteLength);
-    if (this.sector + sectors > this.segment.sectors) await this.turnOver(payload.byteLength);
+  async write(group: Group): Promise<number> {
+    const bytes = groupBytes(group.entries);
+    const sectors = sectorsFor(bytes);
+    if (this.sector + sectors > this.segment.sectors) await this.turnOver(bytes);
     const { segment, sector } = this;
-    await this.writeAt(sector, toSectors(payload, sector, segment.salt));
+    await this.writeAt(sector, toSectors(encodeGroup(group), sector, segment.salt));
     this.sector += sectors;
     this.end = placeOf(segment.number, this.sector);
     if (this.sector * 2 > segment.sectors && this.following === undefined) {

@@ -19,11 +19,18 @@ export interface Group {
 const HEAD_BYTES = 45;
 const UNPROVEN = 4;
 
-export function encodeGroup(group: Group): Uint8Array<ArrayBuffer> {
-  const { after, hardState, identity, isUnproven, entries } = group;
+export function groupBytes(entries: readonly Entry[]): number {
   let length = HEAD_BYTES;
   for (const { data } of entries) length += ENTRY_OVERHEAD_BYTES + data.byteLength;
-  const writer = new ByteWriter(length).u32(0).u32(length).u53(after);
+  return length;
+}
+
+const writer = new ByteWriter();
+
+/** The bytes are good until the next call. */
+export function encodeGroup(group: Group): Uint8Array<ArrayBuffer> {
+  const { after, hardState, identity, isUnproven, entries } = group;
+  writer.reset().u32(0).u32(groupBytes(entries)).u53(after);
   writer.u53(hardState.term).u53(hardState.vote).u53(hardState.commit);
   writer.u8(identity | (isUnproven ? UNPROVEN : 0)).u32(entries.length);
   for (const entry of entries) packEntry(writer, entry);

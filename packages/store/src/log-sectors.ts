@@ -34,8 +34,8 @@ export function sectorsFor(payloadBytes: number): number {
 export function toSectors(payload: Uint8Array, first: number, salt: number): Uint8Array {
   const end = first + sectorsFor(payload.byteLength);
   const mixed = mix(first, end, salt);
-  const sectors = new Uint8Array((end - first) * SECTOR_BYTES);
-  const view = new DataView(sectors.buffer);
+  const sectors = Buffer.allocUnsafe((end - first) * SECTOR_BYTES).fill(0);
+  const view = new DataView(sectors.buffer, sectors.byteOffset);
   for (let from = 0, at = 0; from < payload.byteLength; from += ROOM_BYTES, at += SECTOR_BYTES) {
     view.setUint32(at, first, true);
     view.setUint32(at + 4, end, true);

@@ -123,7 +123,13 @@ export class SegmentLogStore implements LogStore {
   private async writeGroup(hardState: HardState, entries: readonly Entry[]): Promise<void> {
     const { isUnproven, log } = this;
     const identity = identityStage(log.state.identity);
-    const place = await log.writer.write({ hardState, identity, isUnproven, entries });
+    const place = await log.writer.write({
+      after: log.writer.end,
+      hardState,
+      identity,
+      isUnproven,
+      entries,
+    });
     log.entries.add(entries, place, log.writer.end - place);
     this.noteTimer ??= setTimeout(() => this.note(), NOTE_MS).unref();
   }
