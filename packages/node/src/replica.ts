@@ -1,12 +1,25 @@
 // What the chat service sees of the replicated log: a place to put writes, a source of applied
 // entries, and the truth about how fresh this node is.
 import type { Admission, AppliedBatch, AppliedEntry } from "@parley/chat";
-import type { ClusterView, Command, Positions, StatusResponse } from "@parley/protocol";
+import type {
+  ClusterView,
+  Command,
+  ParleyError,
+  Positions,
+  StatusResponse,
+} from "@parley/protocol";
 
 export interface ProposeOptions {
   /** On the node's monotonic clock; past it the result is OUTCOME_UNKNOWN or NO_QUORUM. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
+}
+
+/** Who waits for a write. One of the two is called, once. */
+export interface Proposer extends ProposeOptions {
+  onApplied(entry: AppliedEntry): void;
+  /** OVERLOADED, NO_QUORUM, OUTCOME_UNKNOWN, SHUTTING_DOWN, DISK_FULL and their like. */
+  onFailed(error: ParleyError): void;
 }
 
 export interface Replica {
@@ -16,12 +29,12 @@ export interface Replica {
   readonly appliedRevision: number;
 
   /**
-   * Puts a command (without its stamp) into the log, wherever the leader is, and resolves with what
-   * applying it on this node gave. Re-sends it by itself when the leader changes or another entry took its place: that is
-   * harmless, because the command carries its id (P2). Rejects with a ParleyError: OVERLOADED, NO_QUORUM, OUTCOME_UNKNOWN,
-   * SHUTTING_DOWN, DISK_FULL.
+   * Puts a command (without its stamp) into the log, wherever the leader is, and tells what applying
+   * it on this node gave. Repeats it when the leader changes: the command carries its id (P2).
    */
-  propose(command: Command, options: ProposeOptions): Promise<AppliedEntry>;
+  propose(command: Command, proposer: Proposer): void;
+  /** Proposers that have not been told yet. */
+  readonly pendingWrites: number;
 
   /** Resolves with the revision that a linearizable read must wait for (ReadIndex). Rejects with NO_QUORUM. */
   readIndex(options: ProposeOptions): Promise<number>;

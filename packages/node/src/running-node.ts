@@ -46,14 +46,14 @@ import type {
   AppliedListener,
   PresenceListener,
   ProposeOptions,
+  Proposer,
   Replica,
   TypingListener,
 } from "./replica.ts";
 import { AppliedWaiters } from "./replication/applied-waiters.ts";
-import { Driver } from "./replication/driver.ts";
+import { Driver, lookMsOf } from "./replication/driver.ts";
 import type { LogCache } from "./replication/log-cache.ts";
 import { LogCompaction } from "./replication/log-compaction.ts";
-import { LogWriter } from "./replication/log-writer.ts";
 import { Proposals } from "./replication/proposals.ts";
 import { ReadRounds } from "./replication/read-rounds.ts";
 import { ChatService } from "./service/chat-service.ts";
@@ -70,9 +70,8 @@ export interface NodeServices {
   readonly cluster: ClusterService;
 }
 
-/** Housekeeping comes as often as a leader's heartbeats, within these bounds: an idle cluster whose heartbeats are slow is to cost little. */
-const HOUSEKEEPING_MS_MIN = 50;
-const HOUSEKEEPING_MS_MAX = 250;
+/** While nothing happens, chores wait so long: with the usual heartbeats, for each fourth look. */
+const CHORES_MS = 180;
 /** A disk that has not synced for this long makes a leader hand leadership over. */
 const DISK_STALL_MS = 1_000;
 /** All disks may be nearly full, and then leadership must not go round and round. */
@@ -100,9 +99,9 @@ export class RunningNode implements Replica {
   /** This node has no chat state. */
   readonly #isWitness: boolean;
   readonly #driver: Driver;
+  readonly #cache: LogCache;
   readonly #contacts: Contacts;
   readonly #presence = new Presence();
-  readonly #writer: LogWriter;
   readonly #proposals: Proposals;
   readonly #reads: ReadRounds;
   readonly #waiters: AppliedWaiters;
@@ -126,7 +125,7 @@ export class RunningNode implements Replica {
   readonly #admissions: Admissions;
   readonly #listeners: AppliedListener[] = [];
   readonly #viewListeners: ((view: ClusterView) => void)[] = [];
-  readonly #housekeepingMs: number;
+  #choresDueMs = 0;
   #applied: number;
   #timer: Timer | undefined;
   #lastView: ClusterView | undefined;
@@ -160,16 +159,12 @@ export class RunningNode implements Replica {
     this.#clock = clock;
     this.#ports = ports;
     this.#mesh = mesh;
+    this.#cache = cache;
     this.#record = record;
     this.#roster = roster;
     this.#isWitness = roster.isWitness(roster.raftId);
     this.admission = admission;
     this.#applied = applied;
-    const heartbeatMs = tuning.heartbeatTicks * tuning.tickMs;
-    this.#housekeepingMs = Math.min(
-      Math.max(heartbeatMs, HOUSEKEEPING_MS_MIN),
-      HOUSEKEEPING_MS_MAX,
-    );
     this.#driver = new Driver(
       roster.raftId,
       applied,
@@ -179,7 +174,9 @@ export class RunningNode implements Replica {
       {
         send: (message) => this.#frames.send(message),
         flush: () => this.#frames.flush(),
-        propose: () => this.#writer.propose(),
+        propose: () => this.#proposals.flush(),
+        isAwaited: (index) => this.#proposals.awaits(index) || this.#waiters.awaits(index),
+        look: () => this.#look(),
         onApplied: (batch) => this.#onApplied(batch),
         onInstalled: (chat) => this.#onInstalled(chat),
         onReadState: (state) => this.#reads.confirmed(state.context, state.index),
@@ -192,19 +189,13 @@ export class RunningNode implements Replica {
     this.#disk = new DiskWatch(ports, tuning.diskReserveBytes, (error) => {
       if (!this.#halted) fatal(error);
     });
-    this.#writer = new LogWriter(
-      nodeId,
-      this.#driver,
+    this.#proposals = new Proposals({
+      driver: this.#driver,
       mesh,
       clock,
       admission,
-      () => this.#refusals.forPeers(),
-      {
-        placedAt: (from, id, placement) => this.#proposals.placedAt(from, id, placement),
-        refused: (from, id, error) => this.#proposals.refused(from, id, error),
-      },
-    );
-    this.#proposals = new Proposals(this.#writer, clock, tuning.pendingWritesMax, applied);
+      refusal: () => this.#refusals.forPeers(),
+    });
     this.#reads = new ReadRounds(
       (context) => this.#askReadIndex(context),
       clock,
@@ -246,7 +237,7 @@ export class RunningNode implements Replica {
       this.#driver,
       this.#contacts,
       mesh,
-      { lookMs: this.#housekeepingMs, electionMs },
+      { lookMs: lookMsOf(tuning), electionMs },
       () => this.#succession.cutOff(),
     );
     const toldRecord = { ...record, settings: settingsOf(tuning) };
@@ -320,7 +311,7 @@ export class RunningNode implements Replica {
       driver: this.#driver,
       cache,
       contacts: this.#contacts,
-      writer: this.#writer,
+      clock,
       proposals: this.#proposals,
       copies: this.copies,
       requests: this.#requests,
@@ -376,11 +367,14 @@ export class RunningNode implements Replica {
     return this.#applied;
   }
 
-  propose(command: Command, options: ProposeOptions): Promise<AppliedEntry> {
+  get pendingWrites(): number {
+    return this.#proposals.pending;
+  }
+
+  propose(command: Command, proposer: Proposer): void {
     const refusal = this.#refusals.forClients();
-    if (refusal !== undefined) return Promise.reject(refusal);
-    const encoded = encode(Command, { ...command, stampMs: 0 });
-    return this.#proposals.propose(encoded, options.deadlineMs, options.signal);
+    if (refusal !== undefined) proposer.onFailed(refusal);
+    else this.#proposals.propose(encode(Command, command), proposer);
   }
 
   readIndex(options: ProposeOptions): Promise<number> {
@@ -388,6 +382,7 @@ export class RunningNode implements Replica {
   }
 
   waitApplied(revision: number, options: ProposeOptions): Promise<void> {
+    if (revision > this.#applied) this.#driver.schedulePump();
     return this.#waiters.wait(revision, options.deadlineMs);
   }
 
@@ -460,9 +455,7 @@ export class RunningNode implements Replica {
       leadersSeen: this.#leadersSeen,
       stalls: this.#driver.stalls,
       proposals: this.#proposals.pending,
-      forwarded: this.#writer.forwarded,
-      forwardsAnswered: this.#writer.forwardsAnswered,
-      replaced: this.#proposals.replaced,
+      ...this.#proposals.counts,
       copiesMade: this.copies.shelf.made,
       copiesSent: this.copies.sender.sent,
       copiesInstalled: this.copies.installed,
@@ -483,7 +476,6 @@ export class RunningNode implements Replica {
       this.#driver.guard(() => this.#driver.raft.campaign());
     }
     this.#connect();
-    this.#armHousekeeping();
   }
 
   /** Hands leadership over, lets clients go, finishes what is under way; `graceMs` at the most. */
@@ -562,15 +554,16 @@ export class RunningNode implements Replica {
   // ---- Peers -----------------------------------------------------------------------------------
 
   peerUp(peerId: number): void {
+    this.#choresDueMs = 0;
     this.#gossip.greet(peerId);
     this.#succession.peerUp();
-    if (this.#driver.raft.lead === peerId) this.#proposals.placeWaiting();
+    if (this.#driver.raft.lead === peerId) this.#proposals.retry();
     this.#driver.schedulePump();
   }
 
   peerDown(peerId: number): void {
     this.#driver.guard(() => this.#driver.raft.reportUnreachable(peerId));
-    this.#proposals.giveUpForwards(peerId);
+    this.#proposals.onLinkLost(peerId);
     this.#driver.schedulePump();
   }
 
@@ -580,8 +573,8 @@ export class RunningNode implements Replica {
 
   /** The link from a peer ended, and with it perhaps answers that were on their way. */
   peerSilent(peerId: number): void {
-    this.#proposals.giveUpForwards(peerId);
-    this.#proposals.placeWaiting();
+    this.#proposals.onLinkLost(peerId);
+    this.#proposals.retry();
   }
 
   /** What this node says of its log in its hello to a peer. */
@@ -610,7 +603,7 @@ export class RunningNode implements Replica {
   peerDrained(peerId: number): void {
     // What was dropped may have said who came and went.
     this.#gossip.greet(peerId);
-    if (this.#driver.raft.lead === peerId) this.#proposals.placeWaiting();
+    if (this.#driver.raft.lead === peerId) this.#proposals.retry();
     this.#driver.schedulePump();
   }
 
@@ -621,13 +614,14 @@ export class RunningNode implements Replica {
   // ---- Applied entries, reads, leadership -------------------------------------------------------
 
   #onApplied(batch: AppliedBatch): void {
+    this.#choresDueMs = 0;
     this.#observer.invalidate();
     const { time } = this.admission;
     for (const entry of batch.entries) {
       this.admission.applyEntry(entry);
       this.#applied = entry.index;
       for (const listener of this.#listeners) listener.onEntry(entry);
-      this.#proposals.applied(entry);
+      this.#proposals.onApplied(entry);
     }
     this.#applied = batch.appliedIndex;
     this.#waiters.applied(batch.appliedIndex);
@@ -645,14 +639,17 @@ export class RunningNode implements Replica {
     if (confState !== undefined) this.#roster.replace(confState, asOf);
     for (const listener of this.#listeners) listener.onJump();
     this.#applied = admission.appliedIndex;
-    this.#proposals.jumped(admission.appliedIndex);
+    this.#proposals.onJump(admission.appliedIndex);
     this.#waiters.applied(admission.appliedIndex);
   }
 
   /** The state has this version already, so the command does nothing but what every command does. */
   #sweep(): Promise<AppliedEntry> {
     const deadlineMs = this.#ports.clock.monotonicMs() + SWEEP_MS_MAX;
-    return this.propose(raiseStateVersionCommand(this.admission.stateVersion), { deadlineMs });
+    const command = raiseStateVersionCommand(this.admission.stateVersion);
+    return new Promise((onApplied, onFailed) => {
+      this.propose(command, { deadlineMs, onApplied, onFailed });
+    });
   }
 
   /** The first entry that some follower in contact still needs; infinity where this node doesn't lead. */
@@ -702,7 +699,6 @@ export class RunningNode implements Replica {
       { event: "removed" },
       `this server has been removed from the cluster and serves no more: ${why}`,
     );
-    this.#timer?.cancel();
     this.#timer = this.#ports.clock.after(PARTING_MS, () => this.#part());
     this.#proposals.close();
     this.#reads.close();
@@ -738,13 +734,14 @@ export class RunningNode implements Replica {
   }
 
   #onLeadershipChanged(): void {
+    this.#choresDueMs = 0;
     const { state, lead, term } = this.#driver.raft;
     if (state === "StateLeader") this.#contacts.heardLeader();
     if (lead !== 0) {
       const leadership = `${term} ${lead}`;
       if (leadership !== this.#lastLeadership) this.#leadersSeen += 1;
       this.#lastLeadership = leadership;
-      this.#proposals.leaderIs(term);
+      this.#proposals.retry();
       this.#reads.poke(true);
     }
     this.#tellView();
@@ -761,35 +758,35 @@ export class RunningNode implements Replica {
 
   // ---- Housekeeping ----------------------------------------------------------------------------
 
-  #armHousekeeping(): void {
-    this.#timer = this.#ports.clock.after(this.#housekeepingMs, () => {
-      if (this.#halted) return;
-      this.#housekeep();
-      this.#armHousekeeping();
-    });
+  #look(): void {
+    if (this.#removed) return;
+    const { raft } = this.#driver;
+    if (raft.state === "StateLeader") this.#contacts.leading(raft.id, this.#roster.membership);
+    this.#silence.look();
+    this.#proposals.tick();
+    this.#reads.poke(false);
+    this.#lookForProgress();
+    const now = this.#clock.monotonicMs();
+    if (now < this.#choresDueMs) return;
+    this.#choresDueMs = now + CHORES_MS;
+    this.#doChores();
   }
 
-  #housekeep(): void {
-    const { raft } = this.#driver;
-    if (raft.state === "StateLeader") {
-      this.#contacts.leading(raft.id, raft.status().config);
+  #doChores(): void {
+    if (this.#driver.raft.state === "StateLeader") {
       this.#office.tick();
       this.#spareDisk();
       this.#preferred.tick(this.#priority);
     }
-    this.#silence.look();
-    this.#proposals.poke();
-    this.#reads.poke(false);
     this.#admit(false);
     this.#gossip.tell();
-    this.#frames.flush();
     this.#tellView();
     this.#disk.check();
     this.#compaction.check(this.#applied);
+    this.#cache.release(Math.min(this.#driver.raft.applied, this.#neededByFollowers()));
     this.copies.tidy();
     this.#storage.check();
     this.#versions.noteInLog();
-    this.#lookForProgress();
     this.#lookAtClock();
   }
 

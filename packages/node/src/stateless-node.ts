@@ -67,6 +67,8 @@ export class StatelessNode implements CopyTaker {
         },
         flush: () => mesh.flush(() => {}),
         propose: () => {},
+        look: () => {},
+        isAwaited: () => true,
         onApplied: () => {},
         onInstalled: () => {},
         onReadState: () => {},

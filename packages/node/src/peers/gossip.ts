@@ -18,7 +18,7 @@ import type { Presence } from "./presence.ts";
 /** A peer that is away for this long takes its online accounts with it. */
 const PRESENCE_KEPT_MS = 10_000;
 /** Another server may take less time for silence than this one: its program, or its settings, may be others. */
-const REPEAT_MS_MAX = 200;
+const REPEAT_MS_MAX = 175;
 /** Members that a leader can report about. */
 const MEMBERS_MAX = 1_024;
 /** What is taken of one frame of a peer's: a correct one has no more to say in a turn. */

@@ -1,15 +1,15 @@
 // What peers say, brought to whom it concerns; and what the core says to them: messages over the mesh, copies on streams of their own.
-import { ParleyError, type PeerFrame } from "@parley/protocol";
+import type { PeerFrame } from "@parley/protocol";
 import { type Message, makeMessage, type Snapshot, type Unavailable } from "@parley/raft";
 import type { CopyExchange } from "../copies/copy-exchange.ts";
 import type { LeaderRequests } from "../leader-requests.ts";
 import type { Roster } from "../membership/roster.ts";
 import { headOfWitnessSnapshot, witnessSnapshot } from "../membership/witness-snapshot.ts";
-import type { Logger } from "../ports.ts";
+import type { Clock, Logger } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
 import type { LogCache } from "../replication/log-cache.ts";
-import type { LogWriter } from "../replication/log-writer.ts";
 import type { Proposals } from "../replication/proposals.ts";
+import { Throttle } from "../throttle.ts";
 import type { Contacts } from "./contacts.ts";
 import type { Gossip } from "./gossip.ts";
 import type { PeerMesh } from "./peer-mesh.ts";
@@ -23,7 +23,7 @@ export interface PeerFrameParts {
   readonly driver: Driver;
   readonly cache: LogCache;
   readonly contacts: Contacts;
-  readonly writer: LogWriter;
+  readonly clock: Clock;
   readonly proposals: Proposals;
   readonly copies: CopyExchange;
   readonly requests: LeaderRequests;
@@ -35,21 +35,24 @@ export class PeerFrames {
   readonly #parts: PeerFrameParts;
   readonly #isWitness: boolean;
   #isInstalling = false;
+  /** The last MsgApp or MsgAppResp to each peer. */
+  readonly #said = new Map<number, Pick<Message, "term" | "index" | "commit">>();
+  readonly #throttle: Throttle;
+  /** A follower has yet to hear of a commit. */
+  #hasNews = false;
 
   constructor(parts: PeerFrameParts) {
     this.#parts = parts;
     this.#isWitness = parts.roster.isWitness(parts.roster.raftId);
+    this.#throttle = new Throttle(parts.clock, () => parts.driver.pump());
   }
 
   receive(peerId: number, frame: PeerFrame): void {
-    const { contacts, writer, proposals, requests, gossip } = this.#parts;
+    const { contacts, proposals, requests, gossip } = this.#parts;
     contacts.heard(peerId, frame.clockMs);
     this.#takeMessages(peerId, frame);
-    for (const forward of frame.forwards) writer.answerForward(peerId, forward);
-    for (const { id, error, term, index } of frame.forwardReplies) {
-      if (error === undefined) proposals.placedAt(peerId, id, { term, index });
-      else proposals.refused(peerId, id, ParleyError.fromWire(error));
-    }
+    for (const forward of frame.forwards) proposals.onForward(peerId, forward);
+    for (const reply of frame.forwardReplies) proposals.onForwardReply(peerId, reply);
     if (frame.copyRequest !== undefined) this.#copyWanted(peerId, frame.copyRequest.minIndex);
     for (const request of frame.leaderRequests) requests.receive(peerId, request);
     for (const reply of frame.leaderReplies) requests.replied(reply);
@@ -65,20 +68,37 @@ export class PeerFrames {
       copies.send(message);
       return;
     }
-    const isQueued = mesh.queue(to, "messages", encodeMessage(message));
+    const isQueued = mesh.queue(to, "messages", encodeMessage(message), this.#isUrgent(message));
     if (isSnapshot) driver.raft.reportSnapshot(to, isQueued);
     else if (!isQueued) driver.raft.reportUnreachable(to);
   }
 
+  /**
+   * Two messages need no frame of their own: an acknowledgement that repeats the last one, and the
+   * news of a commit for which none of that follower's clients waits.
+   */
+  #isUrgent({ type, to, term, index, commit, entries, reject }: Message): boolean {
+    if ((type !== "MsgApp" && type !== "MsgAppResp") || reject) return true;
+    const before = this.#said.get(to);
+    this.#said.set(to, { term, index, commit });
+    if (before?.term !== term || entries.length > 0) return true;
+    if (type === "MsgAppResp") return index !== before.index;
+    if (this.#parts.proposals.awaitedBy(to) > before.commit) return true;
+    this.#hasNews = true;
+    return false;
+  }
+
   /** What was queued goes out. */
   flush(): void {
-    const { mesh, driver, proposals } = this.#parts;
-    mesh.flush((peerId) => {
-      driver.raft.reportUnreachable(peerId);
-      // They are placed again when the link has room, or soon; not at once, or the loop would spin.
-      proposals.giveUpForwards(peerId);
-    });
+    const tellsNews = this.#hasNews && this.#throttle.allows();
+    if (tellsNews) this.#hasNews = false;
+    this.#parts.mesh.flush(this.#onDropped, tellsNews);
   }
+
+  readonly #onDropped = (peerId: number): void => {
+    this.#parts.driver.raft.reportUnreachable(peerId);
+    this.#parts.proposals.onLinkLost(peerId);
+  };
 
   /** For the core: what the follower `to` gets that the log can't catch up; no further than `indexMax`. */
   snapshotFor(to: number, indexMax: number): Snapshot | Unavailable {

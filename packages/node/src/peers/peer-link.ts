@@ -31,6 +31,7 @@ export const GREETING_MS_MAX = 2_000;
 export const CALLED_WITHIN_MS = GREETING_MS_MAX + REDIAL_MS_MAX;
 /** A frame ends at about this many bytes. It counts once it is whole: on a slow line a larger one would take too long for a sign of life. */
 const FRAME_BYTES_MAX = 256 * 1024;
+const PARTS_HELD_MAX = 64;
 
 /** The answering direction carries a greeting or an error. */
 const ANSWER_BOUNDS = { bytesMax: 64 * 1024, partsMax: 1024 } as const;
@@ -85,6 +86,7 @@ export class PeerLink {
   #failures = 0;
   #upSinceMs = 0;
   #parts: Uint8Array[] = [];
+  #isUrgent = false;
   /** Told apart from callbacks of links that were given up. */
   #attempt = 0;
 
@@ -155,9 +157,13 @@ export class PeerLink {
     this.#timer = this.#clock.after(GREETING_MS_MAX, () => this.#drop("timeout", otherwise));
   }
 
-  /** Queues one encoded field of PeerFrame for the next flush; false when the link is not up. */
-  queue(field: keyof typeof PEER_FIELD, encoded: Uint8Array): boolean {
+  /**
+   * Queues one encoded field of PeerFrame for the next flush; false when the link is not up. What is
+   * not urgent stays until something else is.
+   */
+  queue(field: keyof typeof PEER_FIELD, encoded: Uint8Array, isUrgent = true): boolean {
     if (this.#state !== "up") return false;
+    this.#isUrgent ||= isUrgent || this.#parts.length >= PARTS_HELD_MAX;
     this.#parts.push(lengthDelimitedField(PEER_FIELD[field], encoded));
     return true;
   }
@@ -166,8 +172,9 @@ export class PeerLink {
    * Sends what is queued, in frames of a bounded size, and with each what this machine's clock says. False = the backlog was full: what had not been sent yet
    * is dropped, and `onDrain` follows when there is room.
    */
-  flush(): boolean {
-    if (this.#parts.length === 0) return true;
+  flush(isAllUrgent = false): boolean {
+    if (this.#parts.length === 0 || !(this.#isUrgent || isAllUrgent)) return true;
+    this.#isUrgent = false;
     const parts = this.#parts;
     this.#parts = [];
     let from = 0;

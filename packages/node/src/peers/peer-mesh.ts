@@ -189,13 +189,18 @@ export class PeerMesh {
   }
 
   /** Queues an encoded field of PeerFrame; false when there is no link to that peer. */
-  queue(peerId: number, field: keyof typeof PEER_FIELD, encoded: Uint8Array): boolean {
-    return this.#links.get(peerId)?.link.queue(field, encoded) ?? false;
+  queue(
+    peerId: number,
+    field: keyof typeof PEER_FIELD,
+    encoded: Uint8Array,
+    isUrgent = true,
+  ): boolean {
+    return this.#links.get(peerId)?.link.queue(field, encoded, isUrgent) ?? false;
   }
 
-  /** Sends everything queued. Calls `dropped` for each peer for whom something was lost. */
-  flush(dropped: (peerId: number) => void): void {
-    for (const [peerId, { link }] of this.#links) if (!link.flush()) dropped(peerId);
+  /** Sends on all links with something urgent. Calls `dropped` for each peer for whom something was lost. */
+  flush(dropped: (peerId: number) => void, isAllUrgent = false): void {
+    for (const [peerId, { link }] of this.#links) if (!link.flush(isAllUrgent)) dropped(peerId);
   }
 
   /** The hellos of all that ask for admission now. */

@@ -1,12 +1,5 @@
-// Messages of the core to and from the wire. Entries are encoded once for all followers.
-import {
-  encode,
-  joinBytes,
-  lengthDelimitedField,
-  type RaftConfState,
-  RaftEntry,
-  RaftMessage,
-} from "@parley/protocol";
+// Messages of the core to and from the wire.
+import { encode, type RaftConfState, type RaftEntry, RaftMessage } from "@parley/protocol";
 import type { ConfState, Entry, EntryType, Message, MessageType } from "@parley/raft";
 import { makeMessage } from "@parley/raft";
 
@@ -30,35 +23,8 @@ const MESSAGE_TYPES: readonly MessageType[] = [
 const TYPE_NUMBERS = new Map(MESSAGE_TYPES.map((type, number) => [type, number]));
 const ENTRY_TYPES: readonly EntryType[] = ["EntryNormal", "EntryConfChange", "EntryConfChangeV2"];
 
-/** Field of RaftMessage that holds the entries. */
-const ENTRIES_FIELD = 8;
-
-/** What was encoded last: the leader sends the same entries to one follower after the other. */
-let shared: { readonly entries: readonly Entry[]; readonly encoded: Uint8Array } = {
-  entries: [],
-  encoded: new Uint8Array(0),
-};
-
-function encodeEntries(entries: readonly Entry[]): Uint8Array {
-  // Entries follow one another, so those between the same two are the same.
-  const isShared =
-    entries.length === shared.entries.length &&
-    entries[0] === shared.entries[0] &&
-    entries.at(-1) === shared.entries.at(-1);
-  if (!isShared) shared = { entries, encoded: joinBytes(entries.map(encodeEntryField)) };
-  return shared.encoded;
-}
-
-function encodeEntryField(entry: Entry): Uint8Array {
-  return lengthDelimitedField(
-    ENTRIES_FIELD,
-    encode(RaftEntry, {
-      term: entry.term,
-      index: entry.index,
-      type: ENTRY_TYPES.indexOf(entry.type),
-      data: entry.data,
-    }),
-  );
+function entryToWire({ term, index, type, data }: Entry): RaftEntry {
+  return { term, index, type: ENTRY_TYPES.indexOf(type), data };
 }
 
 export function confStateToWire(state: ConfState): RaftConfState {
@@ -75,7 +41,7 @@ export function confStateToWire(state: ConfState): RaftConfState {
 export function encodeMessage(message: Message): Uint8Array {
   const type = TYPE_NUMBERS.get(message.type);
   if (type === undefined) throw new Error(`${message.type} is local and can't be sent`);
-  const head = encode(RaftMessage, {
+  return encode(RaftMessage, {
     type,
     to: message.to,
     from: message.from,
@@ -83,7 +49,7 @@ export function encodeMessage(message: Message): Uint8Array {
     logTerm: message.logTerm,
     index: message.index,
     commit: message.commit,
-    entries: [],
+    entries: message.entries.map(entryToWire),
     reject: message.reject,
     rejectHint: message.rejectHint,
     context: message.context,
@@ -98,8 +64,6 @@ export function encodeMessage(message: Message): Uint8Array {
             data: message.snapshot.data,
           },
   });
-  if (message.entries.length === 0) return head;
-  return joinBytes([head, encodeEntries(message.entries)]);
 }
 
 /**

@@ -42,6 +42,11 @@ export class AppliedWaiters {
     });
   }
 
+  /** Whether a read may be waiting for a revision up to this one. */
+  awaits(revision: number): boolean {
+    return this.#lowest <= revision;
+  }
+
   applied(revision: number): void {
     this.#applied = revision;
     if (revision < this.#lowest) return;

@@ -52,6 +52,8 @@ async function running(isUnproven = false) {
     send: (message: Message) => sent.push(message),
     flush() {},
     propose() {},
+    look() {},
+    isAwaited: () => true,
     onLeadershipChanged() {},
     onFatal: (error: unknown) => fatal.push(error),
   };

@@ -30,6 +30,7 @@ import type {
   Timer,
 } from "../ports.ts";
 import { wipedDisk } from "../startup-error.ts";
+import { Throttle } from "../throttle.ts";
 import type { LogCache } from "./log-cache.ts";
 import { TornLog } from "./torn-log.ts";
 
@@ -39,7 +40,14 @@ const MAX_COMMITTED_SIZE = 1024 * 1024;
 const MAX_UNCOMMITTED_BYTES = 32 * 1024 * 1024;
 const MAX_INFLIGHT_MESSAGES = 256;
 const MAX_INFLIGHT_BYTES = 8 * 1024 * 1024;
+/** So many entries are worth a batch, whether or not somebody waits for them. */
+const BATCH_ENTRIES = 64;
 const NO_BYTES = new Uint8Array(0);
+
+/** How often a node looks around: with each heartbeat, within bounds. */
+export function lookMsOf({ heartbeatTicks, tickMs }: NodeTuning): number {
+  return Math.min(Math.max(heartbeatTicks * tickMs, 50), 250);
+}
 
 export interface DriverEvents {
   /** To a peer; the driver calls `flush` when a turn's messages are out. */
@@ -47,6 +55,10 @@ export interface DriverEvents {
   flush(): void;
   /** Proposes what came in this turn; called before the core is asked what it has ready. */
   propose(): void;
+  /** Every `lookMsOf`, in the turn of a tick: an idle node has this one timer. */
+  look(): void;
+  /** Whether somebody here waits for an entry up to `index` to be applied. */
+  isAwaited(index: number): boolean;
   /** Entries were applied and are visible to reads. */
   onApplied(batch: AppliedBatch): void;
   /** A copy of the chat file has taken its place, and is visible to reads. */
@@ -84,14 +96,15 @@ export class Driver {
   readonly #events: DriverEvents;
   readonly #membership: MembershipInForce;
   readonly #installs = new InstallQueue();
-  #applyQueue: { readonly entries: readonly Entry[]; readonly responses: readonly Message[] }[] =
-    [];
+  #applyQueue: { entries: Entry[]; responses: Message[] } = { entries: [], responses: [] };
+  readonly #applyThrottle: Throttle;
   #applying = false;
   #pumpScheduled = false;
   #pumping = false;
   #stopped = false;
   #tickTimer: Timer | undefined;
   #lastTickMs: number;
+  #lookedMs = 0;
   #leadership: { readonly lead: number; readonly state: StateType; readonly term: number };
   /** The time that this process was not held up for, as the core's clock has it. */
   #awakeMs = 0;
@@ -118,6 +131,7 @@ export class Driver {
     this.#cache = cache;
     this.#tuning = tuning;
     this.#events = events;
+    this.#applyThrottle = new Throttle(ports.clock, () => this.#applyNext());
     this.#torn = cache.isUnproven ? new TornLog(ports) : undefined;
     this.raft = new RawNode({
       id: raftId,
@@ -187,7 +201,7 @@ export class Driver {
 
   /** Nothing is being written or applied. */
   get isQuiet(): boolean {
-    return this.#appendsPending === 0 && !this.#applying && this.#applyQueue.length === 0;
+    return this.#appendsPending === 0 && !this.#applying && this.#applyQueue.entries.length === 0;
   }
 
   /**
@@ -301,6 +315,7 @@ export class Driver {
         this.#noteLeadership();
       } while (this.raft.hasReady() && !this.#stopped);
       this.#events.flush();
+      this.#applyNext();
     });
     this.#pumping = false;
   }
@@ -312,22 +327,28 @@ export class Driver {
   #tick(): void {
     const { tickMs, heartbeatTicks, electionTicks } = this.#tuning;
     const elapsed = this.#ports.clock.monotonicMs() - this.#lastTickMs;
-    const owed = Math.floor(elapsed / tickMs);
+    // Rounded: timers come a little early as well as late.
+    const owed = Math.round(elapsed / tickMs);
     this.#lastTickMs += owed * tickMs;
     if (owed >= electionTicks) {
       this.stalls += 1;
-      this.#heldUpUntilMs = this.#lastTickMs;
+      this.#heldUpUntilMs = this.#ports.clock.monotonicMs();
     }
     const ticks = Math.min(owed, heartbeatTicks);
     this.#awakeMs += ticks * tickMs;
     this.#torn?.look(this.raft, this.#lastTerm);
     for (let i = 0; i < ticks; i += 1) this.raft.tick();
+    if (this.#awakeMs - this.#lookedMs < lookMsOf(this.#tuning) * 0.75) return;
+    this.#lookedMs = this.#awakeMs;
+    this.#events.look();
   }
 
-  /** Wakes up for each heartbeat: a tick by itself has nothing to do. */
+  /** Wakes up for each heartbeat or look: a tick by itself has nothing to do. */
   #armTick(): void {
     const { tickMs, heartbeatTicks } = this.#tuning;
-    const wakeMs = this.#lastTickMs + heartbeatTicks * tickMs - this.#ports.clock.monotonicMs();
+    const wakes = Math.ceil((heartbeatTicks * tickMs) / lookMsOf(this.#tuning));
+    const dueMs = this.#lastTickMs + Math.ceil(heartbeatTicks / wakes) * tickMs;
+    const wakeMs = Math.ceil(dueMs - this.#ports.clock.monotonicMs());
     this.#tickTimer = this.#ports.clock.after(Math.max(tickMs, wakeMs), () => {
       if (this.#stopped) return;
       this.guard(() => this.#tick());
@@ -350,9 +371,8 @@ export class Driver {
     for (const message of ready.messages) {
       if (message.to === LOCAL_APPEND_THREAD) this.#append(message);
       else if (message.to === LOCAL_APPLY_THREAD) {
-        const { entries, responses } = message;
-        this.#applyQueue.push({ entries, responses });
-        this.#applyNext();
+        for (const entry of message.entries) this.#applyQueue.entries.push(entry);
+        this.#applyQueue.responses.push(...message.responses);
       } else if (this.#mayElect(message)) this.#events.send(message);
     }
   }
@@ -377,7 +397,9 @@ export class Driver {
           this.#cache.append(message.entries);
           this.#deliver(message.responses);
         });
-        this.schedulePump();
+        // Appends that shared a sync share their answer, too.
+        if (this.#appendsPending === 0) this.pump();
+        else this.schedulePump();
       },
       (error: unknown) => this.#fail(error),
     );
@@ -390,13 +412,17 @@ export class Driver {
       this.#installNext(this.#installs.next);
       return;
     }
-    if (this.#applyQueue.length === 0) return;
+    const last = this.#applyQueue.entries.at(-1);
+    if (last === undefined) return;
+    const isUrgent =
+      this.#events.isAwaited(last.index) || this.raft.commit - this.raft.applied >= BATCH_ENTRIES;
+    if (!isUrgent && !this.#applyThrottle.allows()) return;
     this.#applying = true;
     // As much as the core lets be under way at once: that bounds it.
-    const jobs = this.#applyQueue;
-    this.#applyQueue = [];
-    this.#apply(jobs.flatMap((job) => job.entries)).then(
-      () => this.#chatWorkDone(jobs.flatMap((job) => job.responses)),
+    const { entries, responses } = this.#applyQueue;
+    this.#applyQueue = { entries: [], responses: [] };
+    this.#apply(entries).then(
+      () => this.#chatWorkDone(responses),
       (error: unknown) => this.#fail(error),
     );
   }
@@ -405,10 +431,10 @@ export class Driver {
   #installNext({ message, head }: Install): void {
     this.#applying = true;
     const stale = this.#applyQueue;
-    this.#applyQueue = [];
+    this.#applyQueue = { entries: [], responses: [] };
     this.#install(message, head).then(
       () => {
-        const responses = [...stale.flatMap((job) => job.responses), ...message.responses];
+        const responses = [...stale.responses, ...message.responses];
         this.#chatWorkDone(responses, this.#installs.finish(head));
       },
       (error: unknown) => this.#fail(error),
@@ -424,8 +450,7 @@ export class Driver {
       this.#cache.trim(this.raft.applied);
       for (const message of held) this.#append(message);
     });
-    this.#applyNext();
-    this.schedulePump();
+    this.pump();
   }
 
   /** The copy takes the place of the chat file and of the log, in one transaction of the log store. */

@@ -19,7 +19,7 @@ export function entryBytes(entry: Entry): number {
 const CHUNK_BYTES_MAX = 1024 * 1024;
 const CHUNKS_MAX = 8;
 /**
- * Applied entries that are loaded at the start: a follower that is a little behind catches up without a read
+ * Applied entries that are kept at hand: a follower that is a little behind catches up without a read
  * from disk.
  */
 const HISTORY_ENTRIES = 512;
@@ -229,6 +229,12 @@ export class LogCache implements Storage {
     this.#giveRoomBack();
   }
 
+  /** Nobody is expected to ask for what is well before `index`: keeping it only feeds the collector. */
+  release(index: number): void {
+    while (this.#first < index - HISTORY_ENTRIES) this.#dropOldest();
+    this.#giveRoomBack();
+  }
+
   #dropOldest(): void {
     const entry = this.#window[this.#start];
     if (entry !== undefined) {
@@ -239,7 +245,7 @@ export class LogCache implements Storage {
   }
 
   #giveRoomBack(): void {
-    if (this.#start > 4096 && this.#start * 2 > this.#window.length) {
+    if (this.#start > HISTORY_ENTRIES && this.#start * 2 > this.#window.length) {
       this.#window = this.#window.slice(this.#start);
       this.#start = 0;
     }

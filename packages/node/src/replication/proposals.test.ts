@@ -1,125 +1,149 @@
-import type { AppliedEntry } from "@parley/chat";
-import { ParleyError } from "@parley/protocol";
+import { ForwardRequest, ParleyError } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
 import { expect, test } from "vitest";
 import { VirtualClock } from "../service/testing/virtual-clock.test.support.ts";
-import { type PlaceResult, Proposals } from "./proposals.ts";
+import { Proposals } from "./proposals.ts";
 
-function applied(index: number, term: number): AppliedEntry {
-  return { index, term, outcome: { kind: "empty" }, changes: [], deliveries: [] };
-}
-
-class Fixture {
+/** A follower of node 2 in term 4. */
+class Follower {
   readonly clock = new VirtualClock();
-  /** What was asked of the placer, oldest first. */
-  readonly asked: number[] = [];
-  answer: (id: number) => PlaceResult = () => ({ kind: "no-leader" });
-  readonly proposals = new Proposals(
-    {
-      place: (id) => {
-        this.asked.push(id);
-        return this.answer(id);
+  readonly raft = { state: "StateFollower", lead: 2, term: 4 };
+  readonly admission = { stateVersion: 1, appliedIndex: 0 };
+  /** The index of each write that was answered, or the reason why it failed. */
+  readonly outcomes: (number | string)[] = [];
+  readonly #forwarded: number[] = [];
+  isLinkUp = true;
+  readonly proposals = new Proposals({
+    driver: { raft: this.raft as RawNode, schedulePump() {} },
+    mesh: {
+      queue: (_peer, _field, bytes) => {
+        if (this.isLinkUp) this.#forwarded.push(ForwardRequest.decode(bytes).id);
+        return this.isLinkUp;
       },
     },
-    this.clock,
-    100,
-    0,
-  );
+    clock: this.clock,
+    admission: this.admission,
+    refusal: () => undefined,
+  });
 
-  propose(signal?: AbortSignal): Promise<AppliedEntry | ParleyError> {
-    return this.proposals
-      .propose(new Uint8Array(1), this.clock.monotonicMs() + 10_000, signal)
-      .catch((error: ParleyError) => error);
+  propose(signal?: AbortSignal): number[] {
+    this.proposals.propose(new Uint8Array(1), {
+      deadlineMs: this.clock.monotonicMs() + 10_000,
+      signal,
+      onApplied: ({ index }) => this.outcomes.push(index),
+      onFailed: ({ reason }) => this.outcomes.push(reason),
+    });
+    return this.flush();
   }
 
-  forward(to: number): void {
-    this.answer = () => ({ kind: "forwarded", to });
+  /** The ids that are forwarded in this turn. */
+  flush(): number[] {
+    this.proposals.flush();
+    return this.#forwarded.splice(0);
+  }
+
+  async after(ms: number): Promise<number[]> {
+    await this.clock.advance(ms);
+    this.proposals.tick();
+    return this.flush();
+  }
+
+  reply(from: number, id: number, term: number, index: number, error?: ParleyError): void {
+    this.proposals.onForwardReply(from, { id, term, index, error: error?.toWire() });
+  }
+
+  apply(index: number, term: number): void {
+    this.admission.appliedIndex = index;
+    this.proposals.onApplied({
+      index,
+      term,
+      outcome: { kind: "empty" },
+      changes: [],
+      deliveries: [],
+    });
   }
 }
 
-test("P3: a later write waits behind one that waits, also when a leader is known meanwhile", async () => {
-  const one = new Fixture();
-  void one.propose();
-  one.forward(2);
-  void one.propose();
-  expect(one.asked).toEqual([1]);
-  one.proposals.leaderIs(5);
-  expect(one.asked).toEqual([1, 1, 2]);
+test("P3: a later write waits behind one that waits, also when the link is back meanwhile", () => {
+  const one = new Follower();
+  one.isLinkUp = false;
+  one.propose();
+  one.isLinkUp = true;
+  expect(one.propose()).toEqual([]);
+  one.proposals.retry();
+  expect(one.flush()).toEqual([1, 2]);
 });
 
-test("P2: a change of leader places again what is not in the new leader's log, once and in order", async () => {
-  const one = new Fixture();
-  one.forward(2);
-  void one.propose();
-  void one.propose();
-  one.proposals.placedAt(2, 1, { term: 4, index: 7 });
-  one.asked.length = 0;
-  one.proposals.leaderIs(4);
-  expect(one.asked).toEqual([2]);
-  one.proposals.leaderIs(5);
-  expect(one.asked).toEqual([2, 1, 2]);
+test("P2, P3: a new leader gets all that is unanswered, once and in order", () => {
+  const one = new Follower();
+  one.propose();
+  one.propose();
+  one.reply(2, 1, 4, 7);
+  Object.assign(one.raft, { lead: 3, term: 5 });
+  expect(one.propose()).toEqual([1, 2, 3]);
+  expect(one.flush()).toEqual([]);
 });
 
-test("an answer of an earlier leader does not stand in the way of the answer of the new one", async () => {
-  const one = new Fixture();
-  one.forward(2);
-  const done = one.propose();
-  one.forward(3);
-  one.proposals.leaderIs(5);
-  one.proposals.placedAt(2, 1, { term: 4, index: 1_000 });
-  one.proposals.placedAt(3, 1, { term: 5, index: 8 });
-  one.proposals.applied(applied(8, 5));
-  expect(await done).toMatchObject({ index: 8, term: 5 });
+test("an answer of an earlier leader does not stand in the way of the answer of the new one", () => {
+  const one = new Follower();
+  one.propose();
+  Object.assign(one.raft, { lead: 3, term: 5 });
+  one.flush();
+  one.reply(2, 1, 4, 1_000);
+  one.reply(3, 1, 5, 8);
+  one.apply(8, 5);
+  expect(one.outcomes).toEqual([8]);
 });
 
-test("a lost answer is asked for again, and the write is not reported as refused any more (P2)", async () => {
-  const one = new Fixture();
-  one.forward(2);
-  const done = one.propose();
-  one.proposals.giveUpForwards(2);
-  one.proposals.placeWaiting();
-  expect(one.asked).toEqual([1, 1]);
-  one.proposals.refused(2, 1, new ParleyError("OVERLOADED", "full"));
-  one.proposals.placeWaiting();
-  one.proposals.placedAt(2, 1, { term: 1, index: 3 });
-  one.proposals.applied(applied(3, 1));
-  expect(await done).toMatchObject({ index: 3 });
+test.each<[string, (one: Follower) => void]>([
+  ["another term's entry", (one) => one.apply(7, 5)],
+  ["a copy of the chat", (one) => one.proposals.onJump(9)],
+])("P1: a write whose place %s has taken is not answered, and goes again", async (_, take) => {
+  const one = new Follower();
+  one.propose();
+  one.reply(2, 1, 4, 7);
+  take(one);
+  expect(await one.after(50)).toEqual([1]);
+  expect(one.outcomes).toEqual([]);
 });
 
-test("a forward without an answer is given up after a while", async () => {
-  const one = new Fixture();
-  one.forward(2);
-  void one.propose();
-  await one.clock.advance(1_900);
-  one.proposals.poke();
-  expect(one.asked).toEqual([1]);
-  await one.clock.advance(200);
-  one.proposals.poke();
-  expect(one.asked).toEqual([1, 1]);
+test("P2: a write that may be in the log is not reported as refused, a new one is", async () => {
+  const one = new Follower();
+  one.propose();
+  one.proposals.onLinkLost(2);
+  one.propose();
+  expect(await one.after(50)).toEqual([1, 2]);
+  for (const id of [1, 2]) one.reply(2, id, 0, 0, new ParleyError("OVERLOADED", "full"));
+  expect(await one.after(50)).toEqual([1]);
+  one.reply(2, 1, 4, 3);
+  one.apply(3, 4);
+  expect(one.outcomes).toEqual(["OVERLOADED", 3]);
 });
 
-test("a session's signal has one listener, however many writes it saw, and gives all of them up", async () => {
-  const one = new Fixture();
+test("a forward without an answer is repeated after a while", async () => {
+  const one = new Follower();
+  one.propose();
+  expect(await one.after(1_900)).toEqual([]);
+  expect(await one.after(200)).toEqual([1]);
+});
+
+test("a write whose caller has gone is not sent on", async () => {
+  const one = new Follower();
   const abort = new AbortController();
-  let listeners = 0;
-  const add = abort.signal.addEventListener.bind(abort.signal);
-  abort.signal.addEventListener = (...args: Parameters<typeof add>) => {
-    listeners += 1;
-    add(...args);
-  };
-  const results = Array.from({ length: 10 }, () => one.propose(abort.signal));
-  expect(listeners).toBe(1);
+  one.raft.lead = 0;
+  one.propose(abort.signal);
   abort.abort();
-  for (const result of results) expect(await result).toMatchObject({ reason: "CANCELLED" });
+  one.raft.lead = 2;
+  expect(one.flush()).toEqual([]);
+  expect(one.outcomes).toEqual(["CANCELLED"]);
   expect(one.proposals.pending).toBe(0);
 });
 
-test("past its deadline: nothing was written, or nobody knows", async () => {
-  const one = new Fixture();
-  const unasked = one.propose();
-  await one.clock.advance(10_100);
-  expect(await unasked).toMatchObject({ reason: "NO_QUORUM" });
-  one.forward(2);
-  const asked = one.propose();
-  await one.clock.advance(10_100);
-  expect(await asked).toMatchObject({ reason: "OUTCOME_UNKNOWN" });
+test("past its deadline: nobody knows, or nothing was written", async () => {
+  const one = new Follower();
+  one.propose();
+  one.raft.lead = 0;
+  one.propose();
+  await one.after(10_100);
+  expect(one.outcomes).toEqual(["OUTCOME_UNKNOWN", "NO_QUORUM"]);
 });

@@ -1,282 +1,345 @@
-// Writes on their way: from "asked for" to "applied here". A write is placed in the log (by this node
-// when it leads, else by the leader's node on request) and waits until the entry at its index is
-// applied on this node. If another entry took that place, or another leader took over, or the request
-// or its answer may be lost, it is placed again with the same id, which is harmless (P2).
+// The road of a write: queued, appended here or forwarded to the leader, applied here, answered.
+// All writes of one turn of the loop travel together, in the order in which they came (P3).
 //
-// Order (P3): writes are placed in the order in which they were asked for. While one waits for a
-// leader, all later ones wait behind it.
-import type { AppliedEntry } from "@parley/chat";
-import { ParleyError } from "@parley/protocol";
-import { Deadlines } from "../deadlines.ts";
+// A write that may have been lost on the way is queued again. That is harmless, because its command
+// carries an id (P2). The core's own forwarding is off: it loses proposals silently.
+import {
+  type Admission,
+  type AppliedEntry,
+  checkCommand,
+  stampCommand,
+  versionNeeded,
+} from "@parley/chat";
+import { encode, ForwardReply, ForwardRequest, ParleyError } from "@parley/protocol";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { Clock } from "../ports.ts";
-import { PendingWrite, WritesBySignal } from "./pending-write.ts";
+import type { Proposer } from "../replica.ts";
+import type { Driver } from "./driver.ts";
 
-export interface Placement {
-  readonly term: number;
-  readonly index: number;
-}
-
-/** Whom a write was given to right now. */
-export type PlaceResult =
-  /** The leader's node, perhaps this one; `placedAt`, `refused` or `giveUpForwards` follows. */
-  | { readonly kind: "forwarded"; readonly to: number }
-  /** Nobody to ask: wait for a leader. */
-  | { readonly kind: "no-leader" };
-
-export interface Placer {
-  place(id: number, command: Uint8Array): PlaceResult;
-}
-
-/**
- * A leader's node answers at once, so a request without an answer for this long is lost, or the answer is
- * (the stream that carries it may have dropped it).
- */
+/** A leader answers at once, so after this long the request or its answer is lost. */
 const FORWARD_MS_MAX = 2_000;
+/** About the most bytes of one proposal to the core, so that it fits into a message. */
+const PROPOSAL_BYTES_MAX = 256 * 1024;
 
-interface Expectation {
-  readonly term: number;
-  readonly write: PendingWrite;
+/** Of one of this node's clients. */
+interface Write extends ForwardRequest {
+  readonly proposer: Proposer;
+  stage: "queued" | "forwarded" | "appended";
+  forwardedMs: number;
+  /** Where it was appended last. */
+  term: number;
+  index: number;
+  /** An earlier attempt may stand in a log: nobody can say any more that nothing was written. */
+  isInDoubt: boolean;
+}
+
+/** Of a follower's client. */
+interface Forward extends ForwardRequest {
+  readonly peerId: number;
+}
+
+export interface ProposalParts {
+  readonly driver: Pick<Driver, "raft" | "schedulePump">;
+  readonly mesh: Pick<PeerMesh, "queue">;
+  readonly clock: Clock;
+  readonly admission: Pick<Admission, "stateVersion" | "appliedIndex">;
+  /** Why this leader takes no write of a follower now. */
+  readonly refusal: () => ParleyError | undefined;
 }
 
 export class Proposals {
-  readonly #placer: Placer;
-  readonly #clock: Clock;
-  readonly #pendingMax: number;
-  /** In the order in which they were asked for. */
-  readonly #byId = new Map<number, PendingWrite>();
-  readonly #bySignal = new WritesBySignal((write) =>
-    this.#settle(write, () => write.reject(cancelled())),
-  );
-  readonly #deadlines: Deadlines<PendingWrite>;
-  readonly #expected = new Map<number, Expectation[]>();
-  #waiting = 0;
+  readonly #parts: ProposalParts;
+  /** By id, which is the order in which they came. */
+  readonly #writes = new Map<number, Write>();
+  readonly #byIndex = new Map<number, Write>();
+  #queue: Write[] = [];
+  #forwards: Forward[] = [];
+  /** For each follower, the index of its newest write. */
+  readonly #awaited = new Map<number, number>();
+  /** The queue waits for `retry`: asking again at once would spin. */
+  #isPaused = false;
+  /** To whom writes go. */
+  #leader = { id: 0, term: 0 };
   #nextId = 1;
-  #appliedIndex: number;
-  #closed = false;
-  /** How often a write had to be placed again; for metrics and coverage. */
-  replaced = 0;
+  #isClosed = false;
+  /** For metrics: writes sent to a leader, taken from followers, and queued again. */
+  readonly counts = { forwarded: 0, forwardsAnswered: 0, replaced: 0 };
 
-  constructor(placer: Placer, clock: Clock, pendingMax: number, appliedIndex: number) {
-    this.#placer = placer;
-    this.#clock = clock;
-    this.#pendingMax = pendingMax;
-    this.#appliedIndex = appliedIndex;
-    this.#deadlines = new Deadlines(clock);
+  constructor(parts: ProposalParts) {
+    this.#parts = parts;
   }
 
   get pending(): number {
-    return this.#byId.size;
+    return this.#writes.size;
   }
 
-  /** `command` is encoded, without its stamp. */
-  propose(command: Uint8Array, deadlineMs: number, signal?: AbortSignal): Promise<AppliedEntry> {
-    if (this.#closed) return Promise.reject(shuttingDown());
-    if (this.#byId.size >= this.#pendingMax) {
-      return Promise.reject(
-        new ParleyError("OVERLOADED", `${this.#byId.size} writes wait on this node already`, {
-          retryAfterMs: 100,
-        }),
-      );
+  /** Whether a client of this node waits for an entry up to `index`. */
+  awaits(index: number): boolean {
+    for (const oldest of this.#byIndex.keys()) return oldest <= index;
+    return false;
+  }
+
+  /** The newest entry that a client of this follower has asked for. */
+  awaitedBy(peerId: number): number {
+    return this.#awaited.get(peerId) ?? 0;
+  }
+
+  // ---- The road --------------------------------------------------------------------------------
+
+  /** `command` is encoded and checked, and has no stamp yet. */
+  propose(command: Uint8Array, proposer: Proposer): void {
+    if (this.#isClosed || proposer.signal?.aborted === true) {
+      proposer.onFailed(this.#isClosed ? shuttingDown() : cancelled());
+      return;
     }
-    if (signal?.aborted === true) return Promise.reject(cancelled());
-    return new Promise((resolve, reject) => {
-      const onExpire = (late: PendingWrite) =>
-        this.#settle(late, () => late.reject(late.overdueError()));
-      const id = this.#nextId++;
-      const write = new PendingWrite(id, command, deadlineMs, signal, resolve, reject, onExpire);
-      const mustQueue = this.#waiting > 0;
-      this.#byId.set(id, write);
-      this.#waiting += 1;
-      this.#deadlines.add(write);
-      this.#bySignal.add(write);
-      if (!mustQueue) this.#place(write);
+    const write: Write = {
+      id: this.#nextId++,
+      command,
+      proposer,
+      stage: "queued",
+      forwardedMs: 0,
+      term: 0,
+      index: 0,
+      isInDoubt: false,
+    };
+    this.#writes.set(write.id, write);
+    this.#queue.push(write);
+    this.#parts.driver.schedulePump();
+  }
+
+  onForward(peerId: number, { id, command }: ForwardRequest): void {
+    const { driver, refusal } = this.#parts;
+    this.counts.forwardsAnswered += 1;
+    const forward = { id, command, peerId };
+    const error = checkCommand(command) ?? refusal();
+    if (error === undefined) this.#forwards.push(forward);
+    else this.#refuse(forward, error);
+    driver.schedulePump();
+  }
+
+  /** Sends on what has come in this turn. */
+  flush(): void {
+    const { raft } = this.#parts.driver;
+    if (raft.lead !== 0 && raft.term !== this.#leader.term) this.#follow(raft.lead, raft.term);
+    if (this.#queue.length === 0 && this.#forwards.length === 0) return;
+    this.#isPaused ||= raft.lead === 0 && this.#queue.length > 0;
+    const writes = this.#isPaused ? [] : this.#queue.splice(0);
+    const forwards = this.#forwards.splice(0);
+    if (raft.state === "StateLeader") this.#append([...forwards, ...writes]);
+    else {
+      for (const forward of forwards) this.#refuse(forward, notLeader(raft.lead));
+      this.#forward(writes);
+    }
+  }
+
+  #forward(writes: readonly Write[]): void {
+    const { mesh, clock } = this.#parts;
+    const now = clock.monotonicMs();
+    for (const write of writes) {
+      if (mesh.queue(this.#leader.id, "forwards", encode(ForwardRequest, write))) {
+        write.stage = "forwarded";
+        write.forwardedMs = now;
+        this.counts.forwarded += 1;
+      } else this.#pause(write);
+    }
+  }
+
+  #append(all: readonly (Write | Forward)[]): void {
+    const { raft } = this.#parts.driver;
+    const stampMs = Math.floor(this.#parts.clock.wallMs());
+    for (const batch of batchesOf(all.filter((one) => this.#isKnownToAll(one)))) {
+      const result = raft.propose(batch.map(({ command }) => stampCommand(command, stampMs)));
+      if (result.ok && result.kind === "appended") {
+        let index = result.first;
+        for (const one of batch) this.#appended(one, result.term, index++);
+      } else {
+        const isFull = !result.ok && result.reason === "uncommitted-limit";
+        const error = isFull ? tooMuchUncommitted() : notLeader(raft.lead);
+        for (const one of batch) this.#refuse(one, error);
+      }
+    }
+  }
+
+  /** Refuses a command that some member's program may not know: it would have to stop there. */
+  #isKnownToAll(one: Write | Forward): boolean {
+    const { admission, driver } = this.#parts;
+    if (versionNeeded(one.command) <= admission.stateVersion) return true;
+    // Until all that is committed is applied here, the version may have risen already.
+    const isSure = driver.raft.hasCommittedInTerm && admission.appliedIndex >= driver.raft.commit;
+    this.#refuse(one, isSure ? notYetSupported() : notLeader(driver.raft.lead));
+    return false;
+  }
+
+  onForwardReply(peerId: number, { id, term, index, error }: ForwardReply): void {
+    const write = this.#writes.get(id);
+    if (write?.stage !== "forwarded" || peerId !== this.#leader.id) return;
+    if (error !== undefined) this.#refuse(write, ParleyError.fromWire(error));
+    // An answer from an earlier term of that leader says nothing of the attempt under way.
+    else if (term >= this.#leader.term) this.#appended(write, term, index);
+  }
+
+  #appended(one: Write | Forward, term: number, index: number): void {
+    if ("peerId" in one) {
+      this.#awaited.set(one.peerId, index);
+      this.#reply(one.peerId, { id: one.id, term, index, error: undefined });
+      return;
+    }
+    const displaced = this.#byIndex.get(index);
+    if (displaced !== undefined) this.#lost(displaced);
+    one.stage = "appended";
+    one.term = term;
+    one.index = index;
+    this.#byIndex.set(index, one);
+    // Applied before this node heard where: the same id gives the same result again.
+    if (index <= this.#parts.admission.appliedIndex) this.#lost(one);
+  }
+
+  onApplied(entry: AppliedEntry): void {
+    const write = this.#byIndex.get(entry.index);
+    if (write === undefined) return;
+    if (write.term === entry.term) this.#finish(write).onApplied(entry);
+    else this.#lost(write);
+  }
+
+  #finish(write: Write): Proposer {
+    this.#writes.delete(write.id);
+    if (write.stage === "appended") this.#byIndex.delete(write.index);
+    return write.proposer;
+  }
+
+  #reply(peerId: number, reply: ForwardReply): void {
+    this.#parts.mesh.queue(peerId, "forwardReplies", encode(ForwardReply, reply));
+  }
+
+  // ---- Detours ---------------------------------------------------------------------------------
+
+  #refuse(one: Write | Forward, error: ParleyError): void {
+    if ("peerId" in one) {
+      this.#reply(one.peerId, { id: one.id, term: 0, index: 0, error: error.toWire() });
+    } else if (error.reason === "NOT_LEADER" || one.isInDoubt) this.#pause(one);
+    else this.#finish(one).onFailed(error);
+  }
+
+  /** All that is not in the new leader's log for certain goes there again. */
+  #follow(id: number, term: number): void {
+    this.#leader = { id, term };
+    this.#awaited.clear();
+    for (const write of this.#writes.values()) {
+      if (write.stage !== "appended" || write.term !== term) this.#lost(write);
+    }
+    this.retry();
+  }
+
+  /** A link to or from a peer has failed, and may have taken requests or answers along. */
+  onLinkLost(peerId: number): void {
+    if (peerId !== this.#leader.id) return;
+    for (const write of this.#writes.values()) if (write.stage === "forwarded") this.#lost(write);
+  }
+
+  /** A copy of the chat file has brought the state to `index`, without the entries before it. */
+  onJump(index: number): void {
+    for (const write of this.#byIndex.values()) if (write.index <= index) this.#lost(write);
+    this.retry();
+  }
+
+  #lost(write: Write): void {
+    if (write.stage === "queued") return;
+    if (write.stage === "appended") this.#byIndex.delete(write.index);
+    write.isInDoubt = true;
+    this.counts.replaced += 1;
+    this.#pause(write);
+  }
+
+  #pause(write: Write): void {
+    write.stage = "queued";
+    this.#queue.push(write);
+    this.#isPaused = true;
+  }
+
+  /** The leader may be within reach again. */
+  retry(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    this.#dropAbandoned();
+    this.#queue.sort((a, b) => a.id - b.id);
+    this.#parts.driver.schedulePump();
+  }
+
+  /** With each heartbeat: ends what nobody waits for any more, and tries the rest again. */
+  tick(): void {
+    const now = this.#parts.clock.monotonicMs();
+    for (const { stage, forwardedMs } of this.#writes.values()) {
+      const isUnanswered = stage === "forwarded" && now - forwardedMs >= FORWARD_MS_MAX;
+      if (isUnanswered) this.onLinkLost(this.#leader.id);
+    }
+    if (this.#isPaused) this.retry();
+    else if (this.#writes.size > 0) this.#dropAbandoned();
+  }
+
+  #dropAbandoned(): void {
+    const now = this.#parts.clock.monotonicMs();
+    this.#fail((write) => {
+      if (write.proposer.signal?.aborted === true) return cancelled();
+      return write.proposer.deadlineMs <= now ? overdue(write) : undefined;
     });
   }
 
-  /** The leader's node `from` said where it put a forwarded write. */
-  placedAt(from: number, id: number, placement: Placement): void {
-    const write = this.#byId.get(id);
-    if (write === undefined) return;
-    // An answer of an earlier leader: the write may be applied there too, but the one asked last decides.
-    if (write.stage === "forwarded" && write.forwardedTo === from) this.#placed(write, placement);
-    else if (placement.index > this.#appliedIndex) this.#expect(write, placement);
-  }
-
-  /** The leader's node `from` did not take a forwarded write. */
-  refused(from: number, id: number, error: ParleyError): void {
-    const write = this.#byId.get(id);
-    if (write === undefined || write.stage !== "forwarded" || write.forwardedTo !== from) return;
-    // Wait for the next leader rather than ask in circles; and what may be in the log already can't
-    // be refused any more.
-    if (error.reason === "NOT_LEADER" || write.maybePlaced) this.#wait(write);
-    else this.#settle(write, () => write.reject(error));
-  }
-
-  /**
-   * There is a leader, of `term`: all that does not stand in its log already is placed (again), in the order
-   * in which it was asked for.
-   */
-  leaderIs(term: number): void {
-    for (const write of this.#byId.values()) {
-      if (write.stage === "waiting") continue;
-      if (write.stage === "placed" && write.placedTerm === term) continue;
-      this.#lost(write);
-    }
-    this.placeWaiting();
-  }
-
-  /** The link to or from `peerId` was lost, and with it perhaps requests or their answers. */
-  giveUpForwards(peerId: number): void {
-    for (const write of this.#byId.values()) {
-      if (write.stage === "forwarded" && write.forwardedTo === peerId) this.#lost(write);
-    }
-  }
-
-  /** To be called now and then: gives up forwards without an answer, and tries again what waits. */
-  poke(): void {
-    const now = this.#clock.monotonicMs();
-    for (const write of this.#byId.values()) {
-      if (write.stage !== "forwarded" || now - write.forwardedMs < FORWARD_MS_MAX) continue;
-      this.giveUpForwards(write.forwardedTo);
-      break;
-    }
-    this.placeWaiting();
-  }
-
-  /** Places what waits, up to the first that can't be. */
-  placeWaiting(): void {
-    if (this.#waiting === 0) return;
-    for (const write of this.#byId.values()) {
-      if (write.stage === "waiting" && !this.#place(write)) return;
-      if (this.#waiting === 0) return;
-    }
-  }
-
-  /** An entry was applied here. */
-  applied(entry: AppliedEntry): void {
-    this.#appliedIndex = entry.index;
-    const expectations = this.#expected.get(entry.index);
-    if (expectations === undefined) return;
-    this.#expected.delete(entry.index);
-    for (const { term, write } of expectations) {
-      if (!this.#byId.has(write.id)) continue;
-      if (term === entry.term) {
-        this.#settle(write, () => write.resolve(entry));
-        continue;
-      }
-      const at = write.indices.indexOf(entry.index);
-      if (at >= 0) write.indices.splice(at, 1);
-      if (write.stage === "placed" && write.indices.length === 0) this.#again(write);
-    }
-  }
-
-  /**
-   * The state jumped to `index` without handing out the entries before it: what was placed there is asked for again,
-   * and the same id gives the same result (P2).
-   */
-  jumped(index: number): void {
-    this.#appliedIndex = index;
-    for (const [at, expectations] of this.#expected) {
-      if (at > index) continue;
-      this.#expected.delete(at);
-      for (const { write } of expectations) {
-        write.indices.splice(write.indices.indexOf(at), 1);
-        if (write.stage === "placed" && write.indices.length === 0) this.#lost(write);
-      }
-    }
-    this.placeWaiting();
-  }
-
-  /** This node will not see for a while what becomes of them: whoever asked is told so, and asks elsewhere. */
+  /** This node will not see for a while what becomes of its writes: their clients ask elsewhere. */
   giveUp(): void {
-    for (const write of [...this.#byId.values()]) {
-      this.#settle(write, () => write.reject(write.overdueError()));
-    }
+    this.#fail(overdue);
   }
 
-  /** Everything that waits is told that the node stops. */
   close(): void {
-    this.#closed = true;
-    for (const write of [...this.#byId.values()]) {
-      this.#settle(write, () => write.reject(shuttingDown()));
+    this.#isClosed = true;
+    this.#fail(shuttingDown);
+  }
+
+  #fail(errorOf: (write: Write) => ParleyError | undefined): void {
+    for (const write of this.#writes.values()) {
+      const error = errorOf(write);
+      if (error !== undefined) this.#finish(write).onFailed(error);
     }
-    this.#deadlines.close();
+    this.#queue = this.#queue.filter(({ id }) => this.#writes.has(id));
   }
+}
 
-  /** False: it waits. */
-  #place(write: PendingWrite): boolean {
-    const result = this.#placer.place(write.id, write.command);
-    // Placing may notice that time has passed, and settle it.
-    if (!this.#byId.has(write.id)) return true;
-    switch (result.kind) {
-      case "forwarded":
-        this.#leaveWaiting(write);
-        write.stage = "forwarded";
-        write.forwardedTo = result.to;
-        write.forwardedMs = this.#clock.monotonicMs();
-        return true;
-      case "no-leader":
-        this.#wait(write);
-        return false;
-      default:
-        return result satisfies never;
+function batchesOf<T extends ForwardRequest>(all: readonly T[]): T[][] {
+  const batches: T[][] = [];
+  let room = 0;
+  for (const one of all) {
+    if (one.command.length >= room) {
+      batches.push([]);
+      room = PROPOSAL_BYTES_MAX;
     }
+    batches.at(-1)?.push(one);
+    room -= one.command.length;
   }
+  return batches;
+}
 
-  #placed(write: PendingWrite, placement: Placement): void {
-    this.#leaveWaiting(write);
-    write.stage = "placed";
-    write.placedTerm = placement.term;
-    write.maybePlaced = true;
-    // Applied before this node heard where: ask again, the same id gives the same result.
-    if (placement.index <= this.#appliedIndex) this.#again(write);
-    else this.#expect(write, placement);
+function overdue({ isInDoubt, stage }: Write): ParleyError {
+  if (isInDoubt || stage !== "queued") {
+    const message = "the write was not confirmed in time; retry it with the same id";
+    return new ParleyError("OUTCOME_UNKNOWN", message, { retryAfterMs: 50 });
   }
+  const message = "no leader was found in time; nothing was written";
+  return new ParleyError("NO_QUORUM", message, { retryAfterMs: 200 });
+}
 
-  #expect(write: PendingWrite, placement: Placement): void {
-    write.maybePlaced = true;
-    write.indices.push(placement.index);
-    const expectation = { term: placement.term, write };
-    const others = this.#expected.get(placement.index);
-    if (others === undefined) this.#expected.set(placement.index, [expectation]);
-    else others.push(expectation);
-  }
+function notLeader(leaderId: number): ParleyError {
+  return new ParleyError("NOT_LEADER", "this node does not lead", { leaderId });
+}
 
-  /** Its place is taken: behind whatever waits, if anything does. */
-  #again(write: PendingWrite): void {
-    const mustQueue = this.#waiting > 0;
-    this.#lost(write);
-    if (!mustQueue) this.#place(write);
-  }
+function notYetSupported(): ParleyError {
+  return new ParleyError(
+    "NOT_YET_SUPPORTED",
+    "Not every server of the cluster runs a version of Parley that has this: it can be done once the last one has been upgraded.",
+  );
+}
 
-  #lost(write: PendingWrite): void {
-    write.maybePlaced = true;
-    this.replaced += 1;
-    this.#wait(write);
-  }
-
-  #wait(write: PendingWrite): void {
-    if (write.stage === "waiting") return;
-    write.stage = "waiting";
-    this.#waiting += 1;
-  }
-
-  #leaveWaiting(write: PendingWrite): void {
-    if (write.stage === "waiting") this.#waiting -= 1;
-  }
-
-  #settle(write: PendingWrite, act: () => void): void {
-    if (!this.#byId.delete(write.id)) return;
-    this.#leaveWaiting(write);
-    this.#deadlines.delete(write);
-    this.#bySignal.delete(write);
-    for (const index of write.indices) {
-      const left = this.#expected.get(index)?.filter((one) => one.write !== write) ?? [];
-      if (left.length === 0) this.#expected.delete(index);
-      else this.#expected.set(index, left);
-    }
-    act();
-  }
+function tooMuchUncommitted(): ParleyError {
+  const message = "the leader has too much uncommitted data";
+  return new ParleyError("OVERLOADED", message, { retryAfterMs: 100 });
 }
 
 function cancelled(): ParleyError {

@@ -88,6 +88,7 @@ export class ChatService {
       onBatchEnd: () => {
         this.#fanOut.onBatchEnd();
         this.#registry.cursorsMoved();
+        turn.flush();
       },
       onJump: () => {
         this.#fanOut.onJump();
@@ -108,7 +109,7 @@ export class ChatService {
       sessions: this.#registry.size,
       eventStreams: this.#streams.size,
       subscribers: this.#fanOut.liveCount,
-      pendingWrites: this.#operations.pendingWrites,
+      pendingWrites: this.#parts.replica.pendingWrites,
       pendingReads: this.#operations.reads.pending,
       refusals: this.#operations.refusals.byReason,
     };

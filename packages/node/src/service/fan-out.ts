@@ -36,7 +36,7 @@ export const DEFAULT_FAN_OUT_LIMITS: FanOutLimits = {
   waitingEntriesMax: 10_000,
   waitingBytesMax: 32 * 1024 * 1024,
   ringBytesMax: 8 * 1024 * 1024,
-  ringEntriesMax: 20_000,
+  ringEntriesMax: 2_000,
   pageBytes: 256 * 1024,
   handOverBytesMax: LIMITS.sessionBacklogBytesMax / 4,
 };
@@ -129,14 +129,15 @@ export class FanOut {
       this.#dispatched = entry.index - 1;
     }
     this.#applied = entry.index;
-    const deliveries: SharedDelivery[] = [];
+    const deliveries = entry.deliveries.map(share);
     let bytes = 64;
-    for (const { audience, event } of entry.deliveries) {
-      deliveries.push({ audience, event: new SharedEvent(event) });
-      bytes += event.length + 64;
-    }
+    for (const { event } of entry.deliveries) bytes += event.length + 64;
     const recent: Recent = { revision: entry.index, deliveries, bytes };
     if (deliveries.length > 0) this.#remember(recent);
+    if (this.#live.size === 0 && this.#waiting.length === 0) {
+      this.#dispatched = entry.index;
+      return;
+    }
     this.#waiting.push({ changes: entry.changes, recent });
     this.#waitingBytes += bytes;
   }
@@ -328,6 +329,10 @@ export class FanOut {
     // Changes that were dropped, or never seen, may have left accounts in rooms.
     this.#roomAccounts.clear();
   }
+}
+
+function share({ audience, event }: AppliedEntry["deliveries"][number]): SharedDelivery {
+  return { audience, event: new SharedEvent(event) };
 }
 
 function deliverTo(subscriber: LiveSubscriber, revision: number, event: SharedEvent): void {

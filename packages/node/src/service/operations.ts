@@ -33,12 +33,10 @@ import {
 } from "@parley/chat";
 import {
   type Command,
-  joinBytes,
   OPERATIONS,
   type OperationName,
   ParleyError,
   type RequestOf,
-  varintField,
 } from "@parley/protocol";
 import { Accounts } from "./accounts.ts";
 import { Authentication, unauthenticated } from "./authentication.ts";
@@ -48,9 +46,8 @@ import { Refusals } from "./refusals.ts";
 import { requestIdOf } from "./request-id.ts";
 import { SendRate } from "./send-rate.ts";
 import { UsernameLookup } from "./username-lookup.ts";
-import { Writes } from "./writes.ts";
+import { type Answer, Writes } from "./writes.ts";
 
-const SEND_RESPONSE_REPLICAS = 2;
 /** Of a whole node: 4 MiB. */
 const UPLOADS_PENDING_MAX = 64;
 const UPLOAD_RETRY_MS = 50;
@@ -90,7 +87,7 @@ export class Operations {
     this.refusals = new Refusals(parts.logger, parts.clock);
     this.authentication = new Authentication(parts.replica, parts.clock, parts.sha256);
     this.reads = new Reads(parts);
-    this.#writes = new Writes(parts.replica, parts.tuning);
+    this.#writes = new Writes(parts.replica, parts.tuning.pendingWritesMax);
     this.#usernames = new UsernameLookup(parts.replica, parts.clock);
     this.#rate = new SendRate(parts.clock, parts.tuning);
     this.#accounts = new Accounts(
@@ -103,8 +100,22 @@ export class Operations {
     this.#handlers = this.#table();
   }
 
-  get pendingWrites(): number {
-    return this.#writes.pending;
+  /** `execute` for a send, the one operation that is too frequent for a promise. Never throws. */
+  send(request: RequestOf<"send">, caller: Caller, answer: Answer): void {
+    try {
+      const identity = this.#identityOf(caller);
+      const mentions = mentionsIn(request.body, this.#parts.replica.admission);
+      const command = sendCommand(request, identity, mentions);
+      this.#rate.take(identity.accountId);
+      this.#writes.start(command, caller, answer);
+    } catch (cause) {
+      answer.reject(ParleyError.from(cause));
+    }
+  }
+
+  #identityOf({ identity }: Caller): Identity {
+    if (identity === undefined || this.authentication.isExpired(identity)) throw unauthenticated();
+    return identity;
   }
 
   /**
@@ -117,12 +128,7 @@ export class Operations {
     caller: Caller,
   ): Promise<Uint8Array> {
     try {
-      const { identity } = caller;
-      if (OPERATIONS[name].auth === "account") {
-        if (identity === undefined || this.authentication.isExpired(identity)) {
-          throw unauthenticated();
-        }
-      }
+      if (OPERATIONS[name].auth === "account") this.#identityOf(caller);
       // The table pairs names with requests; the compiler can't follow the pairing through N.
       const handler = this.#handlers[name] as (
         request: RequestOf<N>,
@@ -197,7 +203,8 @@ export class Operations {
         const command = markReadCommand({ ...request, requestId }, caller.identity);
         return this.#submit(command, caller);
       },
-      send: (request, caller) => this.#send(request, caller),
+      send: (request, caller) =>
+        new Promise((resolve, reject) => this.send(request, caller, { resolve, reject })),
       upload: (request, caller) => this.#upload(request, caller),
       download: (request, caller) => this.#read("download", request, caller),
       history: (request, caller) => this.#read("history", request, caller),
@@ -238,16 +245,6 @@ export class Operations {
     const account = known ?? (await this.#usernames.current(request.username, caller));
     const command = build({ ...request, requestId }, caller.identity, account.accountId);
     return this.#submit(command, caller);
-  }
-
-  #send(request: RequestOf<"send">, caller: SignedIn): Promise<Uint8Array> {
-    const mentions = mentionsIn(request.body, this.#parts.replica.admission);
-    const command = sendCommand(request, caller.identity, mentions);
-    this.#rate.take(caller.identity.accountId);
-    return this.#writes.submit(command, caller).then(({ revision, response }) => {
-      const replicas = this.#parts.replica.replicasAt(revision);
-      return joinBytes([response, varintField(SEND_RESPONSE_REPLICAS, replicas)]);
-    });
   }
 
   /** A piece is as large as many sends, so few are under way at once; whoever uploads sees no more than a slower upload (P11). */

@@ -116,7 +116,7 @@ export class SessionRegistry {
     this.#cursorTimer = this.#clock.after(delayMs, () => {
       this.#cursorTimer = undefined;
       for (const session of this.#sessions) {
-        if (session.isLive) this.#turn.add(session);
+        if (session.isLive) this.#turn.gather(session);
       }
     });
   }

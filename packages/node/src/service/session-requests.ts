@@ -14,6 +14,7 @@ import { withLeader } from "./leader-hint.ts";
 import type { Operations } from "./operations.ts";
 import type { Outbox } from "./outbox.ts";
 import { ReadQueue } from "./read-queue.ts";
+import type { Answer } from "./writes.ts";
 
 const ERROR_FIELD = 2;
 const RETRY_AFTER_MS = 200;
@@ -43,10 +44,9 @@ export class SessionRequests {
   }
 
   /**
-   * Starts a request for `caller`, whose deadline it sets. Writes are proposed before this returns,
-   * so that pipelined ones keep their order (P3).
+   * Writes are proposed before this returns, so that pipelined ones keep their order (P3).
    */
-  start(request: Request, caller: Omit<Caller, "deadlineMs">): void {
+  start(request: Request, caller: Caller): void {
     const { id, op } = request;
     if (op === undefined) {
       this.refuse(id, new ParleyError("UNKNOWN_OPERATION", "this node knows no such operation"));
@@ -60,12 +60,17 @@ export class SessionRequests {
       return;
     }
     const { kind, fieldNumber } = OPERATIONS[op.$case];
-    const deadlineMs = this.#parts.clock.monotonicMs() + timeoutMsOf(request);
+    const { operations } = this.#parts;
+    const reply = new PendingReply(this, id, fieldNumber);
     this.#unanswered += 1;
+    if (op.$case === "send") {
+      operations.send(op.value, caller, reply);
+      return;
+    }
     const run = () =>
-      this.#parts.operations.execute(op.$case, op.value, { ...caller, deadlineMs }).then(
-        (response) => this.#answer(id, fieldNumber, response),
-        (cause: unknown) => this.#answer(id, ERROR_FIELD, this.#encodeError(cause)),
+      operations.execute(op.$case, op.value, caller).then(
+        (response) => reply.resolve(response),
+        (cause: unknown) => reply.reject(cause),
       );
     if (kind === "read") this.#reads.add(run);
     else void run();
@@ -88,7 +93,11 @@ export class SessionRequests {
     return ErrorCodec.encode(error.toWire()).finish();
   }
 
-  #answer(requestId: number, resultField: number, result: Uint8Array): void {
+  fail(requestId: number, cause: unknown): void {
+    this.answer(requestId, ERROR_FIELD, this.#encodeError(cause));
+  }
+
+  answer(requestId: number, resultField: number, result: Uint8Array): void {
     this.#unanswered -= 1;
     if (this.#closed) return;
     this.#parts.outbox.reply(requestId, resultField, result);
@@ -96,7 +105,27 @@ export class SessionRequests {
   }
 }
 
-function timeoutMsOf(request: Request): number {
+class PendingReply implements Answer {
+  readonly #requests: SessionRequests;
+  readonly #id: number;
+  readonly #resultField: number;
+
+  constructor(requests: SessionRequests, id: number, resultField: number) {
+    this.#requests = requests;
+    this.#id = id;
+    this.#resultField = resultField;
+  }
+
+  resolve(response: Uint8Array): void {
+    this.#requests.answer(this.#id, this.#resultField, response);
+  }
+
+  reject(cause: unknown): void {
+    this.#requests.fail(this.#id, cause);
+  }
+}
+
+export function timeoutMsOf(request: Request): number {
   const { timeoutMs } = request;
   return timeoutMs === 0
     ? LIMITS.requestTimeoutMsDefault

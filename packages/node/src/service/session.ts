@@ -21,7 +21,7 @@ import { Outbox } from "./outbox.ts";
 import type { Presence } from "./presence.ts";
 import type { PresenceWatch, PresenceWatcher } from "./presence-watch.ts";
 import type { SessionRegistry } from "./session-registry.ts";
-import { SessionRequests } from "./session-requests.ts";
+import { SessionRequests, timeoutMsOf } from "./session-requests.ts";
 import type { SharedEvent } from "./shared-event.ts";
 import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
 import type { Flushable, Turn } from "./turn.ts";
@@ -29,6 +29,8 @@ import type { Typing } from "./typing.ts";
 
 /** Frames that may wait while a hello is answered, in bytes. */
 const INBOX_BYTES_MAX = 4 * LIMITS.clientFrameBytesMax;
+/** Events that make a frame of this size wait for no others. */
+const GATHERED_BYTES_MAX = 16 * 1024;
 const RETRY_AFTER_MS = 200;
 /** How long requests under way may delay the farewell of a session whose token ended. */
 const REVOKED_GRACE_MS = 1_000;
@@ -279,6 +281,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.#requests.start(request, {
         identity: this.#identity,
         remote: this.#remote,
+        deadlineMs: this.#parts.clock.monotonicMs() + timeoutMsOf(request),
         signal: this.#abort.signal,
         onSignIn: this.#onSignIn,
       });
@@ -290,8 +293,10 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   event(revision: number, event: SharedEvent): void {
     if (this.hasEnded) return;
     this.#outbox.event(revision, event);
-    if (this.#outbox.gatheredBytes > LIMITS.sessionBacklogBytesMax) this.flush();
-    else this.#parts.turn.add(this);
+    const { gatheredBytes } = this.#outbox;
+    if (gatheredBytes > LIMITS.sessionBacklogBytesMax) this.flush();
+    else if (gatheredBytes > GATHERED_BYTES_MAX) this.#parts.turn.add(this);
+    else this.#parts.turn.gather(this);
   }
 
   typing(field: Uint8Array): void {
@@ -340,7 +345,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   positions(field: Uint8Array): void {
     if (this.#state !== "open" || !this.isLive) return;
     this.#outbox.positions(field);
-    this.#parts.turn.add(this);
+    this.#parts.turn.gather(this);
   }
 
   flush(): void {

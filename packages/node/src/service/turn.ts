@@ -1,8 +1,11 @@
-// The end of the turn: what many events gathered for a connection is written once, a turn of the
-// loop later, in slices that leave the loop to others (P11).
+// The end of the turn: what was gathered for a connection is written once, in slices that leave
+// the loop to others (P11). A frame costs both ends more than the events in it. So after events
+// have gone to many connections, the next ones gather for a moment. Replies never wait.
 import type { Clock } from "../ports.ts";
 
 const SLICE_MS = 4;
+const CONNECTIONS_PER_PAUSE_MS = 6;
+export const PAUSE_MS_MAX = 60;
 
 export interface Flushable {
   flush(): void;
@@ -10,8 +13,10 @@ export interface Flushable {
 
 export class Turn {
   readonly #clock: Clock;
-  #dirty = new Set<Flushable>();
-  #scheduled = false;
+  readonly #dirty = new Set<Flushable>();
+  readonly #gathering = new Set<Flushable>();
+  #isScheduled = false;
+  #isPaused = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -23,18 +28,21 @@ export class Turn {
     this.#schedule();
   }
 
+  /** The same, but after the pause, if there is one. */
+  gather(item: Flushable): void {
+    this.#gathering.add(item);
+    if (!this.#isPaused) this.#schedule();
+  }
+
   remove(item: Flushable): void {
     this.#dirty.delete(item);
+    this.#gathering.delete(item);
   }
 
-  #schedule(): void {
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#clock.after(0, () => this.#run());
-  }
-
-  #run(): void {
-    this.#scheduled = false;
+  /** The first slice at once, when nothing more is to come in this turn. */
+  flush(): void {
+    if (!this.#isPaused && this.#gathering.size > 0) this.#release();
+    if (this.#dirty.size === 0) return;
     const startedMs = this.#clock.monotonicMs();
     for (const item of this.#dirty) {
       this.#dirty.delete(item);
@@ -42,5 +50,26 @@ export class Turn {
       if (this.#clock.monotonicMs() - startedMs >= SLICE_MS) break;
     }
     if (this.#dirty.size > 0) this.#schedule();
+  }
+
+  #release(): void {
+    const pauseMs = Math.floor(this.#gathering.size / CONNECTIONS_PER_PAUSE_MS);
+    for (const item of this.#gathering) this.#dirty.add(item);
+    this.#gathering.clear();
+    if (pauseMs === 0) return;
+    this.#isPaused = true;
+    this.#clock.after(Math.min(pauseMs, PAUSE_MS_MAX), () => {
+      this.#isPaused = false;
+      this.flush();
+    });
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#clock.after(0, () => {
+      this.#isScheduled = false;
+      this.flush();
+    });
   }
 }

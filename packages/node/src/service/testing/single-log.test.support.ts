@@ -26,6 +26,7 @@ import type {
   AppliedListener,
   PresenceListener,
   ProposeOptions,
+  Proposer,
   Replica,
   TypingListener,
 } from "../../replica.ts";
@@ -80,14 +81,21 @@ export class SingleLog implements Replica {
     return this.#lastIndex;
   }
 
-  propose(command: Command, options: ProposeOptions): Promise<AppliedEntry> {
+  pendingWrites = 0;
+
+  propose(command: Command, proposer: Proposer): void {
     this.proposed.push(command);
     const index = this.append(stampCommand(Command.encode(command).finish(), this.#clock.wallMs()));
-    return new Promise((resolve, reject) => {
-      this.#results.set(index, resolve);
-      this.#clock.after(options.deadlineMs - this.#clock.monotonicMs(), () => {
-        reject(new ParleyError("NO_QUORUM", "no quorum", { retryAfterMs: 100 }));
-      });
+    this.pendingWrites += 1;
+    const timer = this.#clock.after(proposer.deadlineMs - this.#clock.monotonicMs(), () => {
+      this.#results.delete(index);
+      this.pendingWrites -= 1;
+      proposer.onFailed(new ParleyError("NO_QUORUM", "no quorum", { retryAfterMs: 100 }));
+    });
+    this.#results.set(index, (entry) => {
+      timer.cancel();
+      this.pendingWrites -= 1;
+      proposer.onApplied(entry);
     });
   }
 
@@ -232,12 +240,10 @@ export class SingleLog implements Replica {
       this.admission.applyEntry(entry);
       this.appliedRevision = entry.index;
       this.#listener?.onEntry(entry);
-    }
-    this.#listener?.onBatchEnd(batch);
-    for (const entry of batch.entries) {
       this.#results.get(entry.index)?.(entry);
       this.#results.delete(entry.index);
     }
+    this.#listener?.onBatchEnd(batch);
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const item of waiting) {

@@ -119,7 +119,13 @@ export class World {
   static async upgraded(options: WorldOptions = {}): Promise<World> {
     const world = await World.start(options);
     const deadlineMs = world.clock.monotonicMs() + 1_000;
-    const raised = world.log.propose(raiseStateVersionCommand(STATE_VERSION), { deadlineMs });
+    const raised = new Promise((onApplied, onFailed) =>
+      world.log.propose(raiseStateVersionCommand(STATE_VERSION), {
+        deadlineMs,
+        onApplied,
+        onFailed,
+      }),
+    );
     await world.clock.advance(100);
     await raised;
     return world;
