@@ -37,7 +37,7 @@ import {
 } from "@parley/protocol";
 import { commandProblem } from "./check-command.ts";
 import type { Mentions } from "./mentions.ts";
-import { type Op, PREVIEWS_SINCE, STATE_VERSION, versionOf } from "./state-version.ts";
+import { type Op, versionOf } from "./state-version.ts";
 import {
   normaliseRoomName,
   normaliseUsername,
@@ -380,14 +380,9 @@ export function sendCommand(request: SendRequest, actor: Actor, mentions?: Menti
   });
 }
 
-/** Carries no request id: the offset says what it is. While not every member knows of previews, the file goes without. */
-export function uploadCommand(
-  request: UploadRequest,
-  actor: Actor,
-  stateVersion: number = STATE_VERSION,
-): Command {
-  const { clientFileId, size, sha256, offset, data } = request;
-  const preview = stateVersion < PREVIEWS_SINCE ? NO_BYTES : request.preview;
+/** Carries no request id: the offset says what it is. */
+export function uploadCommand(request: UploadRequest, actor: Actor): Command {
+  const { clientFileId, size, sha256, offset, data, preview } = request;
   const name = validateFileName(request.name);
   return command(actor, "", {
     $case: "upload",

@@ -15,7 +15,7 @@ export { type Mentions, mentionsIn } from "./mentions.ts";
 export { isUuidV7, uuidV7TimeMs } from "./request-id.ts";
 export {
   DATES_SINCE,
-  REGISTRATION_SINCE,
+  FULL_CHAT_SINCE,
   STATE_VERSION,
   STATE_VERSION_FIRST,
   versionNeeded,

@@ -2,7 +2,7 @@
 // names are compared depends on Unicode's tables; who of them is in the room is decided by apply.
 import { LIMITS } from "@parley/protocol";
 import type { Admission } from "./admission.ts";
-import { MENTIONS_SINCE } from "./state-version.ts";
+import { FULL_CHAT_SINCE } from "./state-version.ts";
 import { normaliseUsername } from "./text.ts";
 
 export interface Mentions {
@@ -30,7 +30,7 @@ function* readings(word: string): Generator<string> {
 
 /** Nobody while the state can't store mentions: then the text alone is sent. */
 export function mentionsIn(body: string, admission: Admission): Mentions {
-  if (admission.stateVersion < MENTIONS_SINCE || !body.includes("@")) return NONE;
+  if (admission.stateVersion < FULL_CHAT_SINCE || !body.includes("@")) return NONE;
   const mentionIds = new Set<number>();
   let mentionsRoom = false;
   let lookedUp = 0;

@@ -33,7 +33,12 @@ CREATE TABLE meta (
   hash_b INTEGER NOT NULL,
   conf_state BLOB,
   -- Over the other values of the row: SQLite would not notice a flipped bit.
-  checksum INTEGER NOT NULL
+  checksum INTEGER NOT NULL,
+  state_version INTEGER NOT NULL DEFAULT ${STATE_VERSION_FIRST},
+  registration INTEGER NOT NULL DEFAULT 0,
+  -- Where the full-text index stands; derived, so in no checksum.
+  search_indexed INTEGER NOT NULL DEFAULT 0,
+  search_followed INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 CREATE TABLE state_hashes (at_index INTEGER PRIMARY KEY, hash TEXT NOT NULL) STRICT;
 CREATE TABLE accounts (
@@ -48,7 +53,12 @@ CREATE TABLE accounts (
   created_at_ms INTEGER NOT NULL,
   last_seen_ms INTEGER NOT NULL,
   changed_revision INTEGER NOT NULL,
-  request_floor TEXT NOT NULL
+  request_floor TEXT NOT NULL,
+  link_hash TEXT NOT NULL DEFAULT '',
+  link_expires_at_ms INTEGER NOT NULL DEFAULT 0,
+  blocked BLOB,
+  blocked_revision INTEGER NOT NULL DEFAULT 0,
+  reads_hidden INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 CREATE UNIQUE INDEX accounts_by_name ON accounts (username_key) WHERE username_key IS NOT NULL;
 CREATE INDEX accounts_changed ON accounts (changed_revision) WHERE changed_revision > 0;
@@ -75,7 +85,10 @@ CREATE TABLE rooms (
   activity_revision INTEGER NOT NULL,
   info_revision INTEGER NOT NULL,
   direct_low INTEGER NOT NULL,
-  direct_high INTEGER NOT NULL
+  direct_high INTEGER NOT NULL,
+  reply_count INTEGER NOT NULL DEFAULT 0,
+  history_open INTEGER NOT NULL DEFAULT 0,
+  history_opened_revision INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 -- Not UNIQUE: rows are written once per transaction, and two rooms may swap names within one.
 CREATE INDEX rooms_directory ON rooms (name_key) WHERE visibility = 1 AND deleted = 0;
@@ -91,6 +104,13 @@ CREATE TABLE members (
   banned INTEGER NOT NULL,
   read_seq INTEGER NOT NULL,
   read_revision INTEGER NOT NULL,
+  starred INTEGER NOT NULL DEFAULT 0,
+  muted INTEGER NOT NULL DEFAULT 0,
+  preference_revision INTEGER NOT NULL DEFAULT 0,
+  write_forbidden_until_ms INTEGER NOT NULL DEFAULT 0,
+  write_forbidden_revision INTEGER NOT NULL DEFAULT 0,
+  hidden_up_to_seq INTEGER NOT NULL DEFAULT 0,
+  marked_seq INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (room_id, account_id)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX members_by_account ON members (account_id, room_id);
@@ -100,6 +120,7 @@ CREATE TABLE senders (
   account_id INTEGER NOT NULL,
   sent_count INTEGER NOT NULL,
   last_seq INTEGER NOT NULL,
+  reply_count INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (room_id, account_id)
 ) STRICT, WITHOUT ROWID;
 CREATE TABLE messages (
@@ -115,7 +136,19 @@ CREATE TABLE messages (
   changed_revision INTEGER NOT NULL,
   content_hash INTEGER NOT NULL,
   author_seq INTEGER NOT NULL,
-  author_prev_seq INTEGER NOT NULL
+  author_prev_seq INTEGER NOT NULL,
+  version INTEGER NOT NULL DEFAULT 0,
+  edited_at_ms INTEGER NOT NULL DEFAULT 0,
+  reactions BLOB,
+  pinned_revision INTEGER NOT NULL DEFAULT 0,
+  mentions BLOB,
+  thread_root_seq INTEGER NOT NULL DEFAULT 0,
+  thread_seq INTEGER NOT NULL DEFAULT 0,
+  author_thread_seq INTEGER NOT NULL DEFAULT 0,
+  replies_so_far INTEGER NOT NULL DEFAULT 0,
+  author_replies_so_far INTEGER NOT NULL DEFAULT 0,
+  thread BLOB,
+  attachments BLOB
 ) STRICT;
 CREATE UNIQUE INDEX messages_by_seq ON messages (room_id, seq);
 CREATE UNIQUE INDEX messages_by_client_id ON messages (author_id, client_message_id);
@@ -123,6 +156,13 @@ CREATE UNIQUE INDEX messages_by_client_id ON messages (author_id, client_message
 CREATE INDEX messages_by_author ON messages (room_id, author_id, seq) WHERE author_seq % 32 = 0;
 CREATE INDEX messages_changed ON messages (room_id, changed_revision) WHERE changed_revision > 0;
 CREATE INDEX messages_deleted ON messages (room_id, seq, author_id) WHERE deleted = 1;
+CREATE INDEX messages_pinned ON messages (room_id, pinned_revision) WHERE pinned_revision > 0;
+CREATE INDEX messages_in_thread ON messages (room_id, thread_root_seq, seq)
+  WHERE thread_root_seq > 0;
+CREATE INDEX messages_in_thread_by_author ON messages (room_id, thread_root_seq, author_id, seq)
+  WHERE thread_root_seq > 0;
+CREATE INDEX messages_deleted_in_thread ON messages (room_id, thread_root_seq, seq, author_id)
+  WHERE thread_root_seq > 0 AND deleted = 1;
 CREATE TABLE requests (
   id INTEGER PRIMARY KEY,
   account_id INTEGER NOT NULL,
@@ -133,54 +173,85 @@ CREATE TABLE requests (
   response BLOB NOT NULL
 ) STRICT;
 CREATE UNIQUE INDEX requests_by_id ON requests (account_id, request_id);
-INSERT INTO meta VALUES (1, ${SCHEMA_VERSION}, 0, 0, 0, '', 0, 0, NULL, ${metaChecksum([0, 0, 0, "", 0, 0, null, ...ADDED_SCALARS])});
+CREATE TABLE reactions (
+  id INTEGER PRIMARY KEY,
+  message_id INTEGER NOT NULL,
+  emoji TEXT NOT NULL,
+  account_id INTEGER NOT NULL
+) STRICT;
+CREATE UNIQUE INDEX reactions_by_account ON reactions (message_id, emoji, account_id);
+CREATE INDEX reactions_in_order ON reactions (message_id, emoji);
+CREATE TABLE mentions (
+  account_id INTEGER NOT NULL,
+  room_id INTEGER NOT NULL,
+  seq INTEGER NOT NULL,
+  message_id INTEGER NOT NULL,
+  thread_root_seq INTEGER NOT NULL DEFAULT 0,
+  PRIMARY KEY (account_id, room_id, seq)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX mentions_in_thread ON mentions (account_id, room_id, thread_root_seq, seq)
+  WHERE thread_root_seq > 0;
+CREATE TABLE invites (
+  id INTEGER PRIMARY KEY,
+  room_id INTEGER NOT NULL,
+  account_id INTEGER NOT NULL,
+  secret_hash TEXT NOT NULL,
+  created_at_ms INTEGER NOT NULL,
+  expires_at_ms INTEGER NOT NULL,
+  uses_max INTEGER NOT NULL,
+  use_count INTEGER NOT NULL
+) STRICT;
+CREATE INDEX invites_by_room ON invites (room_id);
+CREATE INDEX invites_by_account ON invites (account_id);
+CREATE INDEX invites_by_secret ON invites (secret_hash);
+CREATE TABLE follows (
+  account_id INTEGER NOT NULL,
+  room_id INTEGER NOT NULL,
+  thread_root_seq INTEGER NOT NULL,
+  following INTEGER NOT NULL,
+  read_seq INTEGER NOT NULL,
+  changed_revision INTEGER NOT NULL,
+  PRIMARY KEY (account_id, room_id, thread_root_seq)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX follows_changed ON follows (account_id, changed_revision, room_id, thread_root_seq);
+CREATE INDEX follows_live ON follows (account_id, room_id, thread_root_seq) WHERE following = 1;
+CREATE INDEX follows_oldest ON follows (account_id, changed_revision, room_id, thread_root_seq)
+  WHERE following = 1;
+CREATE TABLE files (
+  id INTEGER PRIMARY KEY,
+  account_id INTEGER NOT NULL,
+  client_file_id TEXT NOT NULL,
+  name TEXT NOT NULL,
+  size INTEGER NOT NULL,
+  sha256 BLOB NOT NULL,
+  created_at_ms INTEGER NOT NULL,
+  received INTEGER NOT NULL,
+  room_id INTEGER NOT NULL,
+  message_id INTEGER NOT NULL,
+  dropped INTEGER NOT NULL,
+  preview BLOB
+) STRICT;
+CREATE UNIQUE INDEX files_by_client_id ON files (account_id, client_file_id);
+CREATE INDEX files_of_message ON files (room_id, message_id) WHERE message_id > 0;
+CREATE INDEX files_unsent ON files (account_id, id) WHERE message_id = 0 AND dropped = 0;
+CREATE INDEX files_dropped ON files (id) WHERE dropped = 1;
+CREATE TABLE file_chunks (
+  id INTEGER PRIMARY KEY,
+  file_id INTEGER NOT NULL,
+  at INTEGER NOT NULL,
+  data BLOB NOT NULL
+) STRICT;
+CREATE UNIQUE INDEX file_chunks_in_order ON file_chunks (file_id, at);
+INSERT INTO meta VALUES (1, ${SCHEMA_VERSION}, 0, 0, 0, '', 0, 0, NULL,
+  ${metaChecksum([0, 0, 0, "", 0, 0, null, ...ADDED_SCALARS])}, ${STATE_VERSION_FIRST}, 0, 0, 0);
 `;
 
 /**
- * Columns that came after the first tables, and what they hold in the rows that were there. A program that does not know them leaves
- * them alone, so a node may go back to it until the state version rises.
+ * Columns that came after state version 19, with what they hold in older rows. A program that does
+ * not know them leaves them alone, so a node may go back to it until the state version rises.
  */
 const ADDED_COLUMNS = [
-  {
-    table: "meta",
-    column: "state_version",
-    type: `INTEGER NOT NULL DEFAULT ${STATE_VERSION_FIRST}`,
-  },
-  { table: "meta", column: "registration", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "accounts", column: "link_hash", type: "TEXT NOT NULL DEFAULT ''" },
-  { table: "accounts", column: "link_expires_at_ms", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "accounts", column: "blocked", type: "BLOB" },
-  { table: "accounts", column: "blocked_revision", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "accounts", column: "reads_hidden", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "version", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "edited_at_ms", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "reactions", type: "BLOB" },
-  { table: "messages", column: "pinned_revision", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "mentions", type: "BLOB" },
-  { table: "members", column: "starred", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "members", column: "muted", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "members", column: "preference_revision", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "members", column: "write_forbidden_until_ms", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "members", column: "write_forbidden_revision", type: "INTEGER NOT NULL DEFAULT 0" },
-  // Where the full-text index stands (SearchPosition); derived, so in no checksum.
-  { table: "meta", column: "search_indexed", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "meta", column: "search_followed", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "thread_root_seq", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "thread_seq", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "author_thread_seq", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "replies_so_far", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "author_replies_so_far", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "thread", type: "BLOB" },
-  { table: "rooms", column: "reply_count", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "senders", column: "reply_count", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "mentions", column: "thread_root_seq", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "messages", column: "attachments", type: "BLOB" },
-  { table: "files", column: "preview", type: "BLOB" },
-  { table: "rooms", column: "history_open", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "rooms", column: "history_opened_revision", type: "INTEGER NOT NULL DEFAULT 0" },
   { table: "rooms", column: "history_sealed", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "members", column: "hidden_up_to_seq", type: "INTEGER NOT NULL DEFAULT 0" },
-  { table: "members", column: "marked_seq", type: "INTEGER NOT NULL DEFAULT 0" },
   // The date less the age, which is in stamp_ms (time.ts).
   { table: "meta", column: "date_shift_ms", type: "INTEGER NOT NULL DEFAULT 0" },
   { table: "meta", column: "date_back_revision", type: "INTEGER NOT NULL DEFAULT 0" },
@@ -188,142 +259,10 @@ const ADDED_COLUMNS = [
 
 /** Tables and indexes that came later, likewise: a program that does not know them leaves them empty. */
 const ADDED_OBJECTS = [
-  {
-    name: "reactions",
-    sql: `CREATE TABLE reactions (
-      id INTEGER PRIMARY KEY,
-      message_id INTEGER NOT NULL,
-      emoji TEXT NOT NULL,
-      account_id INTEGER NOT NULL
-    ) STRICT`,
-  },
-  {
-    name: "reactions_by_account",
-    sql: "CREATE UNIQUE INDEX reactions_by_account ON reactions (message_id, emoji, account_id)",
-  },
-  {
-    name: "reactions_in_order",
-    sql: "CREATE INDEX reactions_in_order ON reactions (message_id, emoji)",
-  },
-  {
-    name: "mentions",
-    sql: `CREATE TABLE mentions (
-      account_id INTEGER NOT NULL,
-      room_id INTEGER NOT NULL,
-      seq INTEGER NOT NULL,
-      message_id INTEGER NOT NULL,
-      PRIMARY KEY (account_id, room_id, seq)
-    ) STRICT, WITHOUT ROWID`,
-  },
-  {
-    name: "invites",
-    sql: `CREATE TABLE invites (
-      id INTEGER PRIMARY KEY,
-      room_id INTEGER NOT NULL,
-      account_id INTEGER NOT NULL,
-      secret_hash TEXT NOT NULL,
-      created_at_ms INTEGER NOT NULL,
-      expires_at_ms INTEGER NOT NULL,
-      uses_max INTEGER NOT NULL,
-      use_count INTEGER NOT NULL
-    ) STRICT`,
-  },
-  { name: "invites_by_room", sql: "CREATE INDEX invites_by_room ON invites (room_id)" },
-  { name: "invites_by_account", sql: "CREATE INDEX invites_by_account ON invites (account_id)" },
-  { name: "invites_by_secret", sql: "CREATE INDEX invites_by_secret ON invites (secret_hash)" },
-  {
-    name: "messages_pinned",
-    sql: "CREATE INDEX messages_pinned ON messages (room_id, pinned_revision) WHERE pinned_revision > 0",
-  },
   ...SEARCH_OBJECTS,
-  {
-    name: "messages_in_thread",
-    sql: "CREATE INDEX messages_in_thread ON messages (room_id, thread_root_seq, seq) WHERE thread_root_seq > 0",
-  },
-  {
-    name: "messages_in_thread_by_author",
-    sql: `CREATE INDEX messages_in_thread_by_author ON messages (room_id, thread_root_seq, author_id, seq)
-      WHERE thread_root_seq > 0`,
-  },
-  {
-    name: "messages_deleted_in_thread",
-    sql: `CREATE INDEX messages_deleted_in_thread ON messages (room_id, thread_root_seq, seq, author_id)
-      WHERE thread_root_seq > 0 AND deleted = 1`,
-  },
-  {
-    name: "mentions_in_thread",
-    sql: `CREATE INDEX mentions_in_thread ON mentions (account_id, room_id, thread_root_seq, seq)
-      WHERE thread_root_seq > 0`,
-  },
-  {
-    name: "follows",
-    sql: `CREATE TABLE follows (
-      account_id INTEGER NOT NULL,
-      room_id INTEGER NOT NULL,
-      thread_root_seq INTEGER NOT NULL,
-      following INTEGER NOT NULL,
-      read_seq INTEGER NOT NULL,
-      changed_revision INTEGER NOT NULL,
-      PRIMARY KEY (account_id, room_id, thread_root_seq)
-    ) STRICT, WITHOUT ROWID`,
-  },
-  {
-    name: "files",
-    sql: `CREATE TABLE files (
-      id INTEGER PRIMARY KEY,
-      account_id INTEGER NOT NULL,
-      client_file_id TEXT NOT NULL,
-      name TEXT NOT NULL,
-      size INTEGER NOT NULL,
-      sha256 BLOB NOT NULL,
-      created_at_ms INTEGER NOT NULL,
-      received INTEGER NOT NULL,
-      room_id INTEGER NOT NULL,
-      message_id INTEGER NOT NULL,
-      dropped INTEGER NOT NULL
-    ) STRICT`,
-  },
   {
     name: "file_quota",
     sql: "CREATE TABLE file_quota (id INTEGER PRIMARY KEY CHECK (id = 1), bytes INTEGER NOT NULL) STRICT",
-  },
-  {
-    name: "files_by_client_id",
-    sql: "CREATE UNIQUE INDEX files_by_client_id ON files (account_id, client_file_id)",
-  },
-  {
-    name: "files_of_message",
-    sql: "CREATE INDEX files_of_message ON files (room_id, message_id) WHERE message_id > 0",
-  },
-  {
-    name: "files_unsent",
-    sql: "CREATE INDEX files_unsent ON files (account_id, id) WHERE message_id = 0 AND dropped = 0",
-  },
-  { name: "files_dropped", sql: "CREATE INDEX files_dropped ON files (id) WHERE dropped = 1" },
-  {
-    name: "file_chunks",
-    sql: `CREATE TABLE file_chunks (
-      id INTEGER PRIMARY KEY,
-      file_id INTEGER NOT NULL,
-      at INTEGER NOT NULL,
-      data BLOB NOT NULL
-    ) STRICT`,
-  },
-  {
-    name: "file_chunks_in_order",
-    sql: "CREATE UNIQUE INDEX file_chunks_in_order ON file_chunks (file_id, at)",
-  },
-  {
-    name: "follows_changed",
-    sql: "CREATE INDEX follows_changed ON follows (account_id, changed_revision, room_id, thread_root_seq)",
-  },
-  {
-    name: "follows_live",
-    sql: "CREATE INDEX follows_live ON follows (account_id, room_id, thread_root_seq) WHERE following = 1",
-  },
-  {
-    name: "follows_oldest",
-    sql: "CREATE INDEX follows_oldest ON follows (account_id, changed_revision, room_id, thread_root_seq) WHERE following = 1",
   },
 ] as const;
 
@@ -384,7 +323,7 @@ export function openSchema(db: ChatDatabase): void {
   if (missing !== "") db.exec(`BEGIN IMMEDIATE; ${missing} COMMIT;`);
 }
 
-/** Adds what the file does not have: tables, then columns of theirs too, then indexes over both. */
+/** Adds what the file does not have. */
 function added(db: ChatDatabase): string {
   const findColumn = prepareArrays(db, "SELECT 1 FROM pragma_table_info(?) WHERE name = ?");
   const findObject = prepareArrays(db, "SELECT 1 FROM sqlite_schema WHERE name = ?");
@@ -394,9 +333,7 @@ function added(db: ChatDatabase): string {
   const objects = ADDED_OBJECTS.filter(
     ({ name }) => firstArray(findObject, name) === undefined,
   ).map(({ sql }) => `${sql};`);
-  const tables = objects.filter((sql) => sql.startsWith("CREATE TABLE"));
-  const indexes = objects.filter((sql) => !sql.startsWith("CREATE TABLE"));
-  return [...tables, ...columns, ...indexes].join(" ");
+  return [...columns, ...objects].join(" ");
 }
 
 /** Columns as a list for a statement, each optionally prefixed by an alias. */

@@ -12,23 +12,12 @@ export const STATE_VERSION = 20;
 /** What a new state has, and what a program knows that says nothing of it. */
 export const STATE_VERSION_FIRST = 1;
 
-/** Messages may have files from this state version on. */
-export const FILES_SINCE = 14;
-
-/** Files may have previews from this state version on. */
-export const PREVIEWS_SINCE = 15;
-
-/** From this state version on nobody gets a username that looks like another one. */
-export const LOOK_ALIKES_SINCE = 16;
-
-/** From this state version on private rooms show newcomers what is said after they came, unless an owner has opened them. */
-export const HISTORY_SINCE = 17;
-
-/** A room's topic may be taken away from this state version on. */
-const NO_TOPIC_SINCE = 18;
-
-/** Messages may be marked to be read again from this state version on. */
-export const MARKS_SINCE = 19;
+/**
+ * The version after the first: no state has one in between. From here on messages know whom they
+ * mention, the owner says who may register, usernames that look alike are refused, and private
+ * rooms hide from newcomers what was said before.
+ */
+export const FULL_CHAT_SINCE = 19;
 
 /** The state's time is a date, which may be set back, and an age, which only grows, from this state version on. */
 export const DATES_SINCE = 20;
@@ -42,7 +31,11 @@ export const FILE_QUOTA_SINCE = 20;
 /** What a message said is not kept for the answers to retries of its edits from this state version on: it may be deleted long before. */
 export const EDITS_FORGOTTEN_SINCE = 20;
 
-/** The state version that an operation came with; what is not listed was there from the first. */
+/**
+ * The version that a command carries; what is not listed carries the first. The numbers 2 to 18 all
+ * mean 19. They must stay as they are: logs have them, and every program refuses a command that
+ * carries another number than it would give it.
+ */
 const SINCE: { readonly [N in OpName]?: number } = {
   edit: 2,
   react: 3,
@@ -57,34 +50,23 @@ const SINCE: { readonly [N in OpName]?: number } = {
   setRoomPreference: 11,
   setReadReceipts: 12,
   muteMember: 13,
-  upload: FILES_SINCE,
+  upload: 14,
   setFileQuota: FILE_QUOTA_SINCE,
 };
 
-/** Messages know whom they mention, and rooms how much is unread, from this state version on. */
-export const MENTIONS_SINCE = 5;
-/** Who may register is a matter of the state from this version on; before it everybody may. */
-export const REGISTRATION_SINCE = 6;
-/** Messages may be replies in threads from this state version on. */
-export const THREADS_SINCE = 7;
-/** There are invites from this version on. */
-const INVITES_SINCE = 8;
-
-/** The state version that an operation needs. */
+/** The state must have at least this version for the operation; see SINCE for the numbers. */
 export function versionOf(op: Op): number {
-  if (op.$case === "send" && op.value.clientFileIds.length > 0) return FILES_SINCE;
-  if (op.$case === "updateRoom" && op.value.clearTopic) return NO_TOPIC_SINCE;
-  if (op.$case === "updateRoom" && op.value.history !== 0) return HISTORY_SINCE;
-  if (op.$case === "setRoomPreference" && op.value.markedSeq !== undefined) return MARKS_SINCE;
-  if (op.$case === "upload" && op.value.preview.length > 0) return PREVIEWS_SINCE;
+  if (op.$case === "send" && op.value.clientFileIds.length > 0) return 14;
+  if (op.$case === "updateRoom" && op.value.clearTopic) return 18;
+  if (op.$case === "updateRoom" && op.value.history !== 0) return 17;
+  if (op.$case === "setRoomPreference" && op.value.markedSeq !== undefined) return 19;
+  if (op.$case === "upload" && op.value.preview.length > 0) return 15;
   const isThread = op.$case === "send" || op.$case === "markRead";
-  if (isThread && op.value.threadRootSeq > 0) return THREADS_SINCE;
-  if (op.$case === "send" && (op.value.mentionIds.length > 0 || op.value.mentionsRoom)) {
-    return MENTIONS_SINCE;
-  }
+  if (isThread && op.value.threadRootSeq > 0) return 7;
+  if (op.$case === "send" && (op.value.mentionIds.length > 0 || op.value.mentionsRoom)) return 5;
   const isInvited = op.$case === "register" || op.$case === "joinRoom";
-  if (isInvited && op.value.inviteHash.length > 0) return INVITES_SINCE;
-  if (op.$case === "register" && op.value.inviteOnlyByDefault) return REGISTRATION_SINCE;
+  if (isInvited && op.value.inviteHash.length > 0) return 8;
+  if (op.$case === "register" && op.value.inviteOnlyByDefault) return 6;
   return SINCE[op.$case] ?? STATE_VERSION_FIRST;
 }
 

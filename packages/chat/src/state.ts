@@ -75,7 +75,7 @@ export class ChatState {
   readonly #invitesByRoom = new Map<number, Set<InviteRow>>();
   readonly #accounts = new Map<number, AccountRow>();
   readonly #accountIdByKey = new Map<string, number>();
-  /** By how they look, how many usernames there are: from before state version 16 there may be several. */
+  /** By how they look, how many usernames there are: state version 1 allows several. */
   readonly #skeletons = new Map<string, number>();
   /** By who has blocked them. */
   readonly #blocked = new Map<number, ReadonlySet<number>>();

@@ -210,7 +210,7 @@ const op: fc.Arbitrary<Op> = fc.oneof(
   },
   op1("setReadReceipts", { shown: fc.boolean() }),
   op1("raiseStateVersion", {
-    stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.integer({ min: 0, max: STATE_VERSION })),
+    stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.constantFrom(0, 1, 19)),
   }),
   { weight: 3, arbitrary: op1("markRead", { roomId, seq, threadRootSeq }) },
 );

@@ -105,27 +105,10 @@ test("P3: until the state has its version an edit is refused, the same on every 
   expect(world.reason(command)).toBe("ok");
 });
 
-/** Takes away what came after the first tables: the file as an older program made it. */
+/** Takes away what came after state version 19: the file as an older program made it. */
 function asOlder(db: DatabaseSync): void {
-  db.exec("ALTER TABLE messages DROP COLUMN version");
-  db.exec("ALTER TABLE messages DROP COLUMN edited_at_ms");
-  db.exec("ALTER TABLE messages DROP COLUMN reactions");
-  db.exec("ALTER TABLE messages DROP COLUMN mentions");
-  db.exec("DROP TABLE mentions");
-  db.exec("DROP INDEX messages_pinned");
-  db.exec("ALTER TABLE messages DROP COLUMN pinned_revision");
-  db.exec("DROP TABLE reactions");
-  db.exec("ALTER TABLE accounts DROP COLUMN reads_hidden");
-  for (const column of [
-    "starred",
-    "muted",
-    "preference_revision",
-    "write_forbidden_until_ms",
-    "write_forbidden_revision",
-  ]) {
-    db.exec(`ALTER TABLE members DROP COLUMN ${column}`);
-  }
-  db.exec("ALTER TABLE meta DROP COLUMN state_version");
+  db.exec(`DROP TABLE file_quota; ALTER TABLE rooms DROP COLUMN history_sealed;
+    ALTER TABLE meta DROP COLUMN date_shift_ms; ALTER TABLE meta DROP COLUMN date_back_revision`);
 }
 
 test("rolling upgrade: an older program's file is opened, has the same hash, and goes on", () => {

@@ -24,7 +24,6 @@ import {
   setFileQuotaCommand,
   uploadCommand,
 } from "../src/index.ts";
-import { FILES_SINCE, PREVIEWS_SINCE, versionOf } from "../src/state-version.ts";
 import { HOUR_MS, World } from "./world.ts";
 
 const CHUNK = LIMITS.fileChunkBytesMax;
@@ -412,17 +411,6 @@ test("P11: whoever reads a file's bytes does not have its preview read from the 
   expect(read()).toBe(9);
   expect(download(anna, fileId, 0, true)).toMatchObject({ data: preview });
   expect(read()).toBe(preview.length);
-});
-
-test("while a server does not know of previews, files go without", () => {
-  const { anna, part } = pair();
-  const { op } = part(anna, "f", bytesOf(3), 0, 3, bytesOf(2));
-  if (op?.$case !== "upload") throw new Error("no upload");
-  const request = { ...op.value };
-  expect(versionOf(op)).toBe(PREVIEWS_SINCE);
-  const older = uploadCommand(request, anna, PREVIEWS_SINCE - 1);
-  expect(older.version).toBe(FILES_SINCE);
-  expect(older.op).toMatchObject({ value: { data: request.data, preview: NO_PREVIEW } });
 });
 
 test("an account is told what its files count for, and nobody else is", () => {

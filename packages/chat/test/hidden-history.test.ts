@@ -28,24 +28,21 @@ import {
   joinRoomCommand,
   leaveRoomCommand,
   pinCommand,
-  raiseStateVersionCommand,
   reactCommand,
   setRoleCommand,
   updateRoomCommand,
   uploadCommand,
 } from "../src/index.ts";
-import { HISTORY_SINCE } from "../src/state-version.ts";
 import { seen, World } from "./world.ts";
 
 const FROM_JOINING = 1;
 const OPEN = 2;
 
 /** Anna's private room with three messages, the second pinned and the third with a file; then Bob was invited. */
-function newcomer(options: { stateVersion?: number; history?: 1 | 2 } = {}) {
+function newcomer(options: { history?: 1 | 2 } = {}) {
   const world = new World();
   const [anna, bob] = [world.register("anna"), world.register("bob")];
-  if (options.stateVersion === undefined) world.upgrade();
-  else world.ok(raiseStateVersionCommand(options.stateVersion));
+  world.upgrade();
   const roomId = world.room(anna, "Attic", 2);
   const update = (actor: Actor, change: { visibility?: 0 | 1 | 2; history?: 0 | 1 | 2 }) =>
     updateRoomCommand(
@@ -163,15 +160,21 @@ test("whoever enters a private room sees nothing of what was said before, on no 
 });
 
 test("before all servers know of it everybody sees everything, also afterwards", () => {
-  const { world, anna, bob, roomId, fileId, update } = newcomer({
-    stateVersion: HISTORY_SINCE - 1,
-  });
-  expect(reached(world, bob, roomId, fileId)).toEqual(ALL);
+  const world = new World();
+  const [anna, bob] = [world.register("anna"), world.register("bob")];
+  const roomId = world.room(anna, "Attic", 2);
+  const update = (actor: Actor, visibility: 0 | 1 | 2, history: 0 | 1) => {
+    const same = { roomId, name: "", topic: "", clearTopic: false, requestId: world.id() };
+    world.ok(updateRoomCommand({ ...same, visibility, history }, actor));
+  };
+  world.send(anna, roomId, "a secret");
+  world.ok(inviteMemberCommand({ roomId, requestId: world.id() }, anna, bob.accountId));
+  expect(history(world, bob, roomId)).toEqual([1]);
   world.ok(setRoleCommand({ roomId, role: 2, requestId: world.id() }, anna, bob.accountId));
-  for (const visibility of [1, 2] as const) world.ok(update(bob, { visibility }));
+  for (const visibility of [1, 2] as const) update(bob, visibility, 0);
   world.upgrade();
-  world.ok(update(anna, { history: FROM_JOINING }));
-  expect(reached(world, bob, roomId, fileId)).toEqual(ALL);
+  update(anna, 0, FROM_JOINING);
+  expect(history(world, bob, roomId)).toEqual([1]);
 });
 
 test("nobody can change or answer to what they don't see in a way that shows it", () => {

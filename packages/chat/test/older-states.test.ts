@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { raiseStateVersionCommand, STATE_VERSION } from "../src/index.ts";
+import { FULL_CHAT_SINCE, raiseStateVersionCommand, STATE_VERSION } from "../src/index.ts";
 import { ChatMachine } from "../src/machine.ts";
 import { versionNeeded } from "../src/state-version.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
@@ -22,7 +22,9 @@ const LOGS_TRIED = 60;
 const BYTES_MAX = 1_000;
 
 const recorded = JSON.parse(readFileSync(FILE, "utf8")) as Recorded;
-const versions = Array.from({ length: STATE_VERSION }, (_, i) => i + 1);
+const versions = Array.from({ length: STATE_VERSION }, (_, i) => i + 1).filter(
+  (version) => version === 1 || version >= FULL_CHAT_SINCE,
+);
 
 function applied(commands: readonly Uint8Array[]) {
   const machine = ChatMachine.open(new DatabaseSync(":memory:"));

@@ -15,11 +15,9 @@ import {
   joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
-  raiseStateVersionCommand,
   setReadReceiptsCommand,
   setRoomPreferenceCommand,
 } from "../src/index.ts";
-import { MARKS_SINCE } from "../src/state-version.ts";
 import { World } from "./world.ts";
 
 function pair() {
@@ -154,10 +152,8 @@ test("rolling upgrade: refused until every server knows it", () => {
   const roomId = world.room(anna, "General");
   const star = { roomId, starred: true, muted: false, requestId: world.id() };
   expect(world.reason(setRoomPreferenceCommand(star, anna))).toBe("NOT_YET_SUPPORTED");
-  world.ok(raiseStateVersionCommand(MARKS_SINCE - 1));
   world.send(anna, roomId, "one");
   const mark = { roomId, markedSeq: 1, requestId: world.id() };
-  expect(world.reason(setRoomPreferenceCommand(star, anna))).toBe("ok");
   expect(world.reason(setRoomPreferenceCommand(mark, anna))).toBe("NOT_YET_SUPPORTED");
   world.upgrade();
   expect(world.reason(setRoomPreferenceCommand(mark, anna))).toBe("ok");

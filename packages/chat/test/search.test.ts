@@ -360,7 +360,7 @@ test("a file that a program without an index has written gets one, whole, in sli
   const older = new DatabaseSync(":memory:");
   older.deserialize(world.db.serialize());
   older.exec(`DROP TABLE search_words; DROP TABLE search_changed;
-    ALTER TABLE meta DROP COLUMN search_indexed; ALTER TABLE meta DROP COLUMN search_followed`);
+    UPDATE meta SET search_followed = applied_index`);
   const machine = ChatMachine.open(older);
   expect(machine.indexingDue).toBe(true);
   while (machine.indexingDue) {

@@ -1281,7 +1281,7 @@ describe("history from joining", () => {
     index = 0;
     visibility = new Visibility();
     checker = new HiddenHistory(visibility, report, new Coverage());
-    apply([{ kind: "state-version", stateVersion: 17 }]);
+    apply([{ kind: "state-version", stateVersion: 19 }]);
     apply([becomes(2), comes(ANNA)]);
     apply([], 1);
     apply([comes(BOB)]);

@@ -62,11 +62,11 @@ function unindexed({ dbPath }: ScratchDirectory): number {
   return Number(row?.n);
 }
 
-/** What a program from before there was an index leaves. */
+/** What a program without this index leaves. */
 function withoutIndex(path: string): void {
   const db = new DatabaseSync(path);
   db.exec(`DROP TABLE search_words; DROP TABLE search_changed;
-    ALTER TABLE meta DROP COLUMN search_indexed; ALTER TABLE meta DROP COLUMN search_followed`);
+    UPDATE meta SET search_followed = applied_index`);
   db.close();
 }
 

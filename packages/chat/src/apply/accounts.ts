@@ -16,7 +16,7 @@ import {
   UpdateProfileResponse,
 } from "@parley/protocol";
 import type { AccountRow, RoomRow } from "../rows.ts";
-import { LOOK_ALIKES_SINCE } from "../state-version.ts";
+import { FULL_CHAT_SINCE } from "../state-version.ts";
 import { dateAtAge } from "../time.ts";
 import { accountChangedEvent, accountView, membershipChangedEvent } from "../views.ts";
 import { type ApplyContext, accountChange, type Result, refuse } from "./context.ts";
@@ -45,7 +45,7 @@ export function register(context: ApplyContext, command: RegisterCommand): Resul
   if (state.accountIdByKey(command.usernameKey) !== undefined) {
     return refuse("USERNAME_TAKEN", `The username ${command.username} is taken.`);
   }
-  if (state.stateVersion >= LOOK_ALIKES_SINCE && state.hasLookAlike(command.username)) {
+  if (state.stateVersion >= FULL_CHAT_SINCE && state.hasLookAlike(command.username)) {
     return refuse(
       "USERNAME_TAKEN",
       `The username ${command.username} looks like another one, which is taken.`,

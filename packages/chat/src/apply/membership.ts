@@ -25,7 +25,7 @@ import { noInvite } from "../invites.ts";
 import type { MessageRow } from "../message-rows.ts";
 import { bannedFromRoom, noRoom, roomFor } from "../room-access.ts";
 import { type AccountRow, type MemberRow, type RoomRow, UNTIL_LIFTED } from "../rows.ts";
-import { DISCRETION_SINCE, HISTORY_SINCE, MENTIONS_SINCE } from "../state-version.ts";
+import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
 import {
   accountView,
   membershipChangedEvent,
@@ -67,7 +67,7 @@ export function ownRoomView(
   member: MemberRow | undefined,
   peer: AccountRow | undefined,
 ): RoomView {
-  const isCounted = member !== undefined && state.stateVersion >= MENTIONS_SINCE;
+  const isCounted = member !== undefined && state.stateVersion >= FULL_CHAT_SINCE;
   return roomView(room, member, peer, isCounted ? state.unread(room, member) : undefined);
 }
 
@@ -125,7 +125,7 @@ export function roomLimitProblem(
 /** Whether those who enter now don't see what was said before. */
 function beginsAtJoining({ state }: ApplyContext, room: RoomRow): boolean {
   const isPrivate = room.visibility === ROOM_VISIBILITY_PRIVATE;
-  return isPrivate && !room.historyOpen && state.stateVersion >= HISTORY_SINCE;
+  return isPrivate && !room.historyOpen && state.stateVersion >= FULL_CHAT_SINCE;
 }
 
 /** Enters the room: everything so far counts as read, and a ban is forgotten. */
@@ -224,7 +224,7 @@ export function leaveBehind(
     });
     context.changes.push(roomChange(room));
     // Nobody can read or delete them any more, and they would count for who sent them.
-    if (state.stateVersion >= HISTORY_SINCE) state.files.dropOfRoom(room.id);
+    state.files.dropOfRoom(room.id);
     return;
   }
   if (wasOwner) handOwnershipOn(context, room);

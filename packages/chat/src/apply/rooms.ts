@@ -15,7 +15,7 @@ import {
 } from "@parley/protocol";
 import { hiddenUpTo } from "../hidden.ts";
 import type { AccountRow, RoomRow } from "../rows.ts";
-import { HISTORY_SINCE } from "../state-version.ts";
+import { FULL_CHAT_SINCE } from "../state-version.ts";
 import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../views.ts";
 import { blockedByProblem } from "./blocks.ts";
 import { type ApplyContext, type Result, refuse, roomChange } from "./context.ts";
@@ -117,7 +117,7 @@ export function updateRoom(
   const isVisibilityChange = visibility !== room.visibility;
   const historyOpen = isHistoryOpen(room, visibility, command);
   const isOpening =
-    state.stateVersion >= HISTORY_SINCE &&
+    state.stateVersion >= FULL_CHAT_SINCE &&
     ((historyOpen && !room.historyOpen) ||
       (isVisibilityChange && visibility === ROOM_VISIBILITY_PUBLIC));
   const isChange =
@@ -154,7 +154,7 @@ function readersProblem(
   visibility: number,
   { history }: UpdateRoomCommand,
 ): ParleyError | undefined {
-  const isTurned = visibility !== room.visibility && state.stateVersion >= HISTORY_SINCE;
+  const isTurned = visibility !== room.visibility && state.stateVersion >= FULL_CHAT_SINCE;
   if ((isTurned || history !== 0) && member.role !== ROOM_ROLE_OWNER) {
     const message = "Only owners of the room may say who can read it, and from where on.";
     return refuse("PERMISSION_DENIED", message, { subject: "room" });

@@ -4,7 +4,7 @@ import {
   createSessionCommand,
   dateAtAge,
   deleteAccountCommand,
-  REGISTRATION_SINCE,
+  FULL_CHAT_SINCE,
   registerCommand,
   setPasswordCommand,
   usePasswordLinkCommand,
@@ -309,7 +309,7 @@ export class Accounts {
   /** Until every server knows it, the chat is as open as it was. */
   #isInviteOnlyByDefault(): boolean {
     const { inviteOnlyByDefault, replica } = this.#parts;
-    return inviteOnlyByDefault === true && replica.admission.stateVersion >= REGISTRATION_SINCE;
+    return inviteOnlyByDefault === true && replica.admission.stateVersion >= FULL_CHAT_SINCE;
   }
 
   get #hasSetupToken(): boolean {

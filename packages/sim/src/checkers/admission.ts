@@ -8,7 +8,7 @@ import { FirstApplied } from "./first-applied.ts";
 
 const PROPERTY = "admission";
 /** As the state versions have it. */
-const LOOK_ALIKES_SINCE = 16;
+const LOOK_ALIKES_SINCE = 19;
 const {
   REGISTRATION_MODE_UNSPECIFIED,
   REGISTRATION_MODE_OPEN,
