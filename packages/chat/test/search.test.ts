@@ -438,6 +438,19 @@ test("P11: the index may lag far behind plain texts, and little behind those tha
   expect(world.machine.indexingDue).toBe(false);
 });
 
+test("a member of many rooms finds each message once, however much others say the same", () => {
+  const { world, anna, bob } = trio();
+  const alone = world.room(bob, "Alone");
+  const bodies = Array.from({ length: 12 }, (_, n) => {
+    const { body } = world.send(anna, world.room(anna, `Room ${n}`), `hay ${n}`);
+    for (let more = 0; more < 63; more += 1) world.send(bob, alone, "hay");
+    return body;
+  });
+  for (let slice = 0; slice < 4; slice += 1) world.machine.index();
+  expect(bodiesOf(world, anna, "hay")).toEqual(bodies.toReversed());
+  expect(bodiesOf(world, anna, "hay 7")).toEqual(["hay 7"]);
+});
+
 test("every word of an ASCII text leaves the index, also before its slice was committed", () => {
   const { world, anna, roomId } = trio();
   const body = Array.from({ length: 127 }, (_, n) => `Ab${String.fromCharCode(n + 1)}c${n}`);

@@ -29,6 +29,9 @@ const LOOKED_AT_MAX = 5_000;
 const CHARACTERS_MAX = 1024 * 1024;
 /** Up to so many rooms are part of what the index is asked; of more, each candidate's is looked at. */
 const ROOMS_ASKED_MAX = 64;
+/** With this many rooms, the first candidates are taken from the index without naming them. */
+const MANY_ROOMS = 8;
+const ANY_ROOM_CANDIDATES = 256;
 /** Of what the index lacks, SQLite sifts this much for a page: all, unless it is made anew. */
 const SIFTED_MAX = 2 * LAG_REVISIONS_MAX;
 
@@ -82,10 +85,11 @@ export class SearchReads {
       db,
       "SELECT id, sent_at_ms FROM messages WHERE id >= ? ORDER BY id LIMIT 1",
     );
+    // Numbers are bound as reals, and FTS5 skips ahead only to a bound that is an integer.
     this.#inIndex = prepareArrays(
       db,
-      `SELECT rowid FROM search_words WHERE search_words MATCH ? AND rowid >= ? AND rowid < ?
-       ORDER BY rowid DESC`,
+      `SELECT rowid FROM search_words WHERE search_words MATCH ?
+       AND rowid >= CAST(? AS INTEGER) AND rowid < CAST(? AS INTEGER) ORDER BY rowid DESC`,
     );
     const between = "WHERE id >= ? AND id < ? ORDER BY id DESC";
     this.#between = prepareArrays(db, `SELECT id FROM messages ${between}`);
@@ -252,21 +256,34 @@ export class SearchReads {
   /** Ids in descending order, each once; of messages that may fit, and of all that do. */
   *#candidates(search: Search): Generator<number> {
     const { query, tags, fromId, beforeId } = search;
-    const expression = [
-      ...query.phrases.map((phrase) => `{body} : ${expressionOf(phrase)}`),
-      ...tags.map((any) => `{tags} : (${any.join(" OR ")})`),
-    ].join(" AND ");
-    if (expression === "") {
+    if (query.phrases.length + tags.length === 0) {
       yield* idsOf(this.#between, fromId, beforeId);
       return;
     }
     const indexed = this.#indexed();
     yield* this.#notIndexed(search, Math.max(fromId, indexed + 1));
     const last = Math.min(beforeId, indexed + 1);
-    yield* mergeDescending(
-      idsOf(this.#inIndex, expression, fromId, last),
-      idsOf(this.#changed, fromId, last),
+    yield* mergeDescending(this.#indexedBefore(search, last), idsOf(this.#changed, fromId, last));
+  }
+
+  /** Candidates from the index. Each room that it is asked for costs as much as a common word. */
+  *#indexedBefore(search: Search, beforeId: number): Generator<number> {
+    const { query, tags, rooms, fromId } = search;
+    const anyRoom = matchOf(
+      query,
+      tags.filter(([tag]) => !tag?.startsWith("r")),
     );
+    let lastId = beforeId;
+    if (rooms.size >= MANY_ROOMS && rooms.size <= ROOMS_ASKED_MAX && anyRoom !== "") {
+      let left = ANY_ROOM_CANDIDATES;
+      for (lastId of idsOf(this.#inIndex, anyRoom, fromId, beforeId)) {
+        // Where a page ends must tell nothing of other rooms.
+        if (rooms.has(firstArray(this.#look, lastId)?.[0] as number)) yield lastId;
+        if (--left === 0) break;
+      }
+      if (left > 0) return;
+    }
+    yield* idsOf(this.#inIndex, matchOf(query, tags), fromId, lastId);
   }
 
   /** Candidates among the messages from `fromId` on, which the index lacks. */
@@ -299,6 +316,14 @@ export class SearchReads {
     const [indexed, followed, appliedIndex] = firstArray(this.#position) as number[];
     return followed === followedTo(appliedIndex ?? 0) ? (indexed ?? 0) : 0;
   }
+}
+
+/** In the language of FTS5. */
+function matchOf({ phrases }: SearchQuery, tags: Search["tags"]): string {
+  return [
+    ...phrases.map((phrase) => `{body} : ${expressionOf(phrase)}`),
+    ...tags.map((any) => `{tags} : (${any.join(" OR ")})`),
+  ].join(" AND ");
 }
 
 /** What of the body the phrases match; undefined: the message as it is now is none of those sought. */
