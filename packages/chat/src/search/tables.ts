@@ -2,12 +2,14 @@
 
 export const SEARCH_OBJECTS = [
   {
-    // The words come as words.ts makes them, so that there is nothing left to do but to take them at the spaces between them.
+    // Texts come as ASCII, or as the words that words.ts makes of them. FTS5 merges in proportion
+    // to what it flushes, so small pages and a small buffer keep its pauses short.
     name: "search_words",
     sql: `CREATE VIRTUAL TABLE search_words USING fts5(
         body, tags, content = '', columnsize = 0, tokenize = 'ascii'
       );
-      INSERT INTO search_words (search_words, rank) VALUES ('secure-delete', 1)`,
+      INSERT INTO search_words (search_words, rank)
+      VALUES ('secure-delete', 1), ('automerge', 8), ('pgsz', 1000), ('hashsize', 400000)`,
   },
   {
     name: "search_changed",

@@ -276,6 +276,29 @@ describe("durable_applied", () => {
     file.close();
   });
 
+  test("P1: is in the main file alone after checkpoints beside the applying", async () => {
+    const { dbPath } = directory;
+    const owner = new SqliteLogStore(dbPath);
+    await owner.open();
+    const store = new SqliteChatStore({ dbPath, owner, logger: silentLogger() });
+    closing.push(
+      () => owner.close(),
+      () => store.close(),
+    );
+    await store.open(undefined);
+    const asked: Promise<number>[] = [];
+    for (const entry of ENTRIES) {
+      await store.apply({ entries: [entry], confState: undefined });
+      if (entry.index === 100 || entry.index === 101) asked.push(store.checkpoint());
+    }
+    expect(Math.min(...(await Promise.all(asked)))).toBeGreaterThan(100);
+    const alone = join(directory.path, "alone");
+    copyFileSync(chatPath(dbPath, 1), alone);
+    const found = openFile(alone);
+    expect(found.appliedIndex).toBe(store.durableApplied);
+    found.close();
+  });
+
   test("moves by itself, and the WAL stays bounded (P11)", async () => {
     const { dbPath } = directory;
     const owner = new SqliteLogStore(dbPath);
