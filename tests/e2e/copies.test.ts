@@ -10,7 +10,7 @@ import { ParleyClient } from "@parley/client";
 import { grpcCarrier } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { changeOneRow, damageMessagesPage } from "../harness/chat-file.ts";
+import { changeOneRow, damageMessagesPage, isIndexed } from "../harness/chat-file.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
@@ -134,6 +134,7 @@ describe("copies of the chat file", () => {
     const { running, talkers, leader, away } = await oneLeftBehind(1);
     // Nobody reads the page until a copy is made.
     await talkers.finishWriting();
+    await until(() => isIndexed(running.node(leader).db_path), "its index to catch up");
     damageMessagesPage(running.node(leader).db_path);
     await running.restart(away);
     await running.waitDead(leader);

@@ -47,3 +47,11 @@ export function damageMessagesPage(dbPath: string): void {
   writeSync(fd, bytes, 0, bytes.length, (page - 1) * bytes.length);
   closeSync(fd);
 }
+
+/** Whether the full-text index has caught up, so that an idle node leaves its file alone. */
+export function isIndexed(dbPath: string): boolean {
+  const db = new DatabaseSync(chatFileOf(dbPath), { readOnly: true });
+  const row = db.prepare("SELECT applied_index - search_indexed AS lag FROM meta").get();
+  db.close();
+  return Number(row?.lag) < 256;
+}

@@ -1,6 +1,6 @@
 /** The chat file behind its port: one thread applies, others read. See DESIGN.md beside this folder. */
 import { existsSync, renameSync, rmSync } from "node:fs";
-import { stat } from "node:fs/promises";
+import { stat, writeFile } from "node:fs/promises";
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
 import type {
   ApplyRequest,
@@ -377,6 +377,10 @@ export class SqliteChatStore implements ChatStore {
     } catch (cause) {
       const error = StorageError.from(cause, this.path, "using the chat file");
       if (error.kind !== "invalid") this.failure ??= error;
+      // The next start verifies the file, however large. The damage is the error to report.
+      if (error.kind === "corrupt") {
+        await writeFile(suspectPath(this.path), `${error.message}\n`).catch(() => {});
+      }
       throw error;
     }
   }

@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync, readdirSync, statSync, writeSync } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
+import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { afterEach, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore, SqliteLogStore } from "../src/index.ts";
@@ -148,6 +149,19 @@ test("a chat file that is damaged is named when no copy can be made of it; the n
   expect((await chat.open(THREE_VOTERS)).admission.appliedIndex).toBe(0);
   expect(existsSync(`${path}-corrupt`)).toBe(true);
   expect(readdirSync(directory.path).filter((name) => name.includes("-suspect"))).toEqual([]);
+});
+
+test("damage that any thread meets is noted, so that the next start verifies the file", async () => {
+  const directory = scratchDirectory();
+  const { chat } = await openOn(directory);
+  await chat.apply({ entries: chatEntries(50), confState: undefined });
+  await chat.checkpoint();
+  const path = `${directory.dbPath}-chat-000001`;
+  const db = new DatabaseSync(path);
+  db.exec("DROP TABLE reactions");
+  db.close();
+  await expect(chat.read({ kind: "recompute-hash" })).rejects.toMatchObject({ kind: "corrupt" });
+  expect(existsSync(`${path}-suspect`)).toBe(true);
 });
 
 test("P1: copies and chat files that a process left behind are gone at the next start", async () => {
