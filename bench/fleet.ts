@@ -71,6 +71,15 @@ export async function connectWriters(
   return Object.assign(writers, { [Symbol.asyncDispose]: () => closeWriters(writers) });
 }
 
+/** Each session as a writer in each room. The SDK has at most 64 sends to one room under way. */
+export async function inEveryRoom(sessions: readonly Writer[], fleet: Fleet): Promise<Writer[]> {
+  const writers = fleet.rooms.flatMap((roomId) =>
+    sessions.map(({ client }) => ({ client, roomId })),
+  );
+  await Promise.all(writers.map(({ client, roomId }) => client.call("joinRoom", { roomId })));
+  return writers;
+}
+
 export async function closeWriters(writers: readonly Writer[]): Promise<void> {
   await Promise.all(writers.map(({ client }) => client.close()));
 }

@@ -1,7 +1,7 @@
 // A cluster under pressure: how long its loops stand still at full load, and what it gets done
 // when it is offered three times what it can take.
 import { Cluster } from "../cluster.ts";
-import { connectWriters, type Fleet, prepareFleet } from "../fleet.ts";
+import { connectWriters, type Fleet, inEveryRoom, prepareFleet } from "../fleet.ts";
 import { closedLoop, inTurn, openLoop, perSecondSince, TEXTS } from "../load.ts";
 import type { Options } from "../options.ts";
 import { writersOver } from "../peers/parley.ts";
@@ -9,7 +9,7 @@ import { NODES, Servers } from "../servers.ts";
 import { table, whole } from "../stats.ts";
 import type { Report } from "./part.ts";
 
-/** The SDK has 1,024 sends under way at most. So many sessions exceed what three nodes admit. */
+/** Each has 64 sends under way, and the rest in its outbox. */
 const SESSIONS = 64;
 const OVERLOAD = 3;
 /** The best of these is the peak. One that is taken too low would flatter the ratio. */
@@ -24,7 +24,8 @@ export async function overload({ program, windowMs }: Options): Promise<Report> 
 }
 
 async function stallsTable(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<string> {
-  await using writers = writersOver(await connectWriters(cluster.addresses, fleet, NODES));
+  const sessions = await connectWriters(cluster.addresses, fleet, NODES);
+  await using writers = writersOver(await inEveryRoom(sessions, fleet));
   await closedLoop(writers, { count: 256, warmUpMs: 2 * windowMs, windowMs: 0 });
   const longMs = 4 * windowMs;
   const [{ perSecond }, ...stallsMs] = await Promise.all([

@@ -3,7 +3,7 @@ import type { SubscriptionItem } from "@parley/client";
 import { VERSION } from "../../apps/parley/src/version.ts";
 import { statusOf } from "../../tests/harness/status.ts";
 import { Cluster } from "../cluster.ts";
-import { closeWriters, connectWriters, prepareFleet, type Writer } from "../fleet.ts";
+import { closeWriters, connectWriters, inEveryRoom, prepareFleet, type Writer } from "../fleet.ts";
 import { inTurn } from "../load.ts";
 import { NODES, type Servers } from "../servers.ts";
 import type { Broadcaster, Contestant, Writers } from "./contestant.ts";
@@ -17,12 +17,14 @@ export async function startParley(
   const cluster = await Cluster.start(servers, { program });
   const { addresses } = cluster;
   const isShared = mode === "shared";
-  const fleet = await prepareFleet(addresses, "bench", isShared ? { accounts: NODES } : {});
+  const fleet = await prepareFleet(addresses, "bench");
   return {
     name: `Parley ${VERSION}, ${mode}`,
     durability: "synced on 2 of 3",
-    connect: async (count) =>
-      writersOver(await connectWriters(addresses, fleet, isShared ? NODES : count)),
+    connect: async (count) => {
+      const sessions = await connectWriters(addresses, fleet, isShared ? NODES : count);
+      return writersOver(isShared ? await inEveryRoom(sessions, fleet) : sessions);
+    },
     leaderAt: async () => cluster.ids.indexOf((await statusOf(cluster.grpc(1)))?.leaderId ?? 0),
   };
 }
