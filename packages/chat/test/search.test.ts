@@ -438,6 +438,22 @@ test("P11: the index may lag far behind plain texts, and little behind those tha
   expect(world.machine.indexingDue).toBe(false);
 });
 
+test("a begun word is found once in each message, among the newest and in the index before them", () => {
+  const { world, anna, roomId } = trio();
+  const bodies: string[] = [];
+  for (let n = 0; n < 8_500; n += 1) {
+    // Texts that are not plain are candidates, whatever they say.
+    const { body } = world.send(
+      anna,
+      roomId,
+      n % 100 === 0 ? `needle ${n}` : n % 9 ? "hay" : "сено",
+    );
+    if (n % 100 === 0) bodies.unshift(body);
+  }
+  while (world.machine.indexingDue) world.machine.index();
+  expect(bodiesOf(world, anna, "need")).toEqual(bodies);
+});
+
 test("a member of many rooms finds each message once, however much others say the same", () => {
   const { world, anna, bob } = trio();
   const alone = world.room(bob, "Alone");

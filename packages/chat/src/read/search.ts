@@ -34,6 +34,12 @@ const MANY_ROOMS = 8;
 const ANY_ROOM_CANDIDATES = 256;
 /** Of what the index lacks, SQLite sifts this much for a page: all, unless it is made anew. */
 const SIFTED_MAX = 2 * LAG_REVISIONS_MAX;
+/**
+ * For the beginning of a word, FTS5 reads all that it has of it before it gives the newest. If that
+ * is much, the word is common, and a page of it is among the newest messages: those come first.
+ */
+const NEWEST_REVISIONS = 8_192;
+const NEWEST_CANDIDATES = 128;
 
 /** A query whose names have been looked up. */
 interface Search {
@@ -261,8 +267,12 @@ export class SearchReads {
       return;
     }
     const indexed = this.#indexed();
-    yield* this.#notIndexed(search, Math.max(fromId, indexed + 1));
-    const last = Math.min(beforeId, indexed + 1);
+    yield* this.#sifted(search, Math.max(fromId, indexed + 1), beforeId);
+    let last = Math.min(beforeId, indexed + 1);
+    if (last > NEWEST_REVISIONS && query.phrases.some(({ isBegun }) => isBegun)) {
+      const newest = this.#sifted(search, Math.max(fromId, last - NEWEST_REVISIONS), last);
+      for (last of newest.take(NEWEST_CANDIDATES)) yield last;
+    }
     yield* mergeDescending(this.#indexedBefore(search, last), idsOf(this.#changed, fromId, last));
   }
 
@@ -286,8 +296,12 @@ export class SearchReads {
     yield* idsOf(this.#inIndex, matchOf(query, tags), fromId, lastId);
   }
 
-  /** Candidates among the messages from `fromId` on, which the index lacks. */
-  *#notIndexed({ query, rooms, authorIds, beforeId }: Search, fromId: number): Generator<number> {
+  /** Candidates among these messages, found without the index. */
+  *#sifted(
+    { query, rooms, authorIds }: Search,
+    fromId: number,
+    beforeId: number,
+  ): Generator<number> {
     const patterns = query.phrases.map(({ words }) => `%${words.replaceAll(" ", "%")}%`);
     if (query.has.has("link")) patterns.push("%http%://%");
     const longest = [...patterns.sort((x, y) => y.length - x.length), "%", "%", "%"].slice(0, 3);
