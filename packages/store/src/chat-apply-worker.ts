@@ -76,6 +76,9 @@ port.on("message", (request: WorkerRequest<ApplyThreadRequest | CloseRequest> | 
 });
 
 function apply(packed: ArrayBuffer): void {
+  // A writer who had to wait for a slice each time would be slow enough to pass for quiet.
+  clearImmediate(nextSlice);
+  nextSlice = undefined;
   const { entries, confState } = unpackApplyRequest(packed);
   const batch = opened().apply(entries, confState);
   const { durableApplied, walFrames } = opened();
@@ -150,12 +153,11 @@ function commit(): void {
   });
 }
 
-/** The full-text index, a slice at a time, with what has been asked meanwhile in between. */
+/** The full-text index, a slice at a time, until the next entries come. */
 function catchUp(): void {
   nextSlice = undefined;
   behindAnswers("indexing the chat file", ({ engine }) => {
-    const isQuiet = uncommittedEntries < QUIET_ENTRIES;
-    if (!(isQuiet ? engine.indexingDue : engine.indexingOverdue)) return;
+    if (!engine.indexingDue) return;
     engine.indexSlice();
     commitSoon();
     nextSlice = setImmediate(catchUp);
