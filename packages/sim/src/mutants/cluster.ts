@@ -59,6 +59,30 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     seedsMax: 2,
   },
   {
+    name: "answered-by-another-entry",
+    what: "a write stays at its index when the leader changes, and takes what is applied there",
+    edits: [
+      {
+        file: "packages/node/src/replication/proposals.ts",
+        search: `write.stage !== "appended" || write.term !== term`,
+        replacement: `write.stage !== "appended"`,
+      },
+      {
+        file: "packages/node/src/replication/proposals.ts",
+        search: "if (write.term === entry.term)",
+        replacement: "if (write.index === entry.index)",
+      },
+    ],
+    caughtBy: ["P1 durable", "P2 once"],
+    seedsMax: 6,
+    worlds: {
+      nodes: 3,
+      witnesses: 0,
+      spares: 0,
+      ...onlyFaults({ "isolate-leader": 1 }, 1_000_000),
+    },
+  },
+  {
     name: "votes-after-a-torn-write",
     what: "a node whose newest writes were torn votes as if it had acknowledged nothing of them",
     edits: [
