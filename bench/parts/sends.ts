@@ -81,7 +81,7 @@ async function measure({ start, skips }: Entrant, options: Options): Promise<Ser
     // they lasted.
     if (count < BUSY) await servers.quiet();
     await using writers = await connect(count);
-    const warmUpMs = samples.length === 0 ? 2 * windowMs : windowMs / 3;
+    const warmUpMs = samples.length === 0 ? 2 * windowMs : windowMs;
     const result = await closedLoop(writers, { count, warmUpMs, windowMs, pids });
     console.error(`${name}, ${count} at once: ${whole(result.perSecond)} a second`);
     samples.push({ ...result, writers: count, leaderAt: await leaderAt?.() });

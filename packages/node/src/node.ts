@@ -1,6 +1,6 @@
 // One Parley node: the first file to read here. It joins or makes its cluster (bootstrap.ts), keeps
 // links to its peers (peer-mesh.ts), drives the consensus core (driver.ts), puts writes into the log and
-// sees them applied (log-writer.ts, proposals.ts), and offers the chat service (service/) a replicated log
+// sees them applied (proposals.ts), and offers the chat service (service/) a replicated log
 // (replica.ts). running-node.ts puts those together.
 import { Admission } from "@parley/chat";
 import { ParleyError, type PeerHello } from "@parley/protocol";
