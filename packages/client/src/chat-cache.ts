@@ -1,5 +1,5 @@
 // What an application keeps of the chat, to paint at once and to go on from a cursor instead of
-// loading everything anew ("Sync" of the GUI design). Pure: how a room's row follows the events. Stores
+// loading everything anew. Pure: how a room's row follows the events. Stores
 // apply it inside the transaction that also moves the cursor, so that rows and cursor agree (P5).
 import type { Account, Event, FollowedThread, Message, Room } from "@parley/protocol";
 import { type SeqRanges, withRange } from "./seq-ranges.ts";

@@ -1,4 +1,4 @@
-// What a status pill says of the connection ("Failure" of the GUI design). A gap that a failover
+// What a status pill says of the connection. A gap that a failover
 // explains is not worth a word: only one that outlasts it is shown.
 import type { ClientState, ParleyClient } from "./client.ts";
 import { type Observable, ObservableValue } from "./observable.ts";

@@ -1,5 +1,5 @@
 // Several clients of one account that share an outbox store, as the tabs of a browser do: each shows
-// all messages, one of them sends ("Outbox" of the GUI design). Two that send for a moment, because
+// all messages, one of them sends. Two that send for a moment, because
 // one did not know that it was replaced, do no harm: what arrives twice is stored once (P2).
 import { messageOf, ParleyError, Error as WireError } from "@parley/protocol";
 import type { Clock, OutboxFailure, OutboxItem, Timer } from "./ports.ts";

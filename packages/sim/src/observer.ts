@@ -7,7 +7,7 @@ import type { Message as ChatMessage, Event, Reason, RoomMember } from "@parley/
 import type { ConfState, Entry } from "@parley/raft";
 import type { Sought } from "./checkers/search.ts";
 
-/** A promise or property was broken. `property` names it as the paper or DESIGN does. */
+/** A promise or property was broken. `property` names it as the paper or ARCHITECTURE.md does. */
 export interface Violation {
   readonly property: string;
   readonly detail: string;

@@ -99,7 +99,7 @@ test("a copy is made while the node goes on: the loop is not held, and applying 
   );
   expect(head.index).toBeGreaterThanOrEqual(half);
   expect(applied).toBeGreaterThan(0);
-  // Generous, for a machine that does much else; what it is on a quiet one stands in DESIGN.md.
+  // Generous, for a machine that does much else.
   expect(delay.max / 1e6).toBeLessThan(1_000);
 });
 

@@ -160,7 +160,7 @@ async function whyAborted(
 
 const DATABASE_PREFIX = "parley-outbox:";
 
-/** Browser data is kept apart by cluster and account (GUI design, "Outbox"). */
+/** Browser data is kept apart by cluster and account. */
 export function outboxName(clusterId: string, accountId: number): string {
   return `${DATABASE_PREFIX}${clusterId}:${accountId}`;
 }

@@ -1,5 +1,5 @@
 // A page learns from its browser that the network or the person came back; timers may have slept
-// meanwhile, and a WebSocket over a dead network stays open and silent ("Failure" of the GUI design).
+// meanwhile, and a WebSocket over a dead network stays open and silent.
 
 /** What is probed; a ParleyClient. */
 export interface Probed {

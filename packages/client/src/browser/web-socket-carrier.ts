@@ -1,5 +1,5 @@
 // Frames over a WebSocket at `/session`: one binary message is one encoded frame, the same frames as
-// on the gRPC stream. The token travels in the hello, never in the address (GUI design, "Origins").
+// on the gRPC stream. The token travels in the hello, never in the address.
 import type { NodeAddress } from "@parley/protocol";
 import type { Carrier, CarrierEvents, CarrierLink, LinkEnd } from "../ports.ts";
 

@@ -1,5 +1,5 @@
 // How far the members' disks are, for the ticks beside messages: a frame for everybody when it has
-// changed, a few times a second at most, instead of one for every message ("Failure" of the GUI design).
+// changed, a few times a second at most, instead of one for every message.
 import type { Positions } from "@parley/protocol";
 import type { Clock, Timer } from "../ports.ts";
 
