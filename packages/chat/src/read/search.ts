@@ -271,7 +271,11 @@ export class SearchReads {
     let last = Math.min(beforeId, indexed + 1);
     if (last > NEWEST_REVISIONS && query.phrases.some(({ isBegun }) => isBegun)) {
       const newest = this.#sifted(search, Math.max(fromId, last - NEWEST_REVISIONS), last);
-      for (last of newest.take(NEWEST_CANDIDATES)) yield last;
+      let left = NEWEST_CANDIDATES;
+      for (last of newest) {
+        yield last;
+        if (--left === 0) break;
+      }
     }
     yield* mergeDescending(this.#indexedBefore(search, last), idsOf(this.#changed, fromId, last));
   }
