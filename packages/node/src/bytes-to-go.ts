@@ -9,14 +9,18 @@ export interface LogExtent {
 }
 
 /** A copy of the chat file that is being sent. */
-export interface CopyUnderWay {
+export interface SnapshotInFlight {
   /** It holds everything up to this index. */
   readonly index: number;
   readonly bytesLeft: number;
 }
 
 /** Bytes, estimated: entries count at the average size of those in the log. `match`: what the member has on its disk. */
-export function bytesToGo(match: number, log: LogExtent, copy: CopyUnderWay | undefined): number {
+export function bytesToGo(
+  match: number,
+  log: LogExtent,
+  copy: SnapshotInFlight | undefined,
+): number {
   const { compactedIndex, lastIndex, logBytes, chatBytes } = log;
   const entryBytes = logBytes / Math.max(1, lastIndex - compactedIndex);
   const needsCopy = match < compactedIndex;

@@ -2,8 +2,8 @@
 import type { Admission } from "@parley/chat";
 import { expect, test } from "vitest";
 import { ClusterClock, timeLeap } from "./cluster-clock.ts";
-import type { Roster } from "./membership/roster.ts";
-import { Contacts } from "./peers/contacts.ts";
+import type { Members } from "./membership/members.ts";
+import { PeerLiveness } from "./peers/peer-liveness.ts";
 
 const NOW_MS = 1_800_000_000_000;
 const HOUR_MS = 3_600_000;
@@ -18,13 +18,13 @@ function clockAmong(...wrongByMs: readonly (number | undefined)[]) {
     wallMs: () => NOW_MS + own + passedMs,
     after: () => ({ cancel() {} }),
   };
-  const contacts = new Contacts(machine, 1_000);
+  const liveness = new PeerLiveness(machine, 1_000);
   for (const [at, by] of others.entries()) {
-    if (by !== undefined) contacts.heard(at + 2, NOW_MS + by);
+    if (by !== undefined) liveness.heard(at + 2, NOW_MS + by);
   }
-  const roster = { raftId: 1, membership: { voters: wrongByMs.map((_, at) => at + 1) } };
+  const members = { raftId: 1, membership: { voters: wrongByMs.map((_, at) => at + 1) } };
   const time = { dateMs: NOW_MS - HOUR_MS, ageMs: 0 };
-  const clock = new ClusterClock(machine, roster as unknown as Roster, contacts, {
+  const clock = new ClusterClock(machine, members as unknown as Members, liveness, {
     time,
   } as Admission);
   return { clock, pass: (ms: number) => (passedMs += ms) };

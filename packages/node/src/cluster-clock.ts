@@ -1,8 +1,8 @@
 // What the servers' clocks say together. Any one of them may be years off, so a node believes none, its own neither: what it stamps
 // commands with, and tells clients, is the median of the voters'.
 import type { Admission, ChatTime } from "@parley/chat";
-import type { Roster } from "./membership/roster.ts";
-import type { Contacts } from "./peers/contacts.ts";
+import type { Members } from "./membership/members.ts";
+import type { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { Clock, Timer } from "./ports.ts";
 
 const DIFFERS_MS = 60_000;
@@ -14,15 +14,15 @@ const UNITS = [
 
 export class ClusterClock implements Clock {
   readonly #own: Clock;
-  readonly #roster: Roster;
-  readonly #contacts: Contacts;
+  readonly #members: Members;
+  readonly #liveness: PeerLiveness;
   readonly #admission: Admission;
 
   /** `own`: this machine's. */
-  constructor(own: Clock, roster: Roster, contacts: Contacts, admission: Admission) {
+  constructor(own: Clock, members: Members, liveness: PeerLiveness, admission: Admission) {
     this.#own = own;
-    this.#roster = roster;
-    this.#contacts = contacts;
+    this.#members = members;
+    this.#liveness = liveness;
     this.#admission = admission;
   }
 
@@ -40,7 +40,7 @@ export class ClusterClock implements Clock {
 
   #median(): number {
     const said: number[] = [];
-    for (const voter of this.#roster.membership.voters) {
+    for (const voter of this.#members.membership.voters) {
       const ms = this.clockOf(voter);
       if (ms !== undefined) said.push(ms);
     }
@@ -74,7 +74,7 @@ export class ClusterClock implements Clock {
 
   /** What a server's own clock says; undefined = not known. */
   clockOf(raftId: number): number | undefined {
-    return raftId === this.#roster.raftId ? this.#own.wallMs() : this.#contacts.clockOf(raftId);
+    return raftId === this.#members.raftId ? this.#own.wallMs() : this.#liveness.clockOf(raftId);
   }
 }
 

@@ -13,13 +13,13 @@ import {
   type StatusResponse,
 } from "@parley/protocol";
 import type { RawNode, StateType } from "@parley/raft";
-import { bytesToGo, type CopyUnderWay } from "./bytes-to-go.ts";
+import { bytesToGo, type SnapshotInFlight } from "./bytes-to-go.ts";
 import type { ClusterClock } from "./cluster-clock.ts";
 import { MemberViews } from "./member-views.ts";
+import type { Members } from "./membership/members.ts";
 import { isJoint, isVoter, isWitness, majorityOf } from "./membership/membership.ts";
-import type { Roster } from "./membership/roster.ts";
 import { knownVersion } from "./membership/state-versions.ts";
-import type { Contacts } from "./peers/contacts.ts";
+import type { PeerLiveness } from "./peers/peer-liveness.ts";
 
 export function memberState(state: StateType): MemberState {
   switch (state) {
@@ -43,16 +43,16 @@ interface Versions {
 
 export class ClusterObserver {
   readonly #clusterId: string;
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #raft: RawNode;
-  readonly #contacts: Contacts;
+  readonly #liveness: PeerLiveness;
   readonly #clock: ClusterClock;
   readonly #applied: () => number;
   readonly #isConnected: (raftId: number) => boolean;
   readonly #storage: () => MemberStorage;
   readonly #versions: Versions;
   readonly #priority: () => number;
-  readonly #copyUnderWay: (raftId: number) => CopyUnderWay | undefined;
+  readonly #snapshotInFlight: (raftId: number) => SnapshotInFlight | undefined;
   readonly #memberViews = new MemberViews();
   #nodesNow: ClusterView["nodes"] = [];
   /** The servers that `#nodesNow` was made of. */
@@ -61,28 +61,28 @@ export class ClusterObserver {
 
   constructor(
     clusterId: string,
-    roster: Roster,
+    members: Members,
     raft: RawNode,
-    contacts: Contacts,
+    liveness: PeerLiveness,
     clock: ClusterClock,
     applied: () => number,
     isConnected: (raftId: number) => boolean,
     storage: () => MemberStorage,
     versions: Versions,
     priority: () => number,
-    copyUnderWay: (raftId: number) => CopyUnderWay | undefined,
+    snapshotInFlight: (raftId: number) => SnapshotInFlight | undefined,
   ) {
     this.#clusterId = clusterId;
-    this.#roster = roster;
+    this.#members = members;
     this.#raft = raft;
-    this.#contacts = contacts;
+    this.#liveness = liveness;
     this.#clock = clock;
     this.#applied = applied;
     this.#isConnected = isConnected;
     this.#storage = storage;
     this.#versions = versions;
     this.#priority = priority;
-    this.#copyUnderWay = copyUnderWay;
+    this.#snapshotInFlight = snapshotInFlight;
   }
 
   /** The positions that `replicasAt` counts are out of date. */
@@ -95,14 +95,14 @@ export class ClusterObserver {
     this.#matches ??= this.#knownMatches();
     let count = 0;
     for (const match of this.#matches.values()) if (match >= revision) count += 1;
-    return Math.max(count, majorityOf(this.#roster.membership.voters));
+    return Math.max(count, majorityOf(this.#members.membership.voters));
   }
 
   /** What `replicasAt` counts, member by member. */
   positions(): Positions {
     this.#matches ??= this.#knownMatches();
     const matches = this.#matches;
-    const nodes = this.#roster.servers().map(({ nodeId, raftId }) => ({
+    const nodes = this.#members.servers().map(({ nodeId, raftId }) => ({
       nodeId,
       revision: matches.get(raftId) ?? 0,
     }));
@@ -118,7 +118,7 @@ export class ClusterObserver {
       }
     }
     return {
-      raftId: this.#roster.raftId,
+      raftId: this.#members.raftId,
       term: this.#raft.term,
       commitIndex: this.#raft.commit,
       appliedIndex: this.#applied(),
@@ -127,7 +127,7 @@ export class ClusterObserver {
       storage: this.#storage(),
       stateVersion: this.#versions.known,
       priority: this.#priority(),
-      heardRaftIds: this.#roster
+      heardRaftIds: this.#members
         .servers()
         .map(({ raftId }) => raftId)
         .filter((raftId) => this.#isHeard(raftId)),
@@ -139,17 +139,17 @@ export class ClusterObserver {
     return {
       clusterId: this.#clusterId,
       nodes: this.#nodes(),
-      leaderId: this.#roster.isWitness(lead) ? 0 : this.#roster.nodeIdOf(lead),
+      leaderId: this.#members.isWitness(lead) ? 0 : this.#members.nodeIdOf(lead),
       term: this.#raft.term,
-      hasQuorum: this.#contacts.hasQuorum() && !this.#isRemoved,
-      staleMs: this.#contacts.staleMs(),
+      hasQuorum: this.#liveness.hasQuorum() && !this.#isRemoved,
+      staleMs: this.#liveness.staleMs(),
       members: this.#memberViews.now,
     };
   }
 
   /** Brings what `view` says of the members up to now. */
   lookAtMembers(nowMs: number): void {
-    const members = this.#roster.servers().map((server) => ({
+    const members = this.#members.servers().map((server) => ({
       nodeId: server.nodeId,
       role: this.#roleOf(server),
       heard: this.#isHeard(server.raftId),
@@ -160,7 +160,7 @@ export class ClusterObserver {
 
   /** Whom clients may turn to; the same list until the servers change. */
   #nodes(): ClusterView["nodes"] {
-    const servers = this.#roster.servers();
+    const servers = this.#members.servers();
     if (servers !== this.#nodesOf) {
       this.#nodesOf = servers;
       // Clients have no business with witnesses.
@@ -173,35 +173,35 @@ export class ClusterObserver {
 
   status(): StatusResponse {
     const matches = this.#knownMatches();
-    const servers = this.#roster.servers();
+    const servers = this.#members.servers();
     const commit = Math.max(
       this.#raft.commit,
-      ...servers.map(({ raftId }) => this.#contacts.reportOf(raftId)?.commitIndex ?? 0),
+      ...servers.map(({ raftId }) => this.#liveness.reportOf(raftId)?.commitIndex ?? 0),
     );
     return {
       clusterId: this.#clusterId,
-      leaderId: this.#roster.nodeIdOf(this.#raft.lead),
+      leaderId: this.#members.nodeIdOf(this.#raft.lead),
       term: this.#raft.term,
       members: servers.map((server) => this.#member(server, matches, commit)),
-      nodeId: this.#roster.self.nodeId,
-      hasQuorum: this.#contacts.hasQuorum() && !this.#isRemoved,
-      staleMs: this.#contacts.staleMs(),
+      nodeId: this.#members.self.nodeId,
+      hasQuorum: this.#liveness.hasQuorum() && !this.#isRemoved,
+      staleMs: this.#liveness.staleMs(),
       removed: this.#isRemoved,
-      joint: isJoint(this.#roster.membership),
+      joint: isJoint(this.#members.membership),
       stateVersion: this.#versions.state(),
       timeMs: Math.floor(this.#clock.wallMs()),
     };
   }
 
   get #isRemoved(): boolean {
-    return this.#roster.standing === "removed";
+    return this.#members.standing === "removed";
   }
 
   #member(server: ServerRecord, matches: ReadonlyMap<number, number>, commit: number): Member {
     const { raftId } = server;
-    const isSelf = raftId === this.#roster.raftId;
+    const isSelf = raftId === this.#members.raftId;
     const isLive = this.#isHeard(raftId);
-    const report = isSelf ? this.report() : this.#contacts.reportOf(raftId);
+    const report = isSelf ? this.report() : this.#liveness.reportOf(raftId);
     const applied = report?.appliedIndex ?? 0;
     const match = matches.get(raftId) ?? 0;
     return {
@@ -216,7 +216,7 @@ export class ClusterObserver {
       commitIndex: report?.commitIndex ?? 0,
       appliedIndex: applied,
       matchIndex: match,
-      lastContactMs: isSelf ? 0 : Math.round(this.#contacts.lastContactMs(raftId)),
+      lastContactMs: isSelf ? 0 : Math.round(this.#liveness.lastContactMs(raftId)),
       healthy: isLive,
       term: report?.term ?? 0,
       lag: Math.max(0, commit - applied),
@@ -232,26 +232,26 @@ export class ClusterObserver {
 
   /** Or is this node. */
   #isHeard(raftId: number): boolean {
-    if (raftId === this.#roster.raftId) return true;
-    return this.#contacts.isLive(raftId) && this.#isConnected(raftId);
+    if (raftId === this.#members.raftId) return true;
+    return this.#liveness.isLive(raftId) && this.#isConnected(raftId);
   }
 
   /** As the leader knows it. */
   #bytesToGo(raftId: number, match: number): number {
     if (this.#raft.state !== "StateLeader") {
-      const told = this.#contacts.reportOf(this.#raft.lead)?.matches ?? [];
+      const told = this.#liveness.reportOf(this.#raft.lead)?.matches ?? [];
       return told.find((one) => one.raftId === raftId)?.bytesToGo ?? 0;
     }
     const { lastIndex } = this.#raft.status();
     const { compactedIndex, logBytes, chatBytes } = this.#storage();
     // A witness gets no chat, only where its log begins.
-    const copyBytes = this.#roster.isWitness(raftId) ? 0 : chatBytes;
+    const copyBytes = this.#members.isWitness(raftId) ? 0 : chatBytes;
     const log = { compactedIndex, lastIndex, logBytes, chatBytes: copyBytes };
-    return bytesToGo(match, log, this.#copyUnderWay(raftId));
+    return bytesToGo(match, log, this.#snapshotInFlight(raftId));
   }
 
   #roleOf(server: ServerRecord): MemberRole {
-    if (!isVoter(this.#roster.membership, server.raftId)) return MemberRole.MEMBER_ROLE_LEARNER;
+    if (!isVoter(this.#members.membership, server.raftId)) return MemberRole.MEMBER_ROLE_LEARNER;
     return isWitness(server) ? MemberRole.MEMBER_ROLE_WITNESS : MemberRole.MEMBER_ROLE_VOTER;
   }
 
@@ -268,10 +268,10 @@ export class ClusterObserver {
   #knownMatches(): ReadonlyMap<number, number> {
     if (this.#raft.state === "StateLeader") return this.#leaderMatches();
     const matches = new Map<number, number>();
-    const leader = this.#contacts.reportOf(this.#raft.lead);
+    const leader = this.#liveness.reportOf(this.#raft.lead);
     for (const { raftId, matchIndex } of leader?.matches ?? []) matches.set(raftId, matchIndex);
     // What is applied here is on disk here.
-    const { raftId } = this.#roster;
+    const { raftId } = this.#members;
     matches.set(raftId, Math.max(matches.get(raftId) ?? 0, this.#applied()));
     return matches;
   }

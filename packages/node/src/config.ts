@@ -16,7 +16,7 @@ export interface NodeTuning {
   readonly tickMs: number;
   /** A leader's heartbeat, in ticks. */
   readonly heartbeatTicks: number;
-  /** The least election timeout, in ticks; randomised up to twice of it. Who is gone is replaced sooner: silence-watch.ts, succession.ts. */
+  /** The least election timeout, in ticks; randomised up to twice of it. Who is gone is replaced sooner: silence-watch.ts, leadership-transfer.ts. */
   readonly electionTicks: number;
   /** Upper bound of the pause before the pre-campaign that a death notice starts (P7). */
   readonly deathNoticeDelayMsMax: number;

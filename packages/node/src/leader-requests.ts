@@ -17,12 +17,12 @@ import type { Clock, Random } from "./ports.ts";
 import type { Driver } from "./replication/driver.ts";
 
 type AnyOperation = NonNullable<LeaderRequest["op"]>;
-export type AdmissionOperation = Extract<AnyOperation, { readonly $case: "admission" }>;
+export type JoinOperation = Extract<AnyOperation, { readonly $case: "admission" }>;
 /** What an operator may wish. */
-export type Operation = Exclude<AnyOperation, AdmissionOperation>;
+export type Operation = Exclude<AnyOperation, JoinOperation>;
 
 /** How this node answers while it leads. */
-export interface LeaderOffice {
+export interface LeaderRequestHandler {
   answer(operation: Operation, changeId: string): LeaderAnswer;
   admit(request: AdmissionRequest): AdmissionAnswer;
 }
@@ -52,17 +52,23 @@ export class LeaderRequests {
   readonly #mesh: PeerMesh;
   readonly #clock: Clock;
   readonly #random: Random;
-  readonly #office: LeaderOffice;
+  readonly #handler: LeaderRequestHandler;
   readonly #pending = new Map<number, (reply: LeaderReply) => void>();
   #nextId = 1;
   #closed = false;
 
-  constructor(driver: Driver, mesh: PeerMesh, clock: Clock, random: Random, office: LeaderOffice) {
+  constructor(
+    driver: Driver,
+    mesh: PeerMesh,
+    clock: Clock,
+    random: Random,
+    handler: LeaderRequestHandler,
+  ) {
     this.#driver = driver;
     this.#mesh = mesh;
     this.#clock = clock;
     this.#random = random;
-    this.#office = office;
+    this.#handler = handler;
   }
 
   /**
@@ -98,7 +104,7 @@ export class LeaderRequests {
   }
 
   /** Passes a server's wish for admission on; `onReply` is called at most once. False = there is no leader to ask. */
-  relay(operation: AdmissionOperation, onReply: (reply: LeaderReply) => void): boolean {
+  relay(operation: JoinOperation, onReply: (reply: LeaderReply) => void): boolean {
     return this.#send(operation, "", onReply);
   }
 
@@ -126,9 +132,9 @@ export class LeaderRequests {
       return messageOf(LeaderReply, { id, waitingFor: "a leader", waitingReason: "NO_QUORUM" });
     }
     if (op.$case === "admission") {
-      return messageOf(LeaderReply, { id, admission: this.#office.admit(op.value) });
+      return messageOf(LeaderReply, { id, admission: this.#handler.admit(op.value) });
     }
-    const answer = this.#office.answer(op, changeId);
+    const answer = this.#handler.answer(op, changeId);
     switch (answer.kind) {
       case "done":
         return messageOf(LeaderReply, { id, done: true });
@@ -148,7 +154,7 @@ export class LeaderRequests {
   /** Undefined = nobody to ask, or no answer in time. */
   #askOnce(operation: Operation, changeId: string): Promise<LeaderAnswer | undefined> {
     if (this.#driver.raft.state === "StateLeader") {
-      return Promise.resolve(this.#office.answer(operation, changeId));
+      return Promise.resolve(this.#handler.answer(operation, changeId));
     }
     return new Promise((resolve) => {
       const timer = this.#clock.after(10 * ASK_AGAIN_MS, () => resolve(undefined));

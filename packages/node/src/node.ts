@@ -6,11 +6,10 @@ import { Admission } from "@parley/chat";
 import { ParleyError, type PeerHello } from "@parley/protocol";
 import { type ConfState, EMPTY_CONF_STATE } from "@parley/raft";
 import type { NodeConfig } from "./config.ts";
-import { CopyReceiver } from "./copies/copy-receiver.ts";
 import { type Adoption, Bootstrap } from "./membership/bootstrap.ts";
+import { Members } from "./membership/members.ts";
 import { genesisMembership, serverOfNode } from "./membership/membership.ts";
 import { outOfTheCluster } from "./membership/removal.ts";
-import { Roster } from "./membership/roster.ts";
 import { configWith } from "./membership/settings.ts";
 import type { NodeMetrics } from "./metrics.ts";
 import {
@@ -22,11 +21,12 @@ import {
 } from "./peers/handshake.ts";
 import { PeerMesh } from "./peers/peer-mesh.ts";
 import type { ChatStoreState, InstalledCopy, LogState, Membership, NodePorts } from "./ports.ts";
+import { RecoveringNode } from "./recovering-node.ts";
 import type { Replica } from "./replica.ts";
 import { LogCache } from "./replication/log-cache.ts";
 import { type NodeServices, RunningNode } from "./running-node.ts";
+import { SnapshotReceiver } from "./snapshots/snapshot-receiver.ts";
 import { StartupError, wipedDisk } from "./startup-error.ts";
-import { StatelessNode } from "./stateless-node.ts";
 
 export type { NodeServices } from "./running-node.ts";
 
@@ -35,11 +35,11 @@ export class Node {
   readonly #ports: NodePorts;
   readonly #mesh: PeerMesh;
   #bootstrap: Bootstrap | undefined;
-  readonly #receiver: CopyReceiver;
-  #roster: Roster | undefined;
+  readonly #receiver: SnapshotReceiver;
+  #members: Members | undefined;
   #running: RunningNode | undefined;
   /** In its place while the chat state is lost. */
-  #stateless: StatelessNode | undefined;
+  #recovering: RecoveringNode | undefined;
   #startup: PromiseWithResolvers<void> | undefined;
   #stopped = false;
   #stopping: Promise<void> | undefined;
@@ -52,7 +52,7 @@ export class Node {
       {
         hello: (toRaftId) => ({
           ...this.#started().hello(),
-          log: (this.#running ?? this.#stateless)?.reachFor(toRaftId),
+          log: (this.#running ?? this.#recovering)?.reachFor(toRaftId),
         }),
         receive: (hello) => this.#receive(hello),
       },
@@ -61,13 +61,13 @@ export class Node {
         onPeerDown: (peerId) => this.#running?.peerDown(peerId),
         onPeerSilent: (peerId) => this.#running?.peerSilent(peerId),
         onPeerDead: (peerId) => this.#running?.peerDead(peerId),
-        onIntroduced: (hello) => this.#roster?.met(hello),
-        onFrame: (peerId, frame) => (this.#running ?? this.#stateless)?.receive(peerId, frame),
+        onIntroduced: (hello) => this.#members?.met(hello),
+        onFrame: (peerId, frame) => (this.#running ?? this.#recovering)?.receive(peerId, frame),
         onRejected: (peerId, error) => this.#running?.rejected(peerId, error),
         onDrain: (peerId) => this.#running?.peerDrained(peerId),
       },
     );
-    this.#receiver = new CopyReceiver(ports.chatStore.copies, this.#mesh, ports);
+    this.#receiver = new SnapshotReceiver(ports.chatStore.copies, this.#mesh, ports);
     ports.transport.listenForCopies((link) => this.#receiver.accept(link));
   }
 
@@ -115,7 +115,7 @@ export class Node {
     const base = { index: state.compactedIndex, term: state.compactedTerm };
     this.#bootstrap = new Bootstrap(this.#config, identity, base, this.#ports, {
       onMember: (adoption) => {
-        this.#tellEnquirers(genesisMembership(adoption.record), adoption);
+        this.#tellJoiners(genesisMembership(adoption.record), adoption);
         this.#run(adoption, state).then(startup.resolve, startup.reject);
       },
       onFatal: (error) => {
@@ -136,7 +136,7 @@ export class Node {
   async #shutDown(graceMs: number): Promise<void> {
     this.#stopped = true;
     this.#startup?.reject(stoppedEarly());
-    this.#stateless?.halt();
+    this.#recovering?.halt();
     await this.#running?.stop(graceMs);
     this.#receiver.close();
     this.#bootstrap?.close();
@@ -183,21 +183,21 @@ export class Node {
     const { promise, reject } = Promise.withResolvers<never>();
     this.#startup?.promise.catch(reject);
     // The table of servers was in the chat file: those of the beginning, and whoever introduces itself.
-    const roster = new Roster(self, genesis, 0, this.#places(genesis));
-    this.#roster = roster;
-    this.#stateless = new StatelessNode(
+    const members = new Members(self, genesis, 0, this.#places(genesis));
+    this.#members = members;
+    this.#recovering = new RecoveringNode(
       this.#config.isWitness === true,
       this.#config.tuning,
       this.#ports,
-      roster,
+      members,
       this.#mesh,
       cache,
       commit,
       (error) => this.#fatal(error),
     );
-    this.#receiver.serve(this.#stateless);
-    const installed = await Promise.race([this.#stateless.run(), promise]);
-    this.#stateless = undefined;
+    this.#receiver.serve(this.#recovering);
+    const installed = await Promise.race([this.#recovering.run(), promise]);
+    this.#recovering = undefined;
     this.#receiver.serve(undefined);
     return installed;
   }
@@ -232,20 +232,20 @@ export class Node {
     const admission = new Admission();
     admission.load(chat.admission);
     const asOf = Math.max(applied, chat.confStateIndex ?? 0);
-    this.#roster = new Roster(self, membership, asOf, this.#places(genesis));
-    if (this.#roster.standing === "removed") throw removedBefore(record.clusterId, self.nodeId);
+    this.#members = new Members(self, membership, asOf, this.#places(genesis));
+    if (this.#members.standing === "removed") throw removedBefore(record.clusterId, self.nodeId);
     this.#running = new RunningNode(
       this.#config,
       this.#ports,
       record,
-      this.#roster,
+      this.#members,
       this.#mesh,
       cache,
       admission,
       applied,
       (error) => this.#fatal(error),
     );
-    this.#receiver.serve(this.#running.copies);
+    this.#receiver.serve(this.#running.snapshots);
     this.#running.start();
   }
 
@@ -267,25 +267,25 @@ export class Node {
     const problem = checkAddressee(hello, self);
     if (problem !== undefined) return refusedFor(problem);
     if (adoption === undefined) return bootstrap.receive(hello);
-    if (this.#roster?.standing === "removed") {
+    if (this.#members?.standing === "removed") {
       return refusedFor(outOfTheCluster());
     }
-    if (this.#roster !== undefined) {
-      const reception = receiveAsMember(hello, adoption.record.clusterId, this.#roster.membership);
+    if (this.#members !== undefined) {
+      const reception = receiveAsMember(hello, adoption.record.clusterId, this.#members.membership);
       if (reception.kind === "peer" && hello.log !== undefined) {
-        (this.#running ?? this.#stateless)?.introduced(hello.raftId, hello.log);
+        (this.#running ?? this.#recovering)?.introduced(hello.raftId, hello.log);
       }
       return reception;
     }
-    return isFresh(hello) ? { kind: "enquirer" } : refusedFor(starting());
+    return isFresh(hello) ? { kind: "joiner" } : refusedFor(starting());
   }
 
   /** Hands the record to the fresh servers that are members, and ask whether they are. */
-  #tellEnquirers(membership: Membership, { record }: Adoption): void {
-    for (const { serverUuid } of this.#mesh.enquirers()) {
+  #tellJoiners(membership: Membership, { record }: Adoption): void {
+    for (const { serverUuid } of this.#mesh.joiners()) {
       const self = membership.servers.find((server) => server.serverUuid === serverUuid);
       if (self === undefined) continue;
-      this.#mesh.tellEnquirer(serverUuid, {
+      this.#mesh.tellJoiner(serverUuid, {
         record: { ...record, self },
         address: "",
         refusal: undefined,
@@ -301,7 +301,7 @@ export class Node {
   #fatal(error: unknown): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#stateless?.halt();
+    this.#recovering?.halt();
     this.#running?.halt();
     this.#receiver.close();
     this.#bootstrap?.close();

@@ -1,10 +1,10 @@
 import { messageOf, NodeReport } from "@parley/protocol";
 import { expect, test } from "vitest";
-import type { Roster } from "./membership/roster.ts";
-import { Contacts } from "./peers/contacts.ts";
+import type { LeadershipTransfer } from "./leadership-transfer.ts";
+import type { Members } from "./membership/members.ts";
+import { PeerLiveness } from "./peers/peer-liveness.ts";
 import { PreferredLeader } from "./preferred-leader.ts";
 import type { Driver } from "./replication/driver.ts";
-import type { Succession } from "./succession.ts";
 
 const SELF = 1;
 const PREFERRED = 2;
@@ -15,9 +15,9 @@ const TICK_MS = 50;
 function leader() {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) };
-  const contacts = new Contacts(clock, 1_000);
+  const liveness = new PeerLiveness(clock, 1_000);
   const hears = (...heardRaftIds: number[]) =>
-    contacts.report(messageOf(NodeReport, { raftId: PREFERRED, priority: 10, heardRaftIds }));
+    liveness.report(messageOf(NodeReport, { raftId: PREFERRED, priority: 10, heardRaftIds }));
   hears(SELF, PREFERRED, THIRD);
   const raft = {
     term: 1,
@@ -25,13 +25,15 @@ function leader() {
     status: () => ({ commit: 9, lastIndex: 9, progress: new Map([[PREFERRED, { match: 9 }]]) }),
   };
   const membership = { voters: [SELF, PREFERRED, THIRD], votersOutgoing: [] };
-  const roster = { raftId: SELF, membership, isWitness: () => false } as unknown as Roster;
+  const members = { raftId: SELF, membership, isWitness: () => false } as unknown as Members;
   const handedOver: number[] = [];
-  const succession = { handOver: () => handedOver.push(nowMs) > 0 } as unknown as Succession;
+  const leadershipTransfer = {
+    handOver: () => handedOver.push(nowMs) > 0,
+  } as unknown as LeadershipTransfer;
   const driver = { raft } as unknown as Driver;
   const clocksOff = new Set<number>();
   const clocks = { ...clock, differs: (raftId: number) => clocksOff.has(raftId) };
-  const preferred = new PreferredLeader(roster, driver, contacts, succession, clocks);
+  const preferred = new PreferredLeader(members, driver, liveness, leadershipTransfer, clocks);
   return {
     handedOver,
     clocksOff,
@@ -41,7 +43,7 @@ function leader() {
     lead(term: number, ms: number, priority = 0) {
       raft.term = term;
       for (const untilMs = nowMs + ms; nowMs < untilMs; nowMs += TICK_MS) {
-        for (const raftId of [PREFERRED, THIRD]) contacts.heard(raftId);
+        for (const raftId of [PREFERRED, THIRD]) liveness.heard(raftId);
         preferred.tick(priority);
       }
     },

@@ -2,11 +2,11 @@
 // been caught up for a while, leadership goes to it by a transfer (thesis 3.10), which clients see as a moment's delay at most.
 // A server whose clock is off is preferred to none.
 import type { ClusterClock } from "./cluster-clock.ts";
+import type { LeadershipTransfer } from "./leadership-transfer.ts";
+import type { Members } from "./membership/members.ts";
 import { isVoter } from "./membership/membership.ts";
-import type { Roster } from "./membership/roster.ts";
-import type { Contacts } from "./peers/contacts.ts";
+import type { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { Driver } from "./replication/driver.ts";
-import type { Succession } from "./succession.ts";
 
 /** How long a preferred server must have been there, and close behind. */
 const STEADY_MS = 3_000;
@@ -18,10 +18,10 @@ const AGAIN_MS = 15_000;
 type Clocks = Pick<ClusterClock, "monotonicMs" | "differs">;
 
 export class PreferredLeader {
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #driver: Driver;
-  readonly #contacts: Contacts;
-  readonly #succession: Succession;
+  readonly #liveness: PeerLiveness;
+  readonly #leadershipTransfer: LeadershipTransfer;
   readonly #clock: Clocks;
   /** Since when each preferred server has been fit to lead, by raft id, as seen in this term. */
   readonly #fitSinceMs = new Map<number, number>();
@@ -29,16 +29,16 @@ export class PreferredLeader {
   #triedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
-    roster: Roster,
+    members: Members,
     driver: Driver,
-    contacts: Contacts,
-    succession: Succession,
+    liveness: PeerLiveness,
+    leadershipTransfer: LeadershipTransfer,
     clock: Clocks,
   ) {
-    this.#roster = roster;
+    this.#members = members;
     this.#driver = driver;
-    this.#contacts = contacts;
-    this.#succession = succession;
+    this.#liveness = liveness;
+    this.#leadershipTransfer = leadershipTransfer;
     this.#clock = clock;
   }
 
@@ -49,7 +49,7 @@ export class PreferredLeader {
     // Who was fit when this node led before may have handed leadership over just now, because it stops.
     if (term !== this.#term) this.#fitSinceMs.clear();
     this.#term = term;
-    const isClockOff = this.#clock.differs(this.#roster.raftId);
+    const isClockOff = this.#clock.differs(this.#members.raftId);
     const fit = this.#fitter(isClockOff ? -1 : priority);
     for (const raftId of this.#fitSinceMs.keys()) {
       if (!fit.includes(raftId)) this.#fitSinceMs.delete(raftId);
@@ -60,7 +60,7 @@ export class PreferredLeader {
       if (now - since < STEADY_MS || now - this.#triedMs < AGAIN_MS) continue;
       this.#triedMs = now;
       const why = isClockOff ? "this server's clock is off" : "another server is preferred";
-      this.#succession.handOver(why, raftId);
+      this.#leadershipTransfer.handOver(why, raftId);
       return;
     }
   }
@@ -71,16 +71,16 @@ export class PreferredLeader {
     const { progress, commit, lastIndex } = raft.status();
     // While writes wait for a majority, a change would only make them wait longer.
     if (!raft.hasCommittedInTerm || lastIndex - commit > CLOSE_ENTRIES) return [];
-    const { membership, raftId: own } = this.#roster;
-    const priorityOf = (raftId: number) => this.#contacts.reportOf(raftId)?.priority ?? 0;
+    const { membership, raftId: own } = this.#members;
+    const priorityOf = (raftId: number) => this.#liveness.reportOf(raftId)?.priority ?? 0;
     const fit = [...progress].filter(
       ([raftId, { match }]) =>
         raftId !== own &&
         isVoter(membership, raftId) &&
-        !this.#roster.isWitness(raftId) &&
+        !this.#members.isWitness(raftId) &&
         !this.#clock.differs(raftId) &&
         this.#hearsAll(raftId) &&
-        this.#contacts.isLive(raftId) &&
+        this.#liveness.isLive(raftId) &&
         commit - match <= CLOSE_ENTRIES &&
         priorityOf(raftId) > priority,
     );
@@ -89,9 +89,9 @@ export class PreferredLeader {
 
   /** Whether a server hears every voter that this node hears: where a partition lies between them, its lead would cut some off. */
   #hearsAll(raftId: number): boolean {
-    const heard = this.#contacts.reportOf(raftId)?.heardRaftIds ?? [];
+    const heard = this.#liveness.reportOf(raftId)?.heardRaftIds ?? [];
     if (heard.length === 0) return true;
-    const { voters } = this.#roster.membership;
-    return voters.every((voter) => heard.includes(voter) || !this.#contacts.isLive(voter));
+    const { voters } = this.#members.membership;
+    return voters.every((voter) => heard.includes(voter) || !this.#liveness.isLive(voter));
   }
 }

@@ -18,25 +18,25 @@ import {
   type StatusResponse,
 } from "@parley/protocol";
 import type { Snapshot, Unavailable } from "@parley/raft";
+import { Backpressure } from "./backpressure.ts";
 import { ClusterClock, timeLeap } from "./cluster-clock.ts";
 import { ClusterObserver } from "./cluster-view.ts";
 import type { NodeConfig } from "./config.ts";
-import { CopyExchange } from "./copies/copy-exchange.ts";
-import type { ChatFileDamaged } from "./copies/copy-ports.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { LeaderRequests } from "./leader-requests.ts";
-import { Admissions } from "./membership/admissions.ts";
+import { LeadershipTransfer } from "./leadership-transfer.ts";
+import { ConfigChanges } from "./membership/config-changes.ts";
+import { JoinRequests } from "./membership/join-requests.ts";
+import type { Members } from "./membership/members.ts";
 import { memberIds, standingOf } from "./membership/membership.ts";
 import { MembershipChanges } from "./membership/membership-changes.ts";
-import { MembershipOffice } from "./membership/membership-office.ts";
 import { outOfTheCluster, removedError } from "./membership/removal.ts";
-import type { Roster } from "./membership/roster.ts";
 import { settingsOf } from "./membership/settings.ts";
 import { StateVersions } from "./membership/state-versions.ts";
 import type { NodeMetrics } from "./metrics.ts";
-import { Contacts } from "./peers/contacts.ts";
 import { Gossip } from "./peers/gossip.ts";
 import { PeerFrames } from "./peers/peer-frames.ts";
+import { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { PeerMesh } from "./peers/peer-mesh.ts";
 import { Presence } from "./peers/presence.ts";
 import type { ChatStoreState, NodePorts, Timer } from "./ports.ts";
@@ -60,9 +60,9 @@ import { ChatService } from "./service/chat-service.ts";
 import { ClusterService } from "./service/cluster-service.ts";
 import { Operators } from "./service/operators.ts";
 import { SilenceWatch } from "./silence-watch.ts";
+import { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
+import type { ChatFileDamaged } from "./snapshots/snapshot-ports.ts";
 import { StorageWatch } from "./storage-watch.ts";
-import { Succession } from "./succession.ts";
-import { WriteRefusals } from "./write-refusals.ts";
 
 /** What a running node offers to the transports. */
 export interface NodeServices {
@@ -95,34 +95,34 @@ export class RunningNode implements Replica {
   readonly #ports: NodePorts;
   readonly #clock: ClusterClock;
   readonly #mesh: PeerMesh;
-  readonly #roster: Roster;
+  readonly #members: Members;
   /** This node has no chat state. */
   readonly #isWitness: boolean;
   readonly #driver: Driver;
   readonly #cache: LogCache;
-  readonly #contacts: Contacts;
+  readonly #liveness: PeerLiveness;
   readonly #presence = new Presence();
   readonly #proposals: Proposals;
   readonly #reads: ReadRounds;
   readonly #waiters: AppliedWaiters;
   readonly #observer: ClusterObserver;
   readonly #gossip: Gossip;
-  readonly #succession: Succession;
+  readonly #leadershipTransfer: LeadershipTransfer;
   readonly #silence: SilenceWatch;
   readonly #disk: DiskWatch;
   /** Copies of the chat file, to and from peers. */
-  readonly copies: CopyExchange;
+  readonly snapshots: SnapshotExchange;
   readonly #compaction: LogCompaction;
   readonly #storage: StorageWatch;
   readonly #progress: ProgressWatch;
   readonly #versions: StateVersions;
-  readonly #office: MembershipOffice;
+  readonly #configChanges: ConfigChanges;
   readonly #preferred: PreferredLeader;
   readonly #configuredPriority: number;
   readonly #requests: LeaderRequests;
-  readonly #refusals: WriteRefusals;
+  readonly #backpressure: Backpressure;
   readonly #frames: PeerFrames;
-  readonly #admissions: Admissions;
+  readonly #joinRequests: JoinRequests;
   readonly #listeners: AppliedListener[] = [];
   readonly #viewListeners: ((view: ClusterView) => void)[] = [];
   #choresDueMs = 0;
@@ -141,7 +141,7 @@ export class RunningNode implements Replica {
     config: NodeConfig,
     machine: NodePorts,
     record: BootstrapRecord,
-    roster: Roster,
+    members: Members,
     mesh: PeerMesh,
     cache: LogCache,
     admission: Admission,
@@ -151,9 +151,9 @@ export class RunningNode implements Replica {
     const { tuning, nodeId } = config;
     const electionMs = tuning.electionTicks * tuning.tickMs;
     const freshMs = 2 * electionMs;
-    this.#contacts = new Contacts(machine.clock, freshMs);
+    this.#liveness = new PeerLiveness(machine.clock, freshMs);
     // From here on nobody sees the time of this machine alone.
-    const clock = new ClusterClock(machine.clock, roster, this.#contacts, admission);
+    const clock = new ClusterClock(machine.clock, members, this.#liveness, admission);
     const ports: NodePorts = { ...machine, clock };
     const { random, chatStore } = ports;
     this.#clock = clock;
@@ -161,12 +161,12 @@ export class RunningNode implements Replica {
     this.#mesh = mesh;
     this.#cache = cache;
     this.#record = record;
-    this.#roster = roster;
-    this.#isWitness = roster.isWitness(roster.raftId);
+    this.#members = members;
+    this.#isWitness = members.isWitness(members.raftId);
     this.admission = admission;
     this.#applied = applied;
     this.#driver = new Driver(
-      roster.raftId,
+      members.raftId,
       applied,
       cache,
       tuning,
@@ -180,11 +180,11 @@ export class RunningNode implements Replica {
         onApplied: (batch) => this.#onApplied(batch),
         onInstalled: (chat) => this.#onInstalled(chat),
         onReadState: (state) => this.#reads.confirmed(state.context, state.index),
-        onConfChange: (index, change, confState) => roster.apply(index, change, confState),
+        onConfChange: (index, change, confState) => members.apply(index, change, confState),
         onLeadershipChanged: () => this.#onLeadershipChanged(),
         onFatal: fatal,
       },
-      roster,
+      members,
     );
     this.#disk = new DiskWatch(ports, tuning.diskReserveBytes, (error) => {
       if (!this.#halted) fatal(error);
@@ -194,7 +194,7 @@ export class RunningNode implements Replica {
       mesh,
       clock,
       admission,
-      refusal: () => this.#refusals.forPeers(),
+      refusal: () => this.#backpressure.forPeers(),
     });
     this.#reads = new ReadRounds(
       (context) => this.#askReadIndex(context),
@@ -206,47 +206,53 @@ export class RunningNode implements Replica {
     this.#versions = new StateVersions(
       config.stateVersion ?? STATE_VERSION,
       admission,
-      roster,
-      this.#contacts,
+      members,
+      this.#liveness,
       this.#driver,
       ports,
     );
     this.#observer = new ClusterObserver(
       record.clusterId,
-      roster,
+      members,
       this.#driver.raft,
-      this.#contacts,
+      this.#liveness,
       clock,
       () => this.#applied,
       (peerId) => mesh.isUp(peerId),
       () => this.#storage.now,
       { known: this.#versions.known, state: () => admission.stateVersion },
       () => this.#priority,
-      (peerId) => this.copies.sender.underWay(peerId),
+      (peerId) => this.snapshots.sender.underWay(peerId),
     );
     this.#gossip = new Gossip(
       mesh,
       this.#observer,
-      this.#contacts,
+      this.#liveness,
       this.#presence,
       clock,
       freshMs / 3,
     );
-    this.#succession = new Succession(tuning, roster, this.#driver, this.#contacts, ports);
+    this.#leadershipTransfer = new LeadershipTransfer(
+      tuning,
+      members,
+      this.#driver,
+      this.#liveness,
+      ports,
+    );
     this.#silence = new SilenceWatch(
       this.#driver,
-      this.#contacts,
+      this.#liveness,
       mesh,
       { lookMs: lookMsOf(tuning), electionMs },
-      () => this.#succession.cutOff(),
+      () => this.#leadershipTransfer.cutOff(),
     );
     const toldRecord = { ...record, settings: settingsOf(tuning) };
-    this.#office = new MembershipOffice(
+    this.#configChanges = new ConfigChanges(
       toldRecord,
-      roster,
+      members,
       this.#driver,
-      this.#contacts,
-      this.#succession,
+      this.#liveness,
+      this.#leadershipTransfer,
       this.#versions,
       {
         deadMs: tuning.autopilotDeadMs,
@@ -258,18 +264,18 @@ export class RunningNode implements Replica {
     );
     this.#configuredPriority = config.priority ?? 0;
     this.#preferred = new PreferredLeader(
-      roster,
+      members,
       this.#driver,
-      this.#contacts,
-      this.#succession,
+      this.#liveness,
+      this.#leadershipTransfer,
       clock,
     );
-    this.#requests = new LeaderRequests(this.#driver, mesh, clock, random, this.#office);
-    this.#admissions = new Admissions(
+    this.#requests = new LeaderRequests(this.#driver, mesh, clock, random, this.#configChanges);
+    this.#joinRequests = new JoinRequests(
       toldRecord,
-      roster,
+      members,
       mesh,
-      this.#office,
+      this.#configChanges,
       this.#requests,
       ports,
     );
@@ -279,26 +285,32 @@ export class RunningNode implements Replica {
       logBytes: this.#compaction.sizeBytes,
       dataFloor: Number.isFinite(this.#driver.dataFloor) ? this.#driver.dataFloor : 0,
       diskLow: this.#disk.isLow,
-      copies: this.copies.shelf.usage,
+      copies: this.snapshots.cache.usage,
     }));
-    this.copies = new CopyExchange(this.#driver, mesh, roster, cache, tuning, ports, (error) =>
-      this.#chatDamaged(error, cache.compactedIndex, fatal),
+    this.snapshots = new SnapshotExchange(
+      this.#driver,
+      mesh,
+      members,
+      cache,
+      tuning,
+      ports,
+      (error) => this.#chatDamaged(error, cache.compactedIndex, fatal),
     );
     this.#compaction = new LogCompaction(
       cache,
       tuning,
       { ...ports, sweep: () => this.#sweep() },
       () => ({
-        neededFrom: Math.min(this.copies.neededFrom, this.#neededByFollowers()),
-        copyBytes: this.copies.shelf.largestBytes,
+        neededFrom: Math.min(this.snapshots.neededFrom, this.#neededByFollowers()),
+        copyBytes: this.snapshots.cache.largestBytes,
         dataFloor: this.#driver.dataFloor,
       }),
       (error) => {
         if (!this.#halted) fatal(error);
       },
     );
-    this.#refusals = new WriteRefusals(
-      roster,
+    this.#backpressure = new Backpressure(
+      members,
       this.#driver,
       this.#disk,
       this.#progress,
@@ -306,14 +318,14 @@ export class RunningNode implements Replica {
       () => this.#stopping,
     );
     this.#frames = new PeerFrames({
-      roster,
+      members,
       mesh,
       driver: this.#driver,
       cache,
-      contacts: this.#contacts,
+      liveness: this.#liveness,
       clock,
       proposals: this.#proposals,
-      copies: this.copies,
+      snapshots: this.snapshots,
       requests: this.#requests,
       gossip: this.#gossip,
       logger: ports.logger,
@@ -337,8 +349,8 @@ export class RunningNode implements Replica {
       replica: this,
       chatStore,
       clock,
-      copies: this.copies,
-      changes: new MembershipChanges(this.#requests, roster, () => this.#driver.raft.lead),
+      snapshots: this.snapshots,
+      changes: new MembershipChanges(this.#requests, members, () => this.#driver.raft.lead),
       operators: new Operators({
         replica: this,
         authentication: chat.authentication,
@@ -350,7 +362,7 @@ export class RunningNode implements Replica {
       isWitness: this.#isWitness,
     });
     this.services = { chat, cluster };
-    roster.onChanged(() => this.#onRosterChanged());
+    members.onChanged(() => this.#onMembersChanged());
   }
 
   /** Undefined unless the first account is still to come and needs the token with this hash. */
@@ -372,7 +384,7 @@ export class RunningNode implements Replica {
   }
 
   propose(command: Command, proposer: Proposer): void {
-    const refusal = this.#refusals.forClients();
+    const refusal = this.#backpressure.forClients();
     if (refusal !== undefined) proposer.onFailed(refusal);
     else this.#proposals.propose(encode(Command, command), proposer);
   }
@@ -411,7 +423,7 @@ export class RunningNode implements Replica {
   }
 
   staleMs(): number {
-    return this.#contacts.staleMs();
+    return this.#liveness.staleMs();
   }
 
   isOnline(accountId: number): boolean {
@@ -439,7 +451,7 @@ export class RunningNode implements Replica {
     const { leaderId, term, hasQuorum, staleMs, members } = this.status();
     return {
       ...this.services.chat.load,
-      isLeader: leaderId === this.#roster.self.nodeId,
+      isLeader: leaderId === this.#members.self.nodeId,
       leaderId,
       term,
       commitIndex: this.#driver.raft.commit,
@@ -456,14 +468,14 @@ export class RunningNode implements Replica {
       stalls: this.#driver.stalls,
       proposals: this.#proposals.pending,
       ...this.#proposals.counts,
-      copiesMade: this.copies.shelf.made,
-      copiesSent: this.copies.sender.sent,
-      copiesInstalled: this.copies.installed,
+      copiesMade: this.snapshots.cache.made,
+      copiesSent: this.snapshots.sender.sent,
+      copiesInstalled: this.snapshots.installed,
       compactions: this.#compaction.truncations,
       diskStallMs: this.#driver.diskStallMs(),
       sentFileBytes: this.admission.fileUse.bytes,
       sentFileBytesMax: this.admission.fileUse.quotaBytes,
-      clockAheadMs: this.#clock.aheadMs(this.#roster.raftId),
+      clockAheadMs: this.#clock.aheadMs(this.#members.raftId),
     };
   }
 
@@ -471,8 +483,8 @@ export class RunningNode implements Replica {
 
   start(): void {
     this.#driver.start();
-    const { voters } = this.#roster.membership;
-    if (voters.length === 1 && voters[0] === this.#roster.raftId) {
+    const { voters } = this.#members.membership;
+    if (voters.length === 1 && voters[0] === this.#members.raftId) {
       this.#driver.guard(() => this.#driver.raft.campaign());
     }
     this.#connect();
@@ -486,7 +498,7 @@ export class RunningNode implements Replica {
     // Half of the time is for the clients' answers, whoever leads.
     await this.#until(
       clock.monotonicMs() + graceMs / 2,
-      () => !this.#succession.handOver("the node is stopping"),
+      () => !this.#leadershipTransfer.handOver("the node is stopping"),
     );
     await this.services.chat.close(Math.max(0, deadline - clock.monotonicMs()));
     await this.#until(deadline, () => this.#driver.isQuiet);
@@ -512,15 +524,15 @@ export class RunningNode implements Replica {
   #isReplaceable(compactedIndex: number): boolean {
     const { raft } = this.#driver;
     if (raft.state !== "StateLeader") {
-      return raft.lead !== 0 && !this.#roster.isWitness(raft.lead);
+      return raft.lead !== 0 && !this.#members.isWitness(raft.lead);
     }
-    const { voters } = this.#roster.membership;
+    const { voters } = this.#members.membership;
     return [...raft.status().progress].some(
       ([id, { match }]) =>
         id !== raft.id &&
         voters.includes(id) &&
-        !this.#roster.isWitness(id) &&
-        this.#contacts.isLive(id) &&
+        !this.#members.isWitness(id) &&
+        this.#liveness.isLive(id) &&
         this.#mesh.isUp(id) &&
         match > compactedIndex,
     );
@@ -534,7 +546,7 @@ export class RunningNode implements Replica {
     this.#timer?.cancel();
     this.#driver.stop();
     this.#silence.close();
-    this.copies.close();
+    this.snapshots.close();
     this.#proposals.close();
     this.#reads.close();
     this.#waiters.close();
@@ -556,7 +568,7 @@ export class RunningNode implements Replica {
   peerUp(peerId: number): void {
     this.#choresDueMs = 0;
     this.#gossip.greet(peerId);
-    this.#succession.peerUp();
+    this.#leadershipTransfer.peerUp();
     if (this.#driver.raft.lead === peerId) this.#proposals.retry();
     this.#driver.schedulePump();
   }
@@ -568,7 +580,7 @@ export class RunningNode implements Replica {
   }
 
   peerDead(peerId: number): void {
-    this.#succession.peerDead(peerId);
+    this.#leadershipTransfer.peerDead(peerId);
   }
 
   /** The link from a peer ended, and with it perhaps answers that were on their way. */
@@ -588,7 +600,7 @@ export class RunningNode implements Replica {
 
   /** A peer refused this node's hello. */
   rejected(peerId: number, error: ParleyError): void {
-    const peer = this.#roster.nodeIdOf(peerId);
+    const peer = this.#members.nodeIdOf(peerId);
     // A raft id that was removed never comes back, so one member's word is enough.
     if (error.reason === "REMOVED") this.#leave(`n${peer} says so`);
     else if (error.reason !== "NOT_READY") {
@@ -634,9 +646,9 @@ export class RunningNode implements Replica {
   #onInstalled({ admission, confState, confStateIndex = 0 }: ChatStoreState): void {
     this.#observer.invalidate();
     const asOf = Math.max(admission.appliedIndex, confStateIndex);
-    if (confState !== undefined) this.#roster.replace(confState, asOf);
+    if (confState !== undefined) this.#members.replace(confState, asOf);
     this.admission.load(admission);
-    if (confState !== undefined) this.#roster.replace(confState, asOf);
+    if (confState !== undefined) this.#members.replace(confState, asOf);
     for (const listener of this.#listeners) listener.onJump();
     this.#applied = admission.appliedIndex;
     this.#proposals.onJump(admission.appliedIndex);
@@ -656,23 +668,23 @@ export class RunningNode implements Replica {
   #neededByFollowers(): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const [id, { match }] of this.#driver.raft.status().progress) {
-      if (this.#contacts.isLive(id)) lowest = Math.min(lowest, match + 1);
+      if (this.#liveness.isLive(id)) lowest = Math.min(lowest, match + 1);
     }
     return lowest;
   }
 
   // ---- Membership ------------------------------------------------------------------------------
 
-  #onRosterChanged(): void {
+  #onMembersChanged(): void {
     this.#observer.invalidate();
-    this.#contacts.keep(
+    this.#liveness.keep(
       new Set([
-        ...memberIds(this.#roster.membership),
-        ...this.#roster.peers().map((p) => p.raftId),
+        ...memberIds(this.#members.membership),
+        ...this.#members.peers().map((p) => p.raftId),
       ]),
     );
     if (this.#halted || this.#removed) return;
-    if (this.#roster.standing === "removed") {
+    if (this.#members.standing === "removed") {
       // Not in the middle of a batch: what it holds has happened, and whoever waits for it is told so.
       this.#ports.clock.after(0, () => this.#leave("it was removed by an operator"));
     }
@@ -684,7 +696,7 @@ export class RunningNode implements Replica {
   /** Answers the servers that ask this node for admission. */
   #admit(hurry: boolean): void {
     const { state, lead } = this.#driver.raft;
-    this.#admissions.tick(state === "StateLeader", lead, hurry);
+    this.#joinRequests.tick(state === "StateLeader", lead, hurry);
   }
 
   /**
@@ -694,7 +706,7 @@ export class RunningNode implements Replica {
   #leave(why: string): void {
     if (this.#halted || this.#removed) return;
     this.#removed = true;
-    this.#roster.removed();
+    this.#members.removed();
     this.#ports.logger.warn(
       { event: "removed" },
       `this server has been removed from the cluster and serves no more: ${why}`,
@@ -719,8 +731,8 @@ export class RunningNode implements Replica {
   }
 
   #connect(): void {
-    this.#mesh.connect(this.#roster.peers(), (raftId) =>
-      standingOf(this.#roster.membership, raftId) === "removed" ? removedError() : undefined,
+    this.#mesh.connect(this.#members.peers(), (raftId) =>
+      standingOf(this.#members.membership, raftId) === "removed" ? removedError() : undefined,
     );
   }
 
@@ -736,7 +748,7 @@ export class RunningNode implements Replica {
   #onLeadershipChanged(): void {
     this.#choresDueMs = 0;
     const { state, lead, term } = this.#driver.raft;
-    if (state === "StateLeader") this.#contacts.heardLeader();
+    if (state === "StateLeader") this.#liveness.heardLeader();
     if (lead !== 0) {
       const leadership = `${term} ${lead}`;
       if (leadership !== this.#lastLeadership) this.#leadersSeen += 1;
@@ -761,7 +773,7 @@ export class RunningNode implements Replica {
   #look(): void {
     if (this.#removed) return;
     const { raft } = this.#driver;
-    if (raft.state === "StateLeader") this.#contacts.leading(raft.id, this.#roster.membership);
+    if (raft.state === "StateLeader") this.#liveness.leading(raft.id, this.#members.membership);
     this.#silence.look();
     this.#proposals.tick();
     this.#reads.poke(false);
@@ -774,7 +786,7 @@ export class RunningNode implements Replica {
 
   #doChores(): void {
     if (this.#driver.raft.state === "StateLeader") {
-      this.#office.tick();
+      this.#configChanges.tick();
       this.#spareDisk();
       this.#preferred.tick(this.#priority);
     }
@@ -784,7 +796,7 @@ export class RunningNode implements Replica {
     this.#disk.check();
     this.#compaction.check(this.#applied);
     this.#cache.release(Math.min(this.#driver.raft.applied, this.#neededByFollowers()));
-    this.copies.tidy();
+    this.snapshots.tidy();
     this.#storage.check();
     this.#versions.noteInLog();
     this.#lookAtClock();
@@ -793,13 +805,13 @@ export class RunningNode implements Replica {
   /** Clients' writes would wait for as long as this node is stuck: they are better off elsewhere. */
   #lookForProgress(): void {
     const { raft } = this.#driver;
-    const committed = this.#contacts.reportOf(raft.lead)?.commitIndex ?? 0;
+    const committed = this.#liveness.reportOf(raft.lead)?.commitIndex ?? 0;
     if (this.#progress.look(this.#applied, committed)) this.#proposals.giveUp();
   }
 
   /** The chat goes by what most clocks say. But somebody has to set this one. */
   #lookAtClock(): void {
-    const difference = this.#clock.differenceOf(this.#roster.raftId);
+    const difference = this.#clock.differenceOf(this.#members.raftId);
     const isOff = difference !== "";
     if (isOff === this.#isClockOff) return;
     this.#isClockOff = isOff;
@@ -819,13 +831,13 @@ export class RunningNode implements Replica {
   /** A leader whose disk is slow or nearly full lets another one lead. */
   #spareDisk(): void {
     if (this.#driver.diskStallMs() > DISK_STALL_MS) {
-      this.#succession.handOver("the disk stalls");
+      this.#leadershipTransfer.handOver("the disk stalls");
       return;
     }
     const now = this.#ports.clock.monotonicMs();
     if (!this.#disk.isLow || now - this.#lowDiskHandOverMs < LOW_DISK_HAND_OVER_MS) return;
     this.#lowDiskHandOverMs = now;
-    this.#succession.handOver("the disk is nearly full");
+    this.#leadershipTransfer.handOver("the disk is nearly full");
   }
 
   #until(deadlineMs: number, done: () => boolean): Promise<void> {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Contacts } from "./peers/contacts.ts";
+import { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { PeerMesh } from "./peers/peer-mesh.ts";
 import type { Driver } from "./replication/driver.ts";
 import { SilenceWatch } from "./silence-watch.ts";
@@ -11,7 +11,7 @@ const LOOK_MS = 50;
 function watched(lead: number, electionMs = 1_000) {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) };
-  const contacts = new Contacts(clock, 2 * electionMs);
+  const liveness = new PeerLiveness(clock, 2 * electionMs);
   const config = { voters: [1, 2, 3], votersOutgoing: [] as number[] };
   const state = lead === SELF ? "StateLeader" : "StateFollower";
   const driver = { raft: { id: SELF, lead, state, status: () => ({ config }) } };
@@ -26,7 +26,7 @@ function watched(lead: number, electionMs = 1_000) {
   const goneMs: number[] = [];
   const watch = new SilenceWatch(
     driver as unknown as Driver,
-    contacts,
+    liveness,
     mesh as unknown as PeerMesh,
     { lookMs: LOOK_MS, electionMs },
     () => goneMs.push(nowMs),
@@ -38,10 +38,10 @@ function watched(lead: number, electionMs = 1_000) {
     async pass(ms: number) {
       for (const untilMs = nowMs + ms; nowMs < untilMs; ) {
         nowMs += LOOK_MS;
-        for (const peer of [2, 3]) if (!silent.has(peer)) contacts.heard(peer);
+        for (const peer of [2, 3]) if (!silent.has(peer)) liveness.heard(peer);
         if (lead === SELF)
-          contacts.leading(SELF, { ...config, learners: [], learnersNext: [], autoLeave: false });
-        else if (!silent.has(lead)) contacts.heardLeader();
+          liveness.leading(SELF, { ...config, learners: [], learnersNext: [], autoLeave: false });
+        else if (!silent.has(lead)) liveness.heardLeader();
         watch.look();
         await Promise.resolve();
       }

@@ -1,6 +1,6 @@
 // Tells a machine that is gone from a process that is busy: both say nothing. But a machine takes connections for a busy process, too.
 // So a busy leader has its whole election timeout, and one that is cut off, or has lost its power, is replaced long before that (P7).
-import type { Contacts } from "./peers/contacts.ts";
+import type { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { PeerMesh } from "./peers/peer-mesh.ts";
 import type { Attempt } from "./ports.ts";
 import type { Driver } from "./replication/driver.ts";
@@ -18,7 +18,7 @@ interface Knock {
 
 export class SilenceWatch {
   readonly #driver: Driver;
-  readonly #contacts: Contacts;
+  readonly #liveness: PeerLiveness;
   readonly #mesh: PeerMesh;
   readonly #onGone: () => void;
   /** Counted, not timed: whatever holds this process up, it has read what came before it looks again. */
@@ -29,13 +29,13 @@ export class SilenceWatch {
   /** `onGone`: the leader's machine is out of reach, or for a leader those of a majority. */
   constructor(
     driver: Driver,
-    contacts: Contacts,
+    liveness: PeerLiveness,
     mesh: PeerMesh,
     times: { readonly lookMs: number; readonly electionMs: number },
     onGone: () => void,
   ) {
     this.#driver = driver;
-    this.#contacts = contacts;
+    this.#liveness = liveness;
     this.#mesh = mesh;
     this.#onGone = onGone;
     const { lookMs, electionMs } = times;
@@ -58,11 +58,11 @@ export class SilenceWatch {
   /** The silent ones without whom there is no quorum. */
   #suspects(): readonly number[] {
     const { raft } = this.#driver;
-    if (raft.lead === 0 || this.#contacts.quorumAgeMs < this.#silentMs) return [];
+    if (raft.lead === 0 || this.#liveness.quorumAgeMs < this.#silentMs) return [];
     if (raft.state !== "StateLeader") return [raft.lead];
     const { voters, votersOutgoing } = raft.status().config;
     return [...new Set([...voters, ...votersOutgoing])].filter(
-      (raftId) => raftId !== raft.id && this.#contacts.lastContactMs(raftId) >= this.#silentMs,
+      (raftId) => raftId !== raft.id && this.#liveness.lastContactMs(raftId) >= this.#silentMs,
     );
   }
 

@@ -1,8 +1,8 @@
 // What this node has on its disk, for operators: looked at once a second, the same in between, so that
 // gossip does not repeat it for nothing.
 import type { MemberStorage } from "@parley/protocol";
-import type { CopyUsage } from "./copies/copy-shelf.ts";
 import type { ChatStore, Clock } from "./ports.ts";
+import type { SnapshotUsage } from "./snapshots/snapshot-cache.ts";
 
 const LOOK_MS = 1_000;
 
@@ -12,7 +12,7 @@ export interface StorageFigures {
   /** 0 = there are no witnesses. */
   readonly dataFloor: number;
   readonly diskLow: boolean;
-  readonly copies: CopyUsage;
+  readonly copies: SnapshotUsage;
 }
 
 export class StorageWatch {

@@ -1,5 +1,5 @@
 // What the leader does about servers by itself, when it is told to: a voter that has been dead for long gives its vote to a
-// spare, a learner that has caught up and was not meant to vote. Pure but for what it is told; the office carries it out.
+// spare, a learner that has caught up and was not meant to vote. Pure but for what it is told; ConfigChanges carries it out.
 import { MemberRole, type ServerRecord } from "@parley/protocol";
 import type { Plan, Situation } from "./change-plan.ts";
 import { hasLiveMajority, isWitness } from "./membership.ts";

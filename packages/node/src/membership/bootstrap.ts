@@ -18,7 +18,7 @@ import {
 } from "@parley/protocol";
 import type { NodeConfig } from "../config.ts";
 import { hex, uuidV4 } from "../ids.ts";
-import { Enquiry, type Informant } from "../peers/enquiry.ts";
+import { Discovery, type Informant } from "../peers/discovery.ts";
 import {
   checkAddressee,
   isFresh,
@@ -28,7 +28,7 @@ import {
 } from "../peers/handshake.ts";
 import type { LogPosition, LogStore, NodeIdentity, NodePorts, Random } from "../ports.ts";
 import { StartupError } from "../startup-error.ts";
-import { founderOf, genesisRecord, Listening, type OwnHello } from "./founding.ts";
+import { FoundingWait, founderOf, genesisRecord, type OwnHello } from "./founding.ts";
 import { isWitness } from "./membership.ts";
 
 /** What a member knows of itself and of how its cluster began. */
@@ -51,13 +51,13 @@ export class Bootstrap {
   readonly #configHash: string;
   #identity: NodeIdentity;
   #adoption: Adoption | undefined;
-  #enquiry: Enquiry | undefined;
+  #discovery: Discovery | undefined;
   /** Where this node listens; empty until the cluster has said so. */
   #address: string;
   #httpAddress: string;
   #isBeingTold = false;
   /** Set while members of a cluster that exists may not have had the time to call. */
-  #listening: Listening | undefined;
+  #foundingWait: FoundingWait | undefined;
   /** By node id, what peers said last that have answered "fresh". */
   readonly #fresh = new Map<number, OwnHello>();
   #adopting = false;
@@ -126,7 +126,7 @@ export class Bootstrap {
       this.#events.onMember(adoption);
       return;
     }
-    this.#enquiry = new Enquiry(this.#ports, {
+    this.#discovery = new Discovery(this.#ports, {
       hello: () => this.hello(),
       onHello: (hello, from) => this.#answered(hello, from),
       onAnswer: (answer) => this.#told(answer),
@@ -134,16 +134,16 @@ export class Bootstrap {
     });
     const informants = this.#informants();
     if (!this.#isJoining && this.#config.isFirstStart !== true) {
-      this.#listening = new Listening(this.#ports.clock, () => this.#listened());
+      this.#foundingWait = new FoundingWait(this.#ports.clock, () => this.#listened());
     }
-    for (const informant of informants) this.#enquiry.ask(informant);
-    if (this.#listening === undefined) await this.#makeRecordIfComplete();
+    for (const informant of informants) this.#discovery.ask(informant);
+    if (this.#foundingWait === undefined) await this.#makeRecordIfComplete();
   }
 
   close(): void {
     this.#closed = true;
-    this.#listening?.stop();
-    this.#enquiry?.close();
+    this.#foundingWait?.stop();
+    this.#discovery?.close();
   }
 
   hello(): OwnHello {
@@ -162,7 +162,7 @@ export class Bootstrap {
       httpAddress: this.#httpAddress,
       witness: this.#config.isWitness === true,
       stateVersion: this.#config.stateVersion ?? STATE_VERSION,
-      listening: this.#listening !== undefined,
+      listening: this.#foundingWait !== undefined,
       missedBy: this.#missedBy,
       log: undefined,
     };
@@ -174,10 +174,10 @@ export class Bootstrap {
    */
   calledByMember({ address, nodeId, clusterId }: PeerHello): void {
     if (this.#adoption !== undefined || this.#adopting) return;
-    const isNews = this.#missedBy === "" && this.#listening === undefined;
+    const isNews = this.#missedBy === "" && this.#foundingWait === undefined;
     this.#missedBy = clusterId;
     if (isNews) this.#tellFresh();
-    if (address !== "") this.#enquiry?.ask({ address, nodeId });
+    if (address !== "") this.#discovery?.ask({ address, nodeId });
   }
 
   /** Takes in a caller's hello while this node belongs to no cluster. */
@@ -202,7 +202,7 @@ export class Bootstrap {
       );
     }
     this.#foundFresh(hello);
-    return { kind: "enquirer" };
+    return { kind: "joiner" };
   }
 
   get #isJoining(): boolean {
@@ -261,7 +261,7 @@ export class Bootstrap {
     this.#listenAt(address).then(
       () => {
         this.#isBeingTold = false;
-        this.#enquiry?.again();
+        this.#discovery?.again();
       },
       (error: unknown) => {
         this.#isBeingTold = false;
@@ -293,14 +293,14 @@ export class Bootstrap {
 
   /** No member has called that could. */
   #listened(): void {
-    this.#listening = undefined;
+    this.#foundingWait = undefined;
     this.#tellFresh();
     this.#makeRecordIfComplete().catch((error: unknown) => this.#events.onFatal(error));
   }
 
   /** The others that are fresh go by what this node said last. */
   #tellFresh(): void {
-    if (this.#fresh.size > 0) this.#enquiry?.again();
+    if (this.#fresh.size > 0) this.#discovery?.again();
   }
 
   #foundFresh(hello: PeerHello): void {
@@ -330,8 +330,8 @@ export class Bootstrap {
 
   async #adopt(adoption: Adoption): Promise<void> {
     this.#adopting = true;
-    this.#listening?.stop();
-    this.#listening = undefined;
+    this.#foundingWait?.stop();
+    this.#foundingWait = undefined;
     this.#missedBy = "";
     // A node that asked, listened, was added, and restarted before it heard so is told the answer alone.
     await this.#listenAt(adoption.self.address);
@@ -341,7 +341,7 @@ export class Bootstrap {
     if (this.#closed) return;
     this.#identity = identity;
     this.#adoption = adoption;
-    this.#enquiry?.close();
+    this.#discovery?.close();
     this.#ports.logger.info(
       { clusterId: adoption.record.clusterId, raftId: adoption.self.raftId },
       "joined a cluster",

@@ -77,11 +77,7 @@ export function planAdd({ membership }: Situation, server: Identified): Plan {
 }
 
 /** A server that lost its disk takes the place of its old self, in one change (P9). */
-export function planReadmission(
-  { membership }: Situation,
-  old: ServerRecord,
-  server: Identified,
-): Plan {
+export function planRejoin({ membership }: Situation, old: ServerRecord, server: Identified): Plan {
   const raftId = membership.nextRaftId;
   return {
     kind: "change",

@@ -26,7 +26,7 @@ const STILL_MS_MAX = 1_000;
 export const LISTENING_MS = STEPS * STEP_MS;
 
 /** Listens from its making on, without a break. */
-export class Listening {
+export class FoundingWait {
   readonly #clock: Clock;
   readonly #onDone: () => void;
   #timer: Timer | undefined;

@@ -1,24 +1,24 @@
 // An operator's wish, carried out through whichever node it was asked of.
 import type { LeaderRequests, Operation } from "../leader-requests.ts";
 import { isReplaced } from "./change-plan.ts";
+import type { Members } from "./members.ts";
 import { isJoint, serverOfNode } from "./membership.ts";
-import type { Roster } from "./roster.ts";
 
 /** Changes that are remembered as applied: far more than are asked for at a time. */
 const APPLIED_MAX = 64;
 
 export class MembershipChanges {
   readonly #requests: LeaderRequests;
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #lead: () => number;
   readonly #applied = new Set<string>();
 
   /** `lead`: the raft id of the leader, 0 = none known. */
-  constructor(requests: LeaderRequests, roster: Roster, lead: () => number) {
+  constructor(requests: LeaderRequests, members: Members, lead: () => number) {
     this.#requests = requests;
-    this.#roster = roster;
+    this.#members = members;
     this.#lead = lead;
-    roster.onChanged(() => this.#note());
+    members.onChanged(() => this.#note());
   }
 
   /** Resolves when it is complete; rejects as `LeaderRequests.ask` does. */
@@ -33,7 +33,7 @@ export class MembershipChanges {
         if (operation.$case === "transferLeadership") {
           return this.#hasTaken(operation.value.toId, leaderBefore);
         }
-        const isThrough = this.#applied.has(changeId) && !isJoint(this.#roster.membership);
+        const isThrough = this.#applied.has(changeId) && !isJoint(this.#members.membership);
         return isThrough || this.#isOwnRemoval(operation);
       },
       isVisible: () => this.#isVisible(operation),
@@ -42,7 +42,7 @@ export class MembershipChanges {
 
   /** Whether this node, too, shows what was there before it was asked for again. */
   #isVisible(operation: Operation): boolean {
-    const { membership } = this.#roster;
+    const { membership } = this.#members;
     switch (operation.$case) {
       case "addServer":
         return serverOfNode(membership, operation.value.id) !== undefined;
@@ -55,8 +55,8 @@ export class MembershipChanges {
 
   /** A server that was asked for its own removal may never see the entry that did it; it is told so by the others. */
   #isOwnRemoval(operation: Operation): boolean {
-    if (this.#roster.standing !== "removed") return false;
-    const { nodeId } = this.#roster.self;
+    if (this.#members.standing !== "removed") return false;
+    const { nodeId } = this.#members.self;
     switch (operation.$case) {
       case "removeServer":
         return operation.value.id === nodeId;
@@ -70,12 +70,12 @@ export class MembershipChanges {
   #hasTaken(toId: number, leaderBefore: number): boolean {
     const lead = this.#lead();
     if (lead === 0) return false;
-    if (toId !== 0) return this.#roster.nodeIdOf(lead) === toId;
+    if (toId !== 0) return this.#members.nodeIdOf(lead) === toId;
     return leaderBefore !== 0 && lead !== leaderBefore;
   }
 
   #note(): void {
-    const { lastChangeId } = this.#roster.membership;
+    const { lastChangeId } = this.#members.membership;
     if (lastChangeId === "") return;
     this.#applied.add(lastChangeId);
     const [oldest] = this.#applied;

@@ -8,7 +8,7 @@ import {
   planAdd,
   planDemote,
   planPromote,
-  planReadmission,
+  planRejoin,
   planRemove,
   planReplace,
   type Situation,
@@ -122,7 +122,7 @@ describe("a plan", () => {
 
   test("P9: takes back in one change: out with the old raft id, in with a learner under a fresh one", () => {
     const { raftId: _, ...identified } = server(3);
-    expect(planReadmission(situation([3]), server(3), identified)).toMatchObject({
+    expect(planRejoin(situation([3]), server(3), identified)).toMatchObject({
       changes: [
         { kind: "remove", nodeId: 3 },
         { kind: "add-learner", nodeId: 4 },

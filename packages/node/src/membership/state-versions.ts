@@ -8,11 +8,11 @@ import {
   stampCommand,
 } from "@parley/chat";
 import { Command, encode, ParleyError } from "@parley/protocol";
-import type { Contacts } from "../peers/contacts.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
 import type { NodePorts } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
+import type { Members } from "./members.ts";
 import { isWitness } from "./membership.ts";
-import type { Roster } from "./roster.ts";
 
 /** 0 is how a program from before there were versions says 1. */
 export function knownVersion(said: number): number {
@@ -27,8 +27,8 @@ export class StateVersions {
   /** What this node's own program knows. */
   readonly known: number;
   readonly #admission: Admission;
-  readonly #roster: Roster;
-  readonly #contacts: Contacts;
+  readonly #members: Members;
+  readonly #liveness: PeerLiveness;
   readonly #driver: Driver;
   readonly #ports: Pick<NodePorts, "clock" | "logger" | "logStore">;
   /** The version that stands in the log as this leader's proposal. */
@@ -40,15 +40,15 @@ export class StateVersions {
   constructor(
     known: number,
     admission: Admission,
-    roster: Roster,
-    contacts: Contacts,
+    members: Members,
+    liveness: PeerLiveness,
     driver: Driver,
     ports: Pick<NodePorts, "clock" | "logger" | "logStore">,
   ) {
     this.known = known;
     this.#admission = admission;
-    this.#roster = roster;
-    this.#contacts = contacts;
+    this.#members = members;
+    this.#liveness = liveness;
     this.#driver = driver;
     this.#ports = ports;
   }
@@ -95,7 +95,7 @@ export class StateVersions {
    * may change. A witness has no state: it goes by what all others know.
    */
   noteInLog(): void {
-    const isWitness = this.#roster.isWitness(this.#roster.raftId);
+    const isWitness = this.#members.isWitness(this.#members.raftId);
     const version = isWitness ? this.#knownToAll() : this.#admission.stateVersion;
     if (version === this.#noted) return;
     this.#noted = version;
@@ -126,10 +126,10 @@ export class StateVersions {
   /** The newest version that all members with a chat state know; one that is not heard of may know none but the first. */
   #knownToAll(): number {
     let version = this.known;
-    for (const server of this.#roster.membership.servers) {
+    for (const server of this.#members.membership.servers) {
       const { raftId } = server;
-      if (isWitness(server) || raftId === this.#roster.raftId) continue;
-      const report = this.#contacts.isLive(raftId) ? this.#contacts.reportOf(raftId) : undefined;
+      if (isWitness(server) || raftId === this.#members.raftId) continue;
+      const report = this.#liveness.isLive(raftId) ? this.#liveness.reportOf(raftId) : undefined;
       version = Math.min(version, knownVersion(report?.stateVersion ?? 0));
     }
     return version;

@@ -11,7 +11,7 @@ import {
 import type { ClusterObserver } from "../cluster-view.ts";
 import type { Clock } from "../ports.ts";
 import type { TypingListener } from "../replica.ts";
-import type { Contacts } from "./contacts.ts";
+import type { PeerLiveness } from "./peer-liveness.ts";
 import type { PeerMesh } from "./peer-mesh.ts";
 import type { Presence } from "./presence.ts";
 
@@ -27,7 +27,7 @@ const TYPING_PER_FRAME_MAX = 1_000;
 export class Gossip {
   readonly #mesh: PeerMesh;
   readonly #observer: ClusterObserver;
-  readonly #contacts: Contacts;
+  readonly #liveness: PeerLiveness;
   readonly #presence: Presence;
   readonly #clock: Clock;
   readonly #repeatMs: number;
@@ -41,14 +41,14 @@ export class Gossip {
   constructor(
     mesh: PeerMesh,
     observer: ClusterObserver,
-    contacts: Contacts,
+    liveness: PeerLiveness,
     presence: Presence,
     clock: Clock,
     repeatMs: number,
   ) {
     this.#mesh = mesh;
     this.#observer = observer;
-    this.#contacts = contacts;
+    this.#liveness = liveness;
     this.#presence = presence;
     this.#clock = clock;
     this.#repeatMs = Math.min(repeatMs, REPEAT_MS_MAX);
@@ -66,7 +66,7 @@ export class Gossip {
   tell(): void {
     const now = this.#clock.monotonicMs();
     for (const peerId of this.#mesh.peerIds) {
-      if (this.#contacts.lastContactMs(peerId) > PRESENCE_KEPT_MS) this.#presence.forget(peerId);
+      if (this.#liveness.lastContactMs(peerId) > PRESENCE_KEPT_MS) this.#presence.forget(peerId);
     }
     const report = encode(NodeReport, this.#observer.report());
     const isDue = !equal(report, this.#lastReport) || now - this.#lastReportMs >= this.#repeatMs;
@@ -108,7 +108,7 @@ export class Gossip {
   /** Takes in what a peer tells. */
   receive(peerId: number, { report, presence, typing }: PeerFrame): void {
     if (report !== undefined && report.raftId === peerId && isSane(report)) {
-      this.#contacts.report(report);
+      this.#liveness.report(report);
       this.#observer.invalidate();
     }
     if (presence !== undefined) this.#presence.take(peerId, presence);

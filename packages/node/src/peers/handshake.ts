@@ -17,7 +17,7 @@ export type Reception =
   /** A member of this cluster. */
   | { readonly kind: "peer" }
   /** It belongs to no cluster yet, and is told how it may get into this one. */
-  | { readonly kind: "enquirer" }
+  | { readonly kind: "joiner" }
   /** It is answered with this node's own hello, and no more. */
   | { readonly kind: "visitor" }
   | { readonly kind: "refused"; readonly error: ParleyError };
@@ -70,7 +70,7 @@ export function receiveAsMember(
   clusterId: string,
   membership: Membership,
 ): Reception {
-  if (isFresh(hello)) return { kind: "enquirer" };
+  if (isFresh(hello)) return { kind: "joiner" };
   if (hello.clusterId !== clusterId) return refusedFor(otherCluster(hello, clusterId));
   const known = serverOfRaftId(membership, hello.raftId);
   if (known === undefined) {

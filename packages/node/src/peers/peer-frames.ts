@@ -1,31 +1,31 @@
 // What peers say, brought to whom it concerns; and what the core says to them: messages over the mesh, copies on streams of their own.
 import type { PeerFrame } from "@parley/protocol";
 import { type Message, makeMessage, type Snapshot, type Unavailable } from "@parley/raft";
-import type { CopyExchange } from "../copies/copy-exchange.ts";
 import type { LeaderRequests } from "../leader-requests.ts";
-import type { Roster } from "../membership/roster.ts";
+import type { Members } from "../membership/members.ts";
 import { headOfWitnessSnapshot, witnessSnapshot } from "../membership/witness-snapshot.ts";
 import type { Clock, Logger } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
 import type { LogCache } from "../replication/log-cache.ts";
 import type { Proposals } from "../replication/proposals.ts";
+import type { SnapshotExchange } from "../snapshots/snapshot-exchange.ts";
 import { Throttle } from "../throttle.ts";
-import type { Contacts } from "./contacts.ts";
 import type { Gossip } from "./gossip.ts";
+import type { PeerLiveness } from "./peer-liveness.ts";
 import type { PeerMesh } from "./peer-mesh.ts";
 import { judgePeerMessage } from "./peer-messages.ts";
 import { encodeMessage } from "./raft-codec.ts";
 
 /** Those whom the frames of peers concern. */
 export interface PeerFrameParts {
-  readonly roster: Roster;
+  readonly members: Members;
   readonly mesh: PeerMesh;
   readonly driver: Driver;
   readonly cache: LogCache;
-  readonly contacts: Contacts;
+  readonly liveness: PeerLiveness;
   readonly clock: Clock;
   readonly proposals: Proposals;
-  readonly copies: CopyExchange;
+  readonly snapshots: SnapshotExchange;
   readonly requests: LeaderRequests;
   readonly gossip: Gossip;
   readonly logger: Logger;
@@ -43,13 +43,13 @@ export class PeerFrames {
 
   constructor(parts: PeerFrameParts) {
     this.#parts = parts;
-    this.#isWitness = parts.roster.isWitness(parts.roster.raftId);
+    this.#isWitness = parts.members.isWitness(parts.members.raftId);
     this.#throttle = new Throttle(parts.clock, () => parts.driver.pump());
   }
 
   receive(peerId: number, frame: PeerFrame): void {
-    const { contacts, proposals, requests, gossip } = this.#parts;
-    contacts.heard(peerId, frame.clockMs);
+    const { liveness, proposals, requests, gossip } = this.#parts;
+    liveness.heard(peerId, frame.clockMs);
     this.#takeMessages(peerId, frame);
     for (const forward of frame.forwards) proposals.onForward(peerId, forward);
     for (const reply of frame.forwardReplies) proposals.onForwardReply(peerId, reply);
@@ -61,11 +61,11 @@ export class PeerFrames {
 
   /** What the core says to one of them. */
   send(message: Message): void {
-    const { roster, copies, mesh, driver } = this.#parts;
+    const { members, snapshots, mesh, driver } = this.#parts;
     const { type, to } = message;
     const isSnapshot = type === "MsgSnap";
-    if (isSnapshot && !roster.isWitness(to)) {
-      copies.send(message);
+    if (isSnapshot && !members.isWitness(to)) {
+      snapshots.send(message);
       return;
     }
     const isQueued = mesh.queue(to, "messages", encodeMessage(message), this.#isUrgent(message));
@@ -102,23 +102,23 @@ export class PeerFrames {
 
   /** For the core: what the follower `to` gets that the log can't catch up; no further than `indexMax`. */
   snapshotFor(to: number, indexMax: number): Snapshot | Unavailable {
-    const { roster, copies, cache, driver } = this.#parts;
-    if (!roster.isWitness(to)) return copies.shelf.snapshot();
+    const { members, snapshots, cache, driver } = this.#parts;
+    if (!members.isWitness(to)) return snapshots.cache.snapshot();
     const { compactedIndex } = cache;
     const log = {
       compactedIndex,
       applied: driver.raft.applied,
       term: (index: number) => cache.term(index),
     };
-    return witnessSnapshot(log, roster.membership, roster.asOf, indexMax);
+    return witnessSnapshot(log, members.membership, members.asOf, indexMax);
   }
 
   #takeMessages(peerId: number, { messages }: PeerFrame): void {
-    const { driver, roster, logger } = this.#parts;
+    const { driver, members, logger } = this.#parts;
     let refused = 0;
     let problem = "";
     for (const wire of messages) {
-      const judged = judgePeerMessage(wire, peerId, roster.raftId, driver.raft, this.#isWitness);
+      const judged = judgePeerMessage(wire, peerId, members.raftId, driver.raft, this.#isWitness);
       if (judged.kind === "refused") {
         refused += 1;
         problem = judged.problem;
@@ -134,16 +134,16 @@ export class PeerFrames {
   }
 
   #copyWanted(peerId: number, minIndex: number): void {
-    const { roster, copies, driver } = this.#parts;
-    if (!roster.isWitness(peerId)) {
-      copies.requested(peerId, minIndex);
+    const { members, snapshots, driver } = this.#parts;
+    if (!members.isWitness(peerId)) {
+      snapshots.requested(peerId, minIndex);
       return;
     }
     const { raft } = driver;
     const snapshot = this.snapshotFor(peerId, raft.applied);
     // From anybody else than the leader it would pass for the word of one.
     if (raft.state !== "StateLeader" || snapshot === "unavailable") return;
-    const from = roster.raftId;
+    const from = members.raftId;
     this.send(makeMessage({ type: "MsgSnap", from, to: peerId, term: raft.term, snapshot }));
   }
 
@@ -169,6 +169,6 @@ export class PeerFrames {
   #noteLeaderContact({ type, from, term }: Message): void {
     const { lead, term: ours } = this.#parts.driver.raft;
     if (from !== lead || term !== ours) return;
-    if (type === "MsgApp" || type === "MsgHeartbeat") this.#parts.contacts.heardLeader();
+    if (type === "MsgApp" || type === "MsgHeartbeat") this.#parts.liveness.heardLeader();
   }
 }

@@ -65,7 +65,7 @@ interface Incoming {
   /** 0 = it has not greeted yet, or is no peer. */
   peerId: number;
   /** Of one that asks for admission. */
-  enquiry: PeerHello | undefined;
+  joinHello: PeerHello | undefined;
   /** What it was told last. */
   told: string;
   /** Until it has greeted. */
@@ -204,16 +204,16 @@ export class PeerMesh {
   }
 
   /** The hellos of all that ask for admission now. */
-  *enquirers(): IterableIterator<PeerHello> {
-    for (const { enquiry } of this.#incoming) if (enquiry !== undefined) yield enquiry;
+  *joiners(): IterableIterator<PeerHello> {
+    for (const { joinHello } of this.#incoming) if (joinHello !== undefined) yield joinHello;
   }
 
   /** Tells a server that asks for admission, unless it was told the same before. */
-  tellEnquirer(serverUuid: string, answer: AdmissionAnswer): void {
+  tellJoiner(serverUuid: string, answer: AdmissionAnswer): void {
     const frame = PeerFrame.encode(messageOf(PeerFrame, { admission: answer })).finish();
     const key = frame.join();
     for (const incoming of this.#incoming) {
-      if (incoming.enquiry?.serverUuid !== serverUuid || incoming.told === key) continue;
+      if (incoming.joinHello?.serverUuid !== serverUuid || incoming.told === key) continue;
       if (incoming.link.send(frame)) incoming.told = key;
     }
   }
@@ -278,7 +278,7 @@ export class PeerMesh {
         this.#refuse(incoming, new ParleyError("DEADLINE_EXCEEDED", "no hello came in time"));
       }
     });
-    const incoming: Incoming = { link, peerId: 0, enquiry: undefined, told: "", timer };
+    const incoming: Incoming = { link, peerId: 0, joinHello: undefined, told: "", timer };
     this.#incoming.add(incoming);
     return {
       onFrame: (bytes) => {
@@ -341,13 +341,13 @@ export class PeerMesh {
       return;
     }
     incoming.timer.cancel();
-    incoming.enquiry = reception.kind === "enquirer" ? hello : undefined;
+    incoming.joinHello = reception.kind === "joiner" ? hello : undefined;
     // A server has one link to this node. An older one is half-open, or what is left on it is out of date.
     for (const other of this.#incoming) {
       const isSame =
         reception.kind === "peer"
           ? other.peerId === hello.raftId
-          : other !== incoming && other.enquiry?.serverUuid === hello.serverUuid;
+          : other !== incoming && other.joinHello?.serverUuid === hello.serverUuid;
       if (!isSame) continue;
       this.#ended(other);
       other.link.close();

@@ -17,7 +17,6 @@ import {
   type StateType,
 } from "@parley/raft";
 import type { NodeTuning } from "../config.ts";
-import { type Install, InstallQueue } from "../copies/install-queue.ts";
 import type {
   ChatStore,
   ChatStoreState,
@@ -29,6 +28,7 @@ import type {
   Random,
   Timer,
 } from "../ports.ts";
+import { type Install, InstallQueue } from "../snapshots/install-queue.ts";
 import { wipedDisk } from "../startup-error.ts";
 import { Throttle } from "../throttle.ts";
 import type { LogCache } from "./log-cache.ts";

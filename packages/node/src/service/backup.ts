@@ -1,13 +1,13 @@
 // Backup: a consistent copy of the chat state, streamed to an operator while the node goes on.
 import { BackupResponse, messageOf, ParleyError } from "@parley/protocol";
-import type { CopyHead, CopyStore } from "../copies/copy-ports.ts";
 import type { Clock, FrameSink, Timer } from "../ports.ts";
+import type { CopyHead, CopyStore } from "../snapshots/snapshot-ports.ts";
 
 /** Layout of backups, and of the chat file in them: a reader of an older one refuses it. */
 export const BACKUP_FORMAT_VERSION = 1;
 
 /** Where copies come from. */
-export interface CopySource {
+export interface SnapshotSource {
   /** A copy as of `minRevision` at least. Rejects with why there is none. */
   take(minRevision: number): Promise<CopyHead>;
   hold(head: CopyHead): void;
@@ -23,13 +23,13 @@ const POLL_MS = 5;
 const STALL_MS_MAX = 60_000;
 
 export class Backup {
-  readonly #source: CopySource;
+  readonly #source: SnapshotSource;
   readonly #clock: Clock;
   readonly #sink: FrameSink;
   #timer: Timer | undefined;
   #isCancelled = false;
 
-  constructor(source: CopySource, clock: Clock, sink: FrameSink) {
+  constructor(source: SnapshotSource, clock: Clock, sink: FrameSink) {
     this.#source = source;
     this.#clock = clock;
     this.#sink = sink;

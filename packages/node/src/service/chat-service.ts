@@ -16,6 +16,7 @@ import type { FrameSink } from "../ports.ts";
 import type { CallContext, Identity, ServiceParts } from "./context.ts";
 import { EventStream } from "./event-stream.ts";
 import { FanOut } from "./fan-out.ts";
+import { FlushScheduler } from "./flush-scheduler.ts";
 import { withLeader } from "./leader-hint.ts";
 import { Operations } from "./operations.ts";
 import { Presence } from "./presence.ts";
@@ -23,7 +24,6 @@ import { PresenceWatch } from "./presence-watch.ts";
 import { ReadReceipts } from "./read-receipts.ts";
 import { Session, type SessionHandler, type SessionParts } from "./session.ts";
 import { SessionRegistry } from "./session-registry.ts";
-import { Turn } from "./turn.ts";
 import { Typing } from "./typing.ts";
 import { witnessError } from "./witness-error.ts";
 
@@ -59,8 +59,8 @@ export class ChatService {
     this.#presence = new Presence(replica, clock);
     this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
     this.#presenceWatch = new PresenceWatch(replica, clock);
-    const turn = new Turn(clock);
-    this.#registry = new SessionRegistry(clock, turn, tuning.sessionsMax, () =>
+    const flushScheduler = new FlushScheduler(clock);
+    this.#registry = new SessionRegistry(clock, flushScheduler, tuning.sessionsMax, () =>
       replica.positions(),
     );
     this.#sessionParts = {
@@ -69,7 +69,7 @@ export class ChatService {
       clock,
       nodeId,
       logger,
-      turn,
+      flushScheduler,
       fanOut: this.#fanOut,
       operations: this.#operations,
       presence: this.#presence,
@@ -88,7 +88,7 @@ export class ChatService {
       onBatchEnd: () => {
         this.#fanOut.onBatchEnd();
         this.#registry.cursorsMoved();
-        turn.flush();
+        flushScheduler.flush();
       },
       onJump: () => {
         this.#fanOut.onJump();

@@ -40,7 +40,7 @@ function serviceOf(world: World, options: Options = {}): ClusterService {
     clock: world.clock,
     operators,
     // Membership has a real cluster in test/members.test.ts.
-    copies: {
+    snapshots: {
       take: (minRevision) => {
         onCopy?.(minRevision);
         return Promise.reject(new ParleyError("DISK_FULL", "there are no copies here"));

@@ -28,7 +28,7 @@ import type { Operation } from "../leader-requests.ts";
 import type { MembershipChanges } from "../membership/membership-changes.ts";
 import type { ChatReads, Clock, FrameSink, Timer } from "../ports.ts";
 import type { Replica } from "../replica.ts";
-import { Backup, type CopySource } from "./backup.ts";
+import { Backup, type SnapshotSource } from "./backup.ts";
 import type { CallContext } from "./context.ts";
 import { becomeCurrent } from "./freshness.ts";
 import type { Operators } from "./operators.ts";
@@ -51,7 +51,7 @@ export interface ClusterServiceParts {
   readonly chatStore: ChatReads;
   readonly clock: Clock;
   readonly operators: Operators;
-  readonly copies: CopySource;
+  readonly snapshots: SnapshotSource;
   readonly changes: Pick<MembershipChanges, "carryOut">;
   /** Only a loopback-only server answers without a login (P10). */
   readonly requiresLogin: boolean;
@@ -117,8 +117,8 @@ export class ClusterService {
    * Failures end the sink. `cancel` when the reader is gone.
    */
   backup(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
-    const { replica, clock, copies, operators } = this.#parts;
-    const backup = new Backup(copies, clock, sink);
+    const { replica, clock, snapshots, operators } = this.#parts;
+    const backup = new Backup(snapshots, clock, sink);
     const make = async () => {
       if (this.#parts.isWitness === true) throw witnessError();
       if (this.#backups.size >= BACKUPS_MAX) {

@@ -16,7 +16,7 @@ import type { Replica } from "../replica.ts";
 import { completed } from "./account-message.ts";
 import type { Caller } from "./context.ts";
 import { becomeCurrent, reachRevision } from "./freshness.ts";
-import { SearchTurns } from "./search-turns.ts";
+import { SearchLimiter } from "./search-limiter.ts";
 
 const RETRY_AFTER_MS = 100;
 
@@ -54,7 +54,7 @@ export interface ReadsParts {
 
 export class Reads {
   readonly #parts: ReadsParts;
-  readonly #searchTurns = new SearchTurns();
+  readonly #searchLimiter = new SearchLimiter();
   #pending = 0;
 
   constructor(parts: ReadsParts) {
@@ -117,11 +117,11 @@ export class Reads {
       });
     }
     const isSearch = query.kind === "operation" && query.operation === "search";
-    const endTurn = isSearch ? this.#searchTurns.begin(query.accountId) : undefined;
+    const releaseSlot = isSearch ? this.#searchLimiter.begin(query.accountId) : undefined;
     this.#pending += 1;
     const done = () => {
       this.#pending -= 1;
-      endTurn?.();
+      releaseSlot?.();
     };
     return new Promise((resolve, reject) => {
       const leftMs = Math.max(0, caller.deadlineMs - clock.monotonicMs());

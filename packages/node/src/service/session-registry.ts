@@ -2,10 +2,10 @@
 // of them now and then.
 import { type ClusterView, ParleyError, type Positions } from "@parley/protocol";
 import type { Clock, Timer } from "../ports.ts";
+import type { FlushScheduler } from "./flush-scheduler.ts";
 import { clusterField, positionsField } from "./outbox.ts";
 import { PositionsPush } from "./positions-push.ts";
 import type { Session } from "./session.ts";
-import type { Turn } from "./turn.ts";
 
 const SWEEP_MS = 1_000;
 /** A connection that has not said hello by then is not a client. */
@@ -17,7 +17,7 @@ const RETRY_AFTER_MS = 1_000;
 
 export class SessionRegistry {
   readonly #clock: Clock;
-  readonly #turn: Turn;
+  readonly #flushScheduler: FlushScheduler;
   readonly #sessionsMax: number;
   readonly #sessions = new Set<Session>();
   readonly #byLoginSession = new Map<number, Set<Session>>();
@@ -28,7 +28,12 @@ export class SessionRegistry {
   #closing = false;
   #emptied: (() => void) | undefined;
 
-  constructor(clock: Clock, turn: Turn, sessionsMax: number, positions: () => Positions) {
+  constructor(
+    clock: Clock,
+    flushScheduler: FlushScheduler,
+    sessionsMax: number,
+    positions: () => Positions,
+  ) {
     this.#clock = clock;
     this.#positions = new PositionsPush({
       clock,
@@ -39,7 +44,7 @@ export class SessionRegistry {
         for (const session of this.#sessions) session.positions(field);
       },
     });
-    this.#turn = turn;
+    this.#flushScheduler = flushScheduler;
     this.#sessionsMax = sessionsMax;
   }
 
@@ -116,7 +121,7 @@ export class SessionRegistry {
     this.#cursorTimer = this.#clock.after(delayMs, () => {
       this.#cursorTimer = undefined;
       for (const session of this.#sessions) {
-        if (session.isLive) this.#turn.gather(session);
+        if (session.isLive) this.#flushScheduler.gather(session);
       }
     });
   }

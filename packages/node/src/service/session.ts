@@ -16,6 +16,7 @@ import type { FrameSink, Logger } from "../ports.ts";
 import { ownAccount } from "./account-message.ts";
 import { unauthenticated } from "./authentication.ts";
 import type { Identity } from "./context.ts";
+import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import type { Operations } from "./operations.ts";
 import { Outbox } from "./outbox.ts";
 import type { Presence } from "./presence.ts";
@@ -24,7 +25,6 @@ import type { SessionRegistry } from "./session-registry.ts";
 import { SessionRequests, timeoutMsOf } from "./session-requests.ts";
 import type { SharedEvent } from "./shared-event.ts";
 import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
-import type { Flushable, Turn } from "./turn.ts";
 import type { Typing } from "./typing.ts";
 
 /** Frames that may wait while a hello is answered, in bytes. */
@@ -51,7 +51,7 @@ export interface SessionParts extends SubscriptionParts {
   readonly typing: Typing;
   readonly presenceWatch: PresenceWatch;
   readonly registry: SessionRegistry;
-  readonly turn: Turn;
+  readonly flushScheduler: FlushScheduler;
 }
 
 export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushable {
@@ -82,7 +82,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       clock: parts.clock,
       operations: parts.operations,
       outbox: this.#outbox,
-      onAnswer: () => parts.turn.add(this),
+      onAnswer: () => parts.flushScheduler.add(this),
     });
     this.openedMs = parts.clock.monotonicMs();
   }
@@ -295,20 +295,20 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#outbox.event(revision, event);
     const { gatheredBytes } = this.#outbox;
     if (gatheredBytes > LIMITS.sessionBacklogBytesMax) this.flush();
-    else if (gatheredBytes > GATHERED_BYTES_MAX) this.#parts.turn.add(this);
-    else this.#parts.turn.gather(this);
+    else if (gatheredBytes > GATHERED_BYTES_MAX) this.#parts.flushScheduler.add(this);
+    else this.#parts.flushScheduler.gather(this);
   }
 
   typing(field: Uint8Array): void {
     if (this.hasEnded) return;
     this.#outbox.typing(field);
-    this.#parts.turn.add(this);
+    this.#parts.flushScheduler.add(this);
   }
 
   readReceipts(field: Uint8Array): void {
     if (this.hasEnded) return;
     this.#outbox.readReceipts(field);
-    this.#parts.turn.add(this);
+    this.#parts.flushScheduler.add(this);
   }
 
   live(): void {
@@ -318,12 +318,12 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   presence(news: PresenceNews): void {
     if (this.hasEnded) return;
     this.#outbox.presence(news);
-    this.#parts.turn.add(this);
+    this.#parts.flushScheduler.add(this);
   }
 
   resync(reason: string, revision: number): void {
     this.#outbox.resync(reason, revision);
-    this.#parts.turn.add(this);
+    this.#parts.flushScheduler.add(this);
   }
 
   backlogBytes(): number {
@@ -338,14 +338,14 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   cluster(field: Uint8Array): void {
     if (this.#state !== "open") return;
     this.#outbox.cluster(field);
-    this.#parts.turn.add(this);
+    this.#parts.flushScheduler.add(this);
   }
 
   /** Members' disks moved: a `positionsField`. Only subscribers show it. */
   positions(field: Uint8Array): void {
     if (this.#state !== "open" || !this.isLive) return;
     this.#outbox.positions(field);
-    this.#parts.turn.gather(this);
+    this.#parts.flushScheduler.gather(this);
   }
 
   flush(): void {
@@ -376,7 +376,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   leaveWhenAnswered(reason: Reason, retryAfterMs: number): void {
     if (this.hasEnded) return;
     this.#leaving ??= { reason, retryAfterMs };
-    this.#parts.turn.add(this);
+    this.#parts.flushScheduler.add(this);
   }
 
   /** Called once a second: ends what has waited too long. */
@@ -429,7 +429,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#requests.close();
     this.#abort.abort();
     this.#inbox = [];
-    this.#parts.turn.remove(this);
+    this.#parts.flushScheduler.remove(this);
     this.#parts.registry.remove(this);
   }
 }

@@ -7,20 +7,20 @@ import {
   ParleyError,
   type PeerHello,
 } from "@parley/protocol";
-import type { AdmissionOperation, LeaderRequests } from "../leader-requests.ts";
+import type { JoinOperation, LeaderRequests } from "../leader-requests.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { Clock, Logger } from "../ports.ts";
+import { type ConfigChanges, notAdmitted } from "./config-changes.ts";
+import type { Members } from "./members.ts";
 import { majorityOf, serverOfNode } from "./membership.ts";
-import { type MembershipOffice, notAdmitted } from "./membership-office.ts";
-import type { Roster } from "./roster.ts";
 
 const INTERVAL_MS = 200;
 
-export class Admissions {
+export class JoinRequests {
   readonly #record: BootstrapRecord;
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #mesh: PeerMesh;
-  readonly #office: MembershipOffice;
+  readonly #configChanges: ConfigChanges;
   readonly #requests: LeaderRequests;
   readonly #ports: { readonly clock: Clock; readonly logger: Logger };
   #lastMs = Number.NEGATIVE_INFINITY;
@@ -28,16 +28,16 @@ export class Admissions {
 
   constructor(
     record: BootstrapRecord,
-    roster: Roster,
+    members: Members,
     mesh: PeerMesh,
-    office: MembershipOffice,
+    configChanges: ConfigChanges,
     requests: LeaderRequests,
     ports: { readonly clock: Clock; readonly logger: Logger },
   ) {
     this.#record = record;
-    this.#roster = roster;
+    this.#members = members;
     this.#mesh = mesh;
-    this.#office = office;
+    this.#configChanges = configChanges;
     this.#requests = requests;
     this.#ports = ports;
   }
@@ -47,13 +47,13 @@ export class Admissions {
     const now = this.#ports.clock.monotonicMs();
     if (!hurry && now - this.#lastMs < INTERVAL_MS) return;
     this.#lastMs = now;
-    for (const hello of [...this.#mesh.enquirers()]) this.#consider(hello, isLeader, leaderId);
+    for (const hello of [...this.#mesh.joiners()]) this.#consider(hello, isLeader, leaderId);
   }
 
   #consider(hello: PeerHello, isLeader: boolean, leaderId: number): void {
     const { nodeId, serverUuid, address, httpAddress, witness, stateVersion } = hello;
-    const tell = (answer: AdmissionAnswer) => this.#mesh.tellEnquirer(serverUuid, answer);
-    const { servers } = this.#roster.membership;
+    const tell = (answer: AdmissionAnswer) => this.#mesh.tellJoiner(serverUuid, answer);
+    const { servers } = this.#members.membership;
     const self = servers.find((server) => server.serverUuid === serverUuid);
     if (self !== undefined) {
       tell({ record: { ...this.#record, self }, address: "", refusal: undefined });
@@ -68,10 +68,10 @@ export class Admissions {
       stateVersion,
     };
     if (isLeader) {
-      tell(this.#office.admit(request));
+      tell(this.#configChanges.admit(request));
       return;
     }
-    const operation: AdmissionOperation = { $case: "admission", value: request };
+    const operation: JoinOperation = { $case: "admission", value: request };
     const isAsked = this.#requests.relay(operation, ({ admission }) => {
       if (admission !== undefined) tell(admission);
     });
@@ -80,7 +80,7 @@ export class Admissions {
 
   /** Nobody can admit anyone now: say so, and whether that can pass. */
   #noLeader(): ParleyError {
-    const { membership } = this.#roster;
+    const { membership } = this.#members;
     const wiped = this.#wiped();
     const left = membership.voters.length - wiped.length;
     const needed = majorityOf(membership.voters);
@@ -103,9 +103,9 @@ export class Admissions {
 
   /** Ids of the voters whose place somebody with another disk asks for. */
   #wiped(): readonly number[] {
-    const { membership } = this.#roster;
+    const { membership } = this.#members;
     const ids = new Set<number>();
-    for (const { nodeId, serverUuid } of this.#mesh.enquirers()) {
+    for (const { nodeId, serverUuid } of this.#mesh.joiners()) {
       const known = serverOfNode(membership, nodeId);
       if (known === undefined || known.serverUuid === serverUuid) continue;
       if (membership.voters.includes(known.raftId)) ids.add(nodeId);

@@ -3,24 +3,24 @@
 import { ParleyError } from "@parley/protocol";
 import type { Message } from "@parley/raft";
 import type { NodeTuning } from "../config.ts";
+import type { Members } from "../membership/members.ts";
 import { isVoter } from "../membership/membership.ts";
-import type { Roster } from "../membership/roster.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { NodePorts } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
 import type { LogCache } from "../replication/log-cache.ts";
-import type { CopyOffer } from "./copy-codec.ts";
-import type { ChatFileDamaged, CopyHead, CopyStore } from "./copy-ports.ts";
-import type { CopyTaker } from "./copy-receiver.ts";
-import { CopySender } from "./copy-sender.ts";
-import { CopyShelf } from "./copy-shelf.ts";
+import { SnapshotCache } from "./snapshot-cache.ts";
+import type { SnapshotOffer } from "./snapshot-codec.ts";
+import type { ChatFileDamaged, CopyHead, CopyStore } from "./snapshot-ports.ts";
+import type { SnapshotConsumer } from "./snapshot-receiver.ts";
+import { SnapshotSender } from "./snapshot-sender.ts";
 
 /** After a transfer that failed the core is told so this much later, and begins again. */
 const RETRY_MS = 500;
 
-export class CopyExchange implements CopyTaker {
-  readonly shelf: CopyShelf;
-  readonly sender: CopySender;
+export class SnapshotExchange implements SnapshotConsumer {
+  readonly cache: SnapshotCache;
+  readonly sender: SnapshotSender;
   readonly #driver: Driver;
   readonly #tuning: NodeTuning;
   readonly #ports: NodePorts;
@@ -36,7 +36,7 @@ export class CopyExchange implements CopyTaker {
   constructor(
     driver: Driver,
     mesh: PeerMesh,
-    roster: Roster,
+    members: Members,
     cache: LogCache,
     tuning: NodeTuning,
     ports: NodePorts,
@@ -45,8 +45,8 @@ export class CopyExchange implements CopyTaker {
     this.#driver = driver;
     this.#tuning = tuning;
     this.#ports = ports;
-    this.#isWitness = roster.isWitness(roster.raftId);
-    this.shelf = new CopyShelf(
+    this.#isWitness = members.isWitness(members.raftId);
+    this.cache = new SnapshotCache(
       ports,
       tuning,
       {
@@ -57,27 +57,27 @@ export class CopyExchange implements CopyTaker {
           return driver.raft.applied;
         },
         get membership() {
-          return roster.membership;
+          return members.membership;
         },
       },
       { onReady: () => driver.entriesLoaded(), onDamaged },
     );
-    this.sender = new CopySender(ports, mesh, this.shelf, tuning, (peerId) =>
-      isVoter(roster.membership, peerId),
+    this.sender = new SnapshotSender(ports, mesh, this.cache, tuning, (peerId) =>
+      isVoter(members.membership, peerId),
     );
   }
 
   /** For operators. */
   take(minRevision: number): Promise<CopyHead> {
-    return this.shelf.take(minRevision);
+    return this.cache.take(minRevision);
   }
 
   hold(head: CopyHead): void {
-    this.shelf.hold(head);
+    this.cache.hold(head);
   }
 
   release(head: CopyHead): void {
-    this.shelf.release(head);
+    this.cache.release(head);
   }
 
   get copies(): CopyStore {
@@ -85,11 +85,11 @@ export class CopyExchange implements CopyTaker {
   }
 
   get neededFrom(): number {
-    return this.shelf.neededFrom;
+    return this.cache.neededFrom;
   }
 
   tidy(): void {
-    this.shelf.tidy();
+    this.cache.tidy();
   }
 
   close(): void {
@@ -100,7 +100,7 @@ export class CopyExchange implements CopyTaker {
   /** The core's MsgSnap: the copy that it is about goes to that peer. */
   send(message: Message): void {
     const { snapshot, to } = message;
-    const head = snapshot === null ? undefined : this.shelf.headOf(snapshot);
+    const head = snapshot === null ? undefined : this.cache.headOf(snapshot);
     if (head === undefined) {
       this.#report(to, false);
       return;
@@ -125,14 +125,14 @@ export class CopyExchange implements CopyTaker {
     if (this.#isWitness || this.#serving.has(peerId) || this.#driver.raft.applied < minIndex)
       return;
     this.#serving.add(peerId);
-    this.shelf
+    this.cache
       .take(minIndex)
       .then((head) => {
         if (head.index < minIndex || this.#closed) return undefined;
         return this.sender.send(peerId, { head, message: undefined });
       })
       .catch(() => {
-        // The shelf has said why there is none; the peer asks again, or somebody else.
+        // The cache has said why there is none; the peer asks again, or somebody else.
       })
       .finally(() => this.#serving.delete(peerId));
   }
@@ -141,7 +141,10 @@ export class CopyExchange implements CopyTaker {
     return this.#driver.raft.lead === peerId;
   }
 
-  async refusal(_peerId: number, { head, message }: CopyOffer): Promise<ParleyError | undefined> {
+  async refusal(
+    _peerId: number,
+    { head, message }: SnapshotOffer,
+  ): Promise<ParleyError | undefined> {
     if (this.#isWitness)
       return new ParleyError("WITNESS", "this node is a witness and keeps no chat");
     if (message === undefined) {
@@ -156,7 +159,7 @@ export class CopyExchange implements CopyTaker {
     return await roomFor(head.bytes, this.#tuning, this.#ports);
   }
 
-  async install({ head, message }: CopyOffer): Promise<boolean> {
+  async install({ head, message }: SnapshotOffer): Promise<boolean> {
     if (message === undefined || this.#closed) return false;
     const isInstalled = await this.#driver.stepSnapshot(message, head);
     if (isInstalled) this.installed += 1;

@@ -11,7 +11,7 @@ export interface Informant {
   readonly nodeId: number;
 }
 
-export interface EnquiryOwner {
+export interface DiscoveryOwner {
   hello(): Omit<PeerHello, "toNodeId" | "toServerUuid">;
   /** Somebody answered; an error = do not listen to them. */
   onHello(hello: PeerHello, from: Informant): ParleyError | undefined;
@@ -19,7 +19,7 @@ export interface EnquiryOwner {
   onRefused(error: ParleyError, from: Informant): void;
 }
 
-interface EnquiryPorts {
+interface DiscoveryPorts {
   readonly transport: PeerTransport;
   readonly clock: Clock;
   readonly random: Random;
@@ -31,18 +31,18 @@ const INFORMANTS_MAX = 64;
 /** Whoever has not answered by then is named: a start that waits must not look like one that hangs. */
 const SILENCE_MS = 5_000;
 
-export class Enquiry {
+export class Discovery {
   readonly #informants: Informant[] = [];
   readonly #links: PeerLink[] = [];
-  readonly #ports: EnquiryPorts;
-  readonly #owner: EnquiryOwner;
+  readonly #ports: DiscoveryPorts;
+  readonly #owner: DiscoveryOwner;
   /** Why there is no answer yet, by link. */
   readonly #silent = new Map<number, string>();
   #toldOfSilence = "";
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(ports: EnquiryPorts, owner: EnquiryOwner) {
+  constructor(ports: DiscoveryPorts, owner: DiscoveryOwner) {
     this.#ports = ports;
     this.#owner = owner;
   }

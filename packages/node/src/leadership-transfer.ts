@@ -1,9 +1,9 @@
 // Who leads next: what the survivors do when the leader's process is gone (P7), and how a leader that
 // should not go on hands over (thesis 3.10).
 import type { NodeTuning } from "./config.ts";
+import type { Members } from "./membership/members.ts";
 import { isVoter } from "./membership/membership.ts";
-import type { Roster } from "./membership/roster.ts";
-import type { Contacts } from "./peers/contacts.ts";
+import type { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { Clock, Logger, Random, Timer } from "./ports.ts";
 import type { Driver } from "./replication/driver.ts";
 
@@ -11,25 +11,25 @@ import type { Driver } from "./replication/driver.ts";
 const CAMPAIGN_AGAIN_MS = 120;
 const CAMPAIGNS_MAX = 5;
 
-export class Succession {
+export class LeadershipTransfer {
   readonly #tuning: NodeTuning;
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #driver: Driver;
-  readonly #contacts: Contacts;
+  readonly #liveness: PeerLiveness;
   readonly #ports: { readonly clock: Clock; readonly random: Random; readonly logger: Logger };
   #campaign: Timer | undefined;
 
   constructor(
     tuning: NodeTuning,
-    roster: Roster,
+    members: Members,
     driver: Driver,
-    contacts: Contacts,
+    liveness: PeerLiveness,
     ports: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
   ) {
     this.#tuning = tuning;
-    this.#roster = roster;
+    this.#members = members;
     this.#driver = driver;
-    this.#contacts = contacts;
+    this.#liveness = liveness;
     this.#ports = ports;
   }
 
@@ -55,7 +55,7 @@ export class Succession {
     const { raft, isStopped } = this.#driver;
     if (isStopped) return;
     const { lead } = raft;
-    this.#ports.logger.info({ leader: this.#roster.nodeIdOf(lead) }, why);
+    this.#ports.logger.info({ leader: this.#members.nodeIdOf(lead) }, why);
     this.#driver.guard(() => raft.forgetLeader());
     this.#driver.schedulePump();
     this.#campaignInTurn(lead, 0);
@@ -73,16 +73,16 @@ export class Succession {
    */
   #campaignInTurn(deadId: number, attempt: number): void {
     const { clock, random } = this.#ports;
-    const { membership, raftId } = this.#roster;
+    const { membership, raftId } = this.#members;
     if (!isVoter(membership, raftId)) return;
     const { voters } = membership;
     // Witnesses last: they lead only when no data node can.
     const isSooner = (voter: number) => {
-      const [its, own] = [this.#roster.isWitness(voter), this.#roster.isWitness(raftId)];
+      const [its, own] = [this.#members.isWitness(voter), this.#members.isWitness(raftId)];
       return its === own ? voter < raftId : own;
     };
     const before = voters.filter(
-      (voter) => isSooner(voter) && voter !== deadId && this.#contacts.isLive(voter),
+      (voter) => isSooner(voter) && voter !== deadId && this.#liveness.isLive(voter),
     );
     const turnMs = this.#tuning.deathNoticeDelayMsMax / Math.max(1, voters.length - 2);
     const pauseMs = attempt === 0 ? 0 : CAMPAIGN_AGAIN_MS + random.int(Math.ceil(turnMs) + 1);
@@ -104,27 +104,27 @@ export class Succession {
    * Begins to transfer leadership to `to`, by default the live voter that has the most, no witness if that can be. False: this node doesn't lead, or
    * there is nobody to lead in its place. Nothing happens while a transfer is under way.
    */
-  handOver(why: string, to = this.#heir()): boolean {
+  handOver(why: string, to = this.#transferee()): boolean {
     const { raft } = this.#driver;
     if (raft.state !== "StateLeader") return false;
     if (raft.status().leadTransferee !== 0) return true;
     if (to === undefined) return false;
-    this.#ports.logger.info({ to: this.#roster.nodeIdOf(to) }, `handing leadership over: ${why}`);
+    this.#ports.logger.info({ to: this.#members.nodeIdOf(to) }, `handing leadership over: ${why}`);
     this.#driver.guard(() => raft.transferLeader(to));
     this.#driver.schedulePump();
     return true;
   }
 
-  #heir(): number | undefined {
+  #transferee(): number | undefined {
     let best:
       | { readonly id: number; readonly match: number; readonly isWitness: boolean }
       | undefined;
-    const { voters } = this.#roster.membership;
+    const { voters } = this.#members.membership;
     for (const [id, { match }] of this.#driver.raft.status().progress) {
       // Not one that a change under way takes the vote from.
-      if (id === this.#roster.raftId || !voters.includes(id) || !this.#contacts.isLive(id))
+      if (id === this.#members.raftId || !voters.includes(id) || !this.#liveness.isLive(id))
         continue;
-      const isWitness = this.#roster.isWitness(id);
+      const isWitness = this.#members.isWitness(id);
       const isBetter =
         best === undefined || (best.isWitness === isWitness ? match > best.match : best.isWitness);
       if (isBetter) best = { id, match, isWitness };

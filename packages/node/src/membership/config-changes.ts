@@ -19,25 +19,25 @@ import {
   type TransferLeadershipRequest,
 } from "@parley/protocol";
 import { uuidV4 } from "../ids.ts";
-import type { LeaderAnswer, LeaderOffice, Operation } from "../leader-requests.ts";
-import type { Contacts } from "../peers/contacts.ts";
+import type { LeaderAnswer, LeaderRequestHandler, Operation } from "../leader-requests.ts";
+import type { LeadershipTransfer } from "../leadership-transfer.ts";
 import { whoListensAt } from "../peers/greeting.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
 import type { Clock, Logger, PeerTransport, Random } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
-import type { Succession } from "../succession.ts";
 import { type AutopilotSettings, planOfAutopilot } from "./autopilot.ts";
 import {
   type Plan,
   planAdd,
   planDemote,
   planPromote,
-  planReadmission,
+  planRejoin,
   planRemove,
   planReplace,
   type Situation,
 } from "./change-plan.ts";
+import type { Members } from "./members.ts";
 import { encodeContext, isJoint, isWitness, serverOfNode } from "./membership.ts";
-import type { Roster } from "./roster.ts";
 import type { StateVersions } from "./state-versions.ts";
 
 /** How long a learner's lag must have stayed small before it votes. */
@@ -63,29 +63,29 @@ interface Invitation {
   problem: ParleyError | undefined;
 }
 
-export interface OfficePorts {
+export interface ConfigChangePorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly transport: PeerTransport;
 }
 
-export interface OfficeSettings extends AutopilotSettings {
+export interface ConfigChangeSettings extends AutopilotSettings {
   /** Entries that a learner may lack and still count as caught up. */
   readonly caughtUpEntries: number;
 }
 
 /** Its methods are called only while this node leads. */
-export class MembershipOffice implements LeaderOffice {
+export class ConfigChanges implements LeaderRequestHandler {
   readonly #record: BootstrapRecord;
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #driver: Driver;
-  readonly #contacts: Contacts;
-  readonly #succession: Succession;
+  readonly #liveness: PeerLiveness;
+  readonly #leadershipTransfer: LeadershipTransfer;
   readonly #versions: StateVersions;
-  readonly #settings: OfficeSettings;
+  readonly #settings: ConfigChangeSettings;
   readonly #isConnected: (raftId: number) => boolean;
-  readonly #ports: OfficePorts;
+  readonly #ports: ConfigChangePorts;
   readonly #invitations = new Map<number, Invitation>();
   /** Since when learners that are meant to vote have been close behind, by raft id. */
   readonly #closeSinceMs = new Map<number, number>();
@@ -99,20 +99,20 @@ export class MembershipOffice implements LeaderOffice {
 
   constructor(
     record: BootstrapRecord,
-    roster: Roster,
+    members: Members,
     driver: Driver,
-    contacts: Contacts,
-    succession: Succession,
+    liveness: PeerLiveness,
+    leadershipTransfer: LeadershipTransfer,
     versions: StateVersions,
-    settings: OfficeSettings,
+    settings: ConfigChangeSettings,
     isConnected: (raftId: number) => boolean,
-    ports: OfficePorts,
+    ports: ConfigChangePorts,
   ) {
     this.#record = record;
-    this.#roster = roster;
+    this.#members = members;
     this.#driver = driver;
-    this.#contacts = contacts;
-    this.#succession = succession;
+    this.#liveness = liveness;
+    this.#leadershipTransfer = leadershipTransfer;
     this.#versions = versions;
     this.#settings = settings;
     this.#isConnected = isConnected;
@@ -123,7 +123,7 @@ export class MembershipOffice implements LeaderOffice {
 
   answer(operation: Operation, changeId: string): LeaderAnswer {
     if (operation.$case === "transferLeadership") return this.#answerTransfer(operation.value);
-    const { membership } = this.#roster;
+    const { membership } = this.#members;
     if (changeId !== "" && membership.lastChangeId === changeId) {
       return isJoint(membership) ? waiting("the change to complete") : { kind: "done" };
     }
@@ -153,7 +153,7 @@ export class MembershipOffice implements LeaderOffice {
   }
 
   #answerTransfer({ toId }: TransferLeadershipRequest): LeaderAnswer {
-    const { membership, raftId } = this.#roster;
+    const { membership, raftId } = this.#members;
     const target = toId === 0 ? undefined : serverOfNode(membership, toId);
     if (target === undefined && toId !== 0) {
       return refused(new ParleyError("SERVER_NOT_FOUND", `There is no server ${toId}.`));
@@ -183,7 +183,7 @@ export class MembershipOffice implements LeaderOffice {
         ),
       );
     }
-    if (!this.#succession.handOver("an operator asked for it", target?.raftId)) {
+    if (!this.#leadershipTransfer.handOver("an operator asked for it", target?.raftId)) {
       return refused(nobodyElse());
     }
     return waiting(`${toId === 0 ? "another server" : `server ${toId}`} to take over`);
@@ -191,7 +191,7 @@ export class MembershipOffice implements LeaderOffice {
 
   #answerAdd({ id, address, learner }: AddServerRequest, changeId: string): LeaderAnswer {
     const role = learner ? MemberRole.MEMBER_ROLE_LEARNER : MemberRole.MEMBER_ROLE_VOTER;
-    const existing = this.#roster.servers().find(({ nodeId }) => nodeId === id);
+    const existing = this.#members.servers().find(({ nodeId }) => nodeId === id);
     if (existing !== undefined) {
       // Asked again, perhaps after it was promoted, or because an answer was lost.
       const isWished = existing.role === role || (isWitness(existing) && !learner);
@@ -199,7 +199,7 @@ export class MembershipOffice implements LeaderOffice {
         ? { kind: "done" }
         : refused(idExists(existing, address));
     }
-    const neighbour = this.#roster.servers().find((server) => server.address === address);
+    const neighbour = this.#members.servers().find((server) => server.address === address);
     if (neighbour !== undefined) {
       return refused(
         new ParleyError(
@@ -221,7 +221,7 @@ export class MembershipOffice implements LeaderOffice {
     if (seen === undefined || this.#now - invitation.lookedMs > SEEN_MS_MAX) {
       return waiting(
         `server ${id} to answer at ${address}${problem === undefined ? "" : ` (${problem.message})`}: start it with ` +
-          `\`parley server --id ${id} --join ${this.#roster.self.address} --data DIR\``,
+          `\`parley server --id ${id} --join ${this.#members.self.address} --data DIR\``,
         "SERVER_UNREACHABLE",
       );
     }
@@ -258,7 +258,7 @@ export class MembershipOffice implements LeaderOffice {
 
   admit(request: AdmissionRequest): AdmissionAnswer {
     const { nodeId, serverUuid, address } = request;
-    const { membership } = this.#roster;
+    const { membership } = this.#members;
     const self = membership.servers.find((server) => server.serverUuid === serverUuid);
     if (self !== undefined) return admitted(this.#record, self);
     const old = serverOfNode(membership, nodeId);
@@ -274,7 +274,7 @@ export class MembershipOffice implements LeaderOffice {
       new ParleyError(
         "NOT_ADMITTED",
         `cluster ${this.#record.clusterId} has no server ${nodeId} yet; add it with ` +
-          `\`parley add-server ${this.#roster.self.address} ${nodeId} ${address === "" ? "<its host:port>" : address}\``,
+          `\`parley add-server ${this.#members.self.address} ${nodeId} ${address === "" ? "<its host:port>" : address}\``,
       ),
     );
   }
@@ -292,7 +292,7 @@ export class MembershipOffice implements LeaderOffice {
         ),
       );
     }
-    const isHere = old.raftId === this.#roster.raftId;
+    const isHere = old.raftId === this.#members.raftId;
     if (isHere || this.#silentMs(old.raftId) < GONE_MS) {
       return notAdmitted(
         new ParleyError(
@@ -309,7 +309,7 @@ export class MembershipOffice implements LeaderOffice {
     const underWay = this.#underWay();
     if (underWay === undefined) {
       const server = { nodeId, serverUuid, address, httpAddress, role: old.role };
-      const plan = planReadmission(this.#situation(), old, server);
+      const plan = planRejoin(this.#situation(), old, server);
       const answer = this.#carryOut(plan, uuidV4(this.#ports.random));
       if (answer.kind === "refused") return notAdmitted(answer.error);
     }
@@ -334,7 +334,7 @@ export class MembershipOffice implements LeaderOffice {
     }
     // Not beside a change: whoever is being added is asked what it knows before.
     if (this.#underWay() === undefined) this.#versions.tick();
-    const { membership } = this.#roster;
+    const { membership } = this.#members;
     const situation = this.#situation();
     const candidates = membership.servers.filter(
       ({ raftId, role }) =>
@@ -368,7 +368,7 @@ export class MembershipOffice implements LeaderOffice {
 
   /** How long a server has said nothing while this one listened. */
   #silentMs(raftId: number): number {
-    return Math.min(this.#contacts.lastContactMs(raftId), this.#driver.listeningMs);
+    return Math.min(this.#liveness.lastContactMs(raftId), this.#driver.listeningMs);
   }
 
   /**
@@ -378,7 +378,7 @@ export class MembershipOffice implements LeaderOffice {
   #leaveStuckJoint(): void {
     const { raft } = this.#driver;
     const { applied, lastIndex, leadTransferee } = raft.status();
-    if (!isJoint(this.#roster.membership) || applied < lastIndex || leadTransferee !== 0) return;
+    if (!isJoint(this.#members.membership) || applied < lastIndex || leadTransferee !== 0) return;
     this.#driver.guard(() => {
       raft.proposeConfChange({
         version: 2,
@@ -399,7 +399,7 @@ export class MembershipOffice implements LeaderOffice {
       case "done":
         return { kind: "done" };
       case "hand-over":
-        return this.#succession.handOver(plan.why)
+        return this.#leadershipTransfer.handOver(plan.why)
           ? waiting("another server to take over the leadership")
           : refused(nobodyElse());
       case "change":
@@ -441,7 +441,7 @@ export class MembershipOffice implements LeaderOffice {
       this.#firstIndexOfTerm = raft.status().lastIndex;
     }
     if (raft.applied < this.#firstIndexOfTerm) return "earlier";
-    if (isJoint(this.#roster.membership)) return this.#roster.membership.lastChangeId;
+    if (isJoint(this.#members.membership)) return this.#members.membership.lastChangeId;
     const proposed = this.#proposed;
     const isOpen =
       proposed !== undefined && proposed.term === raft.term && raft.applied < proposed.index;
@@ -452,12 +452,12 @@ export class MembershipOffice implements LeaderOffice {
     const { raft } = this.#driver;
     const { progress, commit, promotionFloor } = raft.status();
     return {
-      membership: this.#roster.membership,
+      membership: this.#members.membership,
       leaderRaftId: raft.id,
       caughtUpEntries: this.#settings.caughtUpEntries,
       isLive: (raftId) => raftId === raft.id || this.#isLive(raftId),
       lacksEntries: (raftId) =>
-        !this.#roster.isWitness(raftId) && (progress.get(raftId)?.match ?? 0) < promotionFloor,
+        !this.#members.isWitness(raftId) && (progress.get(raftId)?.match ?? 0) < promotionFloor,
       lag: (raftId) => {
         const match = progress.get(raftId)?.match ?? 0;
         return match === 0 ? Number.POSITIVE_INFINITY : Math.max(0, commit - match);
@@ -466,7 +466,7 @@ export class MembershipOffice implements LeaderOffice {
   }
 
   #isLive(raftId: number): boolean {
-    return this.#contacts.isLive(raftId) && this.#isConnected(raftId);
+    return this.#liveness.isLive(raftId) && this.#isConnected(raftId);
   }
 
   get #now(): number {
@@ -514,7 +514,7 @@ export class MembershipOffice implements LeaderOffice {
   }
 
   #hello(toNodeId: number): PeerHello {
-    const { nodeId, raftId, serverUuid, address, httpAddress } = this.#roster.self;
+    const { nodeId, raftId, serverUuid, address, httpAddress } = this.#members.self;
     return {
       protocolVersion: PROTOCOL_VERSION,
       clusterId: this.#record.clusterId,
@@ -527,7 +527,7 @@ export class MembershipOffice implements LeaderOffice {
       configHash: "",
       address,
       httpAddress,
-      witness: this.#roster.isWitness(raftId),
+      witness: this.#members.isWitness(raftId),
       stateVersion: this.#versions.known,
       listening: false,
       missedBy: "",

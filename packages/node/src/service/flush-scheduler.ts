@@ -11,7 +11,7 @@ export interface Flushable {
   flush(): void;
 }
 
-export class Turn {
+export class FlushScheduler {
   readonly #clock: Clock;
   readonly #dirty = new Set<Flushable>();
   readonly #gathering = new Set<Flushable>();

@@ -2,19 +2,19 @@
 // the receiver has room for, and all together no faster than the tuning says, so that heartbeats and
 // sends keep their latency. What breaks off is begun again by the core, and goes on where it was.
 import { CopyFrame, CopyProgress, CopyState, ParleyError } from "@parley/protocol";
-import type { CopyUnderWay } from "../bytes-to-go.ts";
+import type { SnapshotInFlight } from "../bytes-to-go.ts";
 import type { NodeTuning } from "../config.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ChatStore, Clock, Logger, OutgoingLink, PeerTransport, Timer } from "../ports.ts";
+import type { SnapshotCache } from "./snapshot-cache.ts";
 import {
   COPY_CHUNK_BYTES_MAX,
-  type CopyOffer,
   encodeBeginFrame,
   encodeHelloFrame,
-} from "./copy-codec.ts";
-import type { CopyHead } from "./copy-ports.ts";
-import type { CopyShelf } from "./copy-shelf.ts";
-import { Pace } from "./pace.ts";
+  type SnapshotOffer,
+} from "./snapshot-codec.ts";
+import type { CopyHead } from "./snapshot-ports.ts";
+import { TokenBucket } from "./token-bucket.ts";
 
 /** Chunks on their way that the receiver has not written yet: as many as one lets wait, because on a long way that is the speed. */
 const WINDOW_CHUNKS = 8;
@@ -22,23 +22,23 @@ const WINDOW_CHUNKS = 8;
 const SILENCE_MS_MAX = 15_000;
 
 /** How a transfer ended. */
-export type CopyOutcome =
+export type SnapshotOutcome =
   | { readonly kind: "done" }
   /** `isCorrupt`: the receiver found that what it got is not what was promised. */
   | { readonly kind: "failed"; readonly detail: string; readonly isCorrupt: boolean };
 
-export interface CopySenderPorts {
+export interface SnapshotSenderPorts {
   readonly clock: Clock;
   readonly transport: PeerTransport;
   readonly chatStore: ChatStore;
   readonly logger: Logger;
 }
 
-export class CopySender {
-  readonly #ports: CopySenderPorts;
+export class SnapshotSender {
+  readonly #ports: SnapshotSenderPorts;
   readonly #mesh: PeerMesh;
-  readonly #shelf: CopyShelf;
-  readonly #pace: Pace;
+  readonly #cache: SnapshotCache;
+  readonly #bucket: TokenBucket;
   readonly #isVoter: (peerId: number) => boolean;
   readonly #chunkBytes: number;
   readonly #transfers = new Map<number, Transfer>();
@@ -48,22 +48,22 @@ export class CopySender {
 
   /** `isVoter`: a majority may be waiting for that peer, so its copy goes before those of others. */
   constructor(
-    ports: CopySenderPorts,
+    ports: SnapshotSenderPorts,
     mesh: PeerMesh,
-    shelf: CopyShelf,
+    cache: SnapshotCache,
     tuning: NodeTuning,
     isVoter: (peerId: number) => boolean,
   ) {
     this.#ports = ports;
     this.#mesh = mesh;
-    this.#shelf = shelf;
+    this.#cache = cache;
     this.#isVoter = isVoter;
     this.#chunkBytes = Math.min(tuning.copyChunkBytes, COPY_CHUNK_BYTES_MAX);
-    this.#pace = new Pace(ports.clock, tuning.copyBytesPerSecond, this.#chunkBytes);
+    this.#bucket = new TokenBucket(ports.clock, tuning.copyBytesPerSecond, this.#chunkBytes);
   }
 
   /** Sends a copy to a peer; one at a time for each. Resolves with how it ended; never rejects. */
-  async send(peerId: number, offer: CopyOffer): Promise<CopyOutcome> {
+  async send(peerId: number, offer: SnapshotOffer): Promise<SnapshotOutcome> {
     const address = this.#mesh.addressOf(peerId);
     if (address === undefined) return failed("it has no address");
     // A newer one takes the place of what may hang.
@@ -75,21 +75,21 @@ export class CopySender {
       this.#mesh,
       clock,
       chatStore,
-      (bytes) => this.#pace.take(bytes, this.#isVoter(peerId)),
+      (bytes) => this.#bucket.take(bytes, this.#isVoter(peerId)),
       this.#chunkBytes,
     );
     this.#transfers.set(peerId, transfer);
-    this.#shelf.hold(offer.head);
+    this.#cache.hold(offer.head);
     const { toNodeId } = this.#mesh.helloTo(peerId);
     const outcome = await transfer.run((events) => transport.dialCopy(address, events, toNodeId));
-    this.#shelf.release(offer.head);
+    this.#cache.release(offer.head);
     if (this.#transfers.get(peerId) === transfer) this.#transfers.delete(peerId);
     this.#note(peerId, offer.head, transfer, outcome);
     return outcome;
   }
 
   /** The copy that is being sent to a peer. */
-  underWay(peerId: number): CopyUnderWay | undefined {
+  underWay(peerId: number): SnapshotInFlight | undefined {
     const transfer = this.#transfers.get(peerId);
     if (transfer === undefined) return undefined;
     return { index: transfer.head.index, bytesLeft: transfer.bytesLeft };
@@ -99,7 +99,7 @@ export class CopySender {
     for (const transfer of this.#transfers.values()) transfer.abandon("the node stops");
   }
 
-  #note(peer: number, head: CopyHead, transfer: Transfer, outcome: CopyOutcome): void {
+  #note(peer: number, head: CopyHead, transfer: Transfer, outcome: SnapshotOutcome): void {
     const { logger } = this.#ports;
     const fields = { peer, index: head.index, bytes: head.bytes, from: transfer.resumedFrom };
     if (transfer.resumedFrom > 0) this.resumed += 1;
@@ -110,11 +110,11 @@ export class CopySender {
     }
     logger.warn({ ...fields, detail: outcome.detail }, "sending a copy broke off");
     // Perhaps it was damaged on this disk after it was verified: nobody else gets it.
-    if (outcome.isCorrupt) this.#shelf.drop(head);
+    if (outcome.isCorrupt) this.#cache.drop(head);
   }
 }
 
-function failed(detail: string, isCorrupt = false): CopyOutcome {
+function failed(detail: string, isCorrupt = false): SnapshotOutcome {
   return { kind: "failed", detail, isCorrupt };
 }
 
@@ -124,14 +124,14 @@ class Transfer {
   /** Where the receiver asked it to begin. */
   resumedFrom = 0;
   readonly #peerId: number;
-  readonly #offer: CopyOffer;
+  readonly #offer: SnapshotOffer;
   readonly #mesh: PeerMesh;
   readonly #clock: Clock;
   readonly #chatStore: ChatStore;
   /** Resolves when so many bytes may go. */
   readonly #take: (bytes: number) => Promise<void>;
   readonly #chunkBytes: number;
-  readonly #end = Promise.withResolvers<CopyOutcome>();
+  readonly #end = Promise.withResolvers<SnapshotOutcome>();
   #link: OutgoingLink | undefined;
   #silence: Timer | undefined;
   #hasEnded = false;
@@ -142,7 +142,7 @@ class Transfer {
 
   constructor(
     peerId: number,
-    offer: CopyOffer,
+    offer: SnapshotOffer,
     mesh: PeerMesh,
     clock: Clock,
     chatStore: ChatStore,
@@ -166,7 +166,7 @@ class Transfer {
     return this.head.bytes - Math.max(0, this.#received);
   }
 
-  run(dial: Dial): Promise<CopyOutcome> {
+  run(dial: Dial): Promise<SnapshotOutcome> {
     this.#heard();
     this.#link = dial({
       onOpen: () => this.#write(encodeHelloFrame(this.#mesh.helloTo(this.#peerId))),
@@ -279,7 +279,7 @@ class Transfer {
     });
   }
 
-  #finish(outcome: CopyOutcome): void {
+  #finish(outcome: SnapshotOutcome): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#silence?.cancel();

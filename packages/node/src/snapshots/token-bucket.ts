@@ -10,7 +10,7 @@ interface Waiting {
   readonly go: () => void;
 }
 
-export class Pace {
+export class TokenBucket {
   readonly #clock: Clock;
   readonly #bytesPerMs: number;
   readonly #burstMs: number;

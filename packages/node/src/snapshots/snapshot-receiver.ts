@@ -15,11 +15,11 @@ import type { Clock, IncomingLink, IncomingLinkEvents, Logger, Timer } from "../
 import {
   COPY_CHUNK_BYTES_MAX,
   COPY_FRAME_BYTES_MAX,
-  type CopyOffer,
   encodeProgress,
   offerFromWire,
-} from "./copy-codec.ts";
-import type { CopyHead, CopyStore } from "./copy-ports.ts";
+  type SnapshotOffer,
+} from "./snapshot-codec.ts";
+import type { CopyHead, CopyStore } from "./snapshot-ports.ts";
 
 /** Links that have not said what they bring, and the one that has. */
 const LINKS_MAX = 16;
@@ -31,23 +31,23 @@ const WAITING_BYTES_MAX = 8 * COPY_CHUNK_BYTES_MAX;
 const VERIFYING_MS = 2_000;
 
 /** Who wants copies: the node as it runs, or while it has no chat state. */
-export interface CopyTaker {
+export interface SnapshotConsumer {
   /** Whether that peer leads, as far as this node knows. */
   leads(peerId: number): boolean;
   /** Why an offer is refused; undefined = it is welcome. */
-  refusal(peerId: number, offer: CopyOffer): Promise<ParleyError | undefined>;
+  refusal(peerId: number, offer: SnapshotOffer): Promise<ParleyError | undefined>;
   /** The copy is on disk, verified. Resolves once it is installed, or with false when it is of no use. */
-  install(offer: CopyOffer): Promise<boolean>;
+  install(offer: SnapshotOffer): Promise<boolean>;
 }
 
-export class CopyReceiver {
+export class SnapshotReceiver {
   readonly #copies: CopyStore;
   readonly #mesh: PeerMesh;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #links = new Set<Reception>();
   #current: Reception | undefined;
-  #taker: CopyTaker | undefined;
+  #taker: SnapshotConsumer | undefined;
   #closed = false;
   /** The copy of which it was said last that it can't be kept. */
   #complainedOf = "";
@@ -64,7 +64,7 @@ export class CopyReceiver {
   }
 
   /** From now on copies go to `taker`. */
-  serve(taker: CopyTaker | undefined): void {
+  serve(taker: SnapshotConsumer | undefined): void {
     this.#taker = taker;
   }
 
@@ -106,7 +106,7 @@ export class CopyReceiver {
   async #begin(
     reception: Reception,
     begin: CopyBegin,
-  ): Promise<CopyOffer & { readonly from: number }> {
+  ): Promise<SnapshotOffer & { readonly from: number }> {
     const offer = offerFromWire(begin, reception.peerId, this.#mesh.raftId);
     if (offer === undefined) throw new ParleyError("MALFORMED", "that is no copy of this protocol");
     const current = this.#current;
@@ -131,12 +131,12 @@ export class CopyReceiver {
     this.#logger.error({ index, detail }, "a copy could not be kept; this node goes on as it was");
   }
 
-  get #readyTaker(): CopyTaker {
+  get #readyTaker(): SnapshotConsumer {
     if (this.#taker !== undefined) return this.#taker;
     throw new ParleyError("NOT_READY", "the node is still starting");
   }
 
-  async #finish(reception: Reception, offer: CopyOffer): Promise<void> {
+  async #finish(reception: Reception, offer: SnapshotOffer): Promise<void> {
     const { head } = offer;
     try {
       await this.#copies.finish(head);
@@ -158,9 +158,9 @@ export class CopyReceiver {
 
 interface ReceptionEvents {
   greet(hello: PeerHello): PeerHello | ParleyError;
-  begin(reception: Reception, begin: CopyBegin): Promise<CopyOffer & { readonly from: number }>;
-  write(chunk: CopyChunk, offer: CopyOffer): Promise<void>;
-  finish(reception: Reception, offer: CopyOffer): Promise<void>;
+  begin(reception: Reception, begin: CopyBegin): Promise<SnapshotOffer & { readonly from: number }>;
+  write(chunk: CopyChunk, offer: SnapshotOffer): Promise<void>;
+  finish(reception: Reception, offer: SnapshotOffer): Promise<void>;
   ended(reception: Reception): void;
 }
 
@@ -169,7 +169,7 @@ interface ReceptionEvents {
  * To the same sender: what it had begun hangs, and it goes on with the copy that is partly here. And to the leader, because whoever
  * began may have lost the lead, or its life, long before that shows here, and a majority may be waiting for this node (P7).
  */
-function givesWay(current: Reception, next: Reception, taker: CopyTaker): boolean {
+function givesWay(current: Reception, next: Reception, taker: SnapshotConsumer): boolean {
   if (current.isFinishing) return false;
   if (current.peerId === next.peerId) return true;
   return taker.leads(next.peerId) && !taker.leads(current.peerId);
@@ -184,7 +184,7 @@ class Reception {
   readonly #events: ReceptionEvents;
   #silence: Timer | undefined;
   #hasBegun = false;
-  #offer: CopyOffer | undefined;
+  #offer: SnapshotOffer | undefined;
   #expected = 0;
   #written = 0;
   #work: Promise<void> = Promise.resolve();
@@ -257,7 +257,7 @@ class Reception {
     });
   }
 
-  #take(chunk: CopyChunk, offer: CopyOffer): void {
+  #take(chunk: CopyChunk, offer: SnapshotOffer): void {
     const { length } = chunk.data;
     const isNext = chunk.offset === this.#expected && length > 0 && length <= COPY_CHUNK_BYTES_MAX;
     const waiting = this.#expected - this.#written;
@@ -277,7 +277,7 @@ class Reception {
   }
 
   /** Part of the work that came before it: who waits for this one to settle waits for that too. */
-  async #finish(offer: CopyOffer): Promise<void> {
+  async #finish(offer: SnapshotOffer): Promise<void> {
     this.isFinishing = true;
     this.#silence?.cancel();
     this.#sayThatItVerifies();

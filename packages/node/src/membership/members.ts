@@ -22,7 +22,7 @@ interface Place {
 /** Members that are not in the table yet; a cluster adds one at a time (P11). */
 const MET_MAX = 16;
 
-export class Roster {
+export class Members {
   readonly #self: ServerRecord;
   #membership: Membership;
   /** By raft id: members of this cluster that introduced themselves before this node applied their addition. */

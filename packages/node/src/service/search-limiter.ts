@@ -3,7 +3,7 @@ import { LIMITS, ParleyError } from "@parley/protocol";
 
 const RETRY_AFTER_MS = 100;
 
-export class SearchTurns {
+export class SearchLimiter {
   readonly #underWay = new Map<number, number>();
 
   /** Begins one, or throws RATE_LIMITED. Returns how to end it. */

@@ -2,7 +2,7 @@
 import { CopyFrame } from "@parley/protocol";
 import { type ConfState, makeMessage } from "@parley/raft";
 import { expect, test } from "vitest";
-import { encodeBeginFrame, offerFromWire } from "./copy-codec.ts";
+import { encodeBeginFrame, offerFromWire } from "./snapshot-codec.ts";
 
 const CONF_STATE: ConfState = {
   voters: [1, 2, 3],

@@ -4,8 +4,8 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { DEFAULT_TUNING } from "../config.ts";
 import type { ChatStore, LogStore } from "../ports.ts";
 import { VirtualClock } from "../service/testing/virtual-clock.test.support.ts";
-import type { CopyHead } from "./copy-ports.ts";
-import { CopyShelf } from "./copy-shelf.ts";
+import { SnapshotCache } from "./snapshot-cache.ts";
+import type { CopyHead } from "./snapshot-ports.ts";
 
 const BYTES = 1_000_000;
 const TUNING = { ...DEFAULT_TUNING, copyIdleMs: 10_000, diskReserveBytes: 5_000_000 };
@@ -18,7 +18,7 @@ const MEMBERS = {
 };
 
 let clock: VirtualClock;
-let shelf: CopyShelf;
+let cache: SnapshotCache;
 /** What the disk has, by the ids of copies. */
 let onDisk: Set<string>;
 let log: { compactedIndex: number; applied: number; membership: typeof MEMBERS };
@@ -59,7 +59,7 @@ beforeEach(() => {
     ids += 1;
     return new Uint8Array(length).fill(ids);
   };
-  shelf = new CopyShelf(
+  cache = new SnapshotCache(
     {
       clock,
       random: { int: () => 0, bytes },
@@ -86,73 +86,73 @@ beforeEach(() => {
 /** A copy as of a later index than all before it. */
 async function takeNew(): Promise<CopyHead> {
   log.applied += 10;
-  return await shelf.take(log.applied);
+  return await cache.take(log.applied);
 }
 
 describe("how many there are", () => {
   test("one is shared by all for whom it is new enough", async () => {
-    const [one, other] = await Promise.all([shelf.take(50), shelf.take(100)]);
+    const [one, other] = await Promise.all([cache.take(50), cache.take(100)]);
     expect(other).toBe(one);
-    expect(shelf.usage).toMatchObject({ count: 1, bytes: BYTES });
-    expect(shelf.made).toBe(1);
+    expect(cache.usage).toMatchObject({ count: 1, bytes: BYTES });
+    expect(cache.made).toBe(1);
   });
 
   test("three at the most: those that nobody reads make room for a fourth", async () => {
     const read = await takeNew();
-    shelf.hold(read);
+    cache.hold(read);
     await takeNew();
     await takeNew();
     expect(onDisk.size).toBe(3);
     await takeNew();
     expect(onDisk.size).toBe(2);
     expect(onDisk.has(read.copyId)).toBe(true);
-    expect(shelf.usage).toMatchObject({ count: 2, bytes: 2 * BYTES });
+    expect(cache.usage).toMatchObject({ count: 2, bytes: 2 * BYTES });
   });
 
   test("while three are read there is no fourth, which is said, and none is tried for a while", async () => {
     const heads = [await takeNew(), await takeNew(), await takeNew()];
-    for (const head of heads) shelf.hold(head);
+    for (const head of heads) cache.hold(head);
     await expect(takeNew()).rejects.toThrow("too many copies are in use");
     expect(said.join()).toContain("too many copies are in use");
     expect(onDisk.size).toBe(3);
     // The core asks at every heartbeat.
     log.compactedIndex = log.applied;
-    expect(shelf.snapshot()).toBe("unavailable");
+    expect(cache.snapshot()).toBe("unavailable");
     await clock.advance(4_000);
     expect(said).toHaveLength(1);
-    for (const head of heads) shelf.release(head);
+    for (const head of heads) cache.release(head);
     await clock.advance(1_000);
-    expect(shelf.snapshot()).toBe("unavailable");
+    expect(cache.snapshot()).toBe("unavailable");
     await clock.advance(1);
     expect(ready).toBe(1);
-    expect(shelf.snapshot()).toMatchObject({ index: log.applied });
+    expect(cache.snapshot()).toMatchObject({ index: log.applied });
   });
 
   test("what nobody has used for a while goes, what is read stays however long that takes", async () => {
     const read = await takeNew();
-    shelf.hold(read);
+    cache.hold(read);
     await takeNew();
     await clock.advance(TUNING.copyIdleMs);
-    shelf.tidy();
+    cache.tidy();
     expect([...onDisk]).toEqual([read.copyId]);
     await clock.advance(100 * TUNING.copyIdleMs);
-    shelf.tidy();
+    cache.tidy();
     expect(onDisk.size).toBe(1);
-    shelf.release(read);
+    cache.release(read);
     await clock.advance(TUNING.copyIdleMs - 1);
-    shelf.tidy();
+    cache.tidy();
     expect(onDisk.size).toBe(1);
     await clock.advance(1);
-    shelf.tidy();
+    cache.tidy();
     expect(onDisk.size).toBe(0);
-    expect(shelf.usage).toEqual({ count: 0, bytes: 0, ageMs: 0 });
+    expect(cache.usage).toEqual({ count: 0, bytes: 0, ageMs: 0 });
   });
 });
 
 describe("a disk without room", () => {
   test("the reserve for the log is left alone: no copy is made, which is said", async () => {
     freeBytes = TUNING.diskReserveBytes + BYTES - 1;
-    await expect(shelf.take(1)).rejects.toMatchObject({
+    await expect(cache.take(1)).rejects.toMatchObject({
       reason: "DISK_FULL",
       message: expect.stringMatching(
         /takes up to 1000000 bytes, but the disk has only .*make room/,
@@ -161,42 +161,42 @@ describe("a disk without room", () => {
     expect(onDisk.size).toBe(0);
     expect(said.join()).toContain("it will be tried again");
     freeBytes += 1;
-    expect((await shelf.take(1)).index).toBe(log.applied);
+    expect((await cache.take(1)).index).toBe(log.applied);
   });
 
   test("a disk that fills up meanwhile leaves none, and the log is not kept for it", async () => {
     failure = new Error("database or disk is full");
-    await expect(shelf.take(1)).rejects.toThrow("full");
-    expect(shelf.usage.count).toBe(0);
-    expect(shelf.neededFrom).toBe(Number.POSITIVE_INFINITY);
+    await expect(cache.take(1)).rejects.toThrow("full");
+    expect(cache.usage.count).toBe(0);
+    expect(cache.neededFrom).toBe(Number.POSITIVE_INFINITY);
   });
 });
 
 describe("which one is given out", () => {
   test("none that the log does not continue, none without a member, none that is old", async () => {
     const first = await takeNew();
-    expect(shelf.snapshot()).toMatchObject({ index: first.index });
+    expect(cache.snapshot()).toMatchObject({ index: first.index });
     log.compactedIndex = first.index + 1;
-    expect(shelf.snapshot()).toBe("unavailable");
+    expect(cache.snapshot()).toBe("unavailable");
     log.compactedIndex = 0;
     log.membership = { ...MEMBERS, voters: [1, 2, 3, 4] };
-    expect((await shelf.take(first.index)).copyId).not.toBe(first.copyId);
+    expect((await cache.take(first.index)).copyId).not.toBe(first.copyId);
     await clock.advance(10 * 60_000 + 1);
     log.applied += 10;
-    expect((await shelf.take(first.index)).index).toBe(log.applied);
+    expect((await cache.take(first.index)).index).toBe(log.applied);
   });
 
   test("the log is kept for whoever reads one, or has just got it, and for the one that is being made", async () => {
     const head = await takeNew();
-    expect(shelf.neededFrom).toBe(head.index + 1);
+    expect(cache.neededFrom).toBe(head.index + 1);
     await clock.advance(TUNING.copyIdleMs);
-    expect(shelf.neededFrom).toBe(Number.POSITIVE_INFINITY);
-    shelf.hold(head);
-    expect(shelf.neededFrom).toBe(head.index + 1);
-    shelf.drop(head);
-    expect(shelf.neededFrom).toBe(Number.POSITIVE_INFINITY);
+    expect(cache.neededFrom).toBe(Number.POSITIVE_INFINITY);
+    cache.hold(head);
+    expect(cache.neededFrom).toBe(head.index + 1);
+    cache.drop(head);
+    expect(cache.neededFrom).toBe(Number.POSITIVE_INFINITY);
     const making = takeNew();
-    expect(shelf.neededFrom).toBe(log.applied + 1);
+    expect(cache.neededFrom).toBe(log.applied + 1);
     await making;
   });
 });

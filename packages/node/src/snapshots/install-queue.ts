@@ -1,7 +1,7 @@
 // The order around an install: the core accepts a snapshot at one moment, the copy takes the place of
 // the chat file at a later one, and what the core writes in between has to wait for it.
 import type { Message, Snapshot } from "@parley/raft";
-import type { CopyHead } from "./copy-ports.ts";
+import type { CopyHead } from "./snapshot-ports.ts";
 
 /** An accepted snapshot, and the copy of the chat file that it came with. */
 export interface Install {

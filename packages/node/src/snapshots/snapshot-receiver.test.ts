@@ -8,9 +8,9 @@ import {
 import { afterEach, expect, test, vi } from "vitest";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { IncomingLinkEvents } from "../ports.ts";
-import { encodeBeginFrame, encodeHelloFrame } from "./copy-codec.ts";
-import type { CopyHead, CopyStore } from "./copy-ports.ts";
-import { CopyReceiver, type CopyTaker } from "./copy-receiver.ts";
+import { encodeBeginFrame, encodeHelloFrame } from "./snapshot-codec.ts";
+import type { CopyHead, CopyStore } from "./snapshot-ports.ts";
+import { type SnapshotConsumer, SnapshotReceiver } from "./snapshot-receiver.ts";
 
 const SENDER = 1;
 const BYTES = new Uint8Array(64);
@@ -30,7 +30,7 @@ const HEAD: CopyHead = {
   stateHash: "hash",
 };
 
-let receiver: CopyReceiver;
+let receiver: SnapshotReceiver;
 afterEach(() => receiver.close());
 
 /** A store and a taker that say what they are asked, and wait where they are told to. */
@@ -51,7 +51,7 @@ function world() {
     },
     discard: async () => {},
   };
-  const taker: CopyTaker = {
+  const taker: SnapshotConsumer = {
     leads: () => true,
     refusal: async () => undefined,
     install: async () => {
@@ -66,7 +66,7 @@ function world() {
     wallMs: () => 0,
   };
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
-  receiver = new CopyReceiver(copies as CopyStore, mesh, { clock, logger });
+  receiver = new SnapshotReceiver(copies as CopyStore, mesh, { clock, logger });
   receiver.serve(taker);
   return { asked, written, installed };
 }

@@ -1,19 +1,19 @@
 import { expect, test, vi } from "vitest";
+import { FlushScheduler, PAUSE_MS_MAX } from "./flush-scheduler.ts";
 import { VirtualClock } from "./testing/virtual-clock.test.support.ts";
-import { PAUSE_MS_MAX, Turn } from "./turn.ts";
 
 test.each([
   { listeners: 3, atOnce: 10, inAll: 10 },
   { listeners: 1_000, atOnce: 1, inAll: 2 },
 ])("ten quick events take $inAll frames to each of $listeners; no reply waits", async (row) => {
   const clock = new VirtualClock();
-  const turn = new Turn(clock);
+  const flushScheduler = new FlushScheduler(clock);
   const writer = { flush: vi.fn() };
   const flush = vi.fn();
   const listeners = Array.from({ length: row.listeners }, () => ({ flush }));
   for (let event = 0; event < 10; event += 1) {
-    turn.add(writer);
-    for (const listener of listeners) turn.gather(listener);
+    flushScheduler.add(writer);
+    for (const listener of listeners) flushScheduler.gather(listener);
     await clock.advance(1);
   }
   expect(writer.flush).toHaveBeenCalledTimes(10);

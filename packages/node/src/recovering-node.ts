@@ -7,26 +7,26 @@
 import { CopyRequest, type LogReach, ParleyError, type PeerFrame } from "@parley/protocol";
 import type { Message } from "@parley/raft";
 import type { NodeTuning } from "./config.ts";
-import type { CopyOffer } from "./copies/copy-codec.ts";
-import { roomFor } from "./copies/copy-exchange.ts";
-import type { CopyTaker } from "./copies/copy-receiver.ts";
-import type { Roster } from "./membership/roster.ts";
+import type { Members } from "./membership/members.ts";
 import { headOfWitnessSnapshot } from "./membership/witness-snapshot.ts";
 import type { PeerMesh } from "./peers/peer-mesh.ts";
 import { encodeMessage, messageFromWire } from "./peers/raft-codec.ts";
 import type { CopyHead, InstalledCopy, NodePorts, Timer } from "./ports.ts";
 import { Driver } from "./replication/driver.ts";
 import type { LogCache } from "./replication/log-cache.ts";
+import type { SnapshotOffer } from "./snapshots/snapshot-codec.ts";
+import { roomFor } from "./snapshots/snapshot-exchange.ts";
+import type { SnapshotConsumer } from "./snapshots/snapshot-receiver.ts";
 
 /** A peer that was asked has so long to begin; then another one is asked. */
 const ASK_MS = 5_000;
 const QUIET_POLL_MS = 5;
 
-export class StatelessNode implements CopyTaker {
+export class RecoveringNode implements SnapshotConsumer {
   readonly #isWitness: boolean;
   readonly #tuning: NodeTuning;
   readonly #ports: NodePorts;
-  readonly #roster: Roster;
+  readonly #members: Members;
   readonly #mesh: PeerMesh;
   readonly #cache: LogCache;
   readonly #driver: Driver;
@@ -41,7 +41,7 @@ export class StatelessNode implements CopyTaker {
     isWitness: boolean,
     tuning: NodeTuning,
     ports: NodePorts,
-    roster: Roster,
+    members: Members,
     mesh: PeerMesh,
     cache: LogCache,
     commit: number,
@@ -50,13 +50,13 @@ export class StatelessNode implements CopyTaker {
     this.#isWitness = isWitness;
     this.#tuning = tuning;
     this.#ports = ports;
-    this.#roster = roster;
+    this.#members = members;
     this.#mesh = mesh;
     this.#cache = cache;
     this.#fatal = fatal;
     const driverPorts = { ...ports, chatStore: undefined };
     this.#driver = new Driver(
-      roster.raftId,
+      members.raftId,
       commit,
       cache,
       tuning,
@@ -78,7 +78,7 @@ export class StatelessNode implements CopyTaker {
         onLeadershipChanged: () => {},
         onFatal: fatal,
       },
-      roster,
+      members,
     );
   }
 
@@ -92,7 +92,7 @@ export class StatelessNode implements CopyTaker {
         : "the chat file is lost and the log does not reach back far enough: fetching a copy from a peer; " +
             "until it is here this node votes, but serves nobody",
     );
-    this.#roster.onChanged(() => this.#connect());
+    this.#members.onChanged(() => this.#connect());
     this.#connect();
     this.#driver.start();
     this.#ask();
@@ -102,7 +102,7 @@ export class StatelessNode implements CopyTaker {
   #connect(): void {
     if (this.#driver.isStopped) return;
     // Its table of servers is an old one: it sends nobody away.
-    this.#mesh.connect(this.#roster.peers(), () => undefined);
+    this.#mesh.connect(this.#members.peers(), () => undefined);
   }
 
   halt(): void {
@@ -121,7 +121,7 @@ export class StatelessNode implements CopyTaker {
   receive(peerId: number, frame: PeerFrame): void {
     for (const wire of frame.messages) {
       const message = messageFromWire(wire);
-      const isOwn = message?.from === peerId && message.to === this.#roster.raftId;
+      const isOwn = message?.from === peerId && message.to === this.#members.raftId;
       if (message === undefined || !isOwn) continue;
       if (message.type !== "MsgSnap") this.#driver.step(message);
       else if (this.#isWitness) this.#takeMembership(message);
@@ -142,7 +142,10 @@ export class StatelessNode implements CopyTaker {
     return false;
   }
 
-  async refusal(_peerId: number, { head, message }: CopyOffer): Promise<ParleyError | undefined> {
+  async refusal(
+    _peerId: number,
+    { head, message }: SnapshotOffer,
+  ): Promise<ParleyError | undefined> {
     // Whatever becomes of the copy, a leader must know what this log has.
     if (message !== undefined) this.#driver.acknowledgeSnapshot(message);
     const { compactedIndex } = this.#cache;
@@ -158,7 +161,7 @@ export class StatelessNode implements CopyTaker {
   }
 
   /** Whoever sent it: the core is not told, it is made anew from what is on disk then. */
-  install({ head }: CopyOffer): Promise<boolean> {
+  install({ head }: SnapshotOffer): Promise<boolean> {
     return this.#install(head);
   }
 
@@ -182,7 +185,7 @@ export class StatelessNode implements CopyTaker {
       const { lead } = this.#driver.raft;
       const peers = [...this.#mesh.peerIds].filter(
         (id) =>
-          this.#mesh.isUp(id) && (this.#isWitness ? id === lead : !this.#roster.isWitness(id)),
+          this.#mesh.isUp(id) && (this.#isWitness ? id === lead : !this.#members.isWitness(id)),
       );
       // The leader has everything; if it can't help, the others may. A membership, the leader alone gives away.
       const first = peers.includes(lead) && this.#asked === 0 ? lead : undefined;

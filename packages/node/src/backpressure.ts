@@ -1,13 +1,13 @@
 // Why a node takes no writes now: it is stopping or far behind, or the leader's disk or log is full.
 import { ParleyError } from "@parley/protocol";
 import type { DiskWatch } from "./disk-watch.ts";
-import type { Roster } from "./membership/roster.ts";
+import type { Members } from "./membership/members.ts";
 import type { ProgressWatch } from "./progress-watch.ts";
 import type { Driver } from "./replication/driver.ts";
 import type { LogCompaction } from "./replication/log-compaction.ts";
 
-export class WriteRefusals {
-  readonly #roster: Roster;
+export class Backpressure {
+  readonly #members: Members;
   readonly #driver: Driver;
   readonly #disk: DiskWatch;
   readonly #progress: ProgressWatch;
@@ -15,14 +15,14 @@ export class WriteRefusals {
   readonly #isStopping: () => boolean;
 
   constructor(
-    roster: Roster,
+    members: Members,
     driver: Driver,
     disk: DiskWatch,
     progress: ProgressWatch,
     compaction: LogCompaction,
     isStopping: () => boolean,
   ) {
-    this.#roster = roster;
+    this.#members = members;
     this.#driver = driver;
     this.#disk = disk;
     this.#progress = progress;
@@ -42,7 +42,7 @@ export class WriteRefusals {
   /** Of this leader's peers: theirs can wait for the next leader. */
   forPeers(): ParleyError | undefined {
     if (this.#isStopping()) return new ParleyError("NOT_LEADER", "this leader is stopping");
-    if (this.#roster.isWitness(this.#roster.raftId)) {
+    if (this.#members.isWitness(this.#members.raftId)) {
       return new ParleyError("NOT_LEADER", "a witness leads until a data node is up to date");
     }
     return this.#fullDisk() ?? this.#fullLog();
@@ -69,9 +69,9 @@ export class WriteRefusals {
     const { progress, config } = this.#driver.raft.status();
     const voters = [...new Set([...config.voters, ...config.votersOutgoing])];
     return voters
-      .filter((id) => !this.#roster.isWitness(id))
+      .filter((id) => !this.#members.isWitness(id))
       .filter((id) => (progress.get(id)?.match ?? 0) <= this.#driver.dataFloor)
-      .map((id) => this.#roster.nodeIdOf(id));
+      .map((id) => this.#members.nodeIdOf(id));
   }
 }
 

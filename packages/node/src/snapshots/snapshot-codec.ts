@@ -9,7 +9,7 @@ import {
 } from "@parley/protocol";
 import type { ConfState, Message } from "@parley/raft";
 import { confStateToWire, encodeMessage, messageFromWire } from "../peers/raft-codec.ts";
-import type { CopyHead } from "./copy-ports.ts";
+import type { CopyHead } from "./snapshot-ports.ts";
 
 /** Bytes of one chunk at the most. */
 export const COPY_CHUNK_BYTES_MAX = 256 * 1024;
@@ -23,7 +23,7 @@ const STATE_HASH_CHARS_MAX = 64;
 const NO_BYTES = new Uint8Array(0);
 
 /** What a sender offers: a copy, and what the receiver's core is to be told when it has it. */
-export interface CopyOffer {
+export interface SnapshotOffer {
   readonly head: CopyHead;
   /** Undefined: the receiver has asked for it, and its core knows nothing of it. */
   readonly message: Message | undefined;
@@ -33,7 +33,7 @@ export function encodeHelloFrame(hello: PeerHello): Uint8Array {
   return CopyFrame.encode({ hello, begin: undefined, chunk: undefined }).finish();
 }
 
-export function encodeBeginFrame({ head, message }: CopyOffer): Uint8Array {
+export function encodeBeginFrame({ head, message }: SnapshotOffer): Uint8Array {
   const begin = messageOf(CopyBegin, {
     copyId: head.copyId,
     snapshot: {
@@ -51,7 +51,11 @@ export function encodeBeginFrame({ head, message }: CopyOffer): Uint8Array {
 }
 
 /** The offer, or undefined for one that no version of this protocol makes. Never throws. */
-export function offerFromWire(begin: CopyBegin, from: number, to: number): CopyOffer | undefined {
+export function offerFromWire(
+  begin: CopyBegin,
+  from: number,
+  to: number,
+): SnapshotOffer | undefined {
   const { copyId, snapshot, bytes, sha256, stateHash } = begin;
   const confState = snapshot?.confState;
   if (snapshot === undefined || confState === undefined) return undefined;

@@ -6,7 +6,7 @@ import type { NodeTuning } from "../config.ts";
 import { uuidV4 } from "../ids.ts";
 import { holdsAll } from "../membership/membership.ts";
 import type { ChatStore, Clock, Logger, LogStore, Random } from "../ports.ts";
-import { type ChatFileDamaged, type CopyHead, isChatFileDamaged } from "./copy-ports.ts";
+import { type ChatFileDamaged, type CopyHead, isChatFileDamaged } from "./snapshot-ports.ts";
 
 /** Copies on disk at once; one more is not made before one of them has gone (P11). */
 const COPIES_MAX = 3;
@@ -15,7 +15,7 @@ const PAUSE_MS = 5_000;
 /** A copy older than this is not begun to be sent: what came since would have to follow it anyway. */
 const FRESH_MS_MAX = 10 * 60_000;
 
-interface ShelvedCopy {
+interface CachedSnapshot {
   readonly head: CopyHead;
   readonly madeMs: number;
   usedMs: number;
@@ -23,7 +23,7 @@ interface ShelvedCopy {
   readers: number;
 }
 
-export interface CopyShelfPorts {
+export interface SnapshotCachePorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logStore: LogStore;
@@ -31,7 +31,7 @@ export interface CopyShelfPorts {
   readonly logger: Logger;
 }
 
-export interface CopyUsage {
+export interface SnapshotUsage {
   readonly count: number;
   readonly bytes: number;
   /** Of the oldest one; 0 = there is none. */
@@ -45,7 +45,7 @@ export interface LogEnds {
   readonly membership: ConfState;
 }
 
-export interface CopyShelfEvents {
+export interface SnapshotCacheEvents {
   /** A copy that was "unavailable" is at hand. */
   onReady(): void;
   /** No copy can be made of this node's chat file. */
@@ -55,12 +55,12 @@ export interface CopyShelfEvents {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-export class CopyShelf {
-  readonly #ports: CopyShelfPorts;
+export class SnapshotCache {
+  readonly #ports: SnapshotCachePorts;
   readonly #tuning: NodeTuning;
   readonly #log: LogEnds;
-  readonly #events: CopyShelfEvents;
-  #copies: ShelvedCopy[] = [];
+  readonly #events: SnapshotCacheEvents;
+  #copies: CachedSnapshot[] = [];
   #making: Promise<CopyHead> | undefined;
   /** The log must continue what is being made. */
   #makingFrom = Number.POSITIVE_INFINITY;
@@ -68,14 +68,19 @@ export class CopyShelf {
   /** For metrics and coverage. */
   made = 0;
 
-  constructor(ports: CopyShelfPorts, tuning: NodeTuning, log: LogEnds, events: CopyShelfEvents) {
+  constructor(
+    ports: SnapshotCachePorts,
+    tuning: NodeTuning,
+    log: LogEnds,
+    events: SnapshotCacheEvents,
+  ) {
     this.#ports = ports;
     this.#tuning = tuning;
     this.#log = log;
     this.#events = events;
   }
 
-  get usage(): CopyUsage {
+  get usage(): SnapshotUsage {
     const now = this.#ports.clock.monotonicMs();
     let bytes = 0;
     for (const { head } of this.#copies) bytes += head.bytes;
@@ -158,7 +163,7 @@ export class CopyShelf {
     return this.#ports.clock.monotonicMs() < this.#pausedUntilMs;
   }
 
-  #usable(): ShelvedCopy | undefined {
+  #usable(): CachedSnapshot | undefined {
     const now = this.#ports.clock.monotonicMs();
     const newest = this.#copies.at(-1);
     if (newest === undefined || now - newest.madeMs > FRESH_MS_MAX) return undefined;
@@ -211,7 +216,7 @@ export class CopyShelf {
     );
   }
 
-  #remove(which: (copy: ShelvedCopy) => boolean): void {
+  #remove(which: (copy: CachedSnapshot) => boolean): void {
     const gone = this.#copies.filter(which);
     if (gone.length === 0) return;
     this.#copies = this.#copies.filter((copy) => !gone.includes(copy));

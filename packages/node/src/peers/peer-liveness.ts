@@ -4,7 +4,7 @@ import type { NodeReport } from "@parley/protocol";
 import type { ConfState } from "@parley/raft";
 import type { Clock } from "../ports.ts";
 
-export class Contacts {
+export class PeerLiveness {
   readonly #clock: Clock;
   readonly #freshMs: number;
   readonly #heardMs = new Map<number, number>();
