@@ -4,7 +4,7 @@
  * The number of the last message of the room that the member does not see; 0 = it sees all. Opening a room's history is one change of the room:
  * it is for everybody who had joined by then.
  */
-export function hiddenUpTo(
+export function historyFloor(
   room: { readonly historyOpenedRevision: number } | undefined,
   member: { readonly joinedRevision: number; readonly hiddenUpToSeq: number } | undefined,
 ): number {

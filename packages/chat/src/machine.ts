@@ -22,8 +22,8 @@ import { ChatState } from "./state.ts";
 import { STATE_VERSION, STATE_VERSION_FIRST } from "./state-version.ts";
 import { type ChatTime, dateShift, timeOf } from "./time.ts";
 import type {
-  AdmissionChange,
-  AdmissionSnapshot,
+  AccessChange,
+  AccessSnapshot,
   AppliedBatch,
   AppliedEntry,
   CommittedEntry,
@@ -315,10 +315,10 @@ export class ChatMachine {
   }
 
   /** The changes that lead an empty mirror to the state at the applied index. */
-  admissionSnapshot(): AdmissionSnapshot {
+  accessSnapshot(): AccessSnapshot {
     this.#assertUsable();
     const { stateVersion } = this.#state;
-    const changes: AdmissionChange[] = [
+    const changes: AccessChange[] = [
       { kind: "time", time: this.#state.time },
       { kind: "files", ...this.#state.files.use },
     ];

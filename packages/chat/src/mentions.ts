@@ -1,7 +1,7 @@
 // Whom a text mentions: `@name` an account, `@room` everybody in the room. Looked up once, where the message is proposed, because how
 // names are compared depends on Unicode's tables; who of them is in the room is decided by apply.
 import { LIMITS } from "@parley/protocol";
-import type { Admission } from "./admission.ts";
+import type { AccessCache } from "./access-cache.ts";
 import { FULL_CHAT_SINCE } from "./state-version.ts";
 import { normaliseUsername } from "./text.ts";
 
@@ -29,15 +29,15 @@ function* readings(word: string): Generator<string> {
 }
 
 /** Nobody while the state can't store mentions: then the text alone is sent. */
-export function mentionsIn(body: string, admission: Admission): Mentions {
-  if (admission.stateVersion < FULL_CHAT_SINCE || !body.includes("@")) return NONE;
+export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
+  if (accessCache.stateVersion < FULL_CHAT_SINCE || !body.includes("@")) return NONE;
   const mentionIds = new Set<number>();
   let mentionsRoom = false;
   let lookedUp = 0;
   for (const [, word = ""] of body.matchAll(MENTION)) {
     for (const reading of readings(word.slice(0, LIMITS.usernameBytesMax + 1))) {
       const key = normaliseUsername(reading);
-      const id = key === ROOM_WORD ? 0 : admission.accountByKey(key)?.accountId;
+      const id = key === ROOM_WORD ? 0 : accessCache.accountByKey(key)?.accountId;
       lookedUp += 1;
       if (id === 0) mentionsRoom = true;
       else if (id !== undefined && mentionIds.size < LIMITS.mentionsMax) mentionIds.add(id);

@@ -125,7 +125,7 @@ export interface MemberRow extends Tracked {
   writeForbiddenUntilMs: number;
   /** The revision that changed it last; 0 = none did. */
   writeForbiddenRevision: number;
-  /** The room's newest message when it entered, if it sees none of those; see hiddenUpTo. */
+  /** The room's newest message when it entered, if it sees none of those; see historyFloor. */
   hiddenUpToSeq: number;
   /** The first message that the account wants to read again; 0 = none. Set as the preferences are. */
   markedSeq: number;

@@ -3,11 +3,11 @@
 // "explicit checks" of apply: no constraint of SQLite is ever relied on to refuse anything.
 import { BlockList } from "@parley/protocol";
 import { CachedTable } from "./cached-table.ts";
+import { skeletonOf } from "./confusables.ts";
 import type { ChatDatabase } from "./database.ts";
 import { FileTable } from "./file-table.ts";
 import { FollowTable } from "./follow-table.ts";
 import { HashSum, RowHasher } from "./hash.ts";
-import { skeletonOf } from "./look-alikes.ts";
 import { MentionTable } from "./mention-table.ts";
 import type { FollowRow } from "./message-rows.ts";
 import { MessageTable } from "./message-table.ts";
@@ -192,7 +192,7 @@ export class ChatState {
   }
 
   /** Whether somebody has a username that looks like this one. */
-  hasLookAlike(username: string): boolean {
+  hasConfusable(username: string): boolean {
     return this.#skeletons.has(skeletonOf(username));
   }
 

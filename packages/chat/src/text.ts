@@ -3,7 +3,7 @@
 // give the same answer under every version of Unicode: apply uses them. `validate…` and `normalise…`
 // functions use Unicode tables, run once before a command is proposed, and their result travels in it.
 import { hasUnseen, LIMITS, ParleyError, type Subject, withoutUnseen } from "@parley/protocol";
-import { mixesLookAlikes, stacksMarks } from "./look-alikes.ts";
+import { mixesConfusables, stacksMarks } from "./confusables.ts";
 
 /** Bytes of the text in UTF-8. Unpaired surrogates count as three, as their replacement would. */
 export function utf8Length(text: string): number {
@@ -152,7 +152,7 @@ export function normaliseUsername(username: string): string {
 
 /** Refuses what could pass for another name. */
 function checkLook({ what }: Line, shown: string): void {
-  if (mixesLookAlikes(shown)) {
+  if (mixesConfusables(shown)) {
     const why = "mixes letters of alphabets that look alike";
     throw new ParleyError("INVALID_ARGUMENT", `${what} ${why}: each word needs to be of one.`, {
       subject: "look_alikes",

@@ -40,8 +40,8 @@ export type Outcome =
   /** An entry without a command (a new leader's no-op, a configuration change). */
   | { readonly kind: "empty" };
 
-/** What the tables for admission must follow. Applied in order, before the entry's deliveries. */
-export type AdmissionChange =
+/** What the access cache must follow. Applied in order, before the entry's deliveries. */
+export type AccessChange =
   | {
       readonly kind: "account";
       readonly accountId: number;
@@ -79,7 +79,7 @@ export type AdmissionChange =
       readonly role: RoomRole;
       /** The revision of joining: what a subscription shows of the room comes after it. */
       readonly joinedRevision: number;
-      /** The number of the last message from before, if it entered without seeing those; see `hiddenUpTo`. */
+      /** The number of the last message from before, if it entered without seeing those; see `historyFloor`. */
       readonly hiddenUpToSeq: number;
       /** An admin has forbidden it to write until then, milliseconds since the Unix epoch; 0 = none has. */
       readonly writeForbiddenUntilMs: number;
@@ -109,7 +109,7 @@ export interface AppliedEntry {
   readonly index: number;
   readonly term: number;
   readonly outcome: Outcome;
-  readonly changes: readonly AdmissionChange[];
+  readonly changes: readonly AccessChange[];
   readonly deliveries: readonly Delivery[];
 }
 
@@ -120,10 +120,10 @@ export interface AppliedBatch {
 }
 
 /** Where the tables start from: the changes that lead from nothing to the state at `appliedIndex`. */
-export interface AdmissionSnapshot {
+export interface AccessSnapshot {
   readonly appliedIndex: number;
   readonly appliedTerm: number;
-  readonly changes: readonly AdmissionChange[];
+  readonly changes: readonly AccessChange[];
 }
 
 /** A read, answered from one consistent state. Each answer says which revision it saw. */

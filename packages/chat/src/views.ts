@@ -24,7 +24,7 @@ import {
   ThreadSummary,
   varintField,
 } from "@parley/protocol";
-import { hiddenUpTo } from "./hidden.ts";
+import { historyFloor } from "./hidden.ts";
 import type { FollowRow, MessageRow } from "./message-rows.ts";
 import {
   type AccountRow,
@@ -107,7 +107,7 @@ export function roomView(
     muted: isMember && viewer.muted,
     markedSeq: isMember ? viewer.markedSeq : 0,
     ...writingView(isMember ? viewer : undefined),
-    hiddenUpToSeq: isMember ? hiddenUpTo(row, viewer) : 0,
+    hiddenUpToSeq: isMember ? historyFloor(row, viewer) : 0,
     historyOpen: row.historyOpen,
     historyOpenedRevision: row.historyOpenedRevision,
     peer: peer === undefined ? undefined : accountView(peer),

@@ -43,10 +43,10 @@ test("P10: where a set-up token is needed, nobody owns the instance without it",
   const command = (username: string, n: number, notOwner: boolean) =>
     registerCommand({ username, displayName: "", requestId: world.id() }, { ...made(n), notOwner });
   expect(world.reason(command("mallory", 900, true))).toBe("SETUP_TOKEN_REQUIRED");
-  expect(world.admission.hasOwner).toBe(false);
+  expect(world.accessCache.hasOwner).toBe(false);
   const first = RegisterResponse.decode(world.ok(command("anna", 901, false)));
   expect(first.account?.owner).toBe(true);
-  expect(world.admission.hasOwner).toBe(true);
+  expect(world.accessCache.hasOwner).toBe(true);
   const second = RegisterResponse.decode(world.ok(command("bob", 902, true)));
   expect(second.account?.owner).toBe(false);
 });
@@ -55,7 +55,7 @@ test("P10: when the owner has gone, the token is needed again", () => {
   const world = new World();
   const anna = world.register("anna");
   world.ok(deleteAccountCommand({ requestId: world.id() }, anna, anna.credentialsRevision));
-  expect(world.admission.hasOwner).toBe(false);
+  expect(world.accessCache.hasOwner).toBe(false);
   const late = registerCommand(
     { username: "mallory", displayName: "", requestId: world.id() },
     { ...made(903), notOwner: true },
@@ -79,19 +79,19 @@ test("usernames are unique after normalisation and case folding", () => {
 test("a session authenticates until its end, on every mirror", () => {
   const world = new World();
   const anna = world.register("anna");
-  const session = world.admission.session(anna.sessionId);
+  const session = world.accessCache.session(anna.sessionId);
   const hash = session?.tokenHash ?? "";
-  expect(world.admission.authenticate(hash)).toEqual({
+  expect(world.accessCache.authenticate(hash)).toEqual({
     accountId: anna.accountId,
     sessionId: anna.sessionId,
   });
   const phone = world.login(anna);
-  const phoneHash = world.admission.session(phone.sessionId)?.tokenHash ?? "";
+  const phoneHash = world.accessCache.session(phone.sessionId)?.tokenHash ?? "";
   world.ok(endSessionCommand({ requestId: world.id() }, anna, phone.sessionId));
-  expect(world.admission.authenticate(phoneHash)).toBeUndefined();
+  expect(world.accessCache.authenticate(phoneHash)).toBeUndefined();
   world.nowMs += TTL_MS;
   world.register("berta");
-  expect(world.admission.authenticate(hash)).toBeUndefined();
+  expect(world.accessCache.authenticate(hash)).toBeUndefined();
 });
 
 test("a command through an ended or expired session is refused when it is applied", () => {
@@ -120,11 +120,11 @@ test("P11: an account has at most 50 sessions; the oldest makes room", () => {
   const world = new World();
   const anna = world.register("anna");
   for (let i = 1; i < LIMITS.loginSessionsPerAccountMax; i++) world.login(anna);
-  expect(world.admission.session(anna.sessionId)).toBeDefined();
+  expect(world.accessCache.session(anna.sessionId)).toBeDefined();
   const newest = world.login(anna);
-  expect(world.admission.session(anna.sessionId)).toBeUndefined();
-  expect([...world.admission.sessionsOf(anna.accountId)]).toHaveLength(50);
-  expect(world.admission.session(newest.sessionId)).toBeDefined();
+  expect(world.accessCache.session(anna.sessionId)).toBeUndefined();
+  expect([...world.accessCache.sessionsOf(anna.accountId)]).toHaveLength(50);
+  expect(world.accessCache.session(newest.sessionId)).toBeDefined();
 });
 
 test("expired sessions are dropped at the next login", () => {
@@ -132,7 +132,7 @@ test("expired sessions are dropped at the next login", () => {
   const anna = world.register("anna");
   world.nowMs += TTL_MS + 1;
   world.login(anna);
-  expect([...world.admission.sessionsOf(anna.accountId)]).toHaveLength(1);
+  expect([...world.accessCache.sessionsOf(anna.accountId)]).toHaveLength(1);
 });
 
 test("changing the password ends every other session and invalidates logins under way", () => {
@@ -148,8 +148,8 @@ test("changing the password ends every other session and invalidates logins unde
     });
   world.ok(change(anna.credentialsRevision));
   const changedAt = world.revision;
-  expect([...world.admission.sessionsOf(anna.accountId)]).toEqual([desk.sessionId]);
-  expect(world.admission.session(phone.sessionId)).toBeUndefined();
+  expect([...world.accessCache.sessionsOf(anna.accountId)]).toEqual([desk.sessionId]);
+  expect(world.accessCache.session(phone.sessionId)).toBeUndefined();
   expect(world.read({ kind: "credentials", usernameKey: "anna" })).toMatchObject({
     passwordHash: "phc2",
     credentialsRevision: changedAt,
@@ -177,7 +177,7 @@ test("only the instance's owner resets passwords, and all the target's sessions 
   expect(world.reason(reset(bob, owner))).toBe("PERMISSION_DENIED");
   expect(world.reason(reset(bob, bob))).toBe("PERMISSION_DENIED");
   world.ok(reset(owner, bob));
-  expect([...world.admission.sessionsOf(bob.accountId)]).toEqual([]);
+  expect([...world.accessCache.sessionsOf(bob.accountId)]).toEqual([]);
   expect(world.reason(reset(owner, { ...bob, accountId: 999 }))).toBe("ACCOUNT_NOT_FOUND");
 });
 
@@ -215,13 +215,13 @@ test("a login moves last seen, and a send does so at most every five minutes", (
   );
   const response = login.outcome.kind === "ok" ? login.outcome.response : new Uint8Array(0);
   expect(LoginResponse.decode(response).account?.lastSeenMs).toBe(world.nowMs);
-  expect(world.admission.authenticate(hex(tokenHash(500)))).toBeDefined();
+  expect(world.accessCache.authenticate(hex(tokenHash(500)))).toBeDefined();
   world.nowMs += 60_000;
   world.send(anna, roomId, "soon");
-  expect(world.admission.account(anna.accountId)?.lastSeenMs).toBe(world.nowMs - 60_000);
+  expect(world.accessCache.account(anna.accountId)?.lastSeenMs).toBe(world.nowMs - 60_000);
   world.nowMs += 240_000;
   world.send(anna, roomId, "later");
-  expect(world.admission.account(anna.accountId)?.lastSeenMs).toBe(world.nowMs);
+  expect(world.accessCache.account(anna.accountId)?.lastSeenMs).toBe(world.nowMs);
 });
 
 test("deleting an account keeps its messages under another name and frees its own", () => {
@@ -240,9 +240,9 @@ test("deleting an account keeps its messages under another name and frees its ow
   expect(events.at(-1)?.event.event).toMatchObject({
     value: { username: "deleted account", displayName: "deleted account", deleted: true },
   });
-  expect([...world.admission.sessionsOf(bob.accountId)]).toEqual([]);
-  expect(world.admission.accountByKey("bob")).toBeUndefined();
-  expect(world.admission.isMember(roomId, bob.accountId)).toBe(false);
+  expect([...world.accessCache.sessionsOf(bob.accountId)]).toEqual([]);
+  expect(world.accessCache.accountByKey("bob")).toBeUndefined();
+  expect(world.accessCache.isMember(roomId, bob.accountId)).toBe(false);
   expect(world.reason(world.sendOf(owner, direct, "hello?"))).toBe("ACCOUNT_NOT_FOUND");
   const invite = inviteMemberCommand({ roomId, requestId: world.id() }, owner, bob.accountId);
   expect(world.reason(invite)).toBe("ACCOUNT_NOT_FOUND");
@@ -257,7 +257,7 @@ test("an owner's rooms pass to the longest-standing admin, else member, when it 
   const roomId = world.room(bob, "Bob's");
   world.ok(joinRoomCommand({ roomId, requestId: world.id() }, carol));
   world.ok(deleteAccountCommand({ requestId: world.id() }, bob, bob.credentialsRevision));
-  expect(world.admission.membership(roomId, carol.accountId)?.role).toBe(3);
+  expect(world.accessCache.membership(roomId, carol.accountId)?.role).toBe(3);
 });
 
 test("the instance's owner can go only as the last account; the next to register owns it", () => {
@@ -269,7 +269,7 @@ test("the instance's owner can go only as the last account; the next to register
   world.ok(goodbye(bob));
   world.ok(goodbye(owner));
   const next = world.register("next");
-  expect(world.admission.account(next.accountId)?.owner).toBe(true);
+  expect(world.accessCache.account(next.accountId)?.owner).toBe(true);
 });
 
 test("nobody gets a username that looks like another one, in letters of another alphabet", () => {
@@ -304,6 +304,6 @@ test("nobody gets a username that looks like another one, in letters of another 
   expect(reason("\u0441\u043e\u0440\u0435")).toBe("USERNAME_TAKEN");
   world.ok(deleteAccountCommand({ requestId: world.id() }, cope, cope.credentialsRevision));
   expect(reason("\u0441\u043e\u0440\u0435")).toBe("ok");
-  expect(world.admission.account(anna.accountId)?.username).toBe("anna");
+  expect(world.accessCache.account(anna.accountId)?.username).toBe("anna");
   expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
 });

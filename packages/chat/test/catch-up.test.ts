@@ -11,7 +11,7 @@ import {
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
-  Admission,
+  AccessCache,
   type AppliedEntry,
   deleteCommand,
   deleteRoomCommand,
@@ -245,13 +245,13 @@ class Subscriber {
 }
 
 /** What a live subscription of the account is sent for an entry. */
-function live(entry: AppliedEntry, admission: Admission, accountId: number): EventView[] {
+function live(entry: AppliedEntry, accessCache: AccessCache, accountId: number): EventView[] {
   return entry.deliveries
     .filter(({ audience }) => {
       if (audience.kind === "everyone") return true;
       if (audience.kind === "account") return audience.accountId === accountId;
       const isExcepted = audience.exceptAccountId === accountId;
-      return !isExcepted && admission.isMember(audience.roomId, accountId);
+      return !isExcepted && accessCache.isMember(audience.roomId, accountId);
     })
     .map(({ event }) => Event.decode(event));
 }
@@ -262,25 +262,25 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
     fc.property(arbitraryLog, fc.nat(), sizes, (commands, at, bytesMax) => {
       const db = new DatabaseSync(":memory:");
       const machine = ChatMachine.open(db);
-      const admission = new Admission();
+      const accessCache = new AccessCache();
       const splitAt = at % commands.length;
       const always = [1, 2, 3, 4].map((id) => new Subscriber(id));
       const resumed = [1, 2, 3, 4].map((id) => new Subscriber(id));
       for (const entry of machine.apply(asEntries(commands)).entries) {
-        admission.applyEntry(entry);
+        accessCache.applyEntry(entry);
         for (const subscriber of always) {
-          for (const event of live(entry, admission, subscriber.accountId)) subscriber.see(event);
+          for (const event of live(entry, accessCache, subscriber.accountId)) subscriber.see(event);
         }
         if (entry.index > splitAt) continue;
         for (const subscriber of resumed) {
-          for (const event of live(entry, admission, subscriber.accountId)) subscriber.see(event);
+          for (const event of live(entry, accessCache, subscriber.accountId)) subscriber.see(event);
         }
       }
       machine.commit();
       const reader = new ChatReader(db);
       for (const [i, subscriber] of resumed.entries()) {
         const { accountId } = subscriber;
-        if (admission.account(accountId)?.deleted !== false) continue;
+        if (accessCache.account(accountId)?.deleted !== false) continue;
         const events = catchUp(reader, accountId, splitAt, bytesMax);
         for (const event of events) subscriber.see(event);
         expect(subscriber.state()).toEqual(always[i]?.state());

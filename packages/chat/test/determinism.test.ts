@@ -2,7 +2,7 @@
 import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Admission, type AppliedEntry } from "../src/index.ts";
+import { AccessCache, type AppliedEntry } from "../src/index.ts";
 import { ChatMachine } from "../src/machine.ts";
 import { ChatReader } from "../src/read/reader.ts";
 import { arbitraryCuts, arbitraryLog, asEntries, cut, type LogEntry } from "./arbitrary-log.ts";
@@ -25,18 +25,18 @@ function applyAll(machine: ChatMachine, batches: readonly LogEntry[][]): Applied
 }
 
 /** What a mirror knows, in an order that does not depend on how it came to know it. */
-function mirrored(admission: Admission, ids: number): unknown {
+function mirrored(accessCache: AccessCache, ids: number): unknown {
   const known: unknown[] = [];
   for (let id = 1; id <= ids; id++) {
     known.push(
-      admission.account(id),
-      admission.session(id),
-      admission.room(id),
-      [...admission.roomsOf(id)].sort((x, y) => x - y),
-      [...admission.roomMembers(id)]
+      accessCache.account(id),
+      accessCache.session(id),
+      accessCache.room(id),
+      [...accessCache.roomsOf(id)].sort((x, y) => x - y),
+      [...accessCache.roomMembers(id)]
         .sort((x, y) => x - y)
-        .map((accountId) => admission.membership(id, accountId)),
-      [...admission.sessionsOf(id)].sort((x, y) => x - y),
+        .map((accountId) => accessCache.membership(id, accountId)),
+      [...accessCache.sessionsOf(id)].sort((x, y) => x - y),
     );
   }
   return known;
@@ -80,13 +80,13 @@ test("the mirror for admission follows the changes to where a snapshot leads", (
   fc.assert(
     fc.property(arbitraryLog, arbitraryCuts, (commands, cuts) => {
       const { machine } = fresh();
-      const following = new Admission();
-      following.load(machine.admissionSnapshot());
+      const following = new AccessCache();
+      following.load(machine.accessSnapshot());
       for (const entry of applyAll(machine, cut(asEntries(commands), cuts))) {
         following.applyEntry(entry);
       }
-      const loaded = new Admission();
-      loaded.load(machine.admissionSnapshot());
+      const loaded = new AccessCache();
+      loaded.load(machine.accessSnapshot());
       expect(following.appliedIndex).toBe(loaded.appliedIndex);
       expect(mirrored(following, commands.length)).toEqual(mirrored(loaded, commands.length));
     }),

@@ -124,7 +124,7 @@ test("rolling upgrade: an older program's file is opened, has the same hash, and
   world.ok(edit(anna, "two", 0));
   expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
   world.reopen();
-  expect(world.admission.stateVersion).toBe(STATE_VERSION);
+  expect(world.accessCache.stateVersion).toBe(STATE_VERSION);
 });
 
 test("a program that is too old for the state does not start, and says so", () => {

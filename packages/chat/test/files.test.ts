@@ -294,7 +294,7 @@ test("all files together have a bound, which the instance's owner sets", () => {
   const setting = (bytes: number, actor: Actor = anna) =>
     setFileQuotaCommand({ bytes, requestId: world.id() }, actor);
   const all = new Uint8Array(LIMITS.fileBytesMax);
-  expect(world.admission.fileUse).toEqual({ kind: "files", bytes: 0, quotaBytes: 2 ** 33 });
+  expect(world.accessCache.fileUse).toEqual({ kind: "files", bytes: 0, quotaBytes: 2 ** 33 });
   expect(world.reason(setting(2 ** 24, bob))).toBe("PERMISSION_DENIED");
   expect(() => setting(2 ** 20)).toThrow("8388608–1125899906842624 bytes");
   world.ok(setting(2 ** 24));
@@ -305,7 +305,10 @@ test("all files together have a bound, which the instance's owner sets", () => {
     error: { reason: "LIMIT_REACHED", subject: "all_files", limit: 2 ** 24 },
   });
   world.reopen();
-  expect(world.admission.fileUse).toMatchObject({ bytes: CHUNK + all.length, quotaBytes: 2 ** 24 });
+  expect(world.accessCache.fileUse).toMatchObject({
+    bytes: CHUNK + all.length,
+    quotaBytes: 2 ** 24,
+  });
   expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
   world.ok(setting(2 ** 25));
   expect(world.reason(part(anna, "larger", all, 0, 1))).toBe("ok");

@@ -23,7 +23,7 @@ import {
   type Actor,
   deleteCommand,
   editCommand,
-  hiddenUpTo,
+  historyFloor,
   inviteMemberCommand,
   joinRoomCommand,
   leaveRoomCommand,
@@ -275,7 +275,10 @@ test("what becomes of messages of before is told to those who see them", () => {
     const { to } = seen(applied)[0] ?? {};
     if (to?.kind !== "room") throw new Error("it is told to nobody in the room");
     const floor = (actor: Actor) =>
-      hiddenUpTo(world.admission.room(roomId), world.admission.membership(roomId, actor.accountId));
+      historyFloor(
+        world.accessCache.room(roomId),
+        world.accessCache.membership(roomId, actor.accountId),
+      );
     return { ofSeq: to.ofSeq, anna: to.ofSeq > floor(anna), bob: to.ofSeq > floor(bob) };
   });
   expect(told.map(({ ofSeq }) => ofSeq)).toEqual([1, 2, 2, 3]);
@@ -325,11 +328,17 @@ test("an owner opens it, to those who are in it too; closing it again is for tho
   expect(reached(world, dave, roomId, fileId)).toEqual(NOTHING);
   // The mirror and the tables say the same.
   expect(
-    hiddenUpTo(world.admission.room(roomId), world.admission.membership(roomId, dave.accountId)),
+    historyFloor(
+      world.accessCache.room(roomId),
+      world.accessCache.membership(roomId, dave.accountId),
+    ),
   ).toBe(3);
   world.reopen();
   expect(
-    hiddenUpTo(world.admission.room(roomId), world.admission.membership(roomId, dave.accountId)),
+    historyFloor(
+      world.accessCache.room(roomId),
+      world.accessCache.membership(roomId, dave.accountId),
+    ),
   ).toBe(3);
 });
 

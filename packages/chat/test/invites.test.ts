@@ -105,7 +105,7 @@ test("an invite lets somebody register where that takes one, and into its room",
   const hash = house.invite(house.anna, house.secret);
   const reply = RegisterResponse.decode(house.ok(house.coming("carol", hash)));
   expect(reply.room).toMatchObject({ id: house.secret, memberCount: 2, name: "Secret" });
-  expect(house.admission.isMember(house.secret, reply.account?.id ?? 0)).toBe(true);
+  expect(house.accessCache.isMember(house.secret, reply.account?.id ?? 0)).toBe(true);
   // To the instance alone.
   const open = house.invite(house.anna, 0);
   const second = RegisterResponse.decode(house.ok(house.coming("dave", open)));

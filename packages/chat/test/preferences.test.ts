@@ -188,7 +188,7 @@ test("in a small room the others learn how far one has read; who hides it learns
   expect(world.events(show(bob, false))).toMatchObject([
     { to: { kind: "everyone" }, event: { event: { value: { readsHidden: true } } } },
   ]);
-  expect(world.admission.account(bob.accountId)?.readsHidden).toBe(true);
+  expect(world.accessCache.account(bob.accountId)?.readsHidden).toBe(true);
   expect(world.events(show(bob, false))).toEqual([]);
   expect([readBy(anna, bob), readBy(bob, anna), readBy(bob, bob)]).toEqual([0, 0, 2]);
   expect(markRead(bob, 3).changes).toEqual([]);

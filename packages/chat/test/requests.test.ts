@@ -145,7 +145,7 @@ test("P2: a retried login makes no second session", () => {
     });
   expect(LoginResponse.decode(world.ok(login(800))).tokenExpiresAtMs).toBe(world.nowMs + TTL_MS);
   expect(LoginResponse.decode(world.ok(login(801))).tokenExpiresAtMs).toBe(0);
-  expect([...world.admission.sessionsOf(anna.accountId)]).toHaveLength(2);
+  expect([...world.accessCache.sessionsOf(anna.accountId)]).toHaveLength(2);
 });
 
 test("P2: retries of what ended the session or the account still get the first result", () => {
@@ -175,5 +175,5 @@ test("nothing secret is remembered or left in the file after it is gone", () => 
   for (const { response } of rows) {
     expect(Buffer.from(response).toString("latin1")).not.toContain("phc");
   }
-  expect(world.admission.session(owner.sessionId)).toBeDefined();
+  expect(world.accessCache.session(owner.sessionId)).toBeDefined();
 });

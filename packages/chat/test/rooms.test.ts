@@ -192,7 +192,7 @@ test("an owner who leaves hands on: to an admin before a member, the longest-sta
   const roomId = world.room(anna, "General");
   for (const actor of [bob, carol, dave]) world.ok(joinOf(world, actor, roomId));
   world.ok(roleOf(world, anna, roomId, carol, 2));
-  const role = (actor: Actor) => world.admission.membership(roomId, actor.accountId)?.role;
+  const role = (actor: Actor) => world.accessCache.membership(roomId, actor.accountId)?.role;
   world.ok(leaveOf(world, anna, roomId));
   expect([role(bob), role(carol), role(dave)]).toEqual([1, 3, 1]);
   world.ok(leaveOf(world, carol, roomId));
@@ -204,10 +204,10 @@ test("an empty private room is gone; an empty public one waits for its next owne
   const [open, secret] = [world.room(anna, "Open"), world.room(anna, "Secret", 2)];
   world.ok(leaveOf(world, anna, open));
   world.ok(leaveOf(world, anna, secret));
-  expect(world.admission.room(secret)?.deleted).toBe(true);
+  expect(world.accessCache.room(secret)?.deleted).toBe(true);
   expect(world.reason(joinOf(world, bob, secret))).toBe("ROOM_NOT_FOUND");
   world.ok(joinOf(world, bob, open));
-  expect(world.admission.membership(open, bob.accountId)?.role).toBe(3);
+  expect(world.accessCache.membership(open, bob.accountId)?.role).toBe(3);
 });
 
 test("admins and owners change a room; empty fields stay; all members are told", () => {
@@ -232,7 +232,7 @@ test("admins and owners change a room; empty fields stay; all members are told",
       event: { event: { $case: "roomChanged", value: { visibility: 2, role: 0, readSeq: 0 } } },
     },
   ]);
-  expect(world.admission.room(roomId)?.visibility).toBe(2);
+  expect(world.accessCache.room(roomId)?.visibility).toBe(2);
 });
 
 test("only an owner deletes a room, and each member is told", () => {
@@ -247,7 +247,7 @@ test("only an owner deletes a room, and each member is told", () => {
     { kind: "account", accountId: bob.accountId, roomId: 0 },
   ]);
   expect(events[0]?.event.event).toMatchObject({ $case: "roomRemoved", value: { reason: 4 } });
-  expect([...world.admission.roomMembers(roomId)]).toEqual([]);
+  expect([...world.accessCache.roomMembers(roomId)]).toEqual([]);
   expect(world.reason(world.sendOf(anna, roomId, "x"))).toBe("ROOM_NOT_FOUND");
 });
 

@@ -89,12 +89,12 @@ test("a chat that the released program left struck heals, too", () => {
     writeFileSync(path, gunzipSync(packed));
     const world = new World(path);
     world.nowMs = Date.parse("2026-12-21T00:00:00Z");
-    const ann = world.admission.accountByKey("ann");
+    const ann = world.accessCache.accountByKey("ann");
     const accountId = ann?.accountId ?? 0;
     const account = { accountId, sessionId: 0, credentialsRevision: ann?.credentialsRevision ?? 0 };
     expect(() => world.login(account)).toThrow("too old");
     world.upgrade();
-    const [roomId = 0] = world.admission.roomsOf(accountId);
+    const [roomId = 0] = world.accessCache.roomsOf(accountId);
     const sent = world.send(world.login(account), roomId, "well again");
     expect(sent).toMatchObject({ seq: 4, sentAtMs: world.nowMs });
     world.db.close();

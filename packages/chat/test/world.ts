@@ -2,8 +2,8 @@
 import { DatabaseSync } from "node:sqlite";
 import { Command, Event, type Message, ParleyError, SendResponse } from "@parley/protocol";
 import {
+  AccessCache,
   type Actor,
-  Admission,
   type AppliedEntry,
   type ChatQuery,
   createRoomCommand,
@@ -45,7 +45,7 @@ export interface SeenEvent {
 export class World {
   readonly db: DatabaseSync;
   machine: ChatMachine;
-  readonly admission = new Admission();
+  readonly accessCache = new AccessCache();
   readonly log: { index: number; term: number; command: Uint8Array }[] = [];
   nowMs = START_MS;
   #next = 0;
@@ -53,7 +53,7 @@ export class World {
   constructor(path = ":memory:") {
     this.db = new DatabaseSync(path);
     this.machine = ChatMachine.open(this.db);
-    this.admission.load(this.machine.admissionSnapshot());
+    this.accessCache.load(this.machine.accessSnapshot());
   }
 
   get revision(): number {
@@ -79,7 +79,7 @@ export class World {
     this.machine.commit();
     const applied = batch.entries[0];
     if (applied === undefined) throw new Error("nothing was applied");
-    this.admission.applyEntry(applied);
+    this.accessCache.applyEntry(applied);
     return applied;
   }
 
@@ -137,7 +137,7 @@ export class World {
 
   reopen(): void {
     this.machine = ChatMachine.open(this.db);
-    this.admission.load(this.machine.admissionSnapshot());
+    this.accessCache.load(this.machine.accessSnapshot());
   }
 
   /** All servers have been upgraded: what came with newer state versions may be done. */
@@ -163,7 +163,7 @@ export class World {
     return sendCommand(
       { roomId, body, ...parts, ...more },
       actor,
-      mentionsIn(body, this.admission),
+      mentionsIn(body, this.accessCache),
     );
   }
 

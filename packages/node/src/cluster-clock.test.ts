@@ -1,5 +1,5 @@
 // What the servers' clocks say together, whatever one of them says.
-import type { Admission } from "@parley/chat";
+import type { AccessCache } from "@parley/chat";
 import { expect, test } from "vitest";
 import { ClusterClock, timeLeap } from "./cluster-clock.ts";
 import type { Members } from "./membership/members.ts";
@@ -26,7 +26,7 @@ function clockAmong(...wrongByMs: readonly (number | undefined)[]) {
   const time = { dateMs: NOW_MS - HOUR_MS, ageMs: 0 };
   const clock = new ClusterClock(machine, members as unknown as Members, liveness, {
     time,
-  } as Admission);
+  } as AccessCache);
   return { clock, pass: (ms: number) => (passedMs += ms) };
 }
 

@@ -1,6 +1,6 @@
 // What the servers' clocks say together. Any one of them may be years off, so a node believes none, its own neither: what it stamps
 // commands with, and tells clients, is the median of the voters'.
-import type { Admission, ChatTime } from "@parley/chat";
+import type { AccessCache, ChatTime } from "@parley/chat";
 import type { Members } from "./membership/members.ts";
 import type { PeerLiveness } from "./peers/peer-liveness.ts";
 import type { Clock, Timer } from "./ports.ts";
@@ -16,14 +16,14 @@ export class ClusterClock implements Clock {
   readonly #own: Clock;
   readonly #members: Members;
   readonly #liveness: PeerLiveness;
-  readonly #admission: Admission;
+  readonly #accessCache: AccessCache;
 
   /** `own`: this machine's. */
-  constructor(own: Clock, members: Members, liveness: PeerLiveness, admission: Admission) {
+  constructor(own: Clock, members: Members, liveness: PeerLiveness, accessCache: AccessCache) {
     this.#own = own;
     this.#members = members;
     this.#liveness = liveness;
-    this.#admission = admission;
+    this.#accessCache = accessCache;
   }
 
   monotonicMs(): number {
@@ -50,7 +50,7 @@ export class ClusterClock implements Clock {
     if (!Number.isInteger(middle)) return high;
     // Of two that disagree, the one that fits what the chat had so far.
     const low = said[middle - 1] ?? high;
-    const { dateMs } = this.#admission.time;
+    const { dateMs } = this.#accessCache.time;
     return Math.abs(high - dateMs) < Math.abs(low - dateMs) ? high : low;
   }
 

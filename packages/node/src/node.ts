@@ -2,7 +2,7 @@
 // links to its peers (peer-mesh.ts), drives the consensus core (driver.ts), puts writes into the log and
 // sees them applied (proposals.ts), and offers the chat service (service/) a replicated log
 // (replica.ts). running-node.ts puts those together.
-import { Admission } from "@parley/chat";
+import { AccessCache } from "@parley/chat";
 import { ParleyError, type PeerHello } from "@parley/protocol";
 import { type ConfState, EMPTY_CONF_STATE } from "@parley/raft";
 import type { NodeConfig } from "./config.ts";
@@ -152,7 +152,7 @@ export class Node {
     this.#config = configWith(this.#config, adoption.record.settings);
     const genesis = genesisMembership(adoption.record);
     const chat = await this.#ports.chatStore.open(genesis, log.compactedIndex);
-    const applied = chat.admission.appliedIndex;
+    const applied = chat.accessCache.appliedIndex;
     if (applied < log.compactedIndex) {
       const installed = await this.#fetchState(adoption, genesis, log);
       if (!this.#stopped) await this.#serve(adoption, genesis, installed.log, installed.chat);
@@ -223,14 +223,14 @@ export class Node {
     log: LogState,
     chat: ChatStoreState,
   ): Promise<void> {
-    const applied = chat.admission.appliedIndex;
+    const applied = chat.accessCache.appliedIndex;
     // A chat file from before the table of servers is of a cluster that never changed.
     const stored = chat.confState;
     const membership = stored === undefined || stored.nextRaftId === 0 ? genesis : stored;
     const cache = await this.#loadCache(log, membership, applied);
     if (this.#stopped) return;
-    const admission = new Admission();
-    admission.load(chat.admission);
+    const accessCache = new AccessCache();
+    accessCache.load(chat.accessCache);
     const asOf = Math.max(applied, chat.confStateIndex ?? 0);
     this.#members = new Members(self, membership, asOf, this.#places(genesis));
     if (this.#members.standing === "removed") throw removedBefore(record.clusterId, self.nodeId);
@@ -241,7 +241,7 @@ export class Node {
       this.#members,
       this.#mesh,
       cache,
-      admission,
+      accessCache,
       applied,
       (error) => this.#fatal(error),
     );

@@ -1,7 +1,7 @@
 // Everything the node needs from outside, as interfaces: the server wires real ones, the simulator
 // virtual ones, and the node cannot tell them apart.
 import type {
-  AdmissionSnapshot,
+  AccessSnapshot,
   AppliedBatch,
   ChatAnswer,
   ChatQuery,
@@ -157,7 +157,7 @@ export interface Membership extends ConfState {
 }
 
 export interface ChatStoreState {
-  readonly admission: AdmissionSnapshot;
+  readonly accessCache: AccessSnapshot;
   /** As of the applied index; undefined in a new file. */
   readonly confState: Membership | undefined;
   /** As of this index instead, where that is above the applied one: a witness's membership may be newer than its log. */

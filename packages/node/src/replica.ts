@@ -1,6 +1,6 @@
 // What the chat service sees of the replicated log: a place to put writes, a source of applied
 // entries, and the truth about how fresh this node is.
-import type { Admission, AppliedBatch, AppliedEntry } from "@parley/chat";
+import type { AccessCache, AppliedBatch, AppliedEntry } from "@parley/chat";
 import type {
   ClusterView,
   Command,
@@ -23,8 +23,8 @@ export interface Proposer extends ProposeOptions {
 }
 
 export interface Replica {
-  /** The tables for admission, always as of `appliedRevision`. */
-  readonly admission: Admission;
+  /** The access cache, always as of `appliedRevision`. */
+  readonly accessCache: AccessCache;
   /** What this node has applied and shown to its listeners. */
   readonly appliedRevision: number;
 
@@ -76,12 +76,12 @@ export type PresenceListener = (accountId: number) => void;
 export type TypingListener = (roomId: number, accountId: number) => void;
 
 export interface AppliedListener {
-  /** One entry; its admission changes have just been applied, later entries' have not. */
+  /** One entry; its access changes have just been applied, later entries' have not. */
   onEntry(entry: AppliedEntry): void;
   /** The whole batch has been handed out: flush what was gathered. */
   onBatchEnd(batch: AppliedBatch): void;
   /**
-   * A copy of the chat file was installed: the tables for admission are as of the copy, `appliedRevision` is about to
+   * A copy of the chat file was installed: the access cache is as of the copy, `appliedRevision` is about to
    * follow, and the entries between are not handed out.
    */
   onJump(): void;

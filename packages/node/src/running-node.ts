@@ -1,6 +1,6 @@
 // A node that belongs to a cluster: the replicated log at work, and what the chat service sees of it.
 import {
-  type Admission,
+  type AccessCache,
   type AppliedBatch,
   type AppliedEntry,
   raiseStateVersionCommand,
@@ -89,7 +89,7 @@ const REMOVED_GRACE_MS = 2_000;
 const PARTING_MS = 5_000;
 
 export class RunningNode implements Replica {
-  readonly admission: Admission;
+  readonly accessCache: AccessCache;
   readonly services: NodeServices;
   readonly #record: BootstrapRecord;
   readonly #ports: NodePorts;
@@ -144,7 +144,7 @@ export class RunningNode implements Replica {
     members: Members,
     mesh: PeerMesh,
     cache: LogCache,
-    admission: Admission,
+    accessCache: AccessCache,
     applied: number,
     fatal: (error: unknown) => void,
   ) {
@@ -153,7 +153,7 @@ export class RunningNode implements Replica {
     const freshMs = 2 * electionMs;
     this.#liveness = new PeerLiveness(machine.clock, freshMs);
     // From here on nobody sees the time of this machine alone.
-    const clock = new ClusterClock(machine.clock, members, this.#liveness, admission);
+    const clock = new ClusterClock(machine.clock, members, this.#liveness, accessCache);
     const ports: NodePorts = { ...machine, clock };
     const { random, chatStore } = ports;
     this.#clock = clock;
@@ -163,7 +163,7 @@ export class RunningNode implements Replica {
     this.#record = record;
     this.#members = members;
     this.#isWitness = members.isWitness(members.raftId);
-    this.admission = admission;
+    this.accessCache = accessCache;
     this.#applied = applied;
     this.#driver = new Driver(
       members.raftId,
@@ -193,7 +193,7 @@ export class RunningNode implements Replica {
       driver: this.#driver,
       mesh,
       clock,
-      admission,
+      accessCache,
       refusal: () => this.#backpressure.forPeers(),
     });
     this.#reads = new ReadRounds(
@@ -205,7 +205,7 @@ export class RunningNode implements Replica {
     this.#waiters = new AppliedWaiters(clock, tuning.pendingReadsMax, applied);
     this.#versions = new StateVersions(
       config.stateVersion ?? STATE_VERSION,
-      admission,
+      accessCache,
       members,
       this.#liveness,
       this.#driver,
@@ -220,7 +220,7 @@ export class RunningNode implements Replica {
       () => this.#applied,
       (peerId) => mesh.isUp(peerId),
       () => this.#storage.now,
-      { known: this.#versions.known, state: () => admission.stateVersion },
+      { known: this.#versions.known, state: () => accessCache.stateVersion },
       () => this.#priority,
       (peerId) => this.snapshots.sender.underWay(peerId),
     );
@@ -370,7 +370,7 @@ export class RunningNode implements Replica {
     // Whoever registers does so elsewhere.
     if (this.#isWitness) return undefined;
     const { setupTokenHash } = this.#record;
-    return setupTokenHash.length === 0 || this.admission.hasOwner ? undefined : setupTokenHash;
+    return setupTokenHash.length === 0 || this.accessCache.hasOwner ? undefined : setupTokenHash;
   }
 
   // ---- Replica ---------------------------------------------------------------------------------
@@ -473,8 +473,8 @@ export class RunningNode implements Replica {
       copiesInstalled: this.snapshots.installed,
       compactions: this.#compaction.truncations,
       diskStallMs: this.#driver.diskStallMs(),
-      sentFileBytes: this.admission.fileUse.bytes,
-      sentFileBytesMax: this.admission.fileUse.quotaBytes,
+      sentFileBytes: this.accessCache.fileUse.bytes,
+      sentFileBytesMax: this.accessCache.fileUse.quotaBytes,
       clockAheadMs: this.#clock.aheadMs(this.#members.raftId),
     };
   }
@@ -628,9 +628,9 @@ export class RunningNode implements Replica {
   #onApplied(batch: AppliedBatch): void {
     this.#choresDueMs = 0;
     this.#observer.invalidate();
-    const { time } = this.admission;
+    const { time } = this.accessCache;
     for (const entry of batch.entries) {
-      this.admission.applyEntry(entry);
+      this.accessCache.applyEntry(entry);
       this.#applied = entry.index;
       for (const listener of this.#listeners) listener.onEntry(entry);
       this.#proposals.onApplied(entry);
@@ -638,27 +638,27 @@ export class RunningNode implements Replica {
     this.#applied = batch.appliedIndex;
     this.#waiters.applied(batch.appliedIndex);
     for (const listener of this.#listeners) listener.onBatchEnd(batch);
-    const leap = timeLeap(time, this.admission.time);
+    const leap = timeLeap(time, this.accessCache.time);
     if (leap !== undefined) this.#ports.logger.warn({ event: "clock" }, leap);
   }
 
   /** The state jumped: whoever waited for something below it gets it from there. */
-  #onInstalled({ admission, confState, confStateIndex = 0 }: ChatStoreState): void {
+  #onInstalled({ accessCache, confState, confStateIndex = 0 }: ChatStoreState): void {
     this.#observer.invalidate();
-    const asOf = Math.max(admission.appliedIndex, confStateIndex);
+    const asOf = Math.max(accessCache.appliedIndex, confStateIndex);
     if (confState !== undefined) this.#members.replace(confState, asOf);
-    this.admission.load(admission);
+    this.accessCache.load(accessCache);
     if (confState !== undefined) this.#members.replace(confState, asOf);
     for (const listener of this.#listeners) listener.onJump();
-    this.#applied = admission.appliedIndex;
-    this.#proposals.onJump(admission.appliedIndex);
-    this.#waiters.applied(admission.appliedIndex);
+    this.#applied = accessCache.appliedIndex;
+    this.#proposals.onJump(accessCache.appliedIndex);
+    this.#waiters.applied(accessCache.appliedIndex);
   }
 
   /** The state has this version already, so the command does nothing but what every command does. */
   #sweep(): Promise<AppliedEntry> {
     const deadlineMs = this.#ports.clock.monotonicMs() + SWEEP_MS_MAX;
-    const command = raiseStateVersionCommand(this.admission.stateVersion);
+    const command = raiseStateVersionCommand(this.accessCache.stateVersion);
     return new Promise((onApplied, onFailed) => {
       this.propose(command, { deadlineMs, onApplied, onFailed });
     });

@@ -30,7 +30,8 @@ beforeEach(async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   cluster = new LocalCluster(3);
   for (const id of [1, 2, 3]) void cluster.start(id);
-  const isReady = (id: number) => (cluster.nodes.get(id)?.replica?.admission.stateVersion ?? 0) > 1;
+  const isReady = (id: number) =>
+    (cluster.nodes.get(id)?.replica?.accessCache.stateVersion ?? 0) > 1;
   while (![1, 2, 3].every(isReady)) await settle(50);
   leader = await cluster.leader();
 });

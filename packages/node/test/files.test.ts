@@ -40,7 +40,7 @@ test("a file is uploaded on followers and the leader in turn, survives its death
   const leader = await cluster.leader();
   // The state has files once the leader has heard of everybody's version.
   while (
-    [1, 2, 3].some((id) => (cluster.nodes.get(id)?.replica?.admission.stateVersion ?? 0) < 19)
+    [1, 2, 3].some((id) => (cluster.nodes.get(id)?.replica?.accessCache.stateVersion ?? 0) < 19)
   ) {
     await new Promise((resolve) => setTimeout(resolve, 10));
   }

@@ -3,7 +3,7 @@
  * thousands of small byte arrays, and cloning each costs more than applying it.
  */
 import type {
-  AdmissionChange,
+  AccessChange,
   AppliedBatch,
   AppliedEntry,
   Audience,
@@ -15,7 +15,7 @@ import type { ApplyRequest } from "@parley/node/ports";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import { encodeConfState } from "./conf-state-codec.ts";
 
-const NO_CHANGES: readonly AdmissionChange[] = [];
+const NO_CHANGES: readonly AccessChange[] = [];
 const EMPTY_OUTCOME: Outcome = { kind: "empty" };
 const EVERYONE: Audience = { kind: "everyone" };
 

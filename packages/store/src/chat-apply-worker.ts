@@ -187,7 +187,7 @@ function open(request: ApplyThreadRequest & { readonly kind: "open" }): OpenOutc
   // The first slice takes an older program's index out, seconds in a large chat: now, when nothing waits to be applied.
   if (file.engine.indexingDue) file.engine.indexSlice();
   commit();
-  const state = { admission: file.admissionSnapshot(), confState: file.confState() };
+  const state = { accessCache: file.accessSnapshot(), confState: file.confState() };
   return { kind: "opened", state, durableApplied: file.durableApplied };
 }
 

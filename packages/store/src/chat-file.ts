@@ -5,7 +5,7 @@
  */
 import { existsSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
-import type { AdmissionSnapshot, AppliedBatch, CommittedEntry } from "@parley/chat";
+import type { AccessSnapshot, AppliedBatch, CommittedEntry } from "@parley/chat";
 import type { Erasure, Membership } from "@parley/node/ports";
 import { decodeConfState, encodeConfState } from "./conf-state-codec.ts";
 import { StorageError } from "./errors.ts";
@@ -18,7 +18,7 @@ export interface ChatEngine {
   apply(entries: readonly CommittedEntry[], confState?: Uint8Array): AppliedBatch;
   /** Other connections see what was applied from now on. */
   commit(): void;
-  admissionSnapshot(): AdmissionSnapshot;
+  accessSnapshot(): AccessSnapshot;
   confState(): Uint8Array | undefined;
   stateHash(atIndex: number): { readonly appliedIndex: number; readonly hash: string } | undefined;
   recomputeHash(): string;
@@ -124,8 +124,8 @@ export class ChatFile {
     return this.durable;
   }
 
-  admissionSnapshot(): AdmissionSnapshot {
-    return this.engine.admissionSnapshot();
+  accessSnapshot(): AccessSnapshot {
+    return this.engine.accessSnapshot();
   }
 
   confState(): Membership | undefined {

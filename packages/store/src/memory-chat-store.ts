@@ -69,7 +69,7 @@ export class MemoryChatStore implements ChatStore {
     this.opened = { machine, reader: new ChatReader(this.disk.db) };
     const confState = machine.confState();
     return {
-      admission: machine.admissionSnapshot(),
+      accessCache: machine.accessSnapshot(),
       confState: confState === undefined ? undefined : decodeConfState(confState),
     };
   }

@@ -120,7 +120,7 @@ export class WitnessStore implements ChatStore {
     const state = this.opened();
     const { appliedIndex } = state;
     return {
-      admission: { appliedIndex, appliedTerm: 0, changes: [] },
+      accessCache: { appliedIndex, appliedTerm: 0, changes: [] },
       confState: state.membership,
       confStateIndex: state.membershipIndex,
     };

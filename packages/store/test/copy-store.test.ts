@@ -146,7 +146,7 @@ test("a chat file that is damaged is named when no copy can be made of it; the n
   const options = { dbPath, owner: log, logger: silentLogger(), verifyBytesMax: 0 };
   const chat = new SqliteChatStore(options);
   closing.push(() => chat.close());
-  expect((await chat.open(THREE_VOTERS)).admission.appliedIndex).toBe(0);
+  expect((await chat.open(THREE_VOTERS)).accessCache.appliedIndex).toBe(0);
   expect(existsSync(`${path}-corrupt`)).toBe(true);
   expect(readdirSync(directory.path).filter((name) => name.includes("-suspect"))).toEqual([]);
 });

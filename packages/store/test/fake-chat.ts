@@ -4,7 +4,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import type {
-  AdmissionSnapshot,
+  AccessSnapshot,
   AppliedBatch,
   AppliedEntry,
   ChatAnswer,
@@ -63,7 +63,7 @@ export class ChatMachine {
     return { appliedIndex: this.appliedIndex, entries: applied };
   }
 
-  admissionSnapshot(): AdmissionSnapshot {
+  accessSnapshot(): AccessSnapshot {
     const { appliedIndex, appliedTerm } = this;
     return { appliedIndex, appliedTerm, changes: [] };
   }

@@ -50,7 +50,7 @@ for (const [kind, storeAt] of Object.entries(STORES)) {
     const again = open();
     expect((await again.open()).compactedIndex).toBe(100);
     const chat = await new WitnessStore(again).open(THREE_VOTERS, 100);
-    expect(chat.admission.appliedIndex).toBe(100);
+    expect(chat.accessCache.appliedIndex).toBe(100);
     expect(chat.confState?.lastChangeId).toBe("newer");
     await again.close();
     directory.remove();

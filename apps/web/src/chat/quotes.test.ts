@@ -6,14 +6,14 @@ const message = (seq: number, change: Partial<Message> = {}) =>
   ({ seq, revision: seq, body: `m${seq}`, ...change }) as Message;
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-/** Of a room whose messages up to `hiddenUpTo` the person does not see. */
+/** Of a room whose messages up to `historyFloor` the person does not see. */
 function world() {
-  const room = { hiddenUpTo: 0, isOffline: false, gate: Promise.resolve() };
+  const room = { historyFloor: 0, isOffline: false, gate: Promise.resolve() };
   /** The first and the last of each page. */
   const asked: string[] = [];
   const quotes = new Quotes(async (beforeSeq, limit) => {
     asked.push(`${beforeSeq - limit}-${beforeSeq - 1}`);
-    const first = Math.max(room.hiddenUpTo + 1, beforeSeq - limit);
+    const first = Math.max(room.historyFloor + 1, beforeSeq - limit);
     await room.gate;
     if (room.isOffline) throw new Error("no server is there");
     return Array.from({ length: Math.max(0, beforeSeq - first) }, (_, at) => message(first + at));
@@ -41,11 +41,11 @@ test("what is shown together is asked for together, and once", async () => {
 
 test("who does not see it is shown nothing of it, until the room's history is opened", async () => {
   const { room, quotes, shown } = world();
-  room.hiddenUpTo = 20;
+  room.historyFloor = 20;
   for (const seq of [9, 30]) quotes.want(seq);
   await settled();
   expect([quotes.of(9), quotes.of(30)?.body]).toEqual([null, "m30"]);
-  room.hiddenUpTo = 0;
+  room.historyFloor = 0;
   quotes.apply({ revision: 50, event: { $case: "roomChanged", value: {} as never } });
   expect(quotes.of(9)).toBeUndefined();
   quotes.want(9);
@@ -72,7 +72,7 @@ test("P5: follows changes, also while it is on its way; what was asked before a 
   quotes.want(12);
   await settled();
   quotes.reset();
-  room.hiddenUpTo = 20;
+  room.historyFloor = 20;
   again.resolve();
   await settled();
   expect(asked).toEqual(["9-9", "12-12", "12-12"]);

@@ -27,7 +27,7 @@ function message(seq: number, change: Partial<Message> = {}): Message {
 class Room implements TimelineSource {
   last: number;
   /** Messages up to it are not given. */
-  hiddenUpTo = 0;
+  historyFloor = 0;
   /** The browser keeps this one alone: a page that ends with it has no more. */
   keptSeq = 0;
   /** Set: the next page waits for it. */
@@ -40,7 +40,7 @@ class Room implements TimelineSource {
   async older(_: number, beforeSeq: number, limit: number): Promise<HistoryResult> {
     const before = beforeSeq === 0 ? this.last + 1 : Math.min(beforeSeq, this.last + 1);
     const from = before - 1 === this.keptSeq ? this.keptSeq : before - limit;
-    const messages = range(Math.max(this.hiddenUpTo + 1, from), before - 1);
+    const messages = range(Math.max(this.historyFloor + 1, from), before - 1);
     await this.gate;
     return { messages, from: "node" };
   }
@@ -92,7 +92,7 @@ describe("a timeline", () => {
 
   test("the address of a message that is hidden leads to the newest", async () => {
     const room = new Room(200);
-    room.hiddenUpTo = 150;
+    room.historyFloor = 150;
     const timeline = await opened(room);
     await timeline.show(60);
     expect(seqs(timeline)).toEqual(range(151, 200).map(({ seq }) => seq));
@@ -103,11 +103,11 @@ describe("a timeline", () => {
 
   test("what was said before one came in is asked for anew when it may have been opened", async () => {
     const room = new Room(60);
-    room.hiddenUpTo = 40;
+    room.historyFloor = 40;
     const timeline = await opened(room);
     await timeline.loadOlder();
     expect(timeline.getSnapshot().hasOlder).toBe(false);
-    room.hiddenUpTo = 0;
+    room.historyFloor = 0;
     const change = { $case: "roomChanged", value: messageOf(RoomView, { id: 1 }) } as const;
     timeline.apply({ revision: 70, event: change });
     expect(timeline.getSnapshot().hasOlder).toBe(true);

@@ -14,7 +14,7 @@ export const englishProblems = {
     "A username has letters, digits, dots, underscores and hyphens only. Choose another one.",
   password: "A password has at least {limit} characters. Choose a longer one.",
   name: "This needs something to see, in one line. Write it anew.",
-  lookAlikes: "This mixes letters of alphabets that look alike. Write each word in one of them.",
+  confusables: "This mixes letters of alphabets that look alike. Write each word in one of them.",
   marks: "There are too many marks on one letter. Leave some out.",
   invisible: "There is an invisible character in this. Type it anew.",
   message: "There is nothing to see in this message. Write something.",

@@ -48,7 +48,7 @@ export const PROBLEMS: Readonly<
     username: "username",
     password: "password",
     name: "name",
-    look_alikes: "lookAlikes",
+    look_alikes: "confusables",
     marks: "marks",
     invisible: "invisible",
     message: "message",

@@ -45,7 +45,7 @@ export function register(context: ApplyContext, command: RegisterCommand): Resul
   if (state.accountIdByKey(command.usernameKey) !== undefined) {
     return refuse("USERNAME_TAKEN", `The username ${command.username} is taken.`);
   }
-  if (state.stateVersion >= FULL_CHAT_SINCE && state.hasLookAlike(command.username)) {
+  if (state.stateVersion >= FULL_CHAT_SINCE && state.hasConfusable(command.username)) {
     return refuse(
       "USERNAME_TAKEN",
       `The username ${command.username} looks like another one, which is taken.`,

@@ -6,7 +6,7 @@ import type { MessageRow } from "../message-rows.ts";
 import type { AccountRow, MemberRow, RoomRow, SessionRow } from "../rows.ts";
 import type { ChatState } from "../state.ts";
 import type { ChatTime } from "../time.ts";
-import type { AdmissionChange, Delivery } from "../types.ts";
+import type { AccessChange, Delivery } from "../types.ts";
 
 /** The encoded response, or why the command is refused. */
 export type Result = Uint8Array | ParleyError;
@@ -15,7 +15,7 @@ export class ApplyContext implements ChatTime {
   readonly state: ChatState;
   /** The entry's log index. */
   readonly revision: number;
-  readonly changes: AdmissionChange[] = [];
+  readonly changes: AccessChange[] = [];
   readonly deliveries: Delivery[] = [];
 
   constructor(state: ChatState, revision: number) {
@@ -68,7 +68,7 @@ export function refuse(reason: Reason, message: string, details?: ParleyErrorDet
   return new ParleyError(reason, message, details);
 }
 
-export function accountChange(account: AccountRow): AdmissionChange {
+export function accountChange(account: AccountRow): AccessChange {
   return {
     kind: "account",
     accountId: account.id,
@@ -83,11 +83,11 @@ export function accountChange(account: AccountRow): AdmissionChange {
   };
 }
 
-export function blockedChange(accountId: number, blocked: ReadonlySet<number>): AdmissionChange {
+export function blockedChange(accountId: number, blocked: ReadonlySet<number>): AccessChange {
   return { kind: "blocked", accountId, blockedIds: [...blocked] };
 }
 
-export function sessionChange(session: SessionRow): AdmissionChange {
+export function sessionChange(session: SessionRow): AccessChange {
   return {
     kind: "session",
     sessionId: session.id,
@@ -97,7 +97,7 @@ export function sessionChange(session: SessionRow): AdmissionChange {
   };
 }
 
-export function roomChange(room: RoomRow): AdmissionChange {
+export function roomChange(room: RoomRow): AccessChange {
   return {
     kind: "room",
     roomId: room.id,
@@ -108,7 +108,7 @@ export function roomChange(room: RoomRow): AdmissionChange {
 }
 
 /** For a current member. */
-export function memberChange(member: MemberRow): AdmissionChange {
+export function memberChange(member: MemberRow): AccessChange {
   return {
     kind: "member",
     roomId: member.roomId,

@@ -20,7 +20,7 @@ import {
   type SetRoleCommand,
   SetRoleResponse,
 } from "@parley/protocol";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import { noInvite } from "../invites.ts";
 import type { MessageRow } from "../message-rows.ts";
 import { bannedFromRoom, noRoom, roomFor } from "../room-access.ts";
@@ -77,7 +77,7 @@ export function messageSeenBy(
   { room, member }: Membership,
   seq: number,
 ): MessageRow | undefined {
-  return seq > hiddenUpTo(room, member) ? state.messages.bySeq(room.id, seq) : undefined;
+  return seq > historyFloor(room, member) ? state.messages.bySeq(room.id, seq) : undefined;
 }
 
 /** The room and the actor's membership, or why there is none. */
@@ -238,7 +238,7 @@ function handOwnershipOn(context: ApplyContext, room: RoomRow): void {
   }
   if (heir === undefined) return;
   // Nobody has trusted the heir with what was said before they came.
-  const isHidden = hiddenUpTo(room, heir) > 0;
+  const isHidden = historyFloor(room, heir) > 0;
   if (isHidden && context.state.stateVersion >= DISCRETION_SINCE) room.historySealed = true;
   setRoleOf(context, room, heir, ROOM_ROLE_OWNER);
 }

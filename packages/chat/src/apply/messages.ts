@@ -17,7 +17,7 @@ import {
   type SendCommand,
 } from "@parley/protocol";
 import { contentHash } from "../hash.ts";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import type { MessageRow } from "../message-rows.ts";
 import type { AccountRow, SenderRow } from "../rows.ts";
 import { EDITS_FORGOTTEN_SINCE } from "../state-version.ts";
@@ -75,7 +75,7 @@ function ownMessage(context: ApplyContext, row: MessageRow): Message {
 
 function isSeenByAuthor({ state }: ApplyContext, { roomId, authorId, seq }: MessageRow): boolean {
   const [room, member] = [state.liveRoom(roomId), state.member(roomId, authorId)];
-  return room !== undefined && member !== undefined && seq > hiddenUpTo(room, member);
+  return room !== undefined && member !== undefined && seq > historyFloor(room, member);
 }
 
 /** What its author knows of it without seeing it: not what others have made of it since. */
@@ -192,7 +192,7 @@ export function deleteMessages(
   for (const seq of new Set(command.seqs)) {
     const row = state.messages.bySeq(room.id, seq);
     const isOwn = row?.authorId === account.id;
-    if (row === undefined || (!isOwn && seq <= hiddenUpTo(room, member))) {
+    if (row === undefined || (!isOwn && seq <= historyFloor(room, member))) {
       return refuse("MESSAGE_NOT_FOUND", `There is no message ${seq}.`);
     }
     if (!isOwn && member.role < RoomRole.ROOM_ROLE_ADMIN) {

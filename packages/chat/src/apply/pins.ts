@@ -8,7 +8,7 @@ import {
   PinResponse,
   RoomRole,
 } from "@parley/protocol";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import type { MessageRow } from "../message-rows.ts";
 import type { AccountRow } from "../rows.ts";
 import { DISCRETION_SINCE } from "../state-version.ts";
@@ -38,7 +38,7 @@ export function pin(context: ApplyContext, account: AccountRow, command: PinComm
   }
   if (command.pinned !== row.pinnedRevision > 0) {
     // Of what the member sees: nobody could make room among the others.
-    const pinCount = state.messages.pinCount(room.id, hiddenUpTo(room, member));
+    const pinCount = state.messages.pinCount(room.id, historyFloor(room, member));
     if (command.pinned && pinCount >= LIMITS.pinsPerRoomMax) {
       return refuse(
         "LIMIT_REACHED",

@@ -6,7 +6,7 @@ import {
   type SetRoomPreferenceCommand,
   SetRoomPreferenceResponse,
 } from "@parley/protocol";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import type { AccountRow } from "../rows.ts";
 import { accountChangedEvent, accountView, roomPreferenceEvent } from "../views.ts";
 import { type ApplyContext, accountChange, type Result, refuse } from "./context.ts";
@@ -24,7 +24,7 @@ export function setRoomPreference(
   const { room, member } = found;
   const { starred = member.starred, muted = member.muted, markedSeq = member.markedSeq } = command;
   const isMarked = markedSeq !== 0 && markedSeq !== member.markedSeq;
-  if (isMarked && (markedSeq <= hiddenUpTo(room, member) || markedSeq > room.lastSeq)) {
+  if (isMarked && (markedSeq <= historyFloor(room, member) || markedSeq > room.lastSeq)) {
     return refuse("MESSAGE_NOT_FOUND", `There is no message ${markedSeq} in this room.`);
   }
   if (starred !== member.starred || muted !== member.muted || markedSeq !== member.markedSeq) {

@@ -13,7 +13,7 @@ import {
   type UpdateRoomCommand,
   UpdateRoomResponse,
 } from "@parley/protocol";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import type { AccountRow, RoomRow } from "../rows.ts";
 import { FULL_CHAT_SINCE } from "../state-version.ts";
 import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../views.ts";
@@ -161,7 +161,7 @@ function readersProblem(
   }
   const isOpening =
     history === ROOM_HISTORY_OPEN || (isTurned && visibility === ROOM_VISIBILITY_PUBLIC);
-  if (isOpening && room.historySealed && hiddenUpTo(room, member) > 0) {
+  if (isOpening && room.historySealed && historyFloor(room, member) > 0) {
     const message =
       "The owner of this room has left, and what was said before you came stays closed.";
     return refuse("PERMISSION_DENIED", message, { subject: "history" });

@@ -10,7 +10,7 @@ import {
   ParleyError,
   ThreadSummary,
 } from "@parley/protocol";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import type { FollowRow, MessageRow } from "../message-rows.ts";
 import type { AccountRow, MemberRow, RoomRow } from "../rows.ts";
 import { followedThread, replyHasNoThread, threadMarkerEvent } from "../views.ts";
@@ -24,7 +24,7 @@ function rootOf(
   seq: number,
 ): MessageRow | ParleyError {
   const root = state.messages.bySeq(room.id, seq);
-  const hidden = hiddenUpTo(room, member);
+  const hidden = historyFloor(room, member);
   const isKnown = seq > hidden || state.messages.lastInThread(room.id, seq).seq > hidden;
   if (root === undefined || !isKnown) {
     return refuse("MESSAGE_NOT_FOUND", `There is no message ${seq}.`);

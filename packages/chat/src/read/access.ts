@@ -1,6 +1,6 @@
 // What of a room somebody may read.
 import { ParleyError } from "@parley/protocol";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import { roomFor } from "../room-access.ts";
 import type { RoomRow } from "../rows.ts";
 import type { RowSource } from "./rows-of.ts";
@@ -18,5 +18,5 @@ export function readableRoom(rows: RowSource, roomId: number, accountId: number)
   const member = rows.member(roomId, accountId);
   const room = roomFor(rows.room(roomId), member);
   if (room instanceof ParleyError) throw room;
-  return { room, role: member?.role ?? 0, hiddenUpToSeq: hiddenUpTo(room, member) };
+  return { room, role: member?.role ?? 0, hiddenUpToSeq: historyFloor(room, member) };
 }

@@ -9,7 +9,7 @@
 import { encode, MentionList, Message } from "@parley/protocol";
 import { type ChatDatabase, prepareArrays, type Statement } from "../database.ts";
 import type { SqlValue } from "../hash.ts";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import { FOLLOWS, MESSAGES } from "../message-rows.ts";
 import {
   ACCOUNTS,
@@ -298,7 +298,7 @@ export class CatchUpReads {
    * what is unread then where one did not count for it.
    */
   #changeSource(room: RoomRow, member: MemberRow, base: number): Source {
-    const hidden = hiddenUpTo(room, member);
+    const hidden = historyFloor(room, member);
     let after: [number, number] = [base, Number.MAX_SAFE_INTEGER];
     let correctedAt = 0;
     return chunked((limit) => {

@@ -7,7 +7,7 @@ import {
   ParleyError,
 } from "@parley/protocol";
 import { type ChatDatabase, prepareArrays, type Statement } from "../database.ts";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import { roomFor } from "../room-access.ts";
 import { allArrays, firstArray } from "../schema.ts";
 import type { RowSource } from "./rows-of.ts";
@@ -61,7 +61,7 @@ export class FileReads {
   #isShown(roomId: number, seq: number, accountId: number): boolean {
     const member = this.#rows.member(roomId, accountId);
     const room = roomFor(this.#rows.room(roomId), member);
-    return !(room instanceof ParleyError) && seq > hiddenUpTo(room, member);
+    return !(room instanceof ParleyError) && seq > historyFloor(room, member);
   }
 }
 

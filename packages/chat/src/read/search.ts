@@ -11,7 +11,7 @@ import {
 } from "@parley/protocol";
 import { type ChatDatabase, prepareArrays, type Statement } from "../database.ts";
 import type { SqlValue } from "../hash.ts";
-import { hiddenUpTo } from "../hidden.ts";
+import { historyFloor } from "../hidden.ts";
 import { MESSAGES, type MessageRow } from "../message-rows.ts";
 import { blockedIds, MEMBERS, ROOMS } from "../rows.ts";
 import { allArrays, columnsOf, firstArray } from "../schema.ts";
@@ -171,7 +171,7 @@ export class SearchReads {
   #rooms(query: SearchQuery, accountId: number): ReadonlyMap<number, number> {
     const own = allArrays(this.#ownRooms, accountId).map((values) => {
       const room = ROOMS.row(values);
-      return { room, hidden: hiddenUpTo(room, MEMBERS.row(values.slice(ROOMS.columns.length))) };
+      return { room, hidden: historyFloor(room, MEMBERS.row(values.slice(ROOMS.columns.length))) };
     });
     if (query.in.length === 0) return new Map(own.map(({ room, hidden }) => [room.id, hidden]));
     const rooms = new Map<number, number>();

@@ -1,7 +1,7 @@
 // Rolling upgrades, the leader's part: the version of the replicated state rises when every member knows the next one
 // (@parley/chat's state-version.ts). Members say what they know in their reports and hellos.
 import {
-  type Admission,
+  type AccessCache,
   DATES_SINCE,
   raiseStateVersionCommand,
   STATE_VERSION_FIRST,
@@ -26,7 +26,7 @@ const NOTE_AGAIN_MS = 10_000;
 export class StateVersions {
   /** What this node's own program knows. */
   readonly known: number;
-  readonly #admission: Admission;
+  readonly #accessCache: AccessCache;
   readonly #members: Members;
   readonly #liveness: PeerLiveness;
   readonly #driver: Driver;
@@ -39,14 +39,14 @@ export class StateVersions {
 
   constructor(
     known: number,
-    admission: Admission,
+    accessCache: AccessCache,
     members: Members,
     liveness: PeerLiveness,
     driver: Driver,
     ports: Pick<NodePorts, "clock" | "logger" | "logStore">,
   ) {
     this.known = known;
-    this.#admission = admission;
+    this.#accessCache = accessCache;
     this.#members = members;
     this.#liveness = liveness;
     this.#driver = driver;
@@ -60,7 +60,7 @@ export class StateVersions {
     if (version <= this.#underWay()) return;
     if (!this.#propose(version)) return;
     this.#proposed = { term: this.#driver.raft.term, version };
-    const from = this.#admission.stateVersion;
+    const from = this.#accessCache.stateVersion;
     this.#ports.logger.info(
       { event: "state-version", from, to: version },
       "the state's version rises",
@@ -70,7 +70,7 @@ export class StateVersions {
   /** Where nobody writes no time would pass, and nothing end: so the version that the state has is told again. */
   #noteTime(): void {
     const { clock } = this.#ports;
-    const { stateVersion, time } = this.#admission;
+    const { stateVersion, time } = this.#accessCache;
     const now = clock.monotonicMs();
     if (stateVersion < DATES_SINCE || now - this.#notedMs < NOTE_AGAIN_MS) return;
     if (Math.abs(clock.wallMs() - time.dateMs) < NOTE_MS) return;
@@ -96,7 +96,7 @@ export class StateVersions {
    */
   noteInLog(): void {
     const isWitness = this.#members.isWitness(this.#members.raftId);
-    const version = isWitness ? this.#knownToAll() : this.#admission.stateVersion;
+    const version = isWitness ? this.#knownToAll() : this.#accessCache.stateVersion;
     if (version === this.#noted) return;
     this.#noted = version;
     this.#ports.logStore.noteStateVersion(version).catch((error: unknown) => {
@@ -107,7 +107,7 @@ export class StateVersions {
   /** What the state has, or will have when this leader's proposal is applied. */
   #underWay(): number {
     const { term, version } = this.#proposed;
-    const { stateVersion } = this.#admission;
+    const { stateVersion } = this.#accessCache;
     return term === this.#driver.raft.term ? Math.max(version, stateVersion) : stateVersion;
   }
 

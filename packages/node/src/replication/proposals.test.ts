@@ -8,7 +8,7 @@ import { Proposals } from "./proposals.ts";
 class Follower {
   readonly clock = new VirtualClock();
   readonly raft = { state: "StateFollower", lead: 2, term: 4 };
-  readonly admission = { stateVersion: 1, appliedIndex: 0 };
+  readonly accessCache = { stateVersion: 1, appliedIndex: 0 };
   /** The index of each write that was answered, or the reason why it failed. */
   readonly outcomes: (number | string)[] = [];
   readonly #forwarded: number[] = [];
@@ -22,7 +22,7 @@ class Follower {
       },
     },
     clock: this.clock,
-    admission: this.admission,
+    accessCache: this.accessCache,
     refusal: () => undefined,
   });
 
@@ -53,7 +53,7 @@ class Follower {
   }
 
   apply(index: number, term: number): void {
-    this.admission.appliedIndex = index;
+    this.accessCache.appliedIndex = index;
     this.proposals.onApplied({
       index,
       term,

@@ -4,7 +4,7 @@
 // A write that may have been lost on the way is queued again. That is harmless, because its command
 // carries an id (P2). The core's own forwarding is off: it loses proposals silently.
 import {
-  type Admission,
+  type AccessCache,
   type AppliedEntry,
   checkCommand,
   stampCommand,
@@ -42,7 +42,7 @@ export interface ProposalParts {
   readonly driver: Pick<Driver, "raft" | "schedulePump">;
   readonly mesh: Pick<PeerMesh, "queue">;
   readonly clock: Clock;
-  readonly admission: Pick<Admission, "stateVersion" | "appliedIndex">;
+  readonly accessCache: Pick<AccessCache, "stateVersion" | "appliedIndex">;
   /** Why this leader takes no write of a follower now. */
   readonly refusal: () => ParleyError | undefined;
 }
@@ -162,10 +162,10 @@ export class Proposals {
 
   /** Refuses a command that some member's program may not know: it would have to stop there. */
   #isKnownToAll(one: Write | Forward): boolean {
-    const { admission, driver } = this.#parts;
-    if (versionNeeded(one.command) <= admission.stateVersion) return true;
+    const { accessCache, driver } = this.#parts;
+    if (versionNeeded(one.command) <= accessCache.stateVersion) return true;
     // Until all that is committed is applied here, the version may have risen already.
-    const isSure = driver.raft.hasCommittedInTerm && admission.appliedIndex >= driver.raft.commit;
+    const isSure = driver.raft.hasCommittedInTerm && accessCache.appliedIndex >= driver.raft.commit;
     this.#refuse(one, isSure ? notYetSupported() : notLeader(driver.raft.lead));
     return false;
   }
@@ -191,7 +191,7 @@ export class Proposals {
     one.index = index;
     this.#byIndex.set(index, one);
     // Applied before this node heard where: the same id gives the same result again.
-    if (index <= this.#parts.admission.appliedIndex) this.#lost(one);
+    if (index <= this.#parts.accessCache.appliedIndex) this.#lost(one);
   }
 
   onApplied(entry: AppliedEntry): void {

@@ -12,7 +12,7 @@ import type { Replica } from "../replica.ts";
 
 /** The account of a session that just said hello. */
 export function ownAccount(replica: Replica, accountId: number): Account | undefined {
-  const account = replica.admission.account(accountId);
+  const account = replica.accessCache.account(accountId);
   if (account === undefined) return undefined;
   return {
     id: account.accountId,
@@ -46,7 +46,7 @@ export function completed(
       const message = GetAccountResponse.decode(response);
       fill(message.account);
       if (message.account?.owner === true && message.account.id === askerId) {
-        const { bytes, quotaBytes } = replica.admission.fileUse;
+        const { bytes, quotaBytes } = replica.accessCache.fileUse;
         message.allFileBytes = bytes;
         message.allFileBytesMax = quotaBytes;
       }

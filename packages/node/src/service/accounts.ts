@@ -101,7 +101,7 @@ export class Accounts {
     const chosen = await this.#reads.registration(toHex(hash), request, caller);
     const { OPEN, INVITE_ONLY } = MODES;
     const preset = this.#isInviteOnlyByDefault() ? INVITE_ONLY : OPEN;
-    const isOwned = this.#parts.replica.admission.hasOwner;
+    const isOwned = this.#parts.replica.accessCache.hasOwner;
     return GetRegistrationResponse.encode({
       ...chosen,
       // Whoever comes first owns the instance, and nobody but the set-up token can keep them out.
@@ -168,7 +168,7 @@ export class Accounts {
       account: ownAccount(this.#parts.replica, accountId),
       token,
       unreadCount: unread.unreadCount,
-      tokenExpiresAtMs: dateAtAge(this.#parts.replica.admission.time, identity.expiresAtMs),
+      tokenExpiresAtMs: dateAtAge(this.#parts.replica.accessCache.time, identity.expiresAtMs),
       unread: unread.rooms,
       revision,
       mentionCount: unread.mentionCount,
@@ -198,7 +198,7 @@ export class Accounts {
     const requestId = this.#requestId(request.requestId);
     validatePassword(request.newPassword);
     // Refused before the costly hash; apply checks it again.
-    if (this.#parts.replica.admission.account(caller.identity.accountId)?.owner !== true) {
+    if (this.#parts.replica.accessCache.account(caller.identity.accountId)?.owner !== true) {
       throw new ParleyError("PERMISSION_DENIED", "only the instance's owner resets passwords");
     }
     const known = this.#usernames.known(request.username);
@@ -256,7 +256,7 @@ export class Accounts {
       ...reply,
       account,
       token,
-      tokenExpiresAtMs: dateAtAge(this.#parts.replica.admission.time, identity.expiresAtMs),
+      tokenExpiresAtMs: dateAtAge(this.#parts.replica.accessCache.time, identity.expiresAtMs),
     }).finish();
   }
 
@@ -292,7 +292,7 @@ export class Accounts {
   }
 
   async #verifyOwn(passwords: readonly string[], caller: OwnCaller) {
-    const account = this.#parts.replica.admission.account(caller.identity.accountId);
+    const account = this.#parts.replica.accessCache.account(caller.identity.accountId);
     if (account === undefined || account.deleted) throw unauthenticated();
     return this.#credentials.verify(account.usernameKey, passwords, caller);
   }
@@ -309,7 +309,7 @@ export class Accounts {
   /** Until every server knows it, the chat is as open as it was. */
   #isInviteOnlyByDefault(): boolean {
     const { inviteOnlyByDefault, replica } = this.#parts;
-    return inviteOnlyByDefault === true && replica.admission.stateVersion >= FULL_CHAT_SINCE;
+    return inviteOnlyByDefault === true && replica.accessCache.stateVersion >= FULL_CHAT_SINCE;
   }
 
   get #hasSetupToken(): boolean {

@@ -40,9 +40,9 @@ export class Authentication {
   }
 
   byHash(tokenHash: Uint8Array): Identity | undefined {
-    const { admission } = this.#replica;
-    const found = admission.authenticate(toHex(tokenHash));
-    const session = found === undefined ? undefined : admission.session(found.sessionId);
+    const { accessCache } = this.#replica;
+    const found = accessCache.authenticate(toHex(tokenHash));
+    const session = found === undefined ? undefined : accessCache.session(found.sessionId);
     if (session === undefined) return undefined;
     const { accountId, sessionId, expiresAtMs } = session;
     return { accountId, sessionId, expiresAtMs };
@@ -61,9 +61,9 @@ export class Authentication {
     return identity;
   }
 
-  /** Whether the token behind a connection still counts; its end arrives as an admission change. */
+  /** Whether the token behind a connection still counts; its end arrives as an access change. */
   isExpired(identity: Identity): boolean {
-    return identity.expiresAtMs <= this.#replica.admission.time.ageMs;
+    return identity.expiresAtMs <= this.#replica.accessCache.time.ageMs;
   }
 }
 

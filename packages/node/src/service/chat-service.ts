@@ -92,7 +92,7 @@ export class ChatService {
       },
       onJump: () => {
         this.#fanOut.onJump();
-        this.#endLoginSessions((id) => replica.admission.session(id) === undefined);
+        this.#endLoginSessions((id) => replica.accessCache.session(id) === undefined);
         this.#registry.cursorsMoved();
       },
     });

@@ -1,5 +1,5 @@
-import type { AdmissionChange, AppliedEntry, ChatAnswer, ChatQuery, Delivery } from "@parley/chat";
-import { Admission } from "@parley/chat";
+import type { AccessChange, AppliedEntry, ChatAnswer, ChatQuery, Delivery } from "@parley/chat";
+import { AccessCache } from "@parley/chat";
 import { Event } from "@parley/protocol";
 import { expect, test } from "vitest";
 import type { ChatReads } from "../ports.ts";
@@ -35,20 +35,20 @@ class Listener implements LiveSubscriber {
 
 function world(limits = DEFAULT_FAN_OUT_LIMITS) {
   const clock = new VirtualClock();
-  const admission = new Admission();
+  const accessCache = new AccessCache();
   // The fan-out needs no more of a replica than this.
-  const state = { admission, appliedRevision: 0 };
+  const state = { accessCache, appliedRevision: 0 };
   const replica = state as unknown as Replica;
   const fanOut = new FanOut(replica, clock, limits);
   let last = 0;
   const apply = (
     deliveries: readonly Omit<Delivery, "event">[],
-    changes: readonly AdmissionChange[] = [],
+    changes: readonly AccessChange[] = [],
     index = last + 1,
   ) => {
     last = index;
     state.appliedRevision = index;
-    for (const change of changes) admission.apply(change);
+    for (const change of changes) accessCache.apply(change);
     const event = Event.encode({ revision: index, event: undefined }).finish();
     const entry: AppliedEntry = {
       index,
@@ -62,7 +62,7 @@ function world(limits = DEFAULT_FAN_OUT_LIMITS) {
   return { clock, fanOut, replica, apply };
 }
 
-function member(roomId: number, accountId: number, joinedRevision: number): AdmissionChange {
+function member(roomId: number, accountId: number, joinedRevision: number): AccessChange {
   return {
     kind: "member",
     roomId,
@@ -122,7 +122,7 @@ test("what a room was to somebody is not told any more once they have left it, a
 test("an event about a message of before is not for who does not see that, live and from the ring, until it is opened (P5)", () => {
   const { fanOut, apply } = world();
   const room = { kind: "room", roomId: 1, visibility: 2, deleted: false } as const;
-  const late = { ...member(1, 20, 1), hiddenUpToSeq: 5 } as AdmissionChange;
+  const late = { ...member(1, 20, 1), hiddenUpToSeq: 5 } as AccessChange;
   const about = (ofSeq: number) =>
     ({ audience: { kind: "room", roomId: 1, exceptAccountId: 0, ofSeq } }) as const;
   apply([], [{ ...room, historyOpenedRevision: 0 }, member(1, 10, 1), late]);

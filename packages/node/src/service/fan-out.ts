@@ -2,11 +2,11 @@
 // position of its own, so that it can pause between entries when very many sessions listen; a ring
 // of recent entries lets a subscriber that catches up step over to live without a gap or a repeat.
 import {
-  type Admission,
-  type AdmissionChange,
+  type AccessCache,
+  type AccessChange,
   type AppliedEntry,
   type Audience,
-  hiddenUpTo,
+  historyFloor,
 } from "@parley/chat";
 import { LIMITS } from "@parley/protocol";
 import type { Clock } from "../ports.ts";
@@ -53,7 +53,7 @@ interface Recent {
 }
 
 interface Waiting {
-  readonly changes: readonly AdmissionChange[];
+  readonly changes: readonly AccessChange[];
   readonly recent: Recent;
 }
 
@@ -157,12 +157,12 @@ export class FanOut {
     accountId: number,
     afterRevision: number,
   ): Generator<{ revision: number; event: SharedEvent }> {
-    const admission = this.#replica.admission;
+    const accessCache = this.#replica.accessCache;
     for (let at = this.#firstAfter(afterRevision); at < this.#ring.length; at += 1) {
       const recent = this.#ring[at];
       if (recent === undefined) break;
       for (const { audience, event } of recent.deliveries) {
-        if (isVisible(admission, audience, accountId, recent.revision)) {
+        if (isVisible(accessCache, audience, accountId, recent.revision)) {
           yield { revision: recent.revision, event };
         }
       }
@@ -181,7 +181,7 @@ export class FanOut {
     this.#byAccount.set(accountId, new Set([subscriber]));
     // Rooms as of `applied`: nothing below `liveAfter` goes to it, and the changes of the entries
     // that still wait lead to the same set again.
-    for (const roomId of this.#replica.admission.roomsOf(accountId)) {
+    for (const roomId of this.#replica.accessCache.roomsOf(accountId)) {
       this.#addToRoom(roomId, accountId);
     }
   }
@@ -195,7 +195,7 @@ export class FanOut {
     if (others.size > 0) return;
     this.#byAccount.delete(accountId);
     // A room that it has left, or entered, in an entry that still waits is settled by that entry.
-    for (const roomId of this.#replica.admission.roomsOf(accountId)) {
+    for (const roomId of this.#replica.accessCache.roomsOf(accountId)) {
       this.#removeFromRoom(roomId, accountId);
     }
   }
@@ -247,7 +247,7 @@ export class FanOut {
       case "room":
         for (const accountId of this.#roomAccounts.get(audience.roomId) ?? []) {
           if (accountId === audience.exceptAccountId) continue;
-          if (audience.ofSeq > 0 && !isShown(this.#replica.admission, audience, accountId))
+          if (audience.ofSeq > 0 && !isShown(this.#replica.accessCache, audience, accountId))
             continue;
           this.#dispatchTo(accountId, revision, event);
         }
@@ -261,7 +261,7 @@ export class FanOut {
     }
   }
 
-  #follow(change: AdmissionChange): void {
+  #follow(change: AccessChange): void {
     if (change.kind === "member" && this.#byAccount.has(change.accountId)) {
       this.#addToRoom(change.roomId, change.accountId);
     } else if (change.kind === "member-removed") {
@@ -341,17 +341,17 @@ function deliverTo(subscriber: LiveSubscriber, revision: number, event: SharedEv
 
 /** Whether a member sees the message that the event is about; as of now, as History shows it. */
 function isShown(
-  admission: Admission,
+  accessCache: AccessCache,
   { roomId, ofSeq }: Extract<Audience, { kind: "room" }>,
   accountId: number,
 ): boolean {
-  const member = admission.membership(roomId, accountId);
-  return member !== undefined && ofSeq > hiddenUpTo(admission.room(roomId), member);
+  const member = accessCache.membership(roomId, accountId);
+  return member !== undefined && ofSeq > historyFloor(accessCache.room(roomId), member);
 }
 
 /** Membership as it is now; what a former member saw of a room, History does not show them either. */
 function isVisible(
-  admission: Admission,
+  accessCache: AccessCache,
   audience: Audience,
   accountId: number,
   revision: number,
@@ -361,19 +361,24 @@ function isVisible(
       return true;
     case "account": {
       const { roomId } = audience;
-      const isTold = roomId === 0 || wasIn(admission, roomId, accountId, revision);
+      const isTold = roomId === 0 || wasIn(accessCache, roomId, accountId, revision);
       return audience.accountId === accountId && isTold;
     }
     case "room": {
       if (audience.exceptAccountId === accountId) return false;
-      if (!wasIn(admission, audience.roomId, accountId, revision)) return false;
-      return audience.ofSeq === 0 || isShown(admission, audience, accountId);
+      if (!wasIn(accessCache, audience.roomId, accountId, revision)) return false;
+      return audience.ofSeq === 0 || isShown(accessCache, audience, accountId);
     }
   }
 }
 
 /** Whether somebody who is in the room now was in it then, without having left since. */
-function wasIn(admission: Admission, roomId: number, accountId: number, revision: number): boolean {
-  const member = admission.membership(roomId, accountId);
+function wasIn(
+  accessCache: AccessCache,
+  roomId: number,
+  accountId: number,
+  revision: number,
+): boolean {
+  const member = accessCache.membership(roomId, accountId);
   return member !== undefined && member.joinedRevision <= revision;
 }

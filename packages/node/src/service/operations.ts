@@ -104,7 +104,7 @@ export class Operations {
   send(request: RequestOf<"send">, caller: Caller, answer: Answer): void {
     try {
       const identity = this.#identityOf(caller);
-      const mentions = mentionsIn(request.body, this.#parts.replica.admission);
+      const mentions = mentionsIn(request.body, this.#parts.replica.accessCache);
       const command = sendCommand(request, identity, mentions);
       this.#rate.take(identity.accountId);
       this.#writes.start(command, caller, answer);
@@ -169,7 +169,7 @@ export class Operations {
         this.#write(request, caller, (req, actor) => endSessionCommand(req, actor, req.sessionId)),
       updateProfile: (request, caller) =>
         this.#write(request, caller, (req, actor) => {
-          const account = this.#parts.replica.admission.account(actor.accountId);
+          const account = this.#parts.replica.accessCache.account(actor.accountId);
           return updateProfileCommand(req, actor, account?.username ?? "");
         }),
       createRoom: (request, caller) => this.#write(request, caller, createRoomCommand),

@@ -1,7 +1,7 @@
 // Who may change the cluster (P10): an operator's certificate, the login of the instance's owner, or,
 // from this machine alone, the token in the node's data directory. The decision needs no I/O and
 // stands in one function; what is done is logged with who did it.
-import type { Admission } from "@parley/chat";
+import type { AccessCache } from "@parley/chat";
 import { ParleyError } from "@parley/protocol";
 import type { CallerCertificate, Logger } from "../ports.ts";
 import type { Replica } from "../replica.ts";
@@ -23,7 +23,7 @@ export interface Evidence {
   /** The connection comes from this machine. */
   readonly isLocal: boolean;
   /** Whose login token the bearer token is. */
-  readonly account: ReturnType<Admission["account"]>;
+  readonly account: ReturnType<AccessCache["account"]>;
 }
 
 const HOW =
@@ -144,7 +144,7 @@ export class Operators {
     }
     const identity =
       authentication.lookUp(token) ?? (await authentication.lookUpCurrent(token, context));
-    const account = replica.admission.account(identity.accountId);
+    const account = replica.accessCache.account(identity.accountId);
     if (account === undefined) throw unauthenticated();
     return { ...shown, account };
   }

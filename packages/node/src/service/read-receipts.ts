@@ -13,7 +13,7 @@ import { readReceiptsField } from "./outbox.ts";
 const ROOMS_MAX = 5_000;
 
 export interface ReadReceiptsParts {
-  readonly replica: Pick<Replica, "admission">;
+  readonly replica: Pick<Replica, "accessCache">;
   readonly clock: Clock;
   readonly fanOut: Pick<FanOut, "isIdle" | "liveIn" | "liveCount">;
 }
@@ -58,18 +58,18 @@ export class ReadReceipts {
    */
   #tell(roomId: number, moved: ReadonlyMap<number, number>): void {
     const { replica, fanOut } = this.#parts;
-    const { admission } = replica;
-    if (admission.memberCount(roomId) > LIMITS.receiptMembersMax) return;
-    const isShown = (accountId: number) => admission.account(accountId)?.readsHidden === false;
+    const { accessCache } = replica;
+    if (accessCache.memberCount(roomId) > LIMITS.receiptMembersMax) return;
+    const isShown = (accountId: number) => accessCache.account(accountId)?.readsHidden === false;
     const positions = [...moved]
-      .filter(([accountId]) => admission.isMember(roomId, accountId) && isShown(accountId))
+      .filter(([accountId]) => accessCache.isMember(roomId, accountId) && isShown(accountId))
       .map(([accountId, seq]) => ({ accountId, seq }));
     if (positions.length === 0) return;
     const field = readReceiptsField({ roomId, positions });
     for (const subscriber of fanOut.liveIn(roomId)) {
       if (!isShown(subscriber.accountId)) continue;
       const told = positions.filter(
-        ({ accountId }) => !admission.areApart(subscriber.accountId, accountId),
+        ({ accountId }) => !accessCache.areApart(subscriber.accountId, accountId),
       );
       if (told.length === positions.length) subscriber.readReceipts(field);
       else if (told.length > 0) {

@@ -183,7 +183,7 @@ async function run(
   for (const [index, device] of devices.entries()) {
     const accountId = accounts[index % accounts.length]?.id ?? 0;
     for (const roomId of roomIds) {
-      const member = world.log.admission.membership(roomId, accountId);
+      const member = world.log.accessCache.membership(roomId, accountId);
       const cached = device.rooms.get(roomId);
       expect(cached === undefined, "in the list exactly while a member").toBe(member === undefined);
       if (member === undefined) continue;

@@ -14,7 +14,7 @@ const ACCOUNTS_MAX = 50_000;
 const TOLD_PER_SECOND_MAX = 1_000;
 
 export interface TypingParts {
-  readonly replica: Pick<Replica, "admission" | "tellTyping" | "onTyping">;
+  readonly replica: Pick<Replica, "accessCache" | "tellTyping" | "onTyping">;
   readonly clock: Clock;
   readonly fanOut: Pick<FanOut, "isIdle" | "liveIn">;
 }
@@ -57,18 +57,19 @@ export class Typing {
   /** Returns whether it was told. */
   #tell(roomId: number, accountId: number, nowMs: number): boolean {
     const { replica, clock, fanOut } = this.#parts;
-    const { admission } = replica;
-    const member = admission.membership(roomId, accountId);
+    const { accessCache } = replica;
+    const member = accessCache.membership(roomId, accountId);
     if (member === undefined || clock.wallMs() < member.writeForbiddenUntilMs) return false;
-    if (admission.memberCount(roomId) > LIMITS.typingMembersMax) return false;
+    if (accessCache.memberCount(roomId) > LIMITS.typingMembersMax) return false;
     // While events wait, the subscribers have not been told yet who has come and gone.
     if (!fanOut.isIdle || !this.#note(roomId, accountId, nowMs)) return false;
     if (!this.#mayTell(nowMs)) return false;
-    const username = admission.account(accountId)?.username ?? "";
+    const username = accessCache.account(accountId)?.username ?? "";
     const field = typistField({ roomId, accountId, username });
     for (const subscriber of fanOut.liveIn(roomId)) {
       const isOther = subscriber.accountId !== accountId;
-      if (isOther && !admission.areApart(subscriber.accountId, accountId)) subscriber.typing(field);
+      if (isOther && !accessCache.areApart(subscriber.accountId, accountId))
+        subscriber.typing(field);
     }
     return true;
   }

@@ -27,7 +27,7 @@ export class UsernameLookup {
 
   /** What this node knows now; undefined = no such account here, yet. */
   known(username: string): AdmittedAccount | undefined {
-    return this.#replica.admission.accountByKey(this.keyOf(username));
+    return this.#replica.accessCache.accountByKey(this.keyOf(username));
   }
 
   /** Looks again after catching up with the cluster (P4), then rejects with ACCOUNT_NOT_FOUND. */

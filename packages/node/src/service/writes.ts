@@ -34,7 +34,7 @@ export class Writes {
    */
   start(command: Command, caller: ProposeOptions, answer: Answer): void {
     const replica = this.#replica;
-    const refusal = replica.admission.refusal(command);
+    const refusal = replica.accessCache.refusal(command);
     if (refusal !== undefined) answer.reject(refusal);
     else if (replica.pendingWrites >= this.#pendingMax) {
       const message = "too many writes are waiting on this node";

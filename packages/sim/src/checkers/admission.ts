@@ -8,7 +8,7 @@ import { FirstApplied } from "./first-applied.ts";
 
 const PROPERTY = "admission";
 /** As the state versions have it. */
-const LOOK_ALIKES_SINCE = 19;
+const CONFUSABLES_SINCE = 19;
 const {
   REGISTRATION_MODE_UNSPECIFIED,
   REGISTRATION_MODE_OPEN,
@@ -109,7 +109,7 @@ export class Admission implements Checker {
 
   /** Asked before the account itself is among them. */
   #looksLikeNobody(username: string, index: number): void {
-    if (this.#stateVersion < LOOK_ALIKES_SINCE) return;
+    if (this.#stateVersion < CONFUSABLES_SINCE) return;
     if (![...this.#looks.values()].includes(lookOf(username))) return;
     this.#violated(`${username} made an account at index ${index}, and looks like another one`);
   }

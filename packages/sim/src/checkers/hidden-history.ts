@@ -69,13 +69,13 @@ export class Visibility {
     for (const change of changes) {
       if (change.kind !== "member" || change.role !== RoomRole.ROOM_ROLE_OWNER) continue;
       const { roomId, accountId } = change;
-      if (this.hiddenUpTo(accountId, roomId, index) > 0) this.#room(roomId).isSealed = true;
+      if (this.historyFloor(accountId, roomId, index) > 0) this.#room(roomId).isSealed = true;
     }
   }
 
   #isSealedTo(command: Command | undefined, roomId: number, index: number): boolean {
     const isSealed = this.#rooms.get(roomId)?.isSealed === true;
-    return isSealed && this.hiddenUpTo(command?.accountId ?? 0, roomId, index) > 0;
+    return isSealed && this.historyFloor(command?.accountId ?? 0, roomId, index) > 0;
   }
 
   #change(index: number, change: AppliedEntry["changes"][number]): void {
@@ -129,7 +129,7 @@ export class Visibility {
   }
 
   /** The last message that an account does not see as of a revision, because it came after it. */
-  hiddenUpTo(accountId: number, roomId: number, revision: number): number {
+  historyFloor(accountId: number, roomId: number, revision: number): number {
     const stays = this.#rooms.get(roomId)?.stays.get(accountId) ?? [];
     const stay = stays.findLast(({ from, until }) => from <= revision && revision < until);
     return stay === undefined || stay.openedAt <= revision ? 0 : stay.hiddenUpToSeq;
@@ -165,7 +165,7 @@ export class HiddenHistory implements Checker {
     revision: number,
     messages: readonly Message[],
   ): void {
-    if (this.#visibility.hiddenUpTo(accountId, roomId, revision) > 0) {
+    if (this.#visibility.historyFloor(accountId, roomId, revision) > 0) {
       this.#coverage.add("reads-of-rooms-with-hidden-history");
     }
     for (const message of messages) this.#judge(client, accountId, message, [revision]);
@@ -186,7 +186,7 @@ export class HiddenHistory implements Checker {
     revisions: readonly number[],
   ): void {
     const isShown = revisions.some(
-      (revision) => seq > this.#visibility.hiddenUpTo(accountId, roomId, revision),
+      (revision) => seq > this.#visibility.historyFloor(accountId, roomId, revision),
     );
     if (isShown) return;
     const detail = `${client} is shown room ${roomId} seq ${seq} as of ${revisions[0]}, and came after it`;

@@ -123,7 +123,7 @@ export class Search implements Checker {
   }
 
   #maySee(accountId: number, { roomId, seq }: Message, revision: number): boolean {
-    if (seq <= this.#visibility.hiddenUpTo(accountId, roomId, revision)) return false;
+    if (seq <= this.#visibility.historyFloor(accountId, roomId, revision)) return false;
     if ((this.#deletedRooms.get(roomId) ?? Number.POSITIVE_INFINITY) <= revision) return false;
     const states = this.#members.get(roomId)?.get(accountId) ?? [];
     return asOf(states, revision) === true;

@@ -1,5 +1,5 @@
 // What can be on or off, by name, at each revision: whether an account hides how far it has read, or has blocked another one.
-import type { AdmissionChange } from "@parley/chat";
+import type { AccessChange } from "@parley/chat";
 
 interface Turn {
   readonly revision: number;
@@ -37,7 +37,7 @@ export class Blocks {
   /** Whom an account has ever blocked. */
   readonly #ever = new Map<number, Set<number>>();
 
-  onChange(change: AdmissionChange, revision: number): void {
+  onChange(change: AccessChange, revision: number): void {
     if (change.kind !== "blocked") return;
     const ever = this.#ever.get(change.accountId) ?? new Set<number>();
     for (const id of change.blockedIds) ever.add(id);

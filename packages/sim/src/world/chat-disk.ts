@@ -278,7 +278,7 @@ class VirtualChatStore implements ChatStore {
   open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
     return this.#later(() => {
       const state = this.#openOn(this.#disk.reopen());
-      const isNew = state.admission.appliedIndex === logBeginsAfter;
+      const isNew = state.accessCache.appliedIndex === logBeginsAfter;
       if (state.confState !== undefined || initial === undefined || !isNew) return state;
       // In a transaction of its own, as the first thing in a new file.
       this.#applyNow({ entries: [], confState: initial });
@@ -303,7 +303,7 @@ class VirtualChatStore implements ChatStore {
     this.#measuredAt = -1;
     const stored = machine.confState();
     return {
-      admission: machine.admissionSnapshot(),
+      accessCache: machine.accessSnapshot(),
       confState: stored === undefined ? undefined : decodeConfState(stored),
     };
   }

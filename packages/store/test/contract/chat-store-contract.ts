@@ -96,9 +96,9 @@ export function chatStoreContract(name: string, makeHarness: () => ChatStoreHarn
 
     test("a new file has applied nothing, and has the membership that it was given", async () => {
       const state = await store.open(THREE_VOTERS);
-      expect(state.admission).toMatchObject({ appliedIndex: 0, appliedTerm: 0 });
+      expect(state.accessCache).toMatchObject({ appliedIndex: 0, appliedTerm: 0 });
       // Nobody is there yet, and no room.
-      expect(state.admission.changes.map(({ kind }) => kind)).toEqual(["time", "files"]);
+      expect(state.accessCache.changes.map(({ kind }) => kind)).toEqual(["time", "files"]);
       expect(state.confState).toEqual(THREE_VOTERS);
     });
 
@@ -202,7 +202,7 @@ export function chatStoreContract(name: string, makeHarness: () => ChatStoreHarn
       await store.apply({ entries: ENTRIES.slice(0, 5), confState: JOINT });
       const state = await reopen();
       expect(state.confState).toEqual(JOINT);
-      expect(state.admission.appliedIndex).toBe(5);
+      expect(state.accessCache.appliedIndex).toBe(5);
     });
 
     test("what was applied is there after a restart, and applying goes on from it", async () => {
@@ -210,7 +210,7 @@ export function chatStoreContract(name: string, makeHarness: () => ChatStoreHarn
       reference.apply(ENTRIES.slice(0, 300));
       await store.open(undefined);
       await applyUpTo(300);
-      expect((await reopen()).admission).toEqual(reference.admissionSnapshot());
+      expect((await reopen()).accessCache).toEqual(reference.accessSnapshot());
       expect(await store.stateHash(0)).toEqual(reference.stateHash(0));
       reference.apply(ENTRIES.slice(300));
       await applyUpTo(ENTRIES.length, 301);
@@ -238,7 +238,7 @@ export function chatStoreContract(name: string, makeHarness: () => ChatStoreHarn
       await expect(store.apply(skipped)).rejects.toMatchObject({ name: "StorageError" });
       const next = { entries: ENTRIES.slice(10, 11), confState: undefined };
       await expect(store.apply(next)).rejects.toMatchObject({ name: "StorageError" });
-      const { appliedIndex } = (await reopen()).admission;
+      const { appliedIndex } = (await reopen()).accessCache;
       // The log has what was answered, whether its rows were written or not.
       expect(appliedIndex).toBeLessThanOrEqual(10);
       await applyUpTo(20, appliedIndex + 1);
@@ -254,7 +254,7 @@ export function chatStoreContract(name: string, makeHarness: () => ChatStoreHarn
       await expect(store.read({ kind: "recompute-hash" })).rejects.toMatchObject({
         kind: "closed",
       });
-      expect((await reopen()).admission.appliedIndex).toBe(10);
+      expect((await reopen()).accessCache.appliedIndex).toBe(10);
     });
   });
 }

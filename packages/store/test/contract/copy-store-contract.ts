@@ -104,7 +104,7 @@ export function copyStoreContract(name: string, makeHarness: () => CopyStoreHarn
         lastIndex: 200,
         lastTerm: head.term,
       });
-      expect(chat.admission.appliedIndex).toBe(200);
+      expect(chat.accessCache.appliedIndex).toBe(200);
       expect(chat.confState).toEqual(THREE_VOTERS);
       await write(to, 201, 230);
       await close(to);
@@ -112,7 +112,7 @@ export function copyStoreContract(name: string, makeHarness: () => CopyStoreHarn
       expect(await to.log.open()).toMatchObject({ compactedIndex: 200, lastIndex: 230 });
       const state = await to.chat.open(otherMembership(), 200);
       expect(state.confState).toEqual(THREE_VOTERS);
-      expect(state.admission.appliedIndex).toBe(230);
+      expect(state.accessCache.appliedIndex).toBe(230);
       const recomputed = await to.chat.read({ kind: "recompute-hash" });
       await write(from, 201, 230);
       expect(recomputed).toMatchObject({ hash: (await from.chat.stateHash(0))?.hash });

@@ -162,8 +162,8 @@ describe("a damaged chat file", () => {
     const hashes = referenceHashes();
     for (let generation = 1; generation <= 3; generation++) {
       const store = new SqliteChatStore({ dbPath, owner, logger });
-      const { admission } = await store.open(undefined);
-      expect(admission.appliedIndex).toBe(0);
+      const { accessCache } = await store.open(undefined);
+      expect(accessCache.appliedIndex).toBe(0);
       expect(logger.complaints).toHaveLength(generation - 1);
       await store.apply({ entries: ENTRIES, confState: undefined });
       expect((await store.stateHash(0))?.hash).toBe(hashes[ENTRIES.length]);
@@ -199,7 +199,7 @@ describe("a damaged chat file", () => {
       () => owner.close(),
       () => store.close(),
     );
-    expect((await store.open(undefined)).admission.appliedIndex).toBe(0);
+    expect((await store.open(undefined)).accessCache.appliedIndex).toBe(0);
     expect(existsSync(`${chatPath(dbPath, 1)}-corrupt`)).toBe(true);
   });
 });
@@ -229,7 +229,7 @@ test("a chat file that a newer program has written is not damaged: an older one 
   writeVersion("- 1");
   const again = store();
   closing.push(() => again.close());
-  expect((await again.open(undefined)).admission.appliedIndex).toBe(ENTRIES.length);
+  expect((await again.open(undefined)).accessCache.appliedIndex).toBe(ENTRIES.length);
   expect(owner.chatGeneration).toBe(1);
 });
 

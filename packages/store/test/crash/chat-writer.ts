@@ -12,7 +12,7 @@ const ENTRIES = chatEntries(4_000);
 const owner = new SqliteLogStore(dbPath);
 await owner.open();
 const store = new SqliteChatStore({ dbPath, owner, logger: silentLogger() });
-let { appliedIndex } = (await store.open(undefined)).admission;
+let { appliedIndex } = (await store.open(undefined)).accessCache;
 let seen = appliedIndex;
 writeSync(1, `open ${appliedIndex}\n`);
 while (appliedIndex < ENTRIES.length) {

@@ -64,10 +64,10 @@ async function look(directory: ScratchDirectory) {
   const logger = silentLogger();
   const chat = new SqliteChatStore({ dbPath, owner: log, logger, module: fakeChat });
   try {
-    const { admission, confState } = await chat.open(THREE, compactedIndex);
+    const { accessCache, confState } = await chat.open(THREE, compactedIndex);
     expect(confState).toEqual(THREE);
     expect(logger.complaints).toEqual([]);
-    const applied = admission.appliedIndex;
+    const applied = accessCache.appliedIndex;
     expect(applied).toBeGreaterThanOrEqual(compactedIndex);
     expect(applied).toBeLessThanOrEqual(lastIndex);
     const recomputed = await chat.read({ kind: "recompute-hash" });

@@ -18,8 +18,8 @@ async function open(dbPath: string) {
     logger: silentLogger(),
     module: fakeChat,
   });
-  const { admission } = await chat.open(THREE, state.compactedIndex);
-  return { log, chat, state, applied: admission.appliedIndex };
+  const { accessCache } = await chat.open(THREE, state.compactedIndex);
+  return { log, chat, state, applied: accessCache.appliedIndex };
 }
 
 const from = await open(fromPath);

@@ -176,11 +176,11 @@ describe("a disk that is really full", () => {
 
     run("mount", "-o", "remount,size=64m", disk);
     const again = opened(new SqliteChatStore(small));
-    const { admission } = await again.open(undefined);
-    expect(admission.appliedIndex).toBeLessThanOrEqual(applied + 1);
-    const entries = [{ index: admission.appliedIndex + 1, term: 1, command }];
+    const { accessCache } = await again.open(undefined);
+    expect(accessCache.appliedIndex).toBeLessThanOrEqual(applied + 1);
+    const entries = [{ index: accessCache.appliedIndex + 1, term: 1, command }];
     const { appliedIndex } = await again.apply({ entries, confState: undefined });
-    expect(appliedIndex).toBe(admission.appliedIndex + 1);
+    expect(appliedIndex).toBe(accessCache.appliedIndex + 1);
   });
 
   test("a copy that is being received does not fit: it says so, leaves nothing, and the node goes on as it was", {
@@ -222,6 +222,6 @@ describe("a disk that is really full", () => {
     expect(await to.copies.receive(head)).toBe(0);
     await receive(0);
     const { chat } = await to.install(head, { term: 9, vote: 0, commit: head.index });
-    expect(chat.admission.appliedIndex).toBe(head.index);
+    expect(chat.accessCache.appliedIndex).toBe(head.index);
   });
 });

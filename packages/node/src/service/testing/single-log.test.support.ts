@@ -3,7 +3,7 @@
 // of its loop.
 import { DatabaseSync } from "node:sqlite";
 import {
-  Admission,
+  AccessCache,
   type AppliedBatch,
   type AppliedEntry,
   type ChatAnswer,
@@ -38,7 +38,7 @@ interface Waiting {
 }
 
 export class SingleLog implements Replica {
-  readonly admission = new Admission();
+  readonly accessCache = new AccessCache();
   readonly chatStore: ChatReads;
   appliedRevision = 0;
   /** Between a proposal and its being applied, and from there until the service is told. */
@@ -237,7 +237,7 @@ export class SingleLog implements Replica {
 
   #show(batch: AppliedBatch): void {
     for (const entry of batch.entries) {
-      this.admission.applyEntry(entry);
+      this.accessCache.applyEntry(entry);
       this.appliedRevision = entry.index;
       this.#listener?.onEntry(entry);
       this.#results.get(entry.index)?.(entry);

@@ -5,12 +5,12 @@ import type { Command } from "@parley/protocol";
 import { Command as CommandCodec } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Admission, deleteAccountCommand, endSessionCommand } from "../src/index.ts";
+import { AccessCache, deleteAccountCommand, endSessionCommand } from "../src/index.ts";
 import { ChatMachine } from "../src/machine.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import { World } from "./world.ts";
 
-const refusal = (world: World, command: Command) => world.admission.refusal(command)?.reason;
+const refusal = (world: World, command: Command) => world.accessCache.refusal(command)?.reason;
 
 test("what never will be right is refused; rooms are for apply to judge, whether they are there or not", () => {
   const world = new World();
@@ -47,8 +47,8 @@ test("a mirror that is behind never refuses what apply accepts, over random logs
   fc.assert(
     fc.property(arbitraryLog, fc.nat(), (commands, at) => {
       const machine = ChatMachine.open(new DatabaseSync(":memory:"));
-      const mirror = new Admission();
-      mirror.load(machine.admissionSnapshot());
+      const mirror = new AccessCache();
+      mirror.load(machine.accessSnapshot());
       const log = asEntries(commands);
       const behindAt = at % log.length;
       for (const entry of machine.apply(log.slice(0, behindAt)).entries) mirror.applyEntry(entry);

@@ -13,7 +13,7 @@ const LATIN = /\p{Script=Latin}/u;
 const WORD = /[\p{L}\p{M}]+/gu;
 
 /** Whether a word mixes Latin letters with others that look like Latin ones: "аnn" with a Cyrillic а. Words of one alphabet, of any, do not. */
-export function mixesLookAlikes(text: string): boolean {
+export function mixesConfusables(text: string): boolean {
   return (text.match(WORD) ?? []).some((word) => LATIN.test(word) && IS_LIKE_LATIN.test(word));
 }
 

@@ -13,14 +13,14 @@ import { checkCommand, needsActor } from "./check-command.ts";
 import type { FileUse } from "./file-table.ts";
 import { STATE_VERSION_FIRST } from "./state-version.ts";
 import { type ChatTime, timeOf } from "./time.ts";
-import type { AdmissionChange, AdmissionSnapshot, AppliedEntry } from "./types.ts";
+import type { AccessChange, AccessSnapshot, AppliedEntry } from "./types.ts";
 
-type ChangeOf<K extends AdmissionChange["kind"]> = Extract<AdmissionChange, { kind: K }>;
+type ChangeOf<K extends AccessChange["kind"]> = Extract<AccessChange, { kind: K }>;
 export type AdmittedAccount = ChangeOf<"account">;
 export type AdmittedRoom = ChangeOf<"room">;
 export type AdmittedMember = ChangeOf<"member">;
 
-export class Admission {
+export class AccessCache {
   readonly #accounts = new Map<number, AdmittedAccount>();
   readonly #accountIdByKey = new Map<string, number>();
   readonly #sessions = new Map<number, ChangeOf<"session">>();
@@ -63,7 +63,7 @@ export class Admission {
   }
 
   /** Starts from a snapshot; whatever was there is dropped. */
-  load(snapshot: AdmissionSnapshot): void {
+  load(snapshot: AccessSnapshot): void {
     this.#accounts.clear();
     this.#accountIdByKey.clear();
     this.#sessions.clear();
@@ -86,7 +86,7 @@ export class Admission {
   }
 
   /** One change. Until `applyEntry` has been called the revision stays behind, which is safe. */
-  apply(change: AdmissionChange): void {
+  apply(change: AccessChange): void {
     switch (change.kind) {
       case "account":
         this.#setAccount(change);
