@@ -1,7 +1,7 @@
 // Clients of the public SDK for the benchmarks: each has a session of its own on some node; a few
 // accounts are shared among them, because registering costs an argon2id hash.
-import { type Carrier, ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { ParleyClient, type Transport } from "@parley/client";
+import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { inTurn } from "./load.ts";
 
@@ -17,7 +17,7 @@ export interface Fleet {
 
 export interface FleetOptions {
   readonly accounts?: number;
-  readonly carrier?: Carrier;
+  readonly transport?: Transport;
   /** What the first account needs beyond loopback. */
   readonly setupToken?: string;
 }
@@ -26,12 +26,12 @@ export interface FleetOptions {
 export async function prepareFleet(
   servers: readonly string[],
   prefix: string,
-  { accounts = ACCOUNTS, carrier = grpcCarrier(), setupToken = "" }: FleetOptions = {},
+  { accounts = ACCOUNTS, transport = grpcTransport(), setupToken = "" }: FleetOptions = {},
 ): Promise<Fleet> {
   const tokens: string[] = [];
   const rooms: number[] = [];
   for (let at = 0; at < accounts; at += 1) {
-    const client = new ParleyClient({ servers, carrier });
+    const client = new ParleyClient({ servers, transport });
     await client.start();
     await client.register({ username: `${prefix}-${at}`, password: PASSWORD, setupToken });
     const created = await client.call("createRoom", {
@@ -55,10 +55,14 @@ export async function connectWriters(
   servers: readonly string[],
   { tokens, rooms }: Fleet,
   count: number,
-  carrier: Carrier = grpcCarrier(),
+  transport: Transport = grpcTransport(),
 ): Promise<readonly Writer[] & AsyncDisposable> {
   const writers = Array.from({ length: count }, (_, at) => ({
-    client: new ParleyClient({ servers: inTurn(servers, at), carrier, token: inTurn(tokens, at) }),
+    client: new ParleyClient({
+      servers: inTurn(servers, at),
+      transport,
+      token: inTurn(tokens, at),
+    }),
     roomId: inTurn(rooms, at),
   }));
   for (let at = 0; at < count; at += DIALS_AT_ONCE) {

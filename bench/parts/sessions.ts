@@ -2,8 +2,8 @@
 // session, and a delivery that travels alone.
 import { setTimeout as sleep } from "node:timers/promises";
 import { setDefaultCACertificates } from "node:tls";
-import type { Carrier } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import type { Transport } from "@parley/client";
+import { grpcTransport } from "@parley/client/grpc";
 import { Cluster } from "../cluster.ts";
 import { total, watchCpu } from "../cpu.ts";
 import { connectWriters, prepareFleet, type Writer } from "../fleet.ts";
@@ -46,19 +46,19 @@ async function measure(kind: "grpc" | "webSocket", options: Options): Promise<Se
   const { program, windowMs, sessions: count } = options;
   await using servers = new Servers();
   const cluster = await Cluster.start(servers, { program, tls: true });
-  const grpc = grpcCarrier({ tls: { ca: cluster.ca } });
-  const fleet = await prepareFleet(cluster.addresses, "bench", { accounts: 1, carrier: grpc });
+  const grpc = grpcTransport({ tls: { ca: cluster.ca } });
+  const fleet = await prepareFleet(cluster.addresses, "bench", { accounts: 1, transport: grpc });
   const address = kind === "grpc" ? cluster.grpc(1) : `https://${cluster.http(1)}`;
   // The clients learn of no other node, so all stay on the one that is measured.
-  const { dial } = kind === "grpc" ? grpc : await webSocketCarrier(cluster.ca);
-  const carrier: Carrier = { dial, addressOf: () => address };
+  const { dial } = kind === "grpc" ? grpc : await webSocketTransport(cluster.ca);
+  const transport: Transport = { dial, addressOf: () => address };
   const audience = new Audience(servers);
 
   // The first half pays for what a node loads and compiles once. The second half is weighed.
-  await using first = await connectWriters([address], fleet, count, carrier);
+  await using first = await connectWriters([address], fleet, count, transport);
   await audience.add(first);
   const before = await cluster.memory(1);
-  await using second = await connectWriters([address], fleet, count, carrier);
+  await using second = await connectWriters([address], fleet, count, transport);
   await audience.add(second);
   const after = await cluster.memory(1);
 
@@ -79,9 +79,9 @@ async function measure(kind: "grpc" | "webSocket", options: Options): Promise<Se
   };
 }
 
-async function webSocketCarrier(ca: string): Promise<Carrier> {
+async function webSocketTransport(ca: string): Promise<Transport> {
   setDefaultCACertificates([ca]);
-  return (await import(BROWSER_SDK)).webSocketCarrier({ secure: true });
+  return (await import(BROWSER_SDK)).webSocketTransport({ secure: true });
 }
 
 /** Sessions that listen in one room. */

@@ -1,6 +1,6 @@
 // Somebody who uses the chat from a program: fills rooms faster than anybody types, while a browser looks on.
 import { ParleyClient, RoomVisibility } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import type { DevCluster } from "../harness/dev-cluster.ts";
 
 /** As `Person` has it. */
@@ -31,7 +31,7 @@ export async function sdkReturns(cluster: DevCluster, username: string): Promise
 }
 
 async function connected(cluster: DevCluster): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers: cluster.addresses, carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers: cluster.addresses, transport: grpcTransport() });
   await client.start();
   return client;
 }

@@ -7,7 +7,7 @@ import { connect, type Socket } from "node:net";
 import { createInterface, type Interface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import {
   ClientFrame,
   CreateRoomRequest,
@@ -692,7 +692,7 @@ describe("many and slow", () => {
 
     const client = new ParleyClient({
       servers: cluster.addresses,
-      carrier: grpcCarrier(),
+      transport: grpcTransport(),
       token,
     });
     await client.start();

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, RoomVisibility, type StatusResponse } from "@parley/protocol";
 import { afterAll, expect, test, vi } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
@@ -101,7 +101,7 @@ test("preference, a witness that joins, and a spare for the dead", {
   await seen(1, "the preferred one to lead", ({ leaderId, hasQuorum }) => {
     return hasQuorum && leaderId === PREFERRED;
   });
-  client = new ParleyClient({ servers: [at(1), at(3)], carrier: grpcCarrier() });
+  client = new ParleyClient({ servers: [at(1), at(3)], transport: grpcTransport() });
   const speaker = client;
   await speaker.start();
   await speaker.register({ username: "owner", password: "a long password" });

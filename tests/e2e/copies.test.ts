@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { STATE_VERSION } from "@parley/chat";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { changeOneRow, damageMessagesPage, isIndexed } from "../harness/chat-file.ts";
@@ -171,7 +171,10 @@ describe("copies of the chat file", () => {
     const running = await DevCluster.start(3);
     cluster = running;
     const servers = running.addresses.join(",");
-    const editor = new ParleyClient({ servers: [...running.addresses], carrier: grpcCarrier() });
+    const editor = new ParleyClient({
+      servers: [...running.addresses],
+      transport: grpcTransport(),
+    });
     await editor.start();
     await editor.register({ username: "editor", password: "a long password" });
     const { room } = await editor.call("createRoom", {

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, type StatusResponse } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { Crowd } from "../harness/crowd.ts";
@@ -74,7 +74,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     const waiting = await interruptedParley("no server answers", ...add5);
     expect(waiting.code, waiting.output).not.toBe(0);
     expect((await statusOf(any))?.members.map(({ id }) => id)).toEqual([1, 2, 3, 4]);
-    const onlooker = new ParleyClient({ servers: [any], carrier: grpcCarrier() });
+    const onlooker = new ParleyClient({ servers: [any], transport: grpcTransport() });
     await onlooker.start();
     const adding5 = interruptedParley("server 5 is a learner", ...add5);
     const fifth = joiner(5);

@@ -1,7 +1,7 @@
 // P4, P6, P7 where a majority is missing, and where a leader sleeps through its own replacement.
 
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { Consistency, RoomVisibility } from "@parley/protocol";
 import { afterEach, describe, expect, test } from "vitest";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
@@ -20,7 +20,7 @@ afterEach(async () => {
 async function owner(
   servers: readonly string[],
 ): Promise<{ client: ParleyClient; roomId: number }> {
-  const client = new ParleyClient({ servers, carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers, transport: grpcTransport() });
   clients.push(client);
   await client.start();
   await client.register({ username: "owner", password: "a long password" });
@@ -124,7 +124,7 @@ describe("a leader that is stopped for 5 s", () => {
     }, "a new leader");
     const elsewhere = new ParleyClient({
       servers: others.map((node) => node.grpc),
-      carrier: grpcCarrier(),
+      transport: grpcTransport(),
       token: client.token,
     });
     clients.push(elsewhere);

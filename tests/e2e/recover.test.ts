@@ -4,7 +4,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, expect, test, vi } from "vitest";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
@@ -120,7 +120,7 @@ test("P6: a new cluster from one survivor's disk", { tags: "slow", timeout: 300_
   expect(added, added.stderr).toMatchObject({ code: 0 });
   speaker = new ParleyClient({
     servers: [address],
-    carrier: grpcCarrier(),
+    transport: grpcTransport(),
     token: talkers.token,
   });
   await speaker.start();

@@ -1,7 +1,7 @@
 // What a person is shown of the cluster (P1, P6), over real processes: ticks that follow the disks,
 // and a pill that says read-only exactly while there is no majority.
 import { Deliveries, HealthMonitor, ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
@@ -21,7 +21,7 @@ test("P1, P6: ticks reach 3 of 3, wait at 2 while one is dead, and the pill know
 }, async () => {
   cluster = await DevCluster.start(3);
   const running = cluster;
-  const sdk = new ParleyClient({ servers: running.addresses, carrier: grpcCarrier() });
+  const sdk = new ParleyClient({ servers: running.addresses, transport: grpcTransport() });
   client = sdk;
   await sdk.start();
   await sdk.register({ username: "owner", password: "a long password" });

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { Client } from "@grpc/grpc-js";
 import { ParleyClient } from "@parley/client";
-import { channelSecurity, grpcCarrier, type TlsOptions } from "@parley/client/grpc";
+import { channelSecurity, grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import {
   messageOf,
   PeerFrame,
@@ -43,7 +43,10 @@ function logOf(id: number): string {
 }
 
 async function clientWith(tls: TlsOptions | undefined, username?: string): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers: cluster.addresses, carrier: grpcCarrier({ tls }) });
+  const client = new ParleyClient({
+    servers: cluster.addresses,
+    transport: grpcTransport({ tls }),
+  });
   await client.start();
   if (username !== undefined) {
     await client.register({ username, password: "a long password" });
@@ -184,7 +187,7 @@ describe("a cluster with certificates", () => {
     const { grpc, pid, http } = cluster.node(1);
     const client = new ParleyClient({
       servers: [grpc],
-      carrier: grpcCarrier({ tls: { ca: lab.ca } }),
+      transport: grpcTransport({ tls: { ca: lab.ca } }),
     });
     await client.start();
     await client.login({ username: "ann", password: "a long password" });

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { STATE_VERSION } from "@parley/chat";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, expect, test, vi } from "vitest";
 import { Crowd } from "../harness/crowd.ts";
 import { until } from "../harness/dev-cluster.ts";
@@ -79,7 +79,7 @@ test("a newer program comes to one server after the other; what it brings is the
   await settled(0);
   crowd = await Crowd.gather({ servers: addresses, writers: 4, subscribers: 2, rooms: 2 });
   const roomId = crowd.roomIds[0] ?? 0;
-  editor = new ParleyClient({ servers: addresses, carrier: grpcCarrier() });
+  editor = new ParleyClient({ servers: addresses, transport: grpcTransport() });
   await editor.start();
   await editor.register({ username: "editor", password: "a long password" });
   await editor.call("joinRoom", { roomId });

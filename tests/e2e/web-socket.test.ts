@@ -1,6 +1,6 @@
-// What a browser speaks, to real servers: the session over a WebSocket, through the SDK's browser carrier; and who may open one.
+// What a browser speaks, to real servers: the session over a WebSocket, through the SDK's browser transport; and who may open one.
 import { ParleyClient } from "@parley/client";
-import { webSocketCarrier } from "@parley/client/browser";
+import { webSocketTransport } from "@parley/client/browser";
 import { type Event, RoomVisibility } from "@parley/protocol";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { WebSocket as RawSocket } from "ws";
@@ -17,7 +17,7 @@ const originOf = (node: number) => `http://${cluster.node(node).http}`;
 async function browserClient(username: string): Promise<ParleyClient> {
   const client = new ParleyClient({
     servers: [1, 2, 3].map(originOf),
-    carrier: webSocketCarrier({ secure: false }),
+    transport: webSocketTransport({ secure: false }),
   });
   await client.start();
   await client.register({ username, password: "a long password" });

@@ -1,7 +1,7 @@
 // P6 with witnesses: three nodes with the chat and two without, as real processes. Any two of the three die, one after the
 // other or at once, and sends and reads go on; nothing is lost, nothing stored twice.
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, RoomVisibility } from "@parley/protocol";
 import { afterEach, describe, expect, test } from "vitest";
 import { parley } from "../harness/command.ts";
@@ -19,7 +19,7 @@ afterEach(async () => {
 });
 
 async function clientOf(servers: readonly string[], token = ""): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers, carrier: grpcCarrier(), token });
+  const client = new ParleyClient({ servers, transport: grpcTransport(), token });
   clients.push(client);
   await client.start();
   return client;

@@ -1,7 +1,7 @@
 // Writers and subscribers through the SDK, as an application would use it: no error handling, because
 // there must be nothing to handle.
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier, type TlsOptions } from "@parley/client/grpc";
+import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import { type Event, ParleyError, RegistrationMode, RoomVisibility } from "@parley/protocol";
 import { until } from "./dev-cluster.ts";
 import type { Acknowledged } from "./oracle.ts";
@@ -53,7 +53,7 @@ export class Crowd {
   static async gather(options: CrowdOptions): Promise<Crowd> {
     const { servers, tls, setupToken = "", isOlder = false } = options;
     const connect = async (name: string) => {
-      const client = new ParleyClient({ servers, carrier: grpcCarrier({ tls }) });
+      const client = new ParleyClient({ servers, transport: grpcTransport({ tls }) });
       await client.start();
       await client.register({ username: name, password: "a long password", setupToken });
       return client;

@@ -16,9 +16,9 @@ import {
   type Outcome,
   speaksAgainstNode,
 } from "./exchange.ts";
+import type { Goal } from "./hedging.ts";
 import type { Clock, Timer } from "./ports.ts";
 import { retryDelayMs } from "./retry.ts";
-import type { Goal } from "./rival-search.ts";
 import { TIMING } from "./timing.ts";
 
 export interface CallOptions {

@@ -21,7 +21,7 @@ import {
 } from "@parley/protocol";
 import { parseSeeds } from "./address-book.ts";
 import { type CallName, type CallOptions, type CallResult, Calls } from "./calls.ts";
-import { ClusterFollower } from "./cluster-follower.ts";
+import { ClusterTracker } from "./cluster-tracker.ts";
 import { Connection, type Link } from "./connection.ts";
 import type { ConnectionState } from "./connection-machine.ts";
 import { Exchange } from "./exchange.ts";
@@ -30,7 +30,7 @@ import { MemoryOutbox } from "./memory-outbox.ts";
 import { Outbox } from "./outbox.ts";
 import type { OutboxPeers } from "./outbox-peers.ts";
 import { platformClock, platformRandom } from "./platform.ts";
-import type { Carrier, Clock, OutboxItem, OutboxStore, Random, Timer, Trouble } from "./ports.ts";
+import type { Clock, OutboxItem, OutboxStore, Random, Timer, Transport, Trouble } from "./ports.ts";
 import { type SearchFields, searchOn } from "./search.ts";
 import type {
   CancelOutcome,
@@ -51,7 +51,10 @@ import { Uuid7Source } from "./uuid7.ts";
 export interface ClientOptions {
   /** `host:port,…` of any nodes of the cluster; one that answers tells of the others. */
   readonly servers: string | readonly string[];
-  readonly carrier: Carrier;
+  /** How nodes are reached. Required, unless `carrier` is given. */
+  readonly transport?: Transport | undefined;
+  /** The name of `transport` in 0.1.0. */
+  readonly carrier?: Transport | undefined;
   /** In memory by default: unsent messages then die with the process. */
   readonly outbox?: OutboxStore | undefined;
   /** Other clients that share the outbox, such as those of other tabs: one of them sends. */
@@ -125,7 +128,7 @@ export class ParleyClient {
   readonly #requestIds: Uuid7Source;
   readonly #signIn: SignIn;
   readonly #connection: Connection;
-  readonly #cluster: ClusterFollower;
+  readonly #cluster: ClusterTracker;
   readonly #exchange: Exchange;
   readonly #calls: Calls;
   readonly #outbox: Outbox;
@@ -145,6 +148,8 @@ export class ParleyClient {
   #phase: Phase = "idle";
 
   constructor(options: ClientOptions) {
+    const transport = options.transport ?? options.carrier;
+    if (transport === undefined) throw new TypeError("a ParleyClient needs the option `transport`");
     this.#clock = options.clock ?? platformClock;
     this.#random = options.random ?? platformRandom;
     this.#messageIds = new Uuid7Source(this.#clock, this.#random);
@@ -160,7 +165,7 @@ export class ParleyClient {
     this.#connection = new Connection({
       clock: this.#clock,
       random: this.#random,
-      carrier: options.carrier,
+      transport,
       seeds,
       preferLeader,
       user: {
@@ -171,7 +176,7 @@ export class ParleyClient {
         onWelcome: (link, welcome, tokenSent) => this.#onWelcome(link, welcome, tokenSent),
         onOnline: (link) => this.#onOnline(link),
         onOffline: () => this.#onOffline(),
-        onRival: (link) => this.#exchange.offer(link),
+        onHedge: (link) => this.#exchange.offer(link),
         onFrame: (link, frame, first) => this.#onFrame(link, frame, first),
         onCluster: (view) => this.#onCluster(view),
         onUnfit: (address) => {
@@ -190,7 +195,7 @@ export class ParleyClient {
         onStateChange: () => this.#changed(),
       },
     });
-    this.#cluster = new ClusterFollower({
+    this.#cluster = new ClusterTracker({
       clock: this.#clock,
       random: this.#random,
       preferLeader,
@@ -215,7 +220,7 @@ export class ParleyClient {
       send: (link, frame) => this.#connection.send(link, frame),
       onOverdue: () => this.#connection.overdue(),
       onSettled: () => this.#connection.settled(),
-      onRivalWon: () => this.#connection.rivalWon(),
+      onHedgeWon: () => this.#connection.hedgeWon(),
       onBroken: (problem) => this.#connection.broken(problem),
     });
     const shared = {

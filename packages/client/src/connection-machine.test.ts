@@ -81,20 +81,20 @@ test("the session is announced when it begins to serve, and when it no longer do
   }
 });
 
-test("no link, rival or timer is left behind", () => {
+test("no link, hedge or timer is left behind", () => {
   const linked = new Set<ConnectionState>(
     [...STATES].filter((state) => !/idle|backoff|closed/.test(state)),
   );
-  const rivalled = new Set<ConnectionState>(["hedging", "racing"]);
+  const hedged = new Set<ConnectionState>(["hedging", "racing"]);
   for (const state of STATES) {
     for (const event of EVENTS) {
       const { to, effects } = TRANSITIONS[state][event];
       const label = `${state} ${event}`;
       if (linked.has(state) && !linked.has(to)) expect(effects, label).toContain("close");
-      if (rivalled.has(state) && !rivalled.has(to)) {
-        expect(effects.includes("close-rival") || effects.includes("promote"), label).toBe(true);
+      if (hedged.has(state) && !hedged.has(to)) {
+        expect(effects.includes("close-hedge") || effects.includes("promote"), label).toBe(true);
       }
-      if (!rivalled.has(state) && rivalled.has(to)) expect(effects, label).toContain("dial-rival");
+      if (!hedged.has(state) && hedged.has(to)) expect(effects, label).toContain("dial-hedge");
       if (to === "closed" && state !== "closed") expect(effects, label).toContain("notify-closed");
       // Every state that waits for an answer has a timer, or chose a time to go on.
       if (to !== state && /dialing|greeting|probing/.test(to)) {

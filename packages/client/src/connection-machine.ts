@@ -5,8 +5,8 @@
 //   idle ─start→ backoff ─due→ dialing ─opened→ greeting ─welcome→ online
 //                   ↑_______________lost, timeout, …_________________│
 //   online ─silence→ probing        a ping must be answered
-//   online ─unanswered→ hedging     a second node, the rival, is dialled beside the first
-//   hedging ─rival-welcome→ racing  both have what is unanswered; the first to answer stays
+//   online ─unanswered→ hedging     a second node, the hedge, is dialled beside the first
+//   hedging ─hedge-welcome→ racing  both have what is unanswered; the first to answer stays
 //
 // Events of links that were closed are filtered out before the table sees them.
 
@@ -47,11 +47,11 @@ export const EVENTS = [
   /** Nothing is overdue any more. */
   "settled",
   /** The second node has welcomed the session. */
-  "rival-welcome",
+  "hedge-welcome",
   /** The second node answered first, or proved to be the better one. */
-  "rival-won",
+  "hedge-won",
   /** The second node could not be reached, ended, or proved to be no better. */
-  "rival-lost",
+  "hedge-lost",
   /** The known nodes changed. */
   "addresses-changed",
   /** The application closes the client. */
@@ -75,11 +75,11 @@ export type ConnectionEffect =
   /** Remember that the first node failed: it is dialled later than others. */
   | "penalise"
   /** Dial another node beside the first. */
-  | "dial-rival"
-  | "close-rival"
-  /** Send what is unanswered to the rival as well. */
-  | "offer-rival"
-  /** The rival takes the first node's place, whose link is closed. */
+  | "dial-hedge"
+  | "close-hedge"
+  /** Send what is unanswered to the hedge as well. */
+  | "offer-hedge"
+  /** The hedge takes the first node's place, whose link is closed. */
   | "promote"
   /** Tell the layers above that the session serves, or no longer does. */
   | "notify-online"
@@ -112,9 +112,9 @@ function stay(state: ConnectionState): Row {
     silence: same,
     unanswered: same,
     settled: same,
-    "rival-welcome": same,
-    "rival-won": same,
-    "rival-lost": same,
+    "hedge-welcome": same,
+    "hedge-won": same,
+    "hedge-lost": same,
     "addresses-changed": same,
     stop: same,
   };
@@ -122,9 +122,9 @@ function stay(state: ConnectionState): Row {
 
 const RETRY = go("backoff", "disarm", "close", "penalise", "choose");
 const DROP = go("backoff", "disarm", "close", "penalise", "notify-offline", "choose");
-/** The first node is gone while the rival is still being dialled: wait for the rival instead. */
+/** The first node is gone while the hedge is still being dialled: wait for the hedge instead. */
 const FALL_OVER = go("greeting", "disarm", "penalise", "promote", "notify-offline", "arm-greet");
-/** The first node is gone and the rival is ready: nothing above notices. */
+/** The first node is gone and the hedge is ready: nothing above notices. */
 const SWITCH = go("online", "disarm", "penalise", "promote", "notify-online");
 
 /** What happens in every state on every event. */
@@ -162,7 +162,7 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     lost: DROP,
     "auth-rejected": DROP,
     silence: go("probing", "ping", "arm-probe"),
-    unanswered: go("hedging", "dial-rival"),
+    unanswered: go("hedging", "dial-hedge"),
     stop: go("closed", "disarm", "close", "notify-offline", "notify-closed"),
   },
   probing: {
@@ -172,7 +172,7 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     timeout: DROP,
     heard: go("online", "disarm"),
     // The probe's timer goes on: both ways out of a silent node are tried at once.
-    unanswered: go("hedging", "dial-rival"),
+    unanswered: go("hedging", "dial-hedge"),
     stop: go("closed", "disarm", "close", "notify-offline", "notify-closed"),
   },
   hedging: {
@@ -182,10 +182,10 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     timeout: FALL_OVER,
     heard: go("hedging", "disarm"),
     silence: go("hedging", "ping", "arm-probe"),
-    settled: go("online", "close-rival"),
-    "rival-welcome": go("racing", "offer-rival"),
-    "rival-lost": go("online", "close-rival"),
-    stop: go("closed", "disarm", "close", "close-rival", "notify-offline", "notify-closed"),
+    settled: go("online", "close-hedge"),
+    "hedge-welcome": go("racing", "offer-hedge"),
+    "hedge-lost": go("online", "close-hedge"),
+    stop: go("closed", "disarm", "close", "close-hedge", "notify-offline", "notify-closed"),
   },
   racing: {
     ...stay("racing"),
@@ -194,11 +194,11 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     timeout: SWITCH,
     heard: go("racing", "disarm"),
     silence: go("racing", "ping", "arm-probe"),
-    settled: go("online", "close-rival"),
+    settled: go("online", "close-hedge"),
     // The first node is slow, not dead: it is not penalised.
-    "rival-won": go("online", "disarm", "promote", "notify-online"),
-    "rival-lost": go("online", "close-rival"),
-    stop: go("closed", "disarm", "close", "close-rival", "notify-offline", "notify-closed"),
+    "hedge-won": go("online", "disarm", "promote", "notify-online"),
+    "hedge-lost": go("online", "close-hedge"),
+    stop: go("closed", "disarm", "close", "close-hedge", "notify-offline", "notify-closed"),
   },
   closed: stay("closed"),
 };

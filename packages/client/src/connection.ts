@@ -16,8 +16,8 @@ import {
   type ConnectionState,
   transition,
 } from "./connection-machine.ts";
-import type { Carrier, CarrierLink, Clock, LinkEnd, Random, Timer, Trouble } from "./ports.ts";
-import { type Goal, RivalSearch } from "./rival-search.ts";
+import { type Goal, Hedging } from "./hedging.ts";
+import type { Clock, LinkEnd, Random, Timer, Transport, TransportLink, Trouble } from "./ports.ts";
 import { TIMING } from "./timing.ts";
 
 /** One session with one node, from dialling to its end. */
@@ -46,7 +46,7 @@ export interface ConnectionUser {
   onOnline(link: Link): void;
   onOffline(): void;
   /** A second node is ready to take what is unanswered. */
-  onRival(link: Link): void;
+  onHedge(link: Link): void;
   /** Everything but the welcome; from the second node only replies matter. */
   onFrame(link: Link, frame: ServerFrame, first: boolean): void;
   onCluster(view: ClusterView): void;
@@ -62,7 +62,7 @@ export interface ConnectionUser {
 export interface ConnectionOptions {
   readonly clock: Clock;
   readonly random: Random;
-  readonly carrier: Carrier;
+  readonly transport: Transport;
   readonly seeds: readonly string[];
   readonly preferLeader: boolean;
   readonly user: ConnectionUser;
@@ -70,7 +70,7 @@ export interface ConnectionOptions {
 
 class OpenLink implements Link {
   readonly address: string;
-  carrierLink: CarrierLink | undefined;
+  transportLink: TransportLink | undefined;
   nodeId = 0;
   welcome: Welcome | undefined;
   hellosUnanswered = 0;
@@ -90,19 +90,19 @@ class OpenLink implements Link {
 
 export class Connection {
   readonly book: AddressBook;
-  readonly #search: RivalSearch;
+  readonly #hedging: Hedging;
   readonly #clock: Clock;
-  readonly #carrier: Carrier;
+  readonly #transport: Transport;
   readonly #preferLeader: boolean;
   readonly #user: ConnectionUser;
   #state: ConnectionState = "idle";
   #first: OpenLink | undefined;
-  #rival: OpenLink | undefined;
+  #hedge: OpenLink | undefined;
   #candidate = "";
   #lastAddress: string | undefined;
   /** The machine's one timer. */
   #timer: Timer | undefined;
-  #rivalTimer: Timer | undefined;
+  #hedgeTimer: Timer | undefined;
   #livenessTimer: Timer | undefined;
   #helloTimer: Timer | undefined;
   #retryAfterMs = 0;
@@ -114,15 +114,15 @@ export class Connection {
 
   constructor(options: ConnectionOptions) {
     this.#clock = options.clock;
-    this.#carrier = options.carrier;
+    this.#transport = options.transport;
     this.#preferLeader = options.preferLeader;
     this.#user = options.user;
     this.book = new AddressBook({
       seeds: options.seeds,
       random: options.random,
-      addressOf: (node) => this.#carrier.addressOf(node),
+      addressOf: (node) => this.#transport.addressOf(node),
     });
-    this.#search = new RivalSearch({
+    this.#hedging = new Hedging({
       clock: options.clock,
       random: options.random,
       book: this.book,
@@ -164,7 +164,7 @@ export class Connection {
 
   /** Sends encoded bytes of a ClientFrame; nothing happens when the link is gone. */
   send(link: Link, frame: Uint8Array): void {
-    if (this.#isCurrent(link)) link.carrierLink?.send(frame);
+    if (this.#isCurrent(link)) link.transportLink?.send(frame);
   }
 
   /** Greets the first node anew: the token or the subscription changed. */
@@ -174,26 +174,26 @@ export class Connection {
 
   /** A request is unanswered for too long. */
   overdue(): void {
-    if (this.#search.mayHedge()) this.#dispatch("unanswered");
+    if (this.#hedging.mayHedge()) this.#dispatch("unanswered");
   }
 
   /** Nothing is overdue any more. A second node that was dialled for another reason stays. */
   settled(): void {
-    if (this.#search.goal !== undefined) return;
-    if (this.#rival !== undefined) this.#search.inVain(this.#rival.address);
+    if (this.#hedging.goal !== undefined) return;
+    if (this.#hedge !== undefined) this.#hedging.inVain(this.#hedge.address);
     this.#dispatch("settled");
   }
 
   /** The second node answered first. */
-  rivalWon(): void {
+  hedgeWon(): void {
     const first = this.#first;
     const nowMs = this.#clock.monotonicMs();
     // A node that says nothing at all is not only slow.
     if (first !== undefined && nowMs - first.heardAtMs >= TIMING.unansweredMs) {
       this.book.failed(first.address, nowMs);
     }
-    this.#search.won();
-    this.#dispatch("rival-won");
+    this.#hedging.won();
+    this.#dispatch("hedge-won");
   }
 
   /** The first node proved to be broken. */
@@ -205,17 +205,17 @@ export class Connection {
 
   /** Looks for a node that meets the goal, one after another, while the session goes on here. */
   seek(goal: Goal): void {
-    if (!this.#search.aim(goal)) return;
+    if (!this.#hedging.aim(goal)) return;
     // A second node that is there already must meet it, or make room for one that does.
-    const rival = this.#rival;
-    if (rival?.welcome !== undefined) this.#judge(rival, rival.welcome);
+    const hedge = this.#hedge;
+    if (hedge?.welcome !== undefined) this.#judge(hedge, hedge.welcome);
     else this.#dispatch("unanswered");
   }
 
   /** The goal is met or no longer matters. */
   unseek(kind: Goal["kind"]): void {
-    if (this.#search.goal?.kind !== kind) return;
-    this.#search.dropGoal();
+    if (this.#hedging.goal?.kind !== kind) return;
+    this.#hedging.dropGoal();
     if (this.#state === "hedging") this.#dispatch("settled");
   }
 
@@ -265,14 +265,14 @@ export class Connection {
       case "penalise":
         this.#penalise();
         return;
-      case "dial-rival":
-        this.#dialRival();
+      case "dial-hedge":
+        this.#dialHedge();
         return;
-      case "close-rival":
-        this.#closeRival();
+      case "close-hedge":
+        this.#closeHedge();
         return;
-      case "offer-rival":
-        if (this.#rival !== undefined) this.#user.onRival(this.#rival);
+      case "offer-hedge":
+        if (this.#hedge !== undefined) this.#user.onHedge(this.#hedge);
         return;
       case "promote":
         this.#promote();
@@ -286,7 +286,7 @@ export class Connection {
         return;
       case "notify-closed":
         this.#stopSessionTimers();
-        this.#search.dropGoal();
+        this.#hedging.dropGoal();
         return;
     }
   }
@@ -314,7 +314,7 @@ export class Connection {
   #dial(address: string, subscribe: boolean): OpenLink {
     const link = new OpenLink(address, this.#clock.monotonicMs());
     this.#lastAddress = address;
-    link.carrierLink = this.#carrier.dial(address, {
+    link.transportLink = this.#transport.dial(address, {
       onOpen: () => {
         if (link === this.#first) this.#dispatch("opened");
       },
@@ -330,7 +330,7 @@ export class Connection {
     link.token = hello.token;
     link.subscribed = hello.subscribe;
     link.hellosUnanswered += 1;
-    link.carrierLink?.send(ClientFrame.encode(messageOf(ClientFrame, { hello })).finish());
+    link.transportLink?.send(ClientFrame.encode(messageOf(ClientFrame, { hello })).finish());
     if (link.welcome === undefined || this.#helloTimer !== undefined) return;
     this.#helloTimer = this.#clock.after(2 * TIMING.dialMs, () => {
       this.#helloTimer = undefined;
@@ -369,7 +369,7 @@ export class Connection {
   }
 
   #closeFirst(): void {
-    this.#first?.carrierLink?.close();
+    this.#first?.transportLink?.close();
     // Its address is still wanted by `penalise`, which comes after.
     if (this.#first !== undefined) this.#lastAddress = this.#first.address;
     this.#first = undefined;
@@ -377,54 +377,54 @@ export class Connection {
 
   // ---- The second node -----------------------------------------------------------------------
 
-  #dialRival(): void {
+  #dialHedge(): void {
     const first = this.#first?.address ?? "";
-    const address = this.#search.next(first);
+    const address = this.#hedging.next(first);
     if (address === undefined) {
-      this.#dispatch("rival-lost");
+      this.#dispatch("hedge-lost");
       return;
     }
-    const rival = this.#dial(address, false);
+    const hedge = this.#dial(address, false);
     this.#lastAddress = first;
-    this.#rival = rival;
-    this.#rivalTimer = this.#clock.after(2 * this.#dialMs(address), () => {
-      this.#rivalTimer = undefined;
-      this.#rivalFailed(rival);
+    this.#hedge = hedge;
+    this.#hedgeTimer = this.#clock.after(2 * this.#dialMs(address), () => {
+      this.#hedgeTimer = undefined;
+      this.#hedgeFailed(hedge);
     });
   }
 
-  #rivalFailed(rival: OpenLink): void {
-    this.#failed(rival.address);
-    this.#rivalUnfit(rival);
+  #hedgeFailed(hedge: OpenLink): void {
+    this.#failed(hedge.address);
+    this.#hedgeUnfit(hedge);
   }
 
-  #rivalUnfit(rival: OpenLink): void {
-    this.#search.unfit(rival.address);
-    this.#dispatch("rival-lost");
+  #hedgeUnfit(hedge: OpenLink): void {
+    this.#hedging.unfit(hedge.address);
+    this.#dispatch("hedge-lost");
     // The next one, until all were tried.
     this.#dispatch("unanswered");
   }
 
-  #closeRival(): void {
-    this.#rivalTimer?.cancel();
-    this.#rivalTimer = undefined;
-    this.#rival?.carrierLink?.close();
-    this.#rival = undefined;
+  #closeHedge(): void {
+    this.#hedgeTimer?.cancel();
+    this.#hedgeTimer = undefined;
+    this.#hedge?.transportLink?.close();
+    this.#hedge = undefined;
   }
 
   #promote(): void {
-    this.#rivalTimer?.cancel();
-    this.#rivalTimer = undefined;
-    this.#first?.carrierLink?.close();
-    this.#first = this.#rival;
-    this.#rival = undefined;
+    this.#hedgeTimer?.cancel();
+    this.#hedgeTimer = undefined;
+    this.#first?.transportLink?.close();
+    this.#first = this.#hedge;
+    this.#hedge = undefined;
     this.#lastAddress = this.#first?.address;
   }
 
   // ---- Frames ----------------------------------------------------------------------------------
 
   #isCurrent(link: Link): link is OpenLink {
-    return link === this.#first || link === this.#rival;
+    return link === this.#first || link === this.#hedge;
   }
 
   #onBytes(link: OpenLink, bytes: Uint8Array): void {
@@ -461,7 +461,7 @@ export class Connection {
       this.#helloTimer = undefined;
     }
     // Somebody signed in or out since the second node was greeted: it gets no requests before it knows whose they are.
-    if (link === this.#rival && link.token !== this.#user.token()) {
+    if (link === this.#hedge && link.token !== this.#user.token()) {
       this.#greet(link, false);
       return;
     }
@@ -473,17 +473,17 @@ export class Connection {
     if (!this.#user.acceptsSession(welcome, link.token)) {
       this.#lastProblem = "the node does not know the sign-in yet";
       this.#trouble = { kind: "behind", address: link.address };
-      if (link === this.#rival) {
-        this.#rivalFailed(link);
+      if (link === this.#hedge) {
+        this.#hedgeFailed(link);
         return;
       }
       this.#dispatch("auth-rejected");
       return;
     }
     this.book.succeeded(link.address, welcome, this.#clock.monotonicMs());
-    if (link === this.#rival) {
-      this.#rivalTimer?.cancel();
-      this.#rivalTimer = undefined;
+    if (link === this.#hedge) {
+      this.#hedgeTimer?.cancel();
+      this.#hedgeTimer = undefined;
       this.#judge(link, welcome);
       return;
     }
@@ -495,20 +495,20 @@ export class Connection {
   }
 
   /** The second node serves: it shares the work, takes the first one's place, or is no better. */
-  #judge(rival: OpenLink, welcome: Welcome): void {
-    const { goal } = this.#search;
+  #judge(hedge: OpenLink, welcome: Welcome): void {
+    const { goal } = this.#hedging;
     if (goal === undefined) {
-      this.#dispatch("rival-welcome");
+      this.#dispatch("hedge-welcome");
       return;
     }
     if (!goal.accepts(welcome)) {
-      this.book.quorum(rival.address, welcome.cluster?.hasQuorum ?? false);
-      this.#rivalUnfit(rival);
+      this.book.quorum(hedge.address, welcome.cluster?.hasQuorum ?? false);
+      this.#hedgeUnfit(hedge);
       return;
     }
-    this.#search.dropGoal();
-    this.#dispatch("rival-welcome");
-    this.#dispatch("rival-won");
+    this.#hedging.dropGoal();
+    this.#dispatch("hedge-welcome");
+    this.#dispatch("hedge-won");
   }
 
   #onCluster(link: OpenLink, view: ClusterView): void {
@@ -524,8 +524,8 @@ export class Connection {
     this.#lastProblem = `${link.address}: ${end}${detail === "" ? "" : `, ${detail}`}`;
     this.#trouble = { kind: end, address: link.address };
     if (end === "unauthenticated" && link.token !== "") this.#user.onTokenRefused(link.token);
-    if (link === this.#rival) {
-      this.#rivalFailed(link);
+    if (link === this.#hedge) {
+      this.#hedgeFailed(link);
       return;
     }
     this.#dispatch(end === "unauthenticated" ? "auth-rejected" : "lost");
@@ -537,7 +537,7 @@ export class Connection {
     const link = this.#first;
     if (link?.welcome === undefined) return;
     // The layers above say again what they want of a node, now that it is another one.
-    this.#search.dropGoal();
+    this.#hedging.dropGoal();
     this.#user.onWelcome(link, link.welcome, link.token);
     if (link.welcome.cluster !== undefined) this.#onCluster(link, link.welcome.cluster);
     // What changed while the node was being greeted, it is told now.
@@ -581,7 +581,7 @@ export class Connection {
   #ping(link: OpenLink): void {
     this.#nonce += 1;
     const frame = messageOf(ClientFrame, { ping: { nonce: this.#nonce } });
-    link.carrierLink?.send(ClientFrame.encode(frame).finish());
+    link.transportLink?.send(ClientFrame.encode(frame).finish());
   }
 }
 

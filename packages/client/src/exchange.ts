@@ -43,7 +43,7 @@ interface Pending {
   readonly id: number;
   readonly ask: Ask;
   first: Transmission | undefined;
-  rival: Transmission | undefined;
+  hedge: Transmission | undefined;
   /** A node that may still do it is no longer listened to. */
   isInDoubt: boolean;
 }
@@ -55,7 +55,7 @@ export interface ExchangeOptions {
   readonly send: (link: Link, frame: Uint8Array) => void;
   readonly onOverdue: () => void;
   readonly onSettled: () => void;
-  readonly onRivalWon: () => void;
+  readonly onHedgeWon: () => void;
   readonly onBroken: (problem: string) => void;
 }
 
@@ -129,7 +129,7 @@ export class Exchange {
       id,
       ask,
       first: undefined,
-      rival: undefined,
+      hedge: undefined,
       isInDoubt: false,
     };
     this.#pending.set(id, pending);
@@ -158,11 +158,11 @@ export class Exchange {
     this.#flushSoon();
   }
 
-  /** What a promoted rival was given already is not sent to it twice, but what it refused counts now. */
+  /** What a promoted hedge was given already is not sent to it twice, but what it refused counts now. */
   #take(pending: Pending, link: Link): void {
     pending.isInDoubt ||= isInDoubtBeside(pending, link);
-    if (pending.rival?.link === link) pending.first = pending.rival;
-    pending.rival = undefined;
+    if (pending.hedge?.link === link) pending.first = pending.hedge;
+    pending.hedge = undefined;
     if (pending.first?.link !== link) {
       this.#unsent.add(pending);
       return;
@@ -180,7 +180,7 @@ export class Exchange {
   /** Gives a second node everything that the first has not answered. */
   offer(link: Link): void {
     const batch = [...this.#pending.values()].filter((pending) => pending.first !== undefined);
-    for (const pending of batch) pending.rival = this.#transmission(link);
+    for (const pending of batch) pending.hedge = this.#transmission(link);
     this.#encode(link, batch);
   }
 
@@ -189,17 +189,17 @@ export class Exchange {
       const pending = this.#pending.get(reply.id);
       if (pending === undefined) continue;
       // An id can't have been answered by a link that never carried it.
-      if (pending.first?.link !== link && pending.rival?.link !== link) continue;
+      if (pending.first?.link !== link && pending.hedge?.link !== link) continue;
       const outcome = outcomeOf(reply);
       // An earlier reply of this frame may have made the second node the first.
-      if (!first && pending.first?.link !== link && pending.rival !== undefined) {
+      if (!first && pending.first?.link !== link && pending.hedge !== undefined) {
         // A refusal by the second node decides nothing while the first may still answer.
         if (outcome.kind === "error" && isTransient(outcome.error)) {
-          pending.rival.refusal = outcome.error;
+          pending.hedge.refusal = outcome.error;
           continue;
         }
         this.withdraw(reply.id);
-        this.#options.onRivalWon();
+        this.#options.onHedgeWon();
       } else this.withdraw(reply.id);
       pending.ask.answer(outcome, link, pending.isInDoubt || isInDoubtBeside(pending, link));
     }
@@ -268,7 +268,7 @@ export class Exchange {
     let error: ParleyError;
     try {
       const { op, timeoutMs } = pending.ask.build();
-      const sent = pending.first?.link === link ? pending.first : pending.rival;
+      const sent = pending.first?.link === link ? pending.first : pending.hedge;
       if (sent !== undefined) sent.answerByMs = nowMs + timeoutMs + TIMING.overdueMs;
       const encoded = encode(Request, { id: pending.id, timeoutMs, op });
       const part = lengthDelimitedField(REQUESTS_FIELD, encoded);
@@ -330,8 +330,8 @@ function hasQuorum({ welcome }: Link): boolean {
 }
 
 /** Whether a node other than the one at `link` has been given it, has not refused it, and can have done it. */
-function isInDoubtBeside({ first, rival }: Pending, link: Link): boolean {
-  return [first, rival].some(
+function isInDoubtBeside({ first, hedge }: Pending, link: Link): boolean {
+  return [first, hedge].some(
     (sent) =>
       sent !== undefined &&
       sent.link !== link &&

@@ -1,4 +1,4 @@
-// The fault-tolerant client of a Parley cluster. Carriers and durable outboxes are in entries of
+// The fault-tolerant client of a Parley cluster. Transports and durable outboxes are in entries of
 // their own (`@parley/client/grpc`, `@parley/client/file-outbox`), so that a browser loads neither.
 export {
   type Account,
@@ -80,6 +80,9 @@ export type {
   OutboxWithdrawal,
   Random,
   Timer,
+  Transport,
+  TransportEvents,
+  TransportLink,
   Trouble,
 } from "./ports.ts";
 export { type Presence, Presences } from "./presences.ts";

@@ -3,6 +3,12 @@
 // in docs/ARCHITECTURE.md).
 import { ParleyError } from "@parley/protocol";
 import {
+  awaitsDeletion,
+  Cancellations,
+  type CancellationsOptions,
+  laterOf,
+} from "./cancellations.ts";
+import {
   asFailure,
   failureOf,
   newsOf,
@@ -22,14 +28,13 @@ import {
   type SendOptions,
   type SendResult,
 } from "./sends.ts";
-import { awaitsDeletion, laterOf, Withdrawals, type WithdrawalsOptions } from "./withdrawals.ts";
 
 export interface OutboxOptions extends SendPorts {
   readonly store: OutboxStore;
   readonly bounds: OutboxBounds;
   readonly newId: () => string;
   readonly newRequestId: () => string;
-  readonly deleteMessage: WithdrawalsOptions["deleteMessage"];
+  readonly deleteMessage: CancellationsOptions["deleteMessage"];
   /** Who writes; 0 and "" = not known yet. */
   readonly account: () => { readonly clusterId: string; readonly accountId: number };
   readonly observe: (revision: number) => void;
@@ -55,7 +60,7 @@ export class Outbox {
   #turn = 0;
   readonly #stall: StallWatch;
   readonly #window: SendWindow;
-  readonly #withdrawals: Withdrawals;
+  readonly #cancellations: Cancellations;
   /** Of the texts of all entries. */
   #bytes = 0;
   /** Entries that have failed. */
@@ -77,7 +82,7 @@ export class Outbox {
       onFailed: (entry, error) => this.#fail(entry, error),
       onPutOff: options.onPutOff,
     });
-    this.#withdrawals = new Withdrawals({
+    this.#cancellations = new Cancellations({
       clock: options.clock,
       random: options.random,
       newRequestId: options.newRequestId,
@@ -129,7 +134,7 @@ export class Outbox {
       onNews: (news) => this.#onNews(news),
     });
     this.#watchSender();
-    this.#withdrawals.wake();
+    this.#cancellations.wake();
     this.#window.wakeAll();
   }
 
@@ -178,14 +183,14 @@ export class Outbox {
     if (!ready) return;
     this.#watchSender();
     this.#window.recall((item) => !this.#isMine(item));
-    this.#withdrawals.wake();
+    this.#cancellations.wake();
     this.#window.wakeAll();
   }
 
   /** Nobody is signed in any more: what is in flight must not be repeated as somebody else. */
   signedOut(): void {
     this.#ready = false;
-    this.#withdrawals.stop();
+    this.#cancellations.stop();
     this.#window.recall(() => true);
   }
 
@@ -301,7 +306,7 @@ export class Outbox {
       this.#deleteLater(entry, { ...item, withdrawal: { seq, requestId: "" } });
       this.#changed({ kind: "withdrawn", item: entry.item });
       await this.#options.store.put(entry.item);
-      this.#withdrawals.wake();
+      this.#cancellations.wake();
       return true;
     }
     this.#revive(entry, { ...item, ...this.#options.account() }, "storing");
@@ -325,7 +330,7 @@ export class Outbox {
     this.#leads = false;
     this.#turn += 1;
     this.#stall.stop();
-    this.#withdrawals.stop();
+    this.#cancellations.stop();
     this.#options.peers?.leave();
     this.#window.stop();
     for (const entry of this.#entries.values()) entry.settle?.({ error });
@@ -359,7 +364,7 @@ export class Outbox {
     for (const { isCancelled, item } of [...this.#entries.values()]) {
       if (isCancelled) this.cancel(item.clientMessageId);
     }
-    this.#withdrawals.wake();
+    this.#cancellations.wake();
     this.#window.wakeAll();
   }
 
@@ -367,7 +372,7 @@ export class Outbox {
   #follow(): void {
     this.#turn += 1;
     this.#leads = false;
-    this.#withdrawals.stop();
+    this.#cancellations.stop();
     this.#window.recall(() => true);
     this.#watchSender();
   }
@@ -436,7 +441,7 @@ export class Outbox {
         if (awaitsDeletion(item)) this.#deleteLater(entry, item);
         else entry.item = item;
         this.#options.onChange(news);
-        this.#withdrawals.wake();
+        this.#cancellations.wake();
         break;
       case "failed": {
         if (entry === undefined || entry.state === "failed") return;
@@ -592,7 +597,7 @@ export class Outbox {
     }
     entry.settle?.({ value: result });
     this.#changed({ kind: "committed", item: entry.item, result });
-    if (entry.state === "deleting") this.#withdrawals.wake();
+    if (entry.state === "deleting") this.#cancellations.wake();
   }
 
   /** It can never succeed: it is kept for its author to see, and blocks nothing else. */

@@ -31,12 +31,12 @@ export type LinkEnd = "closed" | "refused" | "timeout" | "unauthenticated" | "ma
 /** Why there is no session: how the last link ended, or `behind`, its node has not heard of the sign-in yet. */
 export interface Trouble {
   readonly kind: LinkEnd | "behind";
-  /** Of the node, as the carrier dials it; "" = not known. */
+  /** Of the node, as the transport dials it; "" = not known. */
   readonly address: string;
 }
 
-export interface CarrierEvents {
-  /** The transport is up; the node has not spoken yet. A carrier that can't tell may leave it out. */
+export interface TransportEvents {
+  /** The connection is up; the node has not spoken yet. A transport that can't tell may leave it out. */
   onOpen(): void;
   /** An encoded ServerFrame. */
   onFrame(frame: Uint8Array): void;
@@ -44,7 +44,7 @@ export interface CarrierEvents {
   onEnd(end: LinkEnd, detail: string): void;
 }
 
-export interface CarrierLink {
+export interface TransportLink {
   /** Queues an encoded ClientFrame in order; before `onOpen` too. After the end it does nothing. */
   send(frame: Uint8Array): void;
   /** Ends the link; no event follows. */
@@ -52,10 +52,10 @@ export interface CarrierLink {
 }
 
 /** How frames travel: a gRPC stream, a WebSocket, a virtual wire. */
-export interface Carrier {
+export interface Transport {
   /** Dials once, without a retry of its own. No event comes before `dial` has returned. */
-  dial(address: string, events: CarrierEvents): CarrierLink;
-  /** Where this carrier reaches a node; undefined when it cannot. */
+  dial(address: string, events: TransportEvents): TransportLink;
+  /** Where this transport reaches a node; undefined when it cannot. */
   addressOf(node: NodeAddress): string | undefined;
 }
 
@@ -131,3 +131,12 @@ export interface OutboxStore {
   remove(clientMessageId: string): void;
   close(): Promise<void>;
 }
+
+/** The name of `Transport` in 0.1.0. */
+export type Carrier = Transport;
+
+/** The name of `TransportEvents` in 0.1.0. */
+export type CarrierEvents = TransportEvents;
+
+/** The name of `TransportLink` in 0.1.0. */
+export type CarrierLink = TransportLink;

@@ -22,7 +22,7 @@ export function newWorld(size: number, options: Partial<ClientOptions> = {}): Cl
   const cluster = new FakeCluster(clock, size);
   const client = new ParleyClient({
     servers: "node1:1",
-    carrier: cluster,
+    transport: cluster,
     outbox: new MemoryOutbox(),
     token: "token",
     random: new SeededRandom(1),

@@ -13,7 +13,7 @@ import {
   ServerFrame,
   Error as WireError,
 } from "@parley/protocol";
-import type { Carrier, CarrierEvents, Clock, LinkEnd, Random } from "../src/ports.ts";
+import type { Clock, LinkEnd, Random, Transport, TransportEvents } from "../src/ports.ts";
 
 /** Lets every promise that can settle do so. */
 export function settle(): Promise<void> {
@@ -107,9 +107,9 @@ export class FakeSession {
   readonly frames: ClientFrame[] = [];
   pings = 0;
   closed = false;
-  readonly #events: CarrierEvents;
+  readonly #events: TransportEvents;
 
-  constructor(node: FakeNode, events: CarrierEvents) {
+  constructor(node: FakeNode, events: TransportEvents) {
     this.node = node;
     this.#events = events;
   }
@@ -140,7 +140,7 @@ export class FakeSession {
     this.sendBytes(ServerFrame.encode(messageOf(ServerFrame, { ...frame })).finish());
   }
 
-  /** Like everything a carrier reports, it arrives in a turn of its own. */
+  /** Like everything a transport reports, it arrives in a turn of its own. */
   sendBytes(bytes: Uint8Array): void {
     queueMicrotask(() => {
       if (!this.closed && this.node.mode !== "stopped") this.#events.onFrame(bytes);
@@ -235,7 +235,7 @@ export class FakeNode {
 }
 
 /** Nodes 1 … n at `node1:1` …; every dial is recorded with its time. */
-export class FakeCluster implements Carrier {
+export class FakeCluster implements Transport {
   readonly clock: VirtualClock;
   readonly nodes: readonly FakeNode[];
   readonly dials: { readonly atMs: number; readonly address: string }[] = [];
@@ -269,7 +269,7 @@ export class FakeCluster implements Carrier {
 
   addressOf = (node: { readonly address: string }): string => node.address;
 
-  dial(address: string, events: CarrierEvents) {
+  dial(address: string, events: TransportEvents) {
     this.dials.push({ atMs: this.clock.monotonicMs(), address });
     const node = this.nodes.find((each) => each.address === address);
     if (node === undefined || node.mode === "down") {

@@ -6,12 +6,12 @@ import {
   type CallName,
   type CallOptions,
   type CallResult,
-  type Carrier,
   MemoryOutbox,
   type OutboxStore,
   ParleyClient,
   ParleyError,
   type SendOptions,
+  type Transport,
 } from "@parley/client";
 import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
 import { type Message, OPERATIONS, type RequestOf } from "@parley/protocol";
@@ -121,7 +121,7 @@ export class ClientHost {
     const remembered = this.#remembered;
     const sdk = new ParleyClient({
       servers: this.random.shuffled(this.#world.servers),
-      carrier: this.#carrier(process),
+      transport: this.#transport(process),
       outbox: this.#outbox,
       token: remembered.token,
       tokenRevision: remembered.tokenRevision,
@@ -571,7 +571,7 @@ export class ClientHost {
     });
   }
 
-  #carrier(process: VirtualProcess): Carrier {
+  #transport(process: VirtualProcess): Transport {
     const { network } = this.#world;
     return {
       dial: (address, events) => {

@@ -1,7 +1,7 @@
 // A client for the length of one command: who asks, of which servers, for how long.
 import { hostname } from "node:os";
 import { resolve } from "node:path";
-import { type Carrier, type ClientState, ParleyClient } from "@parley/client";
+import { type ClientState, ParleyClient, type Transport } from "@parley/client";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { ask, askHidden, isInteractive } from "./prompt.ts";
 import { type SavedSignIn, savedSignIns } from "./saved-sign-ins.ts";
@@ -137,9 +137,9 @@ export function saveSignIn(
 }
 
 /** gRPC is loaded only here, where there is something to ask. */
-async function carrierFor(trust: Trust | undefined): Promise<Carrier> {
-  const { grpcCarrier } = await import("@parley/client/grpc");
-  return grpcCarrier({ tls: trust?.tls });
+async function transportFor(trust: Trust | undefined): Promise<Transport> {
+  const { grpcTransport } = await import("@parley/client/grpc");
+  return grpcTransport({ tls: trust?.tls });
 }
 
 /** Runs `action` with a client that is connected and not signed in. */
@@ -149,7 +149,7 @@ export async function withGuest<T>(
 ): Promise<T> {
   const servers = resolveServers(flags.server);
   const trust = resolveTrust(flags, servers);
-  const client = new ParleyClient({ servers, carrier: await carrierFor(trust) });
+  const client = new ParleyClient({ servers, transport: await transportFor(trust) });
   const deadlineMs = flags.timeout * 1_000;
   await client.start();
   try {
@@ -190,7 +190,7 @@ async function clientFor(
   servers: readonly string[],
   trust: Trust | undefined,
 ): Promise<ParleyClient> {
-  const base = { servers, carrier: await carrierFor(trust) };
+  const base = { servers, transport: await transportFor(trust) };
   switch (way.kind) {
     case "token":
       return new ParleyClient({ ...base, token: way.token });

@@ -1,5 +1,5 @@
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type RunningServer, startServer } from "../testing/running-server.ts";
 import { DEMO_PASSWORD, fillDemo } from "./demo.ts";
@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 async function signIn(username: Person): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers: [server.address], carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers: [server.address], transport: grpcTransport() });
   clients.push(client);
   await client.start();
   await client.login({ username, password: DEMO_PASSWORD });
@@ -59,7 +59,7 @@ test("P2: the demonstration is there once, however often it is written", {
 test("in a chat that is somebody's already it says so, and writes nothing", {
   tags: "slow",
 }, async () => {
-  const owner = new ParleyClient({ servers: [server.address], carrier: grpcCarrier() });
+  const owner = new ParleyClient({ servers: [server.address], transport: grpcTransport() });
   clients.push(owner);
   await owner.start();
   await owner.register({ username: "ada", password: "another password" });

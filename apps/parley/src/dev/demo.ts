@@ -1,7 +1,7 @@
 // `parley dev --demo`: a chat that looks lived in, for whoever wants to see one before they have one. Written by the SDK like
 // anything else; each message has an id of its own, so that a run that was broken off is completed by the next (P2).
 import { ParleyClient, ParleyError, RoomVisibility } from "@parley/client";
-import { grpcCarrier, type TlsOptions } from "@parley/client/grpc";
+import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import { DEMO_ROOMS, type DemoLine, type DemoRoom, PEOPLE, type Person } from "./demo-content.ts";
 
 /** Everybody's, and printed: a demonstration is for this machine alone. */
@@ -31,7 +31,7 @@ export async function fillDemo(options: DemoOptions): Promise<void> {
 }
 
 async function signIn({ servers, tls }: DemoOptions, person: Person): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers, carrier: grpcCarrier({ tls }) });
+  const client = new ParleyClient({ servers, transport: grpcTransport({ tls }) });
   try {
     await client.start();
     const fields = { username: person, password: DEMO_PASSWORD };

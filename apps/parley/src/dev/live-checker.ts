@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { ParleyClient, ParleyError, RoomVisibility } from "@parley/client";
-import { grpcCarrier, type TlsOptions } from "@parley/client/grpc";
+import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import { Ledger } from "./ledger.ts";
 
 export interface CheckerCounts {
@@ -110,7 +110,7 @@ export class LiveChecker {
   #client(token?: string): ParleyClient {
     const client = new ParleyClient({
       servers: this.#options.servers,
-      carrier: grpcCarrier({ tls: this.#options.tls }),
+      transport: grpcTransport({ tls: this.#options.tls }),
       token,
     });
     this.#clients = [...this.#clients, client];

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { messageOf, RoomVisibility, SendRequest } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
@@ -31,7 +31,7 @@ async function scrape(): Promise<ReadonlyMap<string, number>> {
 
 describe("/metrics", () => {
   it("tells of the node, its members, its clients and its disk", async () => {
-    const client = new ParleyClient({ servers: server.address, carrier: grpcCarrier() });
+    const client = new ParleyClient({ servers: server.address, transport: grpcTransport() });
     await client.start();
     await client.register({ username: "secretive", password: "a long password" });
     const room = { name: "hidden", visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC };
@@ -85,7 +85,7 @@ describe("/metrics", () => {
     client.close();
     expect((await scrape()).get(refused)).toBe(before + 1);
 
-    const guest = new ParleyClient({ servers: server.address, carrier: grpcCarrier() });
+    const guest = new ParleyClient({ servers: server.address, transport: grpcTransport() });
     await guest.start();
     const login = guest.login({ username: "secretive", password: "wrong" });
     await expect(login).rejects.toMatchObject({ reason: "WRONG_CREDENTIALS" });

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
 import { uploadFile } from "@parley/client/files";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { parseConfig } from "../config/load.ts";
@@ -39,7 +39,7 @@ test("texts that were deleted or edited away, and deleted files, leave the disk 
   onTestFinished(() => server.stop(1_000));
   await server.start();
 
-  const client = new ParleyClient({ servers: [self.address], carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers: [self.address], transport: grpcTransport() });
   await client.start();
   await client.register({ username: "ada", password: "a long password" });
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;

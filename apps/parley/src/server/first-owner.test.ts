@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { askStatus } from "../cli/cluster-client.ts";
@@ -50,7 +50,7 @@ async function start(config: ClusterConfig) {
 
 /** Why an account can't be made at this node; "" = it was made. */
 async function registering(address: string, username: string, setupToken = ""): Promise<string> {
-  const client = new ParleyClient({ servers: [address], carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers: [address], transport: grpcTransport() });
   await client.start();
   try {
     await client.register({ username, password: "a long password", setupToken });

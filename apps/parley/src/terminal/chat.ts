@@ -12,7 +12,7 @@ import {
   Typists,
   unreadOf,
 } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { type Event, type Message, type Room, RoomRole } from "@parley/protocol";
 import { clockTime, messageLine, printable, unreadText } from "../cli/format.ts";
 import { mutedText } from "../cli/room-commands.ts";
@@ -109,7 +109,7 @@ export class Chat {
     );
     this.client = new ParleyClient({
       servers: signIn.servers,
-      carrier: grpcCarrier({ tls: signIn.tls }),
+      transport: grpcTransport({ tls: signIn.tls }),
       outbox: this.#outbox,
       token: signIn.token,
       tokenRevision: signIn.tokenRevision,

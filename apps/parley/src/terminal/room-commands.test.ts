@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { ParleyClient } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
@@ -31,7 +31,7 @@ afterEach(async () => {
 });
 
 async function signUp(username: string): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers: server.address, carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers: server.address, transport: grpcTransport() });
   ends.push(() => client.close());
   await client.start();
   await client.register({ username, password: "correct horse" });
@@ -345,7 +345,7 @@ it("others see the display name that one chooses; a sign-in that is forgotten el
   await shows(/others see you as Ann of the attic/);
   const { accounts } = await bob.call("listAccounts", { pattern: "ann" });
   expect(accounts[0]?.displayName).toBe("Ann of the attic");
-  const elsewhere = new ParleyClient({ servers: server.address, carrier: grpcCarrier() });
+  const elsewhere = new ParleyClient({ servers: server.address, transport: grpcTransport() });
   ends.push(() => elsewhere.close());
   await elsewhere.start();
   await elsewhere.login({ username: "ann", password: "correct horse", device: "a library" });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ParleyClient, Typists } from "@parley/client";
-import { grpcCarrier } from "@parley/client/grpc";
+import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
@@ -30,7 +30,7 @@ afterEach(async () => {
 });
 
 async function signUp(username: string): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers: server.address, carrier: grpcCarrier() });
+  const client = new ParleyClient({ servers: server.address, transport: grpcTransport() });
   ends.push(() => client.close());
   await client.start();
   await client.register({ username, password: "correct horse" });

@@ -18,7 +18,7 @@ import {
   roomOf,
   Typists,
   tabPeers,
-  webSocketCarrier,
+  webSocketTransport,
 } from "@parley/client/browser";
 import { t } from "../text/t.ts";
 import { arrivedStore } from "./arrived.ts";
@@ -204,7 +204,7 @@ export class Chat {
     const outbox = new FallbackOutbox(new IndexedDbOutbox(name), events.onDurability);
     const client = new ParleyClient({
       servers: savedServers(),
-      carrier: webSocketCarrier(),
+      transport: webSocketTransport(),
       outbox,
       outboxPeers: tabPeers(name),
       token,

@@ -7,7 +7,7 @@ import {
   ParleyClient,
   ParleyError,
   RegistrationMode,
-  webSocketCarrier,
+  webSocketTransport,
 } from "@parley/client/browser";
 import { type FormEvent, useCallback, useEffect, useId, useRef, useState } from "react";
 import { type SavedSignIn, savedServers } from "../chat/saved.ts";
@@ -29,7 +29,7 @@ export function useVisitor(): { client: ParleyClient | undefined; state: ClientS
   const [client, setClient] = useState<ParleyClient>();
   const [state, setState] = useState<ClientState>();
   useEffect(() => {
-    const visitor = new ParleyClient({ servers: savedServers(), carrier: webSocketCarrier() });
+    const visitor = new ParleyClient({ servers: savedServers(), transport: webSocketTransport() });
     const stop = visitor.onState(setState);
     void visitor.start();
     setClient(visitor);

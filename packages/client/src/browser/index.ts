@@ -14,5 +14,7 @@ export { probeOnWake } from "./wake.ts";
 export {
   SESSION_PATH,
   type WebSocketCarrierOptions,
+  type WebSocketTransportOptions,
   webSocketCarrier,
-} from "./web-socket-carrier.ts";
+  webSocketTransport,
+} from "./web-socket-transport.ts";

@@ -50,7 +50,7 @@ test("the bundle dials and greets with what every browser has, on plain http too
     `(async () => {
       const client = new parley.ParleyClient({
         servers: "http://localhost:8001",
-        carrier: parley.webSocketCarrier(),
+        transport: parley.webSocketTransport(),
       });
       await client.start();
       await new Promise((resolve) => setTimeout(resolve, 0));

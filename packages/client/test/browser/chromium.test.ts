@@ -32,7 +32,7 @@ const PAGE = `<!doctype html><title>test</title><script src="/parley.js"></scrip
       window.problems.push(problem === undefined ? "durable" : problem.reason));
     const client = new parley.ParleyClient({
       servers: location.origin,
-      carrier: parley.webSocketCarrier(),
+      transport: parley.webSocketTransport(),
       outbox,
       outboxPeers: parley.tabPeers(name),
       token: "token",

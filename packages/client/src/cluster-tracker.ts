@@ -1,13 +1,13 @@
 // What a node last said of the cluster, and where a client goes for it: away from nodes that reach no majority (P6), and to the leader's, if it prefers that.
 import type { ClusterView } from "@parley/protocol";
+import type { Goal } from "./hedging.ts";
 import type { Clock, Random, Timer } from "./ports.ts";
-import type { Goal } from "./rival-search.ts";
 import { TIMING } from "./timing.ts";
 
 /** A client that wants the leader moves there after up to this, so that not all move at once. */
 const FOLLOW_LEADER_MS_MAX = 1_000;
 
-export interface ClusterFollowerOptions {
+export interface ClusterTrackerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly preferLeader: boolean;
@@ -17,8 +17,8 @@ export interface ClusterFollowerOptions {
   readonly onQuorum: () => void;
 }
 
-export class ClusterFollower {
-  readonly #options: ClusterFollowerOptions;
+export class ClusterTracker {
+  readonly #options: ClusterTrackerOptions;
   #view: ClusterView | undefined;
   /** When it came; the age in it has grown since. */
   #viewAtMs = 0;
@@ -27,7 +27,7 @@ export class ClusterFollower {
   #quorumTimer: Timer | undefined;
   #leaderTimer: Timer | undefined;
 
-  constructor(options: ClusterFollowerOptions) {
+  constructor(options: ClusterTrackerOptions) {
     this.#options = options;
   }
 

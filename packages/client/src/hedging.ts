@@ -11,7 +11,7 @@ export interface Goal {
   accepts(welcome: Welcome): boolean;
 }
 
-export interface RivalSearchOptions {
+export interface HedgingOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly book: AddressBook;
@@ -21,8 +21,8 @@ export interface RivalSearchOptions {
   readonly onDue: () => void;
 }
 
-export class RivalSearch {
-  readonly #options: RivalSearchOptions;
+export class Hedging {
+  readonly #options: HedgingOptions;
   #goal: Goal | undefined;
   readonly #tried = new Set<string>();
   /** Ends the pause of a search that has a goal. */
@@ -31,7 +31,7 @@ export class RivalSearch {
   #hedgeNotBeforeMs = 0;
   #hedgePauseMs: number = TIMING.hedgePauseMsMin;
 
-  constructor(options: RivalSearchOptions) {
+  constructor(options: HedgingOptions) {
     this.#options = options;
   }
 

@@ -9,7 +9,7 @@ import type { Entry } from "./room-queue.ts";
 /** Requests at once: an outbox may be full of what was taken back (P11). */
 export const DELETIONS_AT_ONCE = 8;
 
-export interface WithdrawalsOptions {
+export interface CancellationsOptions {
   readonly clock: Clock;
   readonly random: { int(bound: number): number };
   readonly newRequestId: () => string;
@@ -39,12 +39,12 @@ export function laterOf(known: OutboxItem, stored: OutboxItem): OutboxItem {
   return seqOf(known) > seqOf(stored) ? known : stored;
 }
 
-export class Withdrawals {
-  readonly #options: WithdrawalsOptions;
+export class Cancellations {
+  readonly #options: CancellationsOptions;
   readonly #running = new Map<Entry, AbortController>();
   #timer: Timer | undefined;
 
-  constructor(options: WithdrawalsOptions) {
+  constructor(options: CancellationsOptions) {
     this.#options = options;
   }
 

@@ -1,7 +1,7 @@
 // Frames over a WebSocket at `/session`: one binary message is one encoded frame, the same frames as
 // on the gRPC stream. The token travels in the hello, never in the address.
 import type { NodeAddress } from "@parley/protocol";
-import type { Carrier, CarrierEvents, CarrierLink, LinkEnd } from "../ports.ts";
+import type { LinkEnd, Transport, TransportEvents, TransportLink } from "../ports.ts";
 
 /** Where a node serves the session, below its origin. */
 export const SESSION_PATH = "/session";
@@ -9,13 +9,13 @@ export const SESSION_PATH = "/session";
 /** Below a node's origin: a short answer to whoever asks, as long as the node runs. */
 const ALIVE_PATH = "/livez";
 
-/** What the carrier uses of a WebSocket; that of browsers and of Node. */
+/** What the transport uses of a WebSocket; that of browsers and of Node. */
 export type OpenWebSocket = (url: string) => WebSocket;
 
 /** Resolves once something answers at the address, whatever it says; rejects if nothing listens there. */
 export type Knock = (url: string, signal: AbortSignal) => Promise<unknown>;
 
-export interface WebSocketCarrierOptions {
+export interface WebSocketTransportOptions {
   /** Nodes are reached over TLS; by default when the page was. */
   readonly secure?: boolean | undefined;
   readonly open?: OpenWebSocket | undefined;
@@ -23,12 +23,12 @@ export interface WebSocketCarrierOptions {
 }
 
 /**
- * A carrier whose addresses are the nodes' origins, such as `https://one.example:8443`.
+ * A transport whose addresses are the nodes' origins, such as `https://one.example:8443`.
  *
  * Once a WebSocket could not be opened, the next ones are opened only where something answers a plain request. Chromium counts a page's WebSockets that
  * failed in the last minutes, and after some 16 it delays every further one by one to five seconds: the session would come back long after the nodes.
  */
-export function webSocketCarrier(options: WebSocketCarrierOptions = {}): Carrier {
+export function webSocketTransport(options: WebSocketTransportOptions = {}): Transport {
   const secure = options.secure ?? globalThis.location?.protocol === "https:";
   const open = options.open ?? ((url) => new WebSocket(url));
   const knock = options.knock ?? ((url, signal) => fetch(url, { ...KNOCK, signal }));
@@ -73,8 +73,8 @@ export function sessionUrl(origin: string): string {
   return url.href;
 }
 
-class WebSocketLink implements CarrierLink {
-  readonly #events: CarrierEvents;
+class WebSocketLink implements TransportLink {
+  readonly #events: TransportEvents;
   readonly #knocking = new AbortController();
   #socket: WebSocket | undefined;
   /** Frames from before the socket was open; it refuses them until then. */
@@ -86,7 +86,7 @@ class WebSocketLink implements CarrierLink {
     address: string,
     open: OpenWebSocket,
     knock: Knock | undefined,
-    events: CarrierEvents,
+    events: TransportEvents,
   ) {
     this.#events = events;
     if (knock === undefined) this.#open(address, open);
@@ -179,3 +179,9 @@ function endOf(code: number): LinkEnd {
       return "closed";
   }
 }
+
+/** The name of `webSocketTransport` in 0.1.0. */
+export const webSocketCarrier = webSocketTransport;
+
+/** The name of `WebSocketTransportOptions` in 0.1.0. */
+export type WebSocketCarrierOptions = WebSocketTransportOptions;

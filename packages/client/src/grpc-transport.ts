@@ -5,7 +5,7 @@ import { checkServerIdentity } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { LIMITS } from "@parley/protocol";
 import { ChatService } from "@parley/protocol/services";
-import type { Carrier, CarrierEvents, CarrierLink, LinkEnd } from "./ports.ts";
+import type { LinkEnd, Transport, TransportEvents, TransportLink } from "./ports.ts";
 
 /** PEM texts. */
 export interface TlsOptions {
@@ -18,7 +18,7 @@ export interface TlsOptions {
   readonly serverName?: string | undefined;
 }
 
-export interface GrpcCarrierOptions {
+export interface GrpcTransportOptions {
   /** Left out: plain text, which nodes accept on loopback or when told to be insecure (P10). */
   readonly tls?: TlsOptions | undefined;
 }
@@ -95,8 +95,8 @@ const SESSION_OPTIONS: grpc.ChannelOptions = {
 
 const HOSTS_MAX = 64;
 
-/** A carrier whose addresses are the nodes' gRPC addresses, `host:port`. */
-export function grpcCarrier(options: GrpcCarrierOptions = {}): Carrier {
+/** A transport whose addresses are the nodes' gRPC addresses, `host:port`. */
+export function grpcTransport(options: GrpcTransportOptions = {}): Transport {
   // Reading certificates takes longer than dialling; hosts are as few as the nodes.
   const securities = new Map<string, ChannelSecurity>();
   const securityOf = (host: string): ChannelSecurity => {
@@ -113,13 +113,13 @@ export function grpcCarrier(options: GrpcCarrierOptions = {}): Carrier {
   };
 }
 
-class GrpcLink implements CarrierLink {
+class GrpcLink implements TransportLink {
   readonly #client: grpc.Client;
   readonly #stream: grpc.ClientDuplexStream<Uint8Array, Uint8Array>;
-  readonly #events: CarrierEvents;
+  readonly #events: TransportEvents;
   #ended = false;
 
-  constructor(address: string, security: ChannelSecurity, events: CarrierEvents) {
+  constructor(address: string, security: ChannelSecurity, events: TransportEvents) {
     this.#events = events;
     const options = { ...SESSION_OPTIONS, ...security.options };
     this.#client = new grpc.Client(address, security.credentials, options);
@@ -187,3 +187,9 @@ function endOf(error: Partial<grpc.ServiceError>): LinkEnd {
       return "closed";
   }
 }
+
+/** The name of `grpcTransport` in 0.1.0. */
+export const grpcCarrier = grpcTransport;
+
+/** The name of `GrpcTransportOptions` in 0.1.0. */
+export type GrpcCarrierOptions = GrpcTransportOptions;

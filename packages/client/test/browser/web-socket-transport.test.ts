@@ -3,8 +3,8 @@ import type { AddressInfo } from "node:net";
 import { ClientFrame, LIMITS } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
 import { type WebSocket as ServerSocket, WebSocketServer } from "ws";
-import { ParleyClient, webSocketCarrier } from "../../src/browser/index.ts";
-import { originOf, sessionUrl } from "../../src/browser/web-socket-carrier.ts";
+import { ParleyClient, webSocketTransport } from "../../src/browser/index.ts";
+import { originOf, sessionUrl } from "../../src/browser/web-socket-transport.ts";
 import type { LinkEnd } from "../../src/ports.ts";
 import { Committed, chatty, serveNode } from "./scripted-node.ts";
 
@@ -21,7 +21,7 @@ async function serve(onSession: (socket: ServerSocket) => void): Promise<[string
 
 function dial(address: string): Promise<{ end: LinkEnd; detail: string }> {
   return new Promise((resolve) => {
-    const link = webSocketCarrier({ secure: false }).dial(address, {
+    const link = webSocketTransport({ secure: false }).dial(address, {
       onOpen: () => {},
       onFrame: () => {},
       onEnd: (end, detail) => resolve({ end, detail }),
@@ -33,7 +33,7 @@ function dial(address: string): Promise<{ end: LinkEnd; detail: string }> {
 async function connect(servers: string | readonly string[]): Promise<ParleyClient> {
   const client = new ParleyClient({
     servers,
-    carrier: webSocketCarrier({ secure: false }),
+    transport: webSocketTransport({ secure: false }),
     token: "token",
   });
   cleanups.push(() => client.close());
@@ -92,7 +92,7 @@ test("P7: while nothing answers, no more WebSockets are opened: browsers delay t
   const [dead, kill] = await serve(() => {});
   kill();
   const opened: string[] = [];
-  const carrier = webSocketCarrier({
+  const transport = webSocketTransport({
     secure: false,
     open: (url) => {
       opened.push(url);
@@ -101,7 +101,7 @@ test("P7: while nothing answers, no more WebSockets are opened: browsers delay t
   });
   const outcome = (address: string) =>
     new Promise<string>((resolve) => {
-      const link = carrier.dial(`http://${address}`, {
+      const link = transport.dial(`http://${address}`, {
         onOpen: () => resolve("open"),
         onFrame: () => {},
         onEnd: resolve,

@@ -8,7 +8,7 @@ import * as grpc from "@grpc/grpc-js";
 import { LIMITS, messageOf, ServerFrame } from "@parley/protocol";
 import { ChatService } from "@parley/protocol/services";
 import { afterEach, expect, test, vi } from "vitest";
-import { closeClient, grpcCarrier } from "../src/grpc-carrier.ts";
+import { closeClient, grpcTransport } from "../src/grpc-transport.ts";
 import { ParleyClient } from "../src/index.ts";
 import type { LinkEnd } from "../src/ports.ts";
 import { ALICE, messageAt } from "./virtual-world.ts";
@@ -89,7 +89,7 @@ const nodeReplicas = 2;
 
 function dial(address: string): Promise<{ end: LinkEnd; detail: string }> {
   return new Promise((resolve) => {
-    const link = grpcCarrier().dial(address, {
+    const link = grpcTransport().dial(address, {
       onOpen: () => link.send(new Uint8Array(0)),
       onFrame: () => {},
       onEnd: (end, detail) => resolve({ end, detail }),
@@ -103,7 +103,7 @@ test("P7: over real sockets, a send goes on at another server when the first one
   const [one, firstServer] = await serve(chatty(1, () => addresses));
   const [two] = await serve(chatty(2, () => addresses));
   addresses.push(one, two);
-  const client = new ParleyClient({ servers: one, carrier: grpcCarrier(), token: "token" });
+  const client = new ParleyClient({ servers: one, transport: grpcTransport(), token: "token" });
   cleanups.push(() => client.close());
   await client.start();
   expect((await client.send(1, "first")).message.body).toBe("first");
@@ -119,7 +119,7 @@ test("no proxy of the environment stands between a client and its servers", asyn
   }
   cleanups.push(() => vi.unstubAllEnvs());
   const [address] = await serve(chatty(1, () => [address]));
-  const client = new ParleyClient({ servers: address, carrier: grpcCarrier(), token: "token" });
+  const client = new ParleyClient({ servers: address, transport: grpcTransport(), token: "token" });
   cleanups.push(() => client.close());
   await client.start();
   expect((await client.send(1, "directly")).message.body).toBe("directly");
@@ -169,7 +169,7 @@ test("a client whose node has died is closed, too", async () => {
 test("a dial that is given up, at whatever moment, leaves no connection", async () => {
   const { address, open, connections } = await listen();
   for (let at = 0; at < 30; at += 1) {
-    const link = grpcCarrier().dial(address, {
+    const link = grpcTransport().dial(address, {
       onOpen: () => link.close(),
       onFrame: () => {},
       onEnd: () => {},
@@ -208,7 +208,7 @@ test("P11: a frame that can't be decoded makes the client go to another server",
   addresses.push(garbage, good);
   const client = new ParleyClient({
     servers: [garbage, good],
-    carrier: grpcCarrier(),
+    transport: grpcTransport(),
     token: "token",
     random: { int: () => 1, bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
   });
@@ -245,8 +245,8 @@ test("P10: over TLS, a server that another authority vouches for, or for another
     )[0];
   };
   const connect = async (address: string, ca: string): Promise<ParleyClient> => {
-    const carrier = grpcCarrier({ tls: { ca: await readFile(ca) } });
-    const client = new ParleyClient({ servers: address, carrier, token: "token" });
+    const transport = grpcTransport({ tls: { ca: await readFile(ca) } });
+    const client = new ParleyClient({ servers: address, transport, token: "token" });
     cleanups.push(() => client.close());
     await client.start();
     return client;
