@@ -13,7 +13,7 @@ import { sayProblem } from "../text/problem-text.ts";
 import { t } from "../text/t.ts";
 import { DialogBoundary } from "./boundary.tsx";
 import { ChatContext } from "./chat-context.ts";
-import { InviteDialog, PasswordPage, SignInPage } from "./later.ts";
+import { InviteDialog, PasswordPage, SignInPage } from "./lazy-parts.ts";
 import { forgetLink, goTo, inviteInAddress, passwordLinkInAddress } from "./route.ts";
 import { Shell } from "./shell.tsx";
 

@@ -4,7 +4,7 @@ import { Suspense } from "react";
 import { t } from "../text/t.ts";
 import { fileSize, plainName } from "./format.ts";
 import { Icon } from "./icon.tsx";
-import { OneFile } from "./later.ts";
+import { OneFile } from "./lazy-parts.ts";
 
 export function Attachments({ files }: { readonly files: readonly Attachment[] }) {
   if (files.length === 0) return null;

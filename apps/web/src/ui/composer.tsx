@@ -28,7 +28,7 @@ import { serverNowMs, useAuthor, useChat, useMayNotWrite } from "./chat-context.
 import { useDroppedFiles } from "./drops.ts";
 import { mutedText, plainName, tooLongText } from "./format.ts";
 import { IconButton } from "./icon.tsx";
-import { EmojiDialog } from "./later.ts";
+import { EmojiDialog } from "./lazy-parts.ts";
 import { isCodeOpen, wordsOf } from "./markdown.tsx";
 import { type Offer, useOffers } from "./offers.ts";
 import { useSetAside } from "./set-aside.tsx";

@@ -24,7 +24,7 @@ import { Author } from "./author.tsx";
 import { Avatar } from "./avatar.tsx";
 import { useAuthor, useBlocked, useChat } from "./chat-context.ts";
 import { clockTime, fullTime, plainName } from "./format.ts";
-import { FailedActs, NotDeleted } from "./later.ts";
+import { FailedActs, NotDeleted } from "./lazy-parts.ts";
 import { Markdown, wordsOf } from "./markdown.tsx";
 import { MessageActions } from "./message-actions.tsx";
 import { Reactions } from "./reactions.tsx";

@@ -17,7 +17,7 @@ import { Composer } from "./composer.tsx";
 import { EmptyRoom } from "./empty-room.tsx";
 import { isDirect, plainName, presenceText, roomName } from "./format.ts";
 import { Icon, IconButton } from "./icon.tsx";
-import { EmojiDialog, SelectionBar, ThreadPanel } from "./later.ts";
+import { EmojiDialog, SelectionBar, ThreadPanel } from "./lazy-parts.ts";
 import { isRoomAdmin, serverActs } from "./message-acts.ts";
 import { MessageList } from "./message-list.tsx";
 import type { MessageActs } from "./message-row.tsx";

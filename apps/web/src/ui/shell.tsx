@@ -23,7 +23,7 @@ import {
   Shortcuts,
   SignOut,
   Welcome,
-} from "./later.ts";
+} from "./lazy-parts.ts";
 import { isTyping } from "./message-keys.ts";
 import { QuickSwitcher } from "./quick-switcher.tsx";
 import { RoomPage } from "./room-page.tsx";

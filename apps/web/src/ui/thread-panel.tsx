@@ -15,7 +15,7 @@ import { useChat, useSubject } from "./chat-context.ts";
 import { Composer } from "./composer.tsx";
 import { isDirect, roomName } from "./format.ts";
 import { IconButton } from "./icon.tsx";
-import { EmojiDialog } from "./later.ts";
+import { EmojiDialog } from "./lazy-parts.ts";
 import { isRoomAdmin, serverActs } from "./message-acts.ts";
 import { MessageList } from "./message-list.tsx";
 import type { MessageActs } from "./message-row.tsx";

@@ -4,7 +4,7 @@ import type { Locator, Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, composer, hasNoViolations, type Person } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 import { ONE_BY_ONE } from "../stage.ts";
 import { choose, chooseLarge, saved, sendFiles } from "../with-files.ts";
 

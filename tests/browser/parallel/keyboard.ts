@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, committed, hasNoViolations, say } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 
 /** More steps than this from one thing to another on the page are not "by keyboard". */
 const TABS_MAX = 40;

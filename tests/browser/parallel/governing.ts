@@ -4,8 +4,8 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 const press = (page: Page, name: string) =>
   page.getByRole("dialog").getByRole("button", { name, exact: true }).click();

@@ -1,12 +1,12 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { eventually } from "./eventually.ts";
+import { retryImport } from "./retry-import.ts";
 
 afterEach(() => vi.useRealTimers());
 
 test("a part that can't be had is asked for until it can, and fails never", async () => {
   vi.useFakeTimers();
   let asked = 0;
-  const part = eventually(async () => {
+  const part = retryImport(async () => {
     asked += 1;
     if (asked < 4) throw new TypeError("Failed to fetch dynamically imported module");
     return "the part";

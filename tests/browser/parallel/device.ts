@@ -20,8 +20,8 @@ import {
   VIEWPORT,
   WHOLE_CHROMIUM,
 } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 import { choose, saved, sendFiles } from "../with-files.ts";
 
 /** Fills local storage to the last character, as another program on this origin could. */

@@ -5,8 +5,8 @@ import { uploadFile } from "@parley/client/files";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, composer, hasNoViolations, isReadable, PHONE, VIEWPORT } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { createRooms, OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 const PNG = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",

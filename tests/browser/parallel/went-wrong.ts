@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { bodies, CHROMIUM, committed, composer, hasNoViolations, say } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 
 /** Runs in the page before its own scripts: whoever shows the text that `sessionStorage` names throws, also after a reload; "" = nobody does. */
 function breakable(): void {

@@ -18,8 +18,8 @@ import {
   servingNode,
   VIEWPORT,
 } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 /** As the SDK has it. */
 const CATCH_UP_EVENTS_MAX = 2_000;

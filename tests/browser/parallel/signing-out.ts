@@ -3,8 +3,8 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, committed, composer, hasNoViolations, say } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { sdkReturns } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 /** What the browser keeps of the chat: names of databases, and what stands in local storage. */
 const kept = (page: Page) =>

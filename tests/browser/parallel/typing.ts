@@ -2,8 +2,8 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, committed, composer, servingNode } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 const line = (page: Page) => page.locator(".typing bdi");
 const announced = (page: Page) => page.locator(".typing [role=status]");

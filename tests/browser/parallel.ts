@@ -1,4 +1,4 @@
 import { sharedStage } from "./stage.ts";
 
-/** Of all tests in `side-by-side/`. */
+/** Of all tests in `parallel/`. */
 export const stage = sharedStage();

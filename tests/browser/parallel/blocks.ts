@@ -3,7 +3,7 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, committed, composer, hasNoViolations, say } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 
 const nuisance = (page: Page) => page.locator(".body", { hasText: "what a nuisance I am" });
 

@@ -6,8 +6,8 @@ import { type PlainKey, texts } from "../../../apps/web/src/text/dialogs.ts";
 import { englishProblems } from "../../../apps/web/src/text/english-problems.ts";
 import { accented, CLOSE, OPEN } from "../../../apps/web/src/text/pseudo.ts";
 import { CHROMIUM, committed, PATIENCE_MS, say } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 /** What people wrote, keys, and what is typed as a command. */
 const NOT_TRANSLATED = "bdi, kbd, code, .body, .topic, input, textarea, .avatar";

@@ -3,9 +3,9 @@ import { describe } from "vitest";
 
 describe("one by one", { concurrent: true }, async () => {
   // Its first account is to be made there.
-  await import("./one-by-one/chaos-panel.ts");
-  await import("./one-by-one/web-app.ts");
-  await import("./one-by-one/cluster-view.ts");
+  await import("./serial/chaos-panel.ts");
+  await import("./serial/web-app.ts");
+  await import("./serial/cluster-view.ts");
   // After it nobody comes in without an invite.
-  await import("./one-by-one/invites.ts");
+  await import("./serial/invites.ts");
 });

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, committed, composer, say } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 
 describe.skipIf(CHROMIUM === undefined)("strangers", { timeout: 300_000, concurrent: true }, () => {
   test("hostile texts and names stay texts and names", async ({ expect }) => {

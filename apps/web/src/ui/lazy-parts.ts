@@ -1,8 +1,8 @@
 // What is not needed before the first room is shown: it comes right after it, so that it is there when the node that served the page is not.
 import { lazy } from "react";
 import type { Chat } from "../chat/chat.ts";
-import { eventually } from "./eventually.ts";
 import { wordsOf } from "./markdown.tsx";
+import { retryImport } from "./retry-import.ts";
 import { goTo, parse, pathOf } from "./route.ts";
 
 const members = () => import("./members-dialog.tsx");
@@ -48,52 +48,54 @@ const PARTS = [
 ];
 
 export const MembersDialog = lazy(async () => ({
-  default: (await eventually(members)).MembersDialog,
+  default: (await retryImport(members)).MembersDialog,
 }));
 export const SearchDialog = lazy(async () => ({
-  default: (await eventually(search)).SearchDialog,
+  default: (await retryImport(search)).SearchDialog,
 }));
 export const SettingsDialog = lazy(async () => ({
-  default: (await eventually(settings)).SettingsDialog,
+  default: (await retryImport(settings)).SettingsDialog,
 }));
 export const ClusterDialog = lazy(async () => ({
-  default: (await eventually(cluster)).ClusterDialog,
+  default: (await retryImport(cluster)).ClusterDialog,
 }));
-export const Directory = lazy(async () => ({ default: (await eventually(directory)).Directory }));
-export const NewRoom = lazy(async () => ({ default: (await eventually(newRoom)).NewRoom }));
+export const Directory = lazy(async () => ({ default: (await retryImport(directory)).Directory }));
+export const NewRoom = lazy(async () => ({ default: (await retryImport(newRoom)).NewRoom }));
 export const PersonDialog = lazy(async () => ({
-  default: (await eventually(person)).PersonDialog,
+  default: (await retryImport(person)).PersonDialog,
 }));
-export const PinsDialog = lazy(async () => ({ default: (await eventually(pins)).PinsDialog }));
-export const SignOut = lazy(async () => ({ default: (await eventually(signOut)).SignOut }));
-export const Shortcuts = lazy(async () => ({ default: (await eventually(shortcuts)).Shortcuts }));
-export const ThreadPanel = lazy(async () => ({ default: (await eventually(thread)).ThreadPanel }));
+export const PinsDialog = lazy(async () => ({ default: (await retryImport(pins)).PinsDialog }));
+export const SignOut = lazy(async () => ({ default: (await retryImport(signOut)).SignOut }));
+export const Shortcuts = lazy(async () => ({ default: (await retryImport(shortcuts)).Shortcuts }));
+export const ThreadPanel = lazy(async () => ({ default: (await retryImport(thread)).ThreadPanel }));
 export const SelectionBar = lazy(async () => ({
-  default: (await eventually(selection)).SelectionBar,
+  default: (await retryImport(selection)).SelectionBar,
 }));
-export const OneFile = lazy(async () => ({ default: (await eventually(oneFile)).OneFile }));
-export const Welcome = lazy(async () => ({ default: (await eventually(welcome)).Welcome }));
-export const FailedActs = lazy(async () => ({ default: (await eventually(failed)).FailedActs }));
-export const NotDeleted = lazy(async () => ({ default: (await eventually(failed)).NotDeleted }));
-export const Leftovers = lazy(async () => ({ default: (await eventually(leftovers)).Leftovers }));
-export const EmojiDialog = lazy(async () => ({ default: (await eventually(emoji)).EmojiDialog }));
-export const SignInPage = lazy(async () => ({ default: (await eventually(signedOut)).SignInPage }));
+export const OneFile = lazy(async () => ({ default: (await retryImport(oneFile)).OneFile }));
+export const Welcome = lazy(async () => ({ default: (await retryImport(welcome)).Welcome }));
+export const FailedActs = lazy(async () => ({ default: (await retryImport(failed)).FailedActs }));
+export const NotDeleted = lazy(async () => ({ default: (await retryImport(failed)).NotDeleted }));
+export const Leftovers = lazy(async () => ({ default: (await retryImport(leftovers)).Leftovers }));
+export const EmojiDialog = lazy(async () => ({ default: (await retryImport(emoji)).EmojiDialog }));
+export const SignInPage = lazy(async () => ({
+  default: (await retryImport(signedOut)).SignInPage,
+}));
 /** Of those who come by a link: nobody waits for them who does not. */
 export const PasswordPage = lazy(async () => ({
-  default: (await eventually(signedOut)).PasswordPage,
+  default: (await retryImport(signedOut)).PasswordPage,
 }));
 export const InviteDialog = lazy(async () => ({
-  default: (await eventually(() => import("./invite-dialog.tsx"))).InviteDialog,
+  default: (await retryImport(() => import("./invite-dialog.tsx"))).InviteDialog,
 }));
 export const PictureDialog = lazy(async () => ({
-  default: (await eventually(picture)).PictureDialog,
+  default: (await retryImport(picture)).PictureDialog,
 }));
 
 /** Tells of new messages in the background, from when this part of the page is there. Returns how to stop it. */
 export function notifyOf(chat: Chat): () => void {
   let stop: (() => void) | undefined;
   let isOver = false;
-  void eventually(notifications).then((part) => {
+  void retryImport(notifications).then((part) => {
     if (isOver) return;
     stop = part.notifyOf(chat, {
       wordsOf,

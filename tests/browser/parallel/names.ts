@@ -2,8 +2,8 @@
 import type { Locator } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, committed, composer, say } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { createRooms, sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 /** Where a piece of an element's text begins on the screen, pixels from the left. */
 function leftOf(within: Locator, piece: string): Promise<number> {

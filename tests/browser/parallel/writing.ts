@@ -13,7 +13,7 @@ import {
   refusedEarlier,
   say,
 } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 
 /** What the page's policy forbade, from now on. */
 async function watchPolicy(page: Page): Promise<() => Promise<readonly string[]>> {

@@ -3,7 +3,7 @@
 const RETRY_MS = 1_000;
 
 /** Asks until it is there: a lazy component that fails would take the whole page with it. */
-export async function eventually<Part>(load: () => Promise<Part>): Promise<Part> {
+export async function retryImport<Part>(load: () => Promise<Part>): Promise<Part> {
   for (;;) {
     try {
       return await load();

@@ -3,8 +3,8 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM_ARGS, hasNoViolations, WHOLE_CHROMIUM } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 /** Chromium without windows shows no notifications. */
 let browser: Browser;

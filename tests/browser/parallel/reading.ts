@@ -3,8 +3,8 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, composer, hasNoViolations, say } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 const icon = (page: Page) => page.locator('link[rel="icon"]').getAttribute("href");
 const hasTitle = (page: Page, title: string) =>

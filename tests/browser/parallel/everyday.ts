@@ -10,8 +10,8 @@ import {
   refusedEarlier,
   say,
 } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { createRooms, inTurns, sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurrent: true }, () => {
   test("a long history opens at its end; who writes further up is taken there; a link leads to one message, on any node", async ({

@@ -2,8 +2,8 @@
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, composer, hasNoViolations } from "../chromium.ts";
+import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
-import { stage } from "../side-by-side.ts";
 
 describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurrent: true }, () => {
   test("words and filters lead to a message in its place, within two clicks and by keyboard alone", async ({

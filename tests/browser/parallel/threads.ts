@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, committed, hasNoViolations, say } from "../chromium.ts";
-import { stage } from "../side-by-side.ts";
+import { stage } from "../parallel.ts";
 
 const panel = (page: Page) => page.getByRole("complementary", { name: /^Thread in/ });
 const room = (page: Page) => page.locator(".room-page");
