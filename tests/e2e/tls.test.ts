@@ -17,7 +17,7 @@ import {
 } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writePair } from "../../apps/parley/src/certs/folder.ts";
-import { EXPIRED, TestAuthority } from "../../apps/parley/src/testing/test-authority.ts";
+import { EXPIRED, TestAuthority } from "../../apps/parley/test/support/test-authority.ts";
 import { parley } from "../harness/command.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
 

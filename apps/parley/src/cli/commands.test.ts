@@ -5,8 +5,8 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Result, runCommand } from "../testing/command-line.ts";
-import { freePort, type RunningServer, startServer } from "../testing/running-server.ts";
+import { type Result, runCommand } from "../../test/support/command-line.ts";
+import { freePort, type RunningServer, startServer } from "../../test/support/running-server.ts";
 
 let server: RunningServer;
 let folder = "";

@@ -5,8 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type CommandOptions, PARLEY, type Result, runCommand } from "../testing/command-line.ts";
-import { freePort, type RunningServer, startServer } from "../testing/running-server.ts";
+import {
+  type CommandOptions,
+  PARLEY,
+  type Result,
+  runCommand,
+} from "../../test/support/command-line.ts";
+import { freePort, type RunningServer, startServer } from "../../test/support/running-server.ts";
 
 let server: RunningServer;
 let folder = "";

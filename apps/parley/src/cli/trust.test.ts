@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { TestAuthority } from "../../test/support/test-authority.ts";
 import { writePair } from "../certs/folder.ts";
 import { writeClusterFile } from "../dev/cluster-file.ts";
 import { operatorToken } from "../server/secrets.ts";
-import { TestAuthority } from "../testing/test-authority.ts";
 import { operatorBearer } from "./operator-token.ts";
 import { resolveTrust } from "./trust.ts";
 

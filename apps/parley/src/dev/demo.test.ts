@@ -1,7 +1,7 @@
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type RunningServer, startServer } from "../testing/running-server.ts";
+import { type RunningServer, startServer } from "../../test/support/running-server.ts";
 import { DEMO_PASSWORD, fillDemo } from "./demo.ts";
 import { DEMO_ROOMS, type Person } from "./demo-content.ts";
 

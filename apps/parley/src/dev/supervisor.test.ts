@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { DevRun, isDead, leaderSeenBy } from "../../test/support/dev-run.ts";
+import { eventually } from "../../test/support/running-server.ts";
 import { askStatus } from "../cli/cluster-client.ts";
-import { DevRun, isDead, leaderSeenBy } from "../testing/dev-run.ts";
-import { eventually } from "../testing/running-server.ts";
 
 const SLOW = { timeout: 180_000 };
 

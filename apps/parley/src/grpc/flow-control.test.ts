@@ -2,7 +2,7 @@ import { connect, createServer, type Server as TcpServer } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { RaftService } from "@parley/protocol/services";
 import { afterEach, expect, test } from "vitest";
-import { eventually } from "../testing/running-server.ts";
+import { eventually } from "../../test/support/running-server.ts";
 import { widenWindows } from "./flow-control.ts";
 import { GrpcPeerTransport, type PeerCall } from "./peer-transport.ts";
 import { rawService } from "./raw-service.ts";

@@ -32,9 +32,9 @@ import {
   Error as WireError,
 } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { eventually, type RunningServer, startServer } from "../../test/support/running-server.ts";
+import { EXPIRED, TestAuthority } from "../../test/support/test-authority.ts";
 import type { Issued } from "../certs/issue.ts";
-import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
-import { EXPIRED, TestAuthority } from "../testing/test-authority.ts";
 
 let server: RunningServer;
 let client: Client;

@@ -6,7 +6,7 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { messageOf, RoomVisibility, SendRequest } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
+import { eventually, type RunningServer, startServer } from "../../test/support/running-server.ts";
 import { VERSION } from "../version.ts";
 import { diskUse } from "./disk-use.ts";
 import { Metrics } from "./metrics.ts";

@@ -7,9 +7,9 @@ import { uploadFile } from "@parley/client/files";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { eventually, freePort } from "../../test/support/running-server.ts";
 import { parseConfig } from "../config/load.ts";
 import { createLogger } from "../platform/logger.ts";
-import { eventually, freePort } from "../testing/running-server.ts";
 import { ParleyServer } from "./server.ts";
 
 const MESSAGES = 200;

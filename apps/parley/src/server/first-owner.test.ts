@@ -6,10 +6,10 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { eventually, freePort } from "../../test/support/running-server.ts";
 import { askStatus } from "../cli/cluster-client.ts";
 import { type ClusterConfig, parseConfig } from "../config/load.ts";
 import { createLogger } from "../platform/logger.ts";
-import { eventually, freePort } from "../testing/running-server.ts";
 import { setupTokenFor } from "./first-owner.ts";
 import { ParleyServer } from "./server.ts";
 

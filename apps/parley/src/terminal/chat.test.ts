@@ -1,8 +1,8 @@
 // The chat against real processes that die.
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { DevRun, leaderSeenBy, type ParleyProcess } from "../testing/dev-run.ts";
-import { eventually } from "../testing/running-server.ts";
+import { DevRun, leaderSeenBy, type ParleyProcess } from "../../test/support/dev-run.ts";
+import { eventually } from "../../test/support/running-server.ts";
 
 let run: DevRun;
 beforeEach(() => {

@@ -7,7 +7,7 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
+import { eventually, type RunningServer, startServer } from "../../test/support/running-server.ts";
 import { Chat } from "./chat.ts";
 import { notifyChoice } from "./kept.ts";
 import type { ChatScreen } from "./screen.ts";

@@ -1,8 +1,8 @@
 import type { ClientState } from "@parley/client";
 import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { eventually } from "../testing/running-server.ts";
-import { keyboard, TinyTerminal } from "../testing/tiny-terminal.ts";
+import { eventually } from "../../test/support/running-server.ts";
+import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
 import { helpLines } from "./chat-commands.ts";
 import { CHAT_COMMANDS, parseInput, splitFirst } from "./input.ts";
 import { RoomBook } from "./room-book.ts";

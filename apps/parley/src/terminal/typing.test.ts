@@ -6,8 +6,8 @@ import { ParleyClient, Typists } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { eventually, type RunningServer, startServer } from "../testing/running-server.ts";
-import { keyboard, TinyTerminal } from "../testing/tiny-terminal.ts";
+import { eventually, type RunningServer, startServer } from "../../test/support/running-server.ts";
+import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
 import { Chat } from "./chat.ts";
 import { type ScreenEvents, TerminalScreen } from "./screen.ts";
 

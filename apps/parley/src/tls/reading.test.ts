@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@parley/node";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { EXPIRED, NOT_YET, TestAuthority } from "../../test/support/test-authority.ts";
 import { writePair } from "../certs/folder.ts";
-import { EXPIRED, NOT_YET, TestAuthority } from "../testing/test-authority.ts";
 import { NodeTls } from "./node-tls.ts";
 import { readTlsMaterial, type TlsFiles } from "./reading.ts";
 

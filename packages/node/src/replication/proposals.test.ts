@@ -1,7 +1,7 @@
 import { ForwardRequest, ParleyError } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../service/testing/virtual-clock.test.support.ts";
+import { VirtualClock } from "../../test/support/virtual-clock.ts";
 import { Proposals } from "./proposals.ts";
 
 /** A follower of node 2 in term 4. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { VirtualClock } from "../../test/support/virtual-clock.ts";
 import type { Random } from "../ports.ts";
-import { VirtualClock } from "../service/testing/virtual-clock.test.support.ts";
 import { ReadRounds } from "./read-rounds.ts";
 
 function rounds(clock: VirtualClock, run: number) {

@@ -16,7 +16,7 @@ import {
   type PlaceName,
   Village,
   WHISPERS,
-} from "./testing/village.test.support.ts";
+} from "../../test/support/village.ts";
 
 const { ROOM_VISIBILITY_PUBLIC: PUBLIC, ROOM_VISIBILITY_PRIVATE: PRIVATE } = RoomVisibility;
 const { ROOM_ROLE_ADMIN: ADMIN } = RoomRole;

@@ -12,12 +12,12 @@ import {
 } from "@parley/protocol";
 import type { ClusterService as ClusterRpcs } from "@parley/protocol/services";
 import { describe, expect, it, test } from "vitest";
+import { quietLogger, TestSink, World } from "../../test/support/world.ts";
 import type { Operation } from "../leader-requests.ts";
 import type { Logger } from "../ports.ts";
 import { ClusterService } from "./cluster-service.ts";
 import type { CallContext } from "./context.ts";
 import { Operators } from "./operators.ts";
-import { quietLogger, TestSink, World } from "./testing/world.test.support.ts";
 
 const EMPTY = new Uint8Array();
 

@@ -2,12 +2,12 @@ import type { AccessChange, AppliedEntry, ChatAnswer, ChatQuery, Delivery } from
 import { AccessCache } from "@parley/chat";
 import { Event } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { VirtualClock } from "../../test/support/virtual-clock.ts";
 import type { ChatReads } from "../ports.ts";
 import type { Replica } from "../replica.ts";
 import { DEFAULT_FAN_OUT_LIMITS, FanOut, type LiveSubscriber } from "./fan-out.ts";
 import type { SharedEvent } from "./shared-event.ts";
 import { Subscription } from "./subscription.ts";
-import { VirtualClock } from "./testing/virtual-clock.test.support.ts";
 
 class Listener implements LiveSubscriber {
   readonly accountId: number;

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
+import { VirtualClock } from "../../test/support/virtual-clock.ts";
 import { FlushScheduler, PAUSE_MS_MAX } from "./flush-scheduler.ts";
-import { VirtualClock } from "./testing/virtual-clock.test.support.ts";
 
 test.each([
   { listeners: 3, atOnce: 10, inAll: 10 },

@@ -1,7 +1,7 @@
 // P4 on a node that is behind, and what is said when there is no quorum (P6).
 import { Consistency, RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { World } from "./testing/world.test.support.ts";
+import { World } from "../../test/support/world.ts";
 
 const LINEARIZABLE = { consistency: Consistency.CONSISTENCY_LINEARIZABLE };
 const room = { name: "Lounge", visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC };

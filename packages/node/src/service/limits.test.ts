@@ -1,12 +1,12 @@
 // The small bounds (P11): rate of sends, throttle of logins, password hashing, tables.
 import type { ParleyError } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { drain, VirtualClock } from "../../test/support/virtual-clock.ts";
 import { DEFAULT_TUNING } from "../config.ts";
 import { BoundedTable } from "./bounded-table.ts";
 import { LoginThrottle, remoteHost } from "./login-throttle.ts";
 import { Passwords } from "./passwords.ts";
 import { SendRate } from "./send-rate.ts";
-import { drain, VirtualClock } from "./testing/virtual-clock.test.support.ts";
 
 function failureOf(action: () => void): ParleyError | undefined {
   try {

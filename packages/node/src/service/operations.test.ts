@@ -13,8 +13,8 @@ import {
   RoomVisibility,
 } from "@parley/protocol";
 import { expect, test, vi } from "vitest";
+import { quietLogger, seededRandom, type TestClient, World } from "../../test/support/world.ts";
 import { makeRequestId } from "./request-id.ts";
-import { quietLogger, seededRandom, type TestClient, World } from "./testing/world.test.support.ts";
 
 /** Does one operation as somebody, by whichever way; the same script runs over both. */
 type Ask = <N extends OperationName>(

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { ParleyError } from "@parley/protocol";
 import { describe, expect, it, test } from "vitest";
+import { World } from "../../test/support/world.ts";
 import type { CallerCertificate, Logger } from "../ports.ts";
 import { decideOperator, type Evidence, Operators, type OperatorsParts } from "./operators.ts";
-import { World } from "./testing/world.test.support.ts";
 
 const NOTHING: Evidence = {
   certificate: { kind: "none" },

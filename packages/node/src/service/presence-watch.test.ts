@@ -1,7 +1,7 @@
 import { LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { type TestClient, World } from "../../test/support/world.ts";
 import { PRESENCE_PUSH_MS_MIN } from "./presence-watch.ts";
-import { type TestClient, World } from "./testing/world.test.support.ts";
 
 const OFFLINE_DELAY_MS = 2_000;
 

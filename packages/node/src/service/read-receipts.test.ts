@@ -1,7 +1,7 @@
 // Who is told how far others have read, and how often.
 import { LIMITS, RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { World } from "./testing/world.test.support.ts";
+import { World } from "../../test/support/world.ts";
 
 const PUBLIC = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
 

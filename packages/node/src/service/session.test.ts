@@ -2,7 +2,7 @@
 import { LIMITS, PROTOCOL_VERSION, RoomVisibility } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type TestClient, TestSink, World } from "./testing/world.test.support.ts";
+import { type TestClient, TestSink, World } from "../../test/support/world.ts";
 
 const ROOM = { name: "Lounge", visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC };
 

@@ -3,8 +3,8 @@
 import { Event, LIMITS, type Message, RoomVisibility, ServerFrame } from "@parley/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { type TestClient, TestSink, World } from "../../test/support/world.ts";
 import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "./fan-out.ts";
-import { type TestClient, TestSink, World } from "./testing/world.test.support.ts";
 
 const NAMES = ["ann", "bob", "eve"];
 const ROOMS = 2;

@@ -1,6 +1,6 @@
 import { LIMITS, RoomVisibility } from "@parley/protocol";
 import { describe, expect, test } from "vitest";
-import { type TestClient, World } from "./testing/world.test.support.ts";
+import { type TestClient, World } from "../../test/support/world.ts";
 
 const PUBLIC = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
 

@@ -1,9 +1,9 @@
 // The copies that a node has at hand (P11): few, none for long, none beyond the room that there is, and each only for
 // whom it is of use.
 import { beforeEach, describe, expect, test } from "vitest";
+import { VirtualClock } from "../../test/support/virtual-clock.ts";
 import { DEFAULT_TUNING } from "../config.ts";
 import type { ChatStore, LogStore } from "../ports.ts";
-import { VirtualClock } from "../service/testing/virtual-clock.test.support.ts";
 import { SnapshotCache } from "./snapshot-cache.ts";
 import type { CopyHead } from "./snapshot-ports.ts";
 

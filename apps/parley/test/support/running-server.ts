@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseConfig } from "../config/load.ts";
-import { createLogger } from "../platform/logger.ts";
-import { ParleyServer } from "../server/server.ts";
+import { parseConfig } from "../../src/config/load.ts";
+import { createLogger } from "../../src/platform/logger.ts";
+import { ParleyServer } from "../../src/server/server.ts";
 
 export interface RunningServer {
   /** Of the configuration and the data. */

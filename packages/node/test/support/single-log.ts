@@ -21,7 +21,7 @@ import {
   type Positions,
   type StatusResponse,
 } from "@parley/protocol";
-import type { ChatReads } from "../../ports.ts";
+import type { ChatReads } from "../../src/ports.ts";
 import type {
   AppliedListener,
   PresenceListener,
@@ -29,8 +29,8 @@ import type {
   Proposer,
   Replica,
   TypingListener,
-} from "../../replica.ts";
-import type { VirtualClock } from "./virtual-clock.test.support.ts";
+} from "../../src/replica.ts";
+import type { VirtualClock } from "./virtual-clock.ts";
 
 interface Waiting {
   readonly revision: number;

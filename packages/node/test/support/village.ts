@@ -8,7 +8,7 @@ import {
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
-import { World } from "./world.test.support.ts";
+import { World } from "./world.ts";
 
 const { ROOM_VISIBILITY_PUBLIC, ROOM_VISIBILITY_PRIVATE, ROOM_VISIBILITY_DIRECT } = RoomVisibility;
 

@@ -1,6 +1,6 @@
 // A clock that stands still until a test moves it. Between two timers everything that was resolved
 // gets to run, as it would on a real loop.
-import type { Clock, Timer } from "../../ports.ts";
+import type { Clock, Timer } from "../../src/ports.ts";
 
 interface Pending {
   readonly atMs: number;

@@ -5,9 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
-import { askStatus } from "../cli/cluster-client.ts";
-import { type ClusterFile, type ClusterFileNode, readClusterFile } from "../dev/cluster-file.ts";
-import { askSupervisor, type ControlReply, type ControlRequest } from "../dev/control.ts";
+import { askStatus } from "../../src/cli/cluster-client.ts";
+import {
+  type ClusterFile,
+  type ClusterFileNode,
+  readClusterFile,
+} from "../../src/dev/cluster-file.ts";
+import { askSupervisor, type ControlReply, type ControlRequest } from "../../src/dev/control.ts";
 import { eventually } from "./running-server.ts";
 
 const PARLEY = fileURLToPath(new URL("../../bin/parley.mjs", import.meta.url));

@@ -1,15 +1,15 @@
 // Certificates for tests: an authority, and whatever it is asked to sign.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { writePair } from "../certs/folder.ts";
+import { writePair } from "../../src/certs/folder.ts";
 import {
   type Authority,
   type Issued,
   issue,
   makeAuthority,
   type Validity,
-} from "../certs/issue.ts";
-import type { CertifiedRole } from "../tls/certified-name.ts";
+} from "../../src/certs/issue.ts";
+import type { CertifiedRole } from "../../src/tls/certified-name.ts";
 
 const DAY_MS = 24 * 60 * 60_000;
 export const EXPIRED: Validity = { days: 1, fromMs: Date.now() - 30 * DAY_MS };

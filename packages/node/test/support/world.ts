@@ -16,13 +16,13 @@ import {
   type ResponseOf,
   ServerFrame,
 } from "@parley/protocol";
-import { DEFAULT_TUNING, type NodeTuning } from "../../config.ts";
-import type { FrameSink, Logger, PasswordHasher, Random } from "../../ports.ts";
-import { ChatService } from "../chat-service.ts";
-import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../fan-out.ts";
-import type { SessionHandler } from "../session.ts";
-import { SingleLog } from "./single-log.test.support.ts";
-import { VirtualClock } from "./virtual-clock.test.support.ts";
+import { DEFAULT_TUNING, type NodeTuning } from "../../src/config.ts";
+import type { FrameSink, Logger, PasswordHasher, Random } from "../../src/ports.ts";
+import { ChatService } from "../../src/service/chat-service.ts";
+import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../../src/service/fan-out.ts";
+import type { SessionHandler } from "../../src/service/session.ts";
+import { SingleLog } from "./single-log.ts";
+import { VirtualClock } from "./virtual-clock.ts";
 
 export const quietLogger: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 
