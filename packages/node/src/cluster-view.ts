@@ -41,6 +41,20 @@ interface Versions {
   state(): number;
 }
 
+export interface ClusterObserverParts {
+  readonly clusterId: string;
+  readonly members: Members;
+  readonly raft: RawNode;
+  readonly liveness: PeerLiveness;
+  readonly clock: ClusterClock;
+  readonly applied: () => number;
+  readonly isConnected: (raftId: number) => boolean;
+  readonly storage: () => MemberStorage;
+  readonly versions: Versions;
+  readonly priority: () => number;
+  readonly snapshotInFlight: (raftId: number) => SnapshotInFlight | undefined;
+}
+
 export class ClusterObserver {
   readonly #clusterId: string;
   readonly #members: Members;
@@ -59,30 +73,18 @@ export class ClusterObserver {
   #nodesOf: readonly ServerRecord[] | undefined;
   #matches: ReadonlyMap<number, number> | undefined;
 
-  constructor(
-    clusterId: string,
-    members: Members,
-    raft: RawNode,
-    liveness: PeerLiveness,
-    clock: ClusterClock,
-    applied: () => number,
-    isConnected: (raftId: number) => boolean,
-    storage: () => MemberStorage,
-    versions: Versions,
-    priority: () => number,
-    snapshotInFlight: (raftId: number) => SnapshotInFlight | undefined,
-  ) {
-    this.#clusterId = clusterId;
-    this.#members = members;
-    this.#raft = raft;
-    this.#liveness = liveness;
-    this.#clock = clock;
-    this.#applied = applied;
-    this.#isConnected = isConnected;
-    this.#storage = storage;
-    this.#versions = versions;
-    this.#priority = priority;
-    this.#snapshotInFlight = snapshotInFlight;
+  constructor(parts: ClusterObserverParts) {
+    this.#clusterId = parts.clusterId;
+    this.#members = parts.members;
+    this.#raft = parts.raft;
+    this.#liveness = parts.liveness;
+    this.#clock = parts.clock;
+    this.#applied = parts.applied;
+    this.#isConnected = parts.isConnected;
+    this.#storage = parts.storage;
+    this.#versions = parts.versions;
+    this.#priority = parts.priority;
+    this.#snapshotInFlight = parts.snapshotInFlight;
   }
 
   /** The positions that `replicasAt` counts are out of date. */

@@ -185,16 +185,16 @@ export class Node {
     // The table of servers was in the chat file: those of the beginning, and whoever introduces itself.
     const members = new Members(self, genesis, 0, this.#places(genesis));
     this.#members = members;
-    this.#recovering = new RecoveringNode(
-      this.#config.isWitness === true,
-      this.#config.tuning,
-      this.#ports,
+    this.#recovering = new RecoveringNode({
+      isWitness: this.#config.isWitness === true,
+      tuning: this.#config.tuning,
+      ports: this.#ports,
       members,
-      this.#mesh,
+      mesh: this.#mesh,
       cache,
       commit,
-      (error) => this.#fatal(error),
-    );
+      fatal: (error) => this.#fatal(error),
+    });
     this.#receiver.serve(this.#recovering);
     const installed = await Promise.race([this.#recovering.run(), promise]);
     this.#recovering = undefined;
@@ -234,17 +234,17 @@ export class Node {
     const asOf = Math.max(applied, chat.confStateIndex ?? 0);
     this.#members = new Members(self, membership, asOf, this.#places(genesis));
     if (this.#members.standing === "removed") throw removedBefore(record.clusterId, self.nodeId);
-    this.#running = new RunningNode(
-      this.#config,
-      this.#ports,
+    this.#running = new RunningNode({
+      config: this.#config,
+      machine: this.#ports,
       record,
-      this.#members,
-      this.#mesh,
+      members: this.#members,
+      mesh: this.#mesh,
       cache,
       accessCache,
       applied,
-      (error) => this.#fatal(error),
-    );
+      fatal: (error) => this.#fatal(error),
+    });
     this.#receiver.serve(this.#running.snapshots);
     this.#running.start();
   }

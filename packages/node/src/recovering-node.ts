@@ -22,6 +22,18 @@ import type { SnapshotConsumer } from "./snapshots/snapshot-receiver.ts";
 const ASK_MS = 5_000;
 const QUIET_POLL_MS = 5;
 
+export interface RecoveringNodeParts {
+  readonly isWitness: boolean;
+  readonly tuning: NodeTuning;
+  readonly ports: NodePorts;
+  readonly members: Members;
+  readonly mesh: PeerMesh;
+  readonly cache: LogCache;
+  /** As far as the log is known to be committed. */
+  readonly commit: number;
+  readonly fatal: (error: unknown) => void;
+}
+
 export class RecoveringNode implements SnapshotConsumer {
   readonly #isWitness: boolean;
   readonly #tuning: NodeTuning;
@@ -36,18 +48,9 @@ export class RecoveringNode implements SnapshotConsumer {
   #asked = 0;
   #busyUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** `commit`: as far as the log is known to be committed. */
-  constructor(
-    isWitness: boolean,
-    tuning: NodeTuning,
-    ports: NodePorts,
-    members: Members,
-    mesh: PeerMesh,
-    cache: LogCache,
-    commit: number,
-    fatal: (error: unknown) => void,
-  ) {
-    this.#isWitness = isWitness;
+  constructor(parts: RecoveringNodeParts) {
+    const { tuning, ports, members, mesh, cache, commit, fatal } = parts;
+    this.#isWitness = parts.isWitness;
     this.#tuning = tuning;
     this.#ports = ports;
     this.#members = members;
@@ -55,13 +58,13 @@ export class RecoveringNode implements SnapshotConsumer {
     this.#cache = cache;
     this.#fatal = fatal;
     const driverPorts = { ...ports, chatStore: undefined };
-    this.#driver = new Driver(
-      members.raftId,
-      commit,
+    this.#driver = new Driver({
+      raftId: members.raftId,
+      applied: commit,
       cache,
       tuning,
-      driverPorts,
-      {
+      ports: driverPorts,
+      events: {
         send: (message) => {
           mesh.queue(message.to, "messages", encodeMessage(message));
         },
@@ -78,8 +81,8 @@ export class RecoveringNode implements SnapshotConsumer {
         onLeadershipChanged: () => {},
         onFatal: fatal,
       },
-      members,
-    );
+      membership: members,
+    });
   }
 
   /** Resolves once a copy is installed; the core that ran until then has stopped. */

@@ -88,6 +88,18 @@ const REMOVED_GRACE_MS = 2_000;
 /** By then every voter in contact with the leader has heard that the change is complete. */
 const PARTING_MS = 5_000;
 
+export interface RunningNodeParts {
+  readonly config: NodeConfig;
+  readonly machine: NodePorts;
+  readonly record: BootstrapRecord;
+  readonly members: Members;
+  readonly mesh: PeerMesh;
+  readonly cache: LogCache;
+  readonly accessCache: AccessCache;
+  readonly applied: number;
+  readonly fatal: (error: unknown) => void;
+}
+
 export class RunningNode implements Replica {
   readonly accessCache: AccessCache;
   readonly services: NodeServices;
@@ -137,17 +149,8 @@ export class RunningNode implements Replica {
   #halted = false;
   #removed = false;
 
-  constructor(
-    config: NodeConfig,
-    machine: NodePorts,
-    record: BootstrapRecord,
-    members: Members,
-    mesh: PeerMesh,
-    cache: LogCache,
-    accessCache: AccessCache,
-    applied: number,
-    fatal: (error: unknown) => void,
-  ) {
+  constructor(parts: RunningNodeParts) {
+    const { config, machine, record, members, mesh, cache, accessCache, applied, fatal } = parts;
     const { tuning, nodeId } = config;
     const electionMs = tuning.electionTicks * tuning.tickMs;
     const freshMs = 2 * electionMs;
@@ -165,13 +168,13 @@ export class RunningNode implements Replica {
     this.#isWitness = members.isWitness(members.raftId);
     this.accessCache = accessCache;
     this.#applied = applied;
-    this.#driver = new Driver(
-      members.raftId,
+    this.#driver = new Driver({
+      raftId: members.raftId,
       applied,
       cache,
       tuning,
       ports,
-      {
+      events: {
         send: (message) => this.#frames.send(message),
         flush: () => this.#frames.flush(),
         propose: () => this.#proposals.flush(),
@@ -184,8 +187,8 @@ export class RunningNode implements Replica {
         onLeadershipChanged: () => this.#onLeadershipChanged(),
         onFatal: fatal,
       },
-      members,
-    );
+      membership: members,
+    });
     this.#disk = new DiskWatch(ports, tuning.diskReserveBytes, (error) => {
       if (!this.#halted) fatal(error);
     });
@@ -211,19 +214,19 @@ export class RunningNode implements Replica {
       this.#driver,
       ports,
     );
-    this.#observer = new ClusterObserver(
-      record.clusterId,
+    this.#observer = new ClusterObserver({
+      clusterId: record.clusterId,
       members,
-      this.#driver.raft,
-      this.#liveness,
+      raft: this.#driver.raft,
+      liveness: this.#liveness,
       clock,
-      () => this.#applied,
-      (peerId) => mesh.isUp(peerId),
-      () => this.#storage.now,
-      { known: this.#versions.known, state: () => accessCache.stateVersion },
-      () => this.#priority,
-      (peerId) => this.snapshots.sender.underWay(peerId),
-    );
+      applied: () => this.#applied,
+      isConnected: (peerId) => mesh.isUp(peerId),
+      storage: () => this.#storage.now,
+      versions: { known: this.#versions.known, state: () => accessCache.stateVersion },
+      priority: () => this.#priority,
+      snapshotInFlight: (peerId) => this.snapshots.sender.underWay(peerId),
+    });
     this.#gossip = new Gossip(
       mesh,
       this.#observer,
@@ -247,21 +250,21 @@ export class RunningNode implements Replica {
       () => this.#leadershipTransfer.cutOff(),
     );
     const toldRecord = { ...record, settings: settingsOf(tuning) };
-    this.#configChanges = new ConfigChanges(
-      toldRecord,
+    this.#configChanges = new ConfigChanges({
+      record: toldRecord,
       members,
-      this.#driver,
-      this.#liveness,
-      this.#leadershipTransfer,
-      this.#versions,
-      {
+      driver: this.#driver,
+      liveness: this.#liveness,
+      leadershipTransfer: this.#leadershipTransfer,
+      versions: this.#versions,
+      settings: {
         deadMs: tuning.autopilotDeadMs,
         votersMin: tuning.autopilotVotersMin,
         caughtUpEntries: tuning.caughtUpEntries,
       },
-      (peerId) => mesh.isUp(peerId),
+      isConnected: (peerId) => mesh.isUp(peerId),
       ports,
-    );
+    });
     this.#configuredPriority = config.priority ?? 0;
     this.#preferred = new PreferredLeader(
       members,
@@ -287,15 +290,15 @@ export class RunningNode implements Replica {
       diskLow: this.#disk.isLow,
       copies: this.snapshots.cache.usage,
     }));
-    this.snapshots = new SnapshotExchange(
-      this.#driver,
+    this.snapshots = new SnapshotExchange({
+      driver: this.#driver,
       mesh,
       members,
       cache,
       tuning,
       ports,
-      (error) => this.#chatDamaged(error, cache.compactedIndex, fatal),
-    );
+      onDamaged: (error) => this.#chatDamaged(error, cache.compactedIndex, fatal),
+    });
     this.#compaction = new LogCompaction(
       cache,
       tuning,

@@ -75,6 +75,18 @@ export interface ConfigChangeSettings extends AutopilotSettings {
   readonly caughtUpEntries: number;
 }
 
+export interface ConfigChangesParts {
+  readonly record: BootstrapRecord;
+  readonly members: Members;
+  readonly driver: Driver;
+  readonly liveness: PeerLiveness;
+  readonly leadershipTransfer: LeadershipTransfer;
+  readonly versions: StateVersions;
+  readonly settings: ConfigChangeSettings;
+  readonly isConnected: (raftId: number) => boolean;
+  readonly ports: ConfigChangePorts;
+}
+
 /** Its methods are called only while this node leads. */
 export class ConfigChanges implements LeaderRequestHandler {
   readonly #record: BootstrapRecord;
@@ -97,26 +109,16 @@ export class ConfigChanges implements LeaderRequestHandler {
   /** Changes of earlier terms may stand up to here. */
   #firstIndexOfTerm = 0;
 
-  constructor(
-    record: BootstrapRecord,
-    members: Members,
-    driver: Driver,
-    liveness: PeerLiveness,
-    leadershipTransfer: LeadershipTransfer,
-    versions: StateVersions,
-    settings: ConfigChangeSettings,
-    isConnected: (raftId: number) => boolean,
-    ports: ConfigChangePorts,
-  ) {
-    this.#record = record;
-    this.#members = members;
-    this.#driver = driver;
-    this.#liveness = liveness;
-    this.#leadershipTransfer = leadershipTransfer;
-    this.#versions = versions;
-    this.#settings = settings;
-    this.#isConnected = isConnected;
-    this.#ports = ports;
+  constructor(parts: ConfigChangesParts) {
+    this.#record = parts.record;
+    this.#members = parts.members;
+    this.#driver = parts.driver;
+    this.#liveness = parts.liveness;
+    this.#leadershipTransfer = parts.leadershipTransfer;
+    this.#versions = parts.versions;
+    this.#settings = parts.settings;
+    this.#isConnected = parts.isConnected;
+    this.#ports = parts.ports;
   }
 
   // ---- Operators ---------------------------------------------------------------------------------

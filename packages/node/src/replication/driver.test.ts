@@ -57,14 +57,14 @@ async function running(isUnproven = false) {
     onLeadershipChanged() {},
     onFatal: (error: unknown) => fatal.push(error),
   };
-  const driver = new Driver(
-    1,
-    0,
+  const driver = new Driver({
+    raftId: 1,
+    applied: 0,
     cache,
     tuning,
-    ports as unknown as DriverPorts,
-    events as unknown as DriverEvents,
-  );
+    ports: ports as unknown as DriverPorts,
+    events: events as unknown as DriverEvents,
+  });
   driver.start();
   return {
     driver,

@@ -88,6 +88,16 @@ export interface MembershipInForce {
   isWitness(raftId: number): boolean;
 }
 
+export interface DriverParts {
+  readonly raftId: number;
+  readonly applied: number;
+  readonly cache: LogCache;
+  readonly tuning: NodeTuning;
+  readonly ports: DriverPorts;
+  readonly events: DriverEvents;
+  readonly membership?: MembershipInForce;
+}
+
 export class Driver {
   readonly raft: RawNode;
   readonly #ports: DriverPorts;
@@ -117,20 +127,20 @@ export class Driver {
   /** Undefined: nothing that may have been acknowledged was torn. */
   readonly #torn: TornLog | undefined;
 
-  constructor(
-    raftId: number,
-    applied: number,
-    cache: LogCache,
-    tuning: NodeTuning,
-    ports: DriverPorts,
-    events: DriverEvents,
-    membership: MembershipInForce = { asOf: 0, isWitness: () => false },
-  ) {
+  constructor(parts: DriverParts) {
+    const {
+      raftId,
+      applied,
+      cache,
+      tuning,
+      ports,
+      membership = { asOf: 0, isWitness: () => false },
+    } = parts;
     this.#membership = membership;
     this.#ports = ports;
     this.#cache = cache;
     this.#tuning = tuning;
-    this.#events = events;
+    this.#events = parts.events;
     this.#applyThrottle = new Throttle(ports.clock, () => this.#applyNext());
     this.#torn = cache.isUnproven ? new TornLog(ports) : undefined;
     this.raft = new RawNode({

@@ -18,6 +18,16 @@ import { SnapshotSender } from "./snapshot-sender.ts";
 /** After a transfer that failed the core is told so this much later, and begins again. */
 const RETRY_MS = 500;
 
+export interface SnapshotExchangeParts {
+  readonly driver: Driver;
+  readonly mesh: PeerMesh;
+  readonly members: Members;
+  readonly cache: LogCache;
+  readonly tuning: NodeTuning;
+  readonly ports: NodePorts;
+  readonly onDamaged: (error: ChatFileDamaged) => void;
+}
+
 export class SnapshotExchange implements SnapshotConsumer {
   readonly cache: SnapshotCache;
   readonly sender: SnapshotSender;
@@ -33,15 +43,8 @@ export class SnapshotExchange implements SnapshotConsumer {
   /** For metrics and coverage. */
   installed = 0;
 
-  constructor(
-    driver: Driver,
-    mesh: PeerMesh,
-    members: Members,
-    cache: LogCache,
-    tuning: NodeTuning,
-    ports: NodePorts,
-    onDamaged: (error: ChatFileDamaged) => void,
-  ) {
+  constructor(parts: SnapshotExchangeParts) {
+    const { driver, mesh, members, cache, tuning, ports, onDamaged } = parts;
     this.#driver = driver;
     this.#tuning = tuning;
     this.#ports = ports;

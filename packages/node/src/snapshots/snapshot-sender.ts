@@ -69,15 +69,15 @@ export class SnapshotSender {
     // A newer one takes the place of what may hang.
     this.#transfers.get(peerId)?.abandon("another copy takes its place");
     const { clock, transport, chatStore } = this.#ports;
-    const transfer = new Transfer(
+    const transfer = new Transfer({
       peerId,
       offer,
-      this.#mesh,
+      mesh: this.#mesh,
       clock,
       chatStore,
-      (bytes) => this.#bucket.take(bytes, this.#isVoter(peerId)),
-      this.#chunkBytes,
-    );
+      take: (bytes) => this.#bucket.take(bytes, this.#isVoter(peerId)),
+      chunkBytes: this.#chunkBytes,
+    });
     this.#transfers.set(peerId, transfer);
     this.#cache.hold(offer.head);
     const { toNodeId } = this.#mesh.helloTo(peerId);
@@ -120,6 +120,16 @@ function failed(detail: string, isCorrupt = false): SnapshotOutcome {
 
 type Dial = (events: Parameters<PeerTransport["dialCopy"]>[1]) => OutgoingLink;
 
+interface TransferParts {
+  readonly peerId: number;
+  readonly offer: SnapshotOffer;
+  readonly mesh: PeerMesh;
+  readonly clock: Clock;
+  readonly chatStore: ChatStore;
+  readonly take: (bytes: number) => Promise<void>;
+  readonly chunkBytes: number;
+}
+
 class Transfer {
   /** Where the receiver asked it to begin. */
   resumedFrom = 0;
@@ -140,22 +150,14 @@ class Transfer {
   #received = -1;
   #isPumping = false;
 
-  constructor(
-    peerId: number,
-    offer: SnapshotOffer,
-    mesh: PeerMesh,
-    clock: Clock,
-    chatStore: ChatStore,
-    take: (bytes: number) => Promise<void>,
-    chunkBytes: number,
-  ) {
-    this.#peerId = peerId;
-    this.#offer = offer;
-    this.#mesh = mesh;
-    this.#clock = clock;
-    this.#chatStore = chatStore;
-    this.#take = take;
-    this.#chunkBytes = chunkBytes;
+  constructor(parts: TransferParts) {
+    this.#peerId = parts.peerId;
+    this.#offer = parts.offer;
+    this.#mesh = parts.mesh;
+    this.#clock = parts.clock;
+    this.#chatStore = parts.chatStore;
+    this.#take = parts.take;
+    this.#chunkBytes = parts.chunkBytes;
   }
 
   get head(): CopyHead {
