@@ -1,5 +1,6 @@
-// The one table of operations: it drives the unary RPCs, the session stream and the client, so that
-// an operation is added in one place.
+// The operations on the wire: this table drives the unary RPCs, the session stream and the client.
+// A new operation also needs a handler in the node and, if it writes, a command in the chat.
+// "Adding an operation" in ../DESIGN.md lists the places.
 import type { BinaryReader } from "@bufbuild/protobuf/wire";
 import {
   BlockRequest,
