@@ -1,8 +1,8 @@
 import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
-import { MemoryChatDisk, MemoryChatStore } from "../src/memory.ts";
 import { chatStoreContract } from "./contract/chat-store-contract.ts";
 import { silentLogger } from "./fake-chat-store.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
+import { MemoryChatDisk, MemoryChatStore } from "./support/memory.ts";
 
 chatStoreContract("memory", () => {
   const disk = new MemoryChatDisk();

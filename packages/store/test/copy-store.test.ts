@@ -4,12 +4,17 @@ import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { afterEach, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore, SqliteLogStore } from "../src/index.ts";
-import { MemoryChatDisk, MemoryChatStore, MemoryLogDisk, MemoryLogStore } from "../src/memory.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { copyStoreContract } from "./contract/copy-store-contract.ts";
 import { silentLogger } from "./fake-chat-store.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
+import {
+  MemoryChatDisk,
+  MemoryChatStore,
+  MemoryLogDisk,
+  MemoryLogStore,
+} from "./support/memory.ts";
 
 copyStoreContract("memory", () => {
   const disks = {

@@ -1,10 +1,10 @@
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { SqliteLogStore } from "../src/index.ts";
-import { MemoryLogDisk, MemoryLogStore } from "../src/memory.ts";
 import { SegmentLogStore } from "../src/segment-log-store.ts";
 import { entriesOf, hardStateOf, logStoreContract } from "./contract/log-store-contract.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
+import { MemoryLogDisk, MemoryLogStore } from "./support/memory.ts";
 
 logStoreContract("memory", () => {
   const disk = new MemoryLogDisk();

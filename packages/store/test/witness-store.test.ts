@@ -2,11 +2,11 @@
 import type { CopyHead, LogStore } from "@parley/node/ports";
 import { expect, test } from "vitest";
 import { SqliteLogStore, type WitnessFile, WitnessStore } from "../src/index.ts";
-import { MemoryLogDisk, MemoryLogStore } from "../src/memory.ts";
 import { SegmentLogStore } from "../src/segment-log-store.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { entriesOf, entryOf, hardStateOf } from "./contract/log-store-contract.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
+import { MemoryLogDisk, MemoryLogStore } from "./support/memory.ts";
 
 const SNAPSHOT: CopyHead = {
   copyId: "",

@@ -4,9 +4,9 @@ import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { ChatMachine } from "@parley/chat/machine";
 import type { CopyHead, CopyPiece, CopyStore } from "@parley/node/ports";
-import { decodeConfState } from "./conf-state-codec.ts";
-import { isSameCopy, isSameState } from "./copy-head.ts";
-import { StorageError } from "./errors.ts";
+import { decodeConfState } from "../../src/conf-state-codec.ts";
+import { isSameCopy, isSameState } from "../../src/copy-head.ts";
+import { StorageError } from "../../src/errors.ts";
 
 const NAME = "memory";
 

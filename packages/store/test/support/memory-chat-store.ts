@@ -13,8 +13,8 @@ import type {
   Membership,
 } from "@parley/node/ports";
 import type { HardState } from "@parley/raft";
-import { decodeConfState, encodeConfState } from "./conf-state-codec.ts";
-import { StorageError } from "./errors.ts";
+import { decodeConfState, encodeConfState } from "../../src/conf-state-codec.ts";
+import { StorageError } from "../../src/errors.ts";
 import { MemoryCopies } from "./memory-copies.ts";
 import type { MemoryLogStore } from "./memory-log-store.ts";
 
