@@ -76,7 +76,7 @@ test("reopening in the middle of a log changes nothing", () => {
   );
 });
 
-test("the mirror for admission follows the changes to where a snapshot leads", () => {
+test("the access cache follows the changes to where a snapshot leads", () => {
   fc.assert(
     fc.property(arbitraryLog, arbitraryCuts, (commands, cuts) => {
       const { machine } = fresh();

@@ -181,8 +181,8 @@ test("the next process sends first what the last one left", async () => {
   await client.close();
   const keeper = new Keeper();
   keeper.attach(node(1));
-  const transport = { servers: "node1:1", transport: cluster, outbox, token: "token", clock };
-  const next = new ParleyClient({ ...transport, random: new SeededRandom(2) });
+  const options = { servers: "node1:1", transport: cluster, outbox, token: "token", clock };
+  const next = new ParleyClient({ ...options, random: new SeededRandom(2) });
   const committed: string[] = [];
   next.onOutbox((change) => {
     if (change.kind === "committed") committed.push(change.item.clientMessageId);
@@ -257,8 +257,8 @@ test("P2: what is cancelled after transmission is deleted once it is committed, 
   const node = cluster.node(1);
   let reason: string | undefined = "";
   const asked = deleting(node, () => reason);
-  const transport = { servers: "node1:1", transport: cluster, outbox, token: "token", clock };
-  const second = new ParleyClient({ ...transport, random: new SeededRandom(2) });
+  const options = { servers: "node1:1", transport: cluster, outbox, token: "token", clock };
+  const second = new ParleyClient({ ...options, random: new SeededRandom(2) });
   await second.start();
   await clock.advance(1);
   expect(next.error).toMatchObject({ reason: "CANCELLED" });
@@ -272,7 +272,7 @@ test("P2: what is cancelled after transmission is deleted once it is committed, 
   expect(asked).toHaveLength(2);
   await second.close();
   reason = undefined;
-  const third = new ParleyClient({ ...transport, random: new SeededRandom(3) });
+  const third = new ParleyClient({ ...options, random: new SeededRandom(3) });
   await third.start();
   await clock.advance(1);
   expect(third.outbox()).toEqual([]);

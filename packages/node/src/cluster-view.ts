@@ -1,5 +1,5 @@
 // What operators and clients are told of the cluster, put together from the core, the gossip and the
-// contacts.
+// peers' liveness.
 import {
   type ClusterView,
   type Member,

@@ -29,7 +29,7 @@ export interface NodeMetrics {
   readonly proposals: number;
   readonly forwarded: number;
   readonly forwardsAnswered: number;
-  /** Writes that had to be placed again: another leader, a lost answer. */
+  /** Writes that had to be proposed again: another leader, a lost answer. */
   readonly replaced: number;
   readonly pendingWrites: number;
   readonly pendingReads: number;

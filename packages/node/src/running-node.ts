@@ -294,7 +294,7 @@ export class RunningNode implements Replica {
       driver: this.#driver,
       mesh,
       members,
-      cache,
+      logCache: cache,
       tuning,
       ports,
       onDamaged: (error) => this.#chatDamaged(error, cache.compactedIndex, fatal),

@@ -22,7 +22,7 @@ export interface SnapshotExchangeParts {
   readonly driver: Driver;
   readonly mesh: PeerMesh;
   readonly members: Members;
-  readonly cache: LogCache;
+  readonly logCache: LogCache;
   readonly tuning: NodeTuning;
   readonly ports: NodePorts;
   readonly onDamaged: (error: ChatFileDamaged) => void;
@@ -44,7 +44,7 @@ export class SnapshotExchange implements SnapshotConsumer {
   installed = 0;
 
   constructor(parts: SnapshotExchangeParts) {
-    const { driver, mesh, members, cache, tuning, ports, onDamaged } = parts;
+    const { driver, mesh, members, logCache, tuning, ports, onDamaged } = parts;
     this.#driver = driver;
     this.#tuning = tuning;
     this.#ports = ports;
@@ -54,7 +54,7 @@ export class SnapshotExchange implements SnapshotConsumer {
       tuning,
       {
         get compactedIndex() {
-          return cache.compactedIndex;
+          return logCache.compactedIndex;
         },
         get applied() {
           return driver.raft.applied;
