@@ -137,6 +137,7 @@ export class RunningNode implements Replica {
   readonly #joinRequests: JoinRequests;
   readonly #listeners: AppliedListener[] = [];
   readonly #viewListeners: ((view: ClusterView) => void)[] = [];
+  readonly #choresMs: number;
   #choresDueMs = 0;
   #applied: number;
   #timer: Timer | undefined;
@@ -154,6 +155,8 @@ export class RunningNode implements Replica {
     const { tuning, nodeId } = config;
     const electionMs = tuning.electionTicks * tuning.tickMs;
     const freshMs = 2 * electionMs;
+    // Gossip is a chore, and all that followers hear of each other.
+    this.#choresMs = Math.min(CHORES_MS, freshMs / 3);
     this.#liveness = new PeerLiveness(machine.clock, freshMs);
     // From here on nobody sees the time of this machine alone.
     const clock = new ClusterClock(machine.clock, members, this.#liveness, accessCache);
@@ -783,7 +786,7 @@ export class RunningNode implements Replica {
     this.#lookForProgress();
     const now = this.#clock.monotonicMs();
     if (now < this.#choresDueMs) return;
-    this.#choresDueMs = now + CHORES_MS;
+    this.#choresDueMs = now + this.#choresMs;
     this.#doChores();
   }
 
