@@ -1,5 +1,6 @@
 import { expect, test, vi } from "vitest";
-import { grpcCarrier, grpcTransport } from "../src/grpc-transport.ts";
+import { grpcCarrier } from "../src/grpc-carrier.ts";
+import { grpcTransport } from "../src/grpc-transport.ts";
 import { type Carrier, ParleyClient } from "../src/index.ts";
 
 test("a transport still works under the names of 0.1.0", async () => {

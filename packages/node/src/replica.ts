@@ -29,8 +29,8 @@ export interface Replica {
   readonly appliedRevision: number;
 
   /**
-   * Puts a command (without its stamp) into the log, wherever the leader is, and tells what applying
-   * it on this node gave. Repeats it when the leader changes: the command carries its id (P2).
+   * Puts a command (without its stamp) into the log, wherever the leader is, and tells what
+   * applying it here gave. Repeats it when the leader changes: the command carries its id (P2).
    */
   propose(command: Command, proposer: Proposer): void;
   /** Proposers that have not been told yet. */

@@ -93,7 +93,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#accept.set("installCopy", accept);
   }
 
-  /** A connection that began with PEER_PREFACE. Who is refused asks again by gRPC, and hears why. */
+  /** A connection that began with PEER_PREFACE. A refused caller hears why by gRPC. */
   async onSocket(socket: Socket, callers: Callers): Promise<void> {
     const remote = peerOf(socket);
     const certifiedId = await this.#callerOf(remote, callers);

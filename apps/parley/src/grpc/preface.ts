@@ -2,7 +2,7 @@
 
 /** RFC 9113, section 3.4. */
 export const HTTP2_PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
-/** Of a link between nodes (peer-socket.ts). As long as HTTP/2's, so that no proxy waits for more. */
+/** Of a peer (peer-socket.ts). As long as HTTP/2's, so that no proxy waits for more. */
 export const PEER_PREFACE = Buffer.from("PARLEY PEER FRAMES 1\r\n\r\n", "latin1");
 /** The answer to it: a byte that no answer in HTTP or TLS begins with. */
 export const PEER_ACCEPTED = Buffer.from("P", "latin1");

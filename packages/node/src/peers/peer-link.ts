@@ -158,8 +158,8 @@ export class PeerLink {
   }
 
   /**
-   * Queues one encoded field of PeerFrame for the next flush; false when the link is not up. What is
-   * not urgent stays until something else is.
+   * Queues one encoded field of PeerFrame for the next flush; false when the link is not up.
+   * What is not urgent stays until something else is.
    */
   queue(field: keyof typeof PEER_FIELD, encoded: Uint8Array, isUrgent = true): boolean {
     if (this.#state !== "up") return false;

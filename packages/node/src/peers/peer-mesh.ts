@@ -198,7 +198,7 @@ export class PeerMesh {
     return this.#links.get(peerId)?.link.queue(field, encoded, isUrgent) ?? false;
   }
 
-  /** Sends on all links with something urgent. Calls `dropped` for each peer for whom something was lost. */
+  /** Sends on all links with something urgent. Calls `dropped` for each that lost some. */
   flush(dropped: (peerId: number) => void, isAllUrgent = false): void {
     for (const [peerId, { link }] of this.#links) if (!link.flush(isAllUrgent)) dropped(peerId);
   }

@@ -19,8 +19,8 @@ export function entryBytes(entry: Entry): number {
 const CHUNK_BYTES_MAX = 1024 * 1024;
 const CHUNKS_MAX = 8;
 /**
- * Applied entries that are kept at hand: a follower that is a little behind catches up without a read
- * from disk.
+ * Applied entries that are kept at hand: a follower that is a little behind catches up
+ * without a read from disk.
  */
 const HISTORY_ENTRIES = 512;
 
@@ -229,7 +229,7 @@ export class LogCache implements Storage {
     this.#giveRoomBack();
   }
 
-  /** Nobody is expected to ask for what is well before `index`: keeping it only feeds the collector. */
+  /** Lets go of what is well before `index`: keeping it costs time in the garbage collector. */
   release(index: number): void {
     while (this.#first < index - HISTORY_ENTRIES) this.#dropOldest();
     this.#giveRoomBack();
