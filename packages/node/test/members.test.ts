@@ -433,6 +433,8 @@ describe("P8: leaving", () => {
     await cluster.kill(leader);
     await cluster.start(leader).catch((error: unknown) => {
       expect(String(error)).toContain("was removed from cluster");
+      // Its own disk knew, so it never started.
+      return cluster.kill(leader);
     });
     await until(() => cluster.said(leader).some((line) => /removed/.test(line)), "its log");
     await chatter.progress();

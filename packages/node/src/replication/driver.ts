@@ -424,8 +424,11 @@ export class Driver {
     }
     const last = this.#applyQueue.entries.at(-1);
     if (last === undefined) return;
+    // An operator who has seen a change of the membership may ask for the next one at once.
     const isUrgent =
-      this.#events.isAwaited(last.index) || this.raft.commit - this.raft.applied >= BATCH_ENTRIES;
+      this.#events.isAwaited(last.index) ||
+      this.raft.commit - this.raft.applied >= BATCH_ENTRIES ||
+      this.#applyQueue.entries.some(({ type }) => type !== "EntryNormal");
     if (!isUrgent && !this.#applyThrottle.allows()) return;
     this.#applying = true;
     // As much as the core lets be under way at once: that bounds it.
