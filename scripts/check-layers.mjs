@@ -11,8 +11,14 @@ const LAYERS = {
   "packages/raft": [],
   "packages/protocol": ["@bufbuild/protobuf", "@grpc/grpc-js"],
   "packages/chat": ["@parley/protocol", "node:sqlite"],
-  "packages/node": ["@parley/raft", "@parley/chat", "@parley/protocol"],
-  "packages/store": ["@parley/raft", "@parley/chat", "@parley/node", "@parley/protocol", "node:*"],
+  "packages/cluster": ["@parley/raft", "@parley/chat", "@parley/protocol"],
+  "packages/store": [
+    "@parley/raft",
+    "@parley/chat",
+    "@parley/cluster",
+    "@parley/protocol",
+    "node:*",
+  ],
   "packages/client": ["@parley/protocol"],
   "packages/sim": ["@parley/*", "node:*"],
   "apps/parley": ["@parley/*", "node:*", "*"],
@@ -48,7 +54,7 @@ const CLIENT_ADAPTERS = {
   "packages/client/src/platform": ["@noble/hashes/*"],
 };
 
-const DETERMINISTIC = ["packages/raft", "packages/chat", "packages/node"];
+const DETERMINISTIC = ["packages/raft", "packages/chat", "packages/cluster"];
 const BANNED = [
   [/\bDate\b(?!\w)/, "Date"],
   [/\bMath\.random\b/, "Math.random"],

@@ -1,6 +1,6 @@
 // The servers' disks, as the checkers see them: by raft id, and with what was on those that were lost. Tells how many have a committed
 // entry (P1).
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { DurableState } from "./checkers/durable-promises.ts";
 import type { Copies } from "./checkers/p1-durable.ts";

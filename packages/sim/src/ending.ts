@@ -1,7 +1,7 @@
 // The end of a seed: the faults are over, and within a minute everything must be well again. First, in some seeds, only a majority is
 // healed, which must serve everybody alone (P6); then all are, and in the end they are equal.
 import type { ChatMachine } from "@parley/chat/machine";
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import type { ClientHost } from "./client-host.ts";
 import type { Coverage } from "./coverage.ts";

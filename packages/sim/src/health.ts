@@ -1,6 +1,6 @@
 // Which users could have been served, and since when: the premise of P6 and P7. A cluster owes an
 // answer only while a majority of its nodes runs, reaches one another, and is reached by the user.
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import type { ClientHost } from "./client-host.ts";
 import type { Server } from "./server.ts";
 import type { Network } from "./world/network.ts";

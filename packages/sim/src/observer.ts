@@ -2,7 +2,7 @@
 // what clients were told, never into the node: a checker must not share the node's mistakes.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import type { CallName } from "@parley/client";
-import type { LogWrite, Membership } from "@parley/node";
+import type { LogWrite, Membership } from "@parley/cluster";
 import type { Message as ChatMessage, Event, Reason, RoomMember } from "@parley/protocol";
 import type { ConfState, Entry } from "@parley/raft";
 import type { Sought } from "./checkers/search.ts";

@@ -6,15 +6,8 @@ import {
   STATE_VERSION,
   STATE_VERSION_FIRST,
 } from "@parley/chat";
-import {
-  type ConfiguredNode,
-  type Logger,
-  type LogWrite,
-  type Membership,
-  Node,
-  type NodeIdentity,
-  type NodeTuning,
-} from "@parley/node";
+import { Node, type NodeTuning } from "@parley/chat/server";
+import type { ConfiguredNode, Logger, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
 import { BootstrapRecord, ParleyError } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
 import type { Coverage } from "./coverage.ts";

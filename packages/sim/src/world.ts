@@ -1,7 +1,7 @@
 // One world: everything that a seed gives rise to, and its life from the first start to the last
 // check. Read this file first; `server.ts` and `client-host.ts` run the real code, `world/` is
 // what they run on, `faults/` and `workload/` is what happens to them, `checkers/` is what must hold.
-import type { ConfiguredNode } from "@parley/node";
+import type { ConfiguredNode } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import { Audience } from "./audience.ts";
 import { SignIns } from "./checkers/sign-ins.ts";

@@ -1,7 +1,7 @@
 // Each checker catches the defect that it is named after. The worlds of `src/mutants` plant such defects
 // into running nodes; here the histories are written by hand.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import {
   Account,
   Command,

@@ -1,5 +1,5 @@
 // The checkers of witnesses are shown to fail; that nothing fails them in a healthy world is what the seeds show.
-import type { LogWrite, Membership } from "@parley/node";
+import type { LogWrite, Membership } from "@parley/cluster";
 import {
   Account,
   Event,

@@ -11,7 +11,7 @@ import type {
   Delivery,
   Outcome,
 } from "@parley/chat";
-import type { ApplyRequest } from "@parley/node/ports";
+import type { ApplyRequest } from "@parley/chat/server";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import { encodeConfState } from "./conf-state-codec.ts";
 

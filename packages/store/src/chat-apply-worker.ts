@@ -1,7 +1,8 @@
 /** The apply thread: the only one that writes the chat file. Requests are served in order. */
 import { flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
-import type { ChatStoreState, Membership } from "@parley/node/ports";
+import type { ChatStoreState } from "@parley/chat/server";
+import type { Membership } from "@parley/cluster/ports";
 import { packBatch, unpackApplyRequest } from "./apply-codec.ts";
 import { type ChatEngineModule, ChatFile, ChatFileDamage } from "./chat-file.ts";
 import { StorageError } from "./errors.ts";

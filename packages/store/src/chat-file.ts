@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { AccessSnapshot, AppliedBatch, CommittedEntry } from "@parley/chat";
-import type { Erasure, Membership } from "@parley/node/ports";
+import type { Erasure, Membership } from "@parley/cluster/ports";
 import { decodeConfState, encodeConfState } from "./conf-state-codec.ts";
 import { StorageError } from "./errors.ts";
 import { syncDirectoryOf } from "./files.ts";

@@ -1,4 +1,4 @@
-import type { Membership } from "@parley/node/ports";
+import type { Membership } from "@parley/cluster/ports";
 import { describe, expect, test } from "vitest";
 import { decodeConfState, encodeConfState } from "./conf-state-codec.ts";
 

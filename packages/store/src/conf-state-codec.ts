@@ -3,7 +3,7 @@
  * bytes on every node.
  */
 import { crc32 } from "node:zlib";
-import type { Membership } from "@parley/node/ports";
+import type { Membership } from "@parley/cluster/ports";
 import type { ConfState } from "@parley/raft";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 

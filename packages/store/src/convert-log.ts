@@ -1,6 +1,6 @@
 /** Turns a log in SQLite into segments. A crash at any moment leaves the old log or the new one, whole. */
 import { rmSync } from "node:fs";
-import type { LogPosition } from "@parley/node/ports";
+import type { LogPosition } from "@parley/cluster/ports";
 import { StorageError } from "./errors.ts";
 import { segmentPath } from "./files.ts";
 import { type Contents, recoverLog } from "./log-recovery.ts";

@@ -1,5 +1,5 @@
 /** Comparing what a copy is said to be with what it is. */
-import type { CopyHead } from "@parley/node/ports";
+import type { CopyHead } from "@parley/cluster/ports";
 import { encodeConfiguration } from "./conf-state-codec.ts";
 
 /** The very same bytes. */

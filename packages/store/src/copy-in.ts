@@ -15,7 +15,7 @@ import {
   writeSync,
 } from "node:fs";
 import { crc32 } from "node:zlib";
-import type { CopyHead } from "@parley/node/ports";
+import type { CopyHead } from "@parley/cluster/ports";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import type { ChatEngineModule } from "./chat-file.ts";
 import { decodeConfState, encodeConfiguration } from "./conf-state-codec.ts";

@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { closeSync, fstatSync, fsyncSync, openSync, readSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
-import type { CopyHead } from "@parley/node/ports";
+import type { CopyHead } from "@parley/cluster/ports";
 import {
   type ChatEngine,
   type ChatEngineModule,

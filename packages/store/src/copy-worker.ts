@@ -1,7 +1,7 @@
 /** The copy thread: makes copies, hands out their bytes, receives and verifies those of others. */
 import { flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
-import type { CopyHead } from "@parley/node/ports";
+import type { CopyHead } from "@parley/cluster/ports";
 import { wholeBuffer } from "./bytes.ts";
 import type { ChatEngineModule } from "./chat-file.ts";
 import { IncomingCopy } from "./copy-in.ts";

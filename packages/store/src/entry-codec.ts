@@ -3,7 +3,7 @@
  * between threads. The simulator's virtual disk uses the same checksum.
  */
 import { crc32 } from "node:zlib";
-import type { LogWrite } from "@parley/node/ports";
+import type { LogWrite } from "@parley/cluster/ports";
 import type { Entry, EntryType, HardState } from "@parley/raft";
 import { ByteReader, ByteWriter, putU53 } from "./bytes.ts";
 

@@ -3,7 +3,7 @@
  * acknowledgement true (P1), and what is believed after a restart (P9). Synchronous; see
  * `log-worker.ts` for its thread.
  */
-import type { LogAge, LogPosition, LogState, LogWrite, NodeIdentity } from "@parley/node/ports";
+import type { LogAge, LogPosition, LogState, LogWrite, NodeIdentity } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { StorageError } from "./errors.ts";
 import { closeToOthers, highWaterPath } from "./files.ts";

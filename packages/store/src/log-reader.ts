@@ -1,5 +1,5 @@
 /** Entries of a log in segments, read back from disk. */
-import type { DamagedEntry } from "@parley/node/ports";
+import type { DamagedEntry } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { ENTRY_OVERHEAD_BYTES } from "./entry-codec.ts";
 import { segmentPath } from "./files.ts";

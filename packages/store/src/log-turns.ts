@@ -2,7 +2,7 @@
  * What changes the log, one after the other in the order of the calls. Writes that wait for the same thing share a turn: group commit. The first
  * failure is the answer to everything after it (P1).
  */
-import type { LogWrite } from "@parley/node/ports";
+import type { LogWrite } from "@parley/cluster/ports";
 import { StorageError } from "./errors.ts";
 
 /** A group ends at about this many bytes, so that its first writes don't wait for all the others. */

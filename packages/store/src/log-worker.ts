@@ -5,7 +5,7 @@
  */
 import { flushCompileCache } from "node:module";
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
-import type { DamagedEntry, LogAge, LogWrite, NodeIdentity } from "@parley/node/ports";
+import type { DamagedEntry, LogAge, LogWrite, NodeIdentity } from "@parley/cluster/ports";
 import { ByteWriter } from "./bytes.ts";
 import { ENTRY_OVERHEAD_BYTES, packEntry, unpackWrites } from "./entry-codec.ts";
 import { StorageError } from "./errors.ts";

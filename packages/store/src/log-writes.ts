@@ -1,5 +1,5 @@
 /** Several writes as one group: whether they continue the log, and what they come to. */
-import type { LogPosition, LogWrite } from "@parley/node/ports";
+import type { LogPosition, LogWrite } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { StorageError } from "./errors.ts";
 

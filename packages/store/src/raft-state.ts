@@ -1,5 +1,5 @@
 /** The rows of the raft file as values: all that a node keeps of its log besides the entries. */
-import type { LogAge, LogPosition, NodeIdentity } from "@parley/node/ports";
+import type { LogAge, LogPosition, NodeIdentity } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import { decodeHardState, encodeHardState, packEntry, unpackEntries } from "./entry-codec.ts";

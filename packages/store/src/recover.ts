@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { ChatMachine } from "@parley/chat/machine";
-import type { LogPosition, Membership, NodeIdentity } from "@parley/node/ports";
+import type { LogPosition, Membership, NodeIdentity } from "@parley/cluster/ports";
 import { Command } from "@parley/protocol";
 import type { Entry, HardState } from "@parley/raft";
 import { ChatFileDamage, verifyHash, verifyStructure } from "./chat-file.ts";

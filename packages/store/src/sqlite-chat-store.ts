@@ -2,17 +2,8 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { stat, writeFile } from "node:fs/promises";
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
-import type {
-  ApplyRequest,
-  ChatStore,
-  ChatStoreState,
-  CopyHead,
-  Erasure,
-  InstalledCopy,
-  Logger,
-  LogState,
-  Membership,
-} from "@parley/node/ports";
+import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
+import type { CopyHead, Erasure, Logger, LogState, Membership } from "@parley/cluster/ports";
 import type { HardState } from "@parley/raft";
 import { detachedQuery, type PackedAnswer, unpackAnswer } from "./answer-codec.ts";
 import { packApplyRequest, unpackBatch } from "./apply-codec.ts";

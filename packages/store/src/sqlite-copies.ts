@@ -1,7 +1,7 @@
 /** The copies of the chat file in files beside it, on a thread of their own; see `copy-worker.ts`. */
 import { statSync, writeFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
-import type { CopyHead, CopyPiece, CopyStore } from "@parley/node/ports";
+import type { CopyHead, CopyPiece, CopyStore } from "@parley/cluster/ports";
 import type { CopyRequest, CopyWorkerData, MadeCopy } from "./copy-worker.ts";
 import { StorageError } from "./errors.ts";
 import { incomingPath, suspectPath, syncDirectoryOf } from "./files.ts";

@@ -9,7 +9,7 @@ import type {
   LogStore,
   LogWrite,
   NodeIdentity,
-} from "@parley/node/ports";
+} from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { packWrites, unpackEntries } from "./entry-codec.ts";
 import { StorageError } from "./errors.ts";

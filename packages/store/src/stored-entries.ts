@@ -1,5 +1,5 @@
 /** Where the entries of a log in segments stand, and how they are read back. */
-import type { DamagedEntry, LogPosition } from "@parley/node/ports";
+import type { DamagedEntry, LogPosition } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { ENTRY_OVERHEAD_BYTES } from "./entry-codec.ts";
 import { LogIndex, type LogRuns } from "./log-index.ts";

@@ -1,5 +1,5 @@
 /** The state of a witness as stored in the raft file: how far it has applied, and the membership. */
-import type { WitnessState } from "@parley/node/ports";
+import type { WitnessState } from "@parley/cluster/ports";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import { decodeConfState, encodeConfState } from "./conf-state-codec.ts";
 

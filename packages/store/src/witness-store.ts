@@ -3,16 +3,8 @@
  * a row of the raft file, which compaction moves on in its own transaction.
  */
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
-import type {
-  ApplyRequest,
-  ChatStore,
-  ChatStoreState,
-  CopyHead,
-  CopyStore,
-  InstalledCopy,
-  LogState,
-  Membership,
-} from "@parley/node/ports";
+import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
+import type { CopyHead, CopyStore, LogState, Membership } from "@parley/cluster/ports";
 import type { HardState } from "@parley/raft";
 import { StorageError } from "./errors.ts";
 import type { LogInstall } from "./log-engine.ts";

@@ -1,5 +1,5 @@
 // The SQLite chat store with the small stand-in for the chat; see `fake-chat.ts`.
-import type { Logger } from "@parley/node/ports";
+import type { Logger } from "@parley/cluster/ports";
 
 /** For the option `module` of the store. */
 export const fakeChat: string = new URL("./fake-chat.ts", import.meta.url).href;

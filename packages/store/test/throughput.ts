@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { Worker } from "node:worker_threads";
-import type { LogStore } from "@parley/node/ports";
+import type { LogStore } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { logStoreAt, SqliteChatStore, SqliteLogStore } from "../src/index.ts";
 import { chatEntries } from "./contract/chat-script.ts";

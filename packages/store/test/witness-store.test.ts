@@ -1,5 +1,5 @@
 // A witness's state in the raft file: it may lag behind its log, but never behind where the log begins.
-import type { CopyHead, LogStore } from "@parley/node/ports";
+import type { CopyHead, LogStore } from "@parley/cluster/ports";
 import { expect, test } from "vitest";
 import { SqliteLogStore, type WitnessFile, WitnessStore } from "../src/index.ts";
 import { SegmentLogStore } from "../src/segment-log-store.ts";

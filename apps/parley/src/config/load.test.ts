@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { DEFAULT_TUNING } from "@parley/node";
+import { DEFAULT_TUNING } from "@parley/chat/server";
 import { describe, expect, it } from "vitest";
 import { ConfigError } from "./config-error.ts";
 import { loadConfig, parseConfig } from "./load.ts";

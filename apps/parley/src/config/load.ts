@@ -1,7 +1,8 @@
 // Reads the YAML file into what a server is started with. Every mistake is told with its line.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type ConfiguredNode, DEFAULT_TUNING, type NodeTuning } from "@parley/node/config";
+import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/config";
+import type { ConfiguredNode } from "@parley/cluster/config";
 import * as v from "valibot";
 import type { TlsFiles } from "../tls/reading.ts";
 import { formatAddress } from "./addresses.ts";

@@ -7,7 +7,7 @@ import type {
   OutgoingLink,
   OutgoingLinkEvents,
   PeerTransport,
-} from "@parley/node";
+} from "@parley/cluster";
 
 /** From whom a node is cut off: from nobody, from its peers, or from clients as well. */
 export const CUTS = ["none", "peers", "all"] as const;

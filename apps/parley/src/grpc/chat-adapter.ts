@@ -6,7 +6,8 @@ import type {
   sendUnaryData,
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import type { CallerCertificate, ChatService, Clock, NodeServices } from "@parley/node";
+import type { CallerCertificate, ChatService, NodeServices } from "@parley/chat/server";
+import type { Clock } from "@parley/cluster";
 import { LIMITS, OPERATIONS, type OperationName, ParleyError } from "@parley/protocol";
 import { callerOf } from "../config/caller.ts";
 import type { Networks } from "../config/networks.ts";

@@ -1,6 +1,6 @@
 // Where the node writes a client's frames: a server stream of gRPC.
 import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
-import type { FrameSink } from "@parley/node";
+import type { FrameSink } from "@parley/chat/server";
 import { whenGone } from "./calls.ts";
 import { StreamOutbox } from "./outbox.ts";
 import { toStatusError } from "./status.ts";

@@ -8,7 +8,8 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from "node:tls";
-import { type CallerCertificate, type Logger, RareWarnings } from "@parley/node";
+import type { CallerCertificate } from "@parley/chat/server";
+import { type Logger, RareWarnings } from "@parley/cluster";
 import { isLoopback } from "../config/addresses.ts";
 import { systemClock } from "../platform/clock.ts";
 import { callerCertificate } from "../tls/caller.ts";

@@ -1,6 +1,7 @@
 // The gRPC server: one port for clients, operators and peers. Start reading here.
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import type { Clock, Logger, NodeServices } from "@parley/node";
+import type { NodeServices } from "@parley/chat/server";
+import type { Clock, Logger } from "@parley/cluster";
 import { LIMITS } from "@parley/protocol";
 import { ChatService, ClusterService, RaftService } from "@parley/protocol/services";
 import type { Networks } from "../config/networks.ts";

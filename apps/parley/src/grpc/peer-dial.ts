@@ -8,7 +8,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { closeClient, DIRECT_CHANNEL } from "@parley/client/grpc";
-import type { LinkEnd, OutgoingLink, OutgoingLinkEvents } from "@parley/node";
+import type { LinkEnd, OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
 import { LIMITS } from "@parley/protocol";
 import { RaftService } from "@parley/protocol/services";
 import { handshake, inspectNode, nodeMismatch } from "../tls/inspect.ts";

@@ -1,4 +1,4 @@
-import type { Logger } from "@parley/node";
+import type { Logger } from "@parley/cluster";
 import { expect, test } from "vitest";
 import { PeerProblems } from "./peer-problems.ts";
 

@@ -1,6 +1,6 @@
 // What keeps this node from its peers, for operators. The node takes any failed dial for a passing one and dials again within a second;
 // a wrong certificate stays until somebody replaces it. So each problem is told when it is new, and now and then while it lasts.
-import type { Logger } from "@parley/node";
+import type { Logger } from "@parley/cluster";
 
 const REPEAT_MS = 10 * 60_000;
 /** More peers than any cluster has; beyond that something is told once too often (P11). */

@@ -2,7 +2,7 @@
 // the other end PEER_ACCEPTED, and frames follow. Any other answer leads to a call by gRPC.
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import type { OutgoingLink, OutgoingLinkEvents } from "@parley/node";
+import type { OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
 import { LIMITS } from "@parley/protocol";
 import { type HostPort, parseAddress } from "../config/addresses.ts";
 import { nodeMismatch } from "../tls/inspect.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect, type TLSSocket } from "node:tls";
 import { Client, type ServiceError, type StatusObject } from "@grpc/grpc-js";
 import { channelSecurity } from "@parley/client/grpc";
-import type { IncomingLink, LinkEnd, Logger, OutgoingLink } from "@parley/node";
+import type { IncomingLink, LinkEnd, Logger, OutgoingLink } from "@parley/cluster";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../../test/support/running-server.ts";
 import { EXPIRED, TestAuthority } from "../../test/support/test-authority.ts";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { connect, createServer, type Server as TcpServer } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import type { IncomingLink, LinkEnd, OutgoingLink } from "@parley/node";
+import type { IncomingLink, LinkEnd, OutgoingLink } from "@parley/cluster";
 import { RaftService } from "@parley/protocol/services";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually, freePort } from "../../test/support/running-server.ts";

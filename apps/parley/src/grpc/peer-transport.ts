@@ -2,16 +2,16 @@
 // those. Copies of the chat file are calls of Raft.InstallCopy.
 import type { Socket } from "node:net";
 import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
+import type { CallerCertificate } from "@parley/chat/server";
 import type {
   Attempt,
-  CallerCertificate,
   IncomingLink,
   IncomingLinkEvents,
   Logger,
   OutgoingLink,
   OutgoingLinkEvents,
   PeerTransport,
-} from "@parley/node";
+} from "@parley/cluster";
 import { ParleyError } from "@parley/protocol";
 import type { NodeTls } from "../tls/node-tls.ts";
 import { whenGone } from "./calls.ts";

@@ -1,7 +1,7 @@
 // Why a dial failed, asked of the kernel itself: the death notice must not rest on the wording of an
 // error message (P7).
 import { connect } from "node:net";
-import type { Attempt, LinkEnd } from "@parley/node";
+import type { Attempt, LinkEnd } from "@parley/cluster";
 import { parseAddress } from "../config/addresses.ts";
 
 function codesOf(error: unknown): readonly string[] {

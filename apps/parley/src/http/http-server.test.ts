@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import type { NodeServices } from "@parley/node";
+import type { NodeServices } from "@parley/chat/server";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { freePort } from "../../test/support/running-server.ts";

@@ -3,7 +3,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer as createHttpsServer, type Server as HttpsServer } from "node:https";
 import type { Socket } from "node:net";
-import { type Logger, RareWarnings } from "@parley/node";
+import { type Logger, RareWarnings } from "@parley/cluster";
 import { callerOf } from "../config/caller.ts";
 import type { Networks } from "../config/networks.ts";
 import { systemClock } from "../platform/clock.ts";

@@ -1,7 +1,7 @@
 // The session for browsers: the same frames as on the gRPC stream, one in each binary message of a WebSocket at `/session`.
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import type { FrameSink, NodeServices } from "@parley/node";
+import type { FrameSink, NodeServices } from "@parley/chat/server";
 import { LIMITS } from "@parley/protocol";
 import { type WebSocket, WebSocketServer } from "ws";
 

@@ -1,5 +1,5 @@
 // The node's numbers as Prometheus reads them, gathered when they are asked for. No label names an account or a room (P11).
-import type { NodeMetrics } from "@parley/node";
+import type { NodeMetrics } from "@parley/chat/server";
 import { Counter, collectDefaultMetrics, Gauge, type Metric, Registry } from "prom-client";
 import { VERSION } from "../version.ts";
 import { type DiskUse, diskUse } from "./disk-use.ts";

@@ -1,5 +1,5 @@
 // The real clock: the machine's monotonic and wall time, and its timers.
-import type { Clock } from "@parley/node";
+import type { Clock } from "@parley/cluster";
 
 /** Node’s clock and timers. */
 export const systemClock: Clock = {

@@ -1,5 +1,5 @@
 // JSON logs on standard output, one object a line. Secrets and what people write never reach them.
-import type { Logger } from "@parley/node";
+import type { Logger } from "@parley/cluster";
 import { pino } from "pino";
 import type { LogLevel } from "../config/schema.ts";
 

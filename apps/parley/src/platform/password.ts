@@ -1,7 +1,7 @@
 // argon2id on OpenSSL's implementation, off the main loop, few at a time.
 import { argon2, randomBytes, timingSafeEqual } from "node:crypto";
 import { availableParallelism } from "node:os";
-import type { PasswordHasher } from "@parley/node";
+import type { PasswordHasher } from "@parley/chat/server";
 import { ParleyError } from "@parley/protocol";
 import { type Argon2Cost, formatPhc, parsePhc } from "./phc.ts";
 

@@ -1,6 +1,7 @@
 // Randomness and digests of the operating system and OpenSSL.
 import { hash, randomBytes, randomInt } from "node:crypto";
-import type { Random, Sha256 } from "@parley/node";
+import type { Sha256 } from "@parley/chat/server";
+import type { Random } from "@parley/cluster";
 
 /** Cryptographic randomness throughout: election timeouts need less, tokens do not. */
 export const systemRandom: Random = {

@@ -1,7 +1,7 @@
 // The process around a server: its command line, its signals, its last words.
 import { flushCompileCache } from "node:module";
 import { resolve } from "node:path";
-import { StartupError } from "@parley/node";
+import { StartupError } from "@parley/cluster";
 import { StorageError } from "@parley/store";
 import { ExitCode } from "../cli/exit-codes.ts";
 import { UsageError } from "../cli/usage-error.ts";

@@ -1,7 +1,9 @@
 // The first account of an instance that other machines can reach becomes its owner, so it takes more
 // than being quick: a token that the node which makes the cluster prints (P10). The cluster's bootstrap
 // record has its hash, so every node asks for the same one.
-import { founderOf, type Logger, type Node } from "@parley/node";
+
+import type { Node } from "@parley/chat/server";
+import { founderOf, type Logger } from "@parley/cluster";
 import { isLoopback } from "../config/addresses.ts";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
 import { forgetSetupToken, type SetupToken, setupToken } from "./secrets.ts";

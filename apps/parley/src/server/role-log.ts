@@ -1,5 +1,7 @@
 // One line for each change of this node's role, for whoever watches the logs.
-import type { Logger, Replica } from "@parley/node";
+
+import type { Replica } from "@parley/chat/server";
+import type { Logger } from "@parley/cluster";
 import { MemberRole, MemberState } from "@parley/protocol";
 
 export const ROLE_EVENT = "role";

@@ -1,5 +1,6 @@
 // `parley server`: one node with its real clock, disks and sockets.
-import { Node, type PeerTransport, type Replica } from "@parley/node";
+import { Node, type Replica } from "@parley/chat/server";
+import type { PeerTransport } from "@parley/cluster";
 import {
   logStoreAt,
   networkFileSystemOf,

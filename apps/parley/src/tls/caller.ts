@@ -2,7 +2,7 @@
 // does not count, with the reason. Who may do what with it is decided above.
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
-import type { CallerCertificate } from "@parley/node";
+import type { CallerCertificate } from "@parley/chat/server";
 import { certifiedNameOf } from "./certified-name.ts";
 import { issuerOf, untimely } from "./reading.ts";
 

@@ -2,7 +2,7 @@
 // handshakes use the new ones, connections that stand stay. Files that cannot be used change nothing.
 import { stat } from "node:fs/promises";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import type { Logger } from "@parley/node";
+import type { Logger } from "@parley/cluster";
 import {
   CertificateError,
   day,

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Logger } from "@parley/node";
+import type { Logger } from "@parley/cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EXPIRED, NOT_YET, TestAuthority } from "../../test/support/test-authority.ts";
 import { writePair } from "../certs/folder.ts";

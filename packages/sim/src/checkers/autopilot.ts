@@ -1,7 +1,7 @@
 // What the leader does about dead voters by itself (P6, P8): it waits as long as it was told to, keeps its hands off a cluster with few
 // voters, and gives a vote only to who can help at once. Looked at when the change is written, which its leader does first.
 import type { AppliedBatch } from "@parley/chat";
-import type { LogWrite, Membership } from "@parley/node";
+import type { LogWrite, Membership } from "@parley/cluster";
 import { type ConfChange, decodeConfChange, type Entry } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 import { UNDER_WAY_MAX } from "./p8-safe-growth.ts";

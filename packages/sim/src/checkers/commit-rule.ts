@@ -2,7 +2,7 @@
 // entry of its own term; older ones are committed along with it. So whenever the commit index of the
 // whole cluster rises, the entry there is of the term in which it rose.
 import type { AppliedBatch } from "@parley/chat";
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 import { WrittenLogs } from "./written-logs.ts";

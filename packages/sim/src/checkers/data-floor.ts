@@ -1,6 +1,6 @@
 // Rules 1 to 3 of docs/witnesses.md, as they can be seen on the disks: whatever floor a leader has said, every data voter has the log up to
 // it, also one that was promoted later; and no witness's log begins where a data voter's has not come yet.
-import type { LogWrite, Membership } from "@parley/node";
+import type { LogWrite, Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 

@@ -2,7 +2,7 @@
 // responding to RPCs"): a granted vote and an acknowledged entry are durable when the answer arrives.
 // And what is on disk is never taken back: the term and the commit index never fall, and a vote, once
 // given, stays the vote of its term.
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import type { HardState } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 

@@ -3,7 +3,7 @@
 // what it has written, durable or not: it may count its own entries before they are on disk only for
 // being a candidate, never for a commit.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 import { WrittenLogs } from "./written-logs.ts";

@@ -1,6 +1,6 @@
 // Leadership transfer (thesis, 3.10): the leader tells another member to campaign only once that one has its whole log. Otherwise the
 // election that follows is lost, or makes everybody wait, which a transfer is there to avoid (P7).
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 import { WrittenLogs } from "./written-logs.ts";

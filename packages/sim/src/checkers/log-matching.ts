@@ -1,7 +1,7 @@
 // Log Matching (Raft paper, figure 3): if two logs contain an entry with the same index and term, the
 // logs are identical in all entries up through it. By induction it is enough that an (index, term)
 // pair always stands for the same payload and always follows an entry of the same term.
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { Checker, Report } from "../observer.ts";
 

@@ -1,7 +1,7 @@
 // P8 safe growth: the membership is the same on every node as of the same index, changes in steps whose
 // majorities overlap, and gives no raft id twice. (That no two leaders are elected in a term is Election Safety's to
 // check, under every configuration; that no acknowledged message is lost, P1's.) A copy of the chat file comes with the one as of its index.
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import type { ConfState } from "@parley/raft";
 import { encodeConfState } from "@parley/store";

@@ -1,6 +1,6 @@
 // P6 with witnesses: any two of three data nodes may be away, and writes go on. And what a witness is: it votes and keeps the log, but
 // nothing of the chat ever leaves it.
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import { ServerFrame } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
 import type { Checker, ObservedRaftMessage, Operation, Outcome, Report } from "../observer.ts";

@@ -1,5 +1,5 @@
 // Each node's log as it has handed it to its disk, durable or not: the term at each index.
-import type { LogWrite } from "@parley/node";
+import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 
 export class WrittenLogs {

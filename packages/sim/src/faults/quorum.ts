@@ -1,6 +1,6 @@
 // Who can go on without all the others (P6), while the membership changes: more than a majority of the newest configuration, as some of
 // them may not know of it yet, and what one of them has in its log may come to pass.
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import { type ConfChange, decodeConfChange, type Entry } from "@parley/raft";
 import type { Prng } from "../world/prng.ts";

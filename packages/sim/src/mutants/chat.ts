@@ -53,7 +53,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a linearizable read is answered from what the node has",
     edits: [
       {
-        file: "packages/node/src/service/reads.ts",
+        file: "packages/chat/src/server/reads.ts",
         search: "if (freshness.consistency === Consistency.CONSISTENCY_LINEARIZABLE) {",
         replacement: "if (freshness.minRevision < 0) {",
       },
@@ -66,7 +66,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a subscription that goes live leaves out the revision after its cursor",
     edits: [
       {
-        file: "packages/node/src/service/subscription.ts",
+        file: "packages/chat/src/server/subscription.ts",
         search: "fanOut.recentFor(this.accountId, this.#position)",
         replacement: "fanOut.recentFor(this.accountId, this.#position + 1)",
       },
@@ -155,7 +155,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a node that hears who types tells everybody who is here, not only the room's members",
     edits: [
       {
-        file: "packages/node/src/service/fan-out.ts",
+        file: "packages/chat/src/server/fan-out.ts",
         search: "for (const accountId of this.#roomAccounts.get(roomId) ?? []) {",
         replacement: "for (const accountId of roomId === 0 ? [] : this.#byAccount.keys()) {",
       },
@@ -168,7 +168,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a session's reads are answered however much of the answers before is not taken yet",
     edits: [
       {
-        file: "packages/node/src/service/read-queue.ts",
+        file: "packages/chat/src/server/read-queue.ts",
         search: "if (this.#backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {",
         replacement: "if (this.#backlogBytes() < 0) {",
       },

@@ -63,12 +63,12 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a write stays at its index when the leader changes, and takes what is applied there",
     edits: [
       {
-        file: "packages/node/src/replication/proposals.ts",
+        file: "packages/cluster/src/replication/proposals.ts",
         search: `write.stage !== "appended" || write.term !== term`,
         replacement: `write.stage !== "appended"`,
       },
       {
-        file: "packages/node/src/replication/proposals.ts",
+        file: "packages/cluster/src/replication/proposals.ts",
         search: "if (write.term === entry.term)",
         replacement: "if (write.index === entry.index)",
       },
@@ -87,7 +87,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a node whose newest writes were torn votes as if it had acknowledged nothing of them",
     edits: [
       {
-        file: "packages/node/src/replication/torn-log.ts",
+        file: "packages/cluster/src/replication/torn-log.ts",
         search: "if (this.#isOver) return true;",
         replacement: "if (this.#isOver || self > 0) return true;",
       },
@@ -135,7 +135,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "the log is forgotten up to what is applied, durably or not",
     edits: [
       {
-        file: "packages/node/src/replication/log-compaction.ts",
+        file: "packages/cluster/src/replication/log-compaction.ts",
         search: `    let durable = chatStore.durableApplied;
     if (durable < target) durable = await chatStore.checkpoint();
     const index = Math.min(target, durable);`,
@@ -150,7 +150,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "the log is forgotten when it is long, and not when it is old",
     edits: [
       {
-        file: "packages/node/src/replication/log-compaction.ts",
+        file: "packages/cluster/src/replication/log-compaction.ts",
         search: "    const target = Math.max(surplus, dueIndex);",
         replacement: "    const target = dueIndex < 0 ? 0 : surplus;",
       },
@@ -179,13 +179,13 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a server that lost its disk is taken back under the raft id of its old self",
     edits: [
       {
-        file: "packages/node/src/membership/change-plan.ts",
+        file: "packages/cluster/src/membership/change-plan.ts",
         search: `      { kind: "remove", nodeId: old.raftId },
       { kind: "add-learner", nodeId: raftId },`,
         replacement: `      { kind: "update", nodeId: old.raftId },`,
       },
       {
-        file: "packages/node/src/membership/change-plan.ts",
+        file: "packages/cluster/src/membership/change-plan.ts",
         search: "servers: [{ ...server, raftId, role: old.role }],",
         replacement: "servers: [{ ...server, raftId: old.raftId, role: old.role }],",
       },
@@ -199,7 +199,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a removed server gives the reason that tells the others that they are removed",
     edits: [
       {
-        file: "packages/node/src/membership/removal.ts",
+        file: "packages/cluster/src/membership/removal.ts",
         search: `    "NOT_READY",`,
         replacement: `    "REMOVED",`,
       },
@@ -235,7 +235,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a dead voter is replaced although the cluster has fewer voters than it is to have for that",
     edits: [
       {
-        file: "packages/node/src/membership/autopilot.ts",
+        file: "packages/cluster/src/membership/autopilot.ts",
         search: " || voters.length < votersMin) return undefined;",
         replacement: " || voters.length < Math.min(1, votersMin)) return undefined;",
       },
@@ -268,7 +268,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a new leader that has not heard of everybody yet sets the state's version back to what those know whom it hears",
     edits: [
       {
-        file: "packages/node/src/membership/state-versions.ts",
+        file: "packages/cluster/src/membership/state-versions.ts",
         search: "if (version <= this.#underWay()) return;",
         replacement: "if (version === this.#underWay()) return;",
       },
@@ -286,7 +286,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a leader dates messages by its own clock",
     edits: [
       {
-        file: "packages/node/src/cluster-clock.ts",
+        file: "packages/cluster/src/cluster-clock.ts",
         search: "return Math.floor(this.#median());",
         replacement: "return this.#own.wallMs();",
       },

@@ -2,7 +2,7 @@
 // is moved, and disks are lost, while everything else goes on. Nothing is forced: what would stop the
 // cluster has to be refused by itself (P8).
 
-import type { Membership } from "@parley/node";
+import type { Membership } from "@parley/cluster";
 import {
   AddServerRequest,
   DemoteServerRequest,

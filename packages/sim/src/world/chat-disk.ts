@@ -12,15 +12,8 @@ import {
 } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
-import type {
-  ApplyRequest,
-  ChatStore,
-  ChatStoreState,
-  CopyHead,
-  Erasure,
-  InstalledCopy,
-  Membership,
-} from "@parley/node";
+import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
+import type { CopyHead, Erasure, Membership } from "@parley/cluster";
 import { Command } from "@parley/protocol";
 import type { HardState } from "@parley/raft";
 import { decodeConfState } from "@parley/store";

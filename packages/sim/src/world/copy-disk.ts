@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { ChatMachine } from "@parley/chat/machine";
-import type { CopyHead, CopyPiece, CopyStore } from "@parley/node";
+import type { CopyHead, CopyPiece, CopyStore } from "@parley/cluster";
 import { isSameCopy, isSameState, StorageError, verifyContent } from "@parley/store";
 import type { Prng } from "./prng.ts";
 import type { VirtualProcess } from "./process.ts";

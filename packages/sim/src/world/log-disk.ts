@@ -9,7 +9,7 @@ import type {
   LogStore,
   LogWrite,
   NodeIdentity,
-} from "@parley/node";
+} from "@parley/cluster";
 import type { Entry, HardState } from "@parley/raft";
 import { EMPTY_HARD_STATE } from "@parley/raft";
 import { type LogInstall, StorageError } from "@parley/store";

@@ -1,11 +1,11 @@
 // The peers' and the clients' transports as thin layers over the virtual network.
+import type { FrameSink } from "@parley/chat/server";
 import type {
-  FrameSink,
   IncomingLink,
   IncomingLinkEvents,
   OutgoingLinkEvents,
   PeerTransport,
-} from "@parley/node";
+} from "@parley/cluster";
 import type { Connection, Network } from "./network.ts";
 import type { VirtualProcess } from "./process.ts";
 

@@ -1,6 +1,7 @@
 // What every CopyStore must do, and installing what it received; the memory and the SQLite one run the same
 // suite. Two disks: copies go from the first to the second.
-import type { ChatStore, CopyHead, LogStore, Membership } from "@parley/node/ports";
+import type { ChatStore } from "@parley/chat/server";
+import type { CopyHead, LogStore, Membership } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { chatEntries } from "./chat-script.ts";

@@ -1,6 +1,6 @@
 // What every LogStore must do; the memory and the SQLite one run the same suite, so that tests on
 // memory speak for the server.
-import type { LogStore } from "@parley/node/ports";
+import type { LogStore } from "@parley/cluster/ports";
 import type { Entry, EntryType, HardState } from "@parley/raft";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { StorageError } from "../../src/index.ts";

@@ -1,5 +1,5 @@
 // What the tests of copies under kill -9 share.
-import type { Membership } from "@parley/node/ports";
+import type { Membership } from "@parley/cluster/ports";
 
 export const THREE: Membership = {
   voters: [1, 2, 3],

@@ -3,7 +3,8 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import type { ChatStore, LogStore } from "@parley/node/ports";
+import type { ChatStore } from "@parley/chat/server";
+import type { LogStore } from "@parley/cluster/ports";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore, SqliteLogStore, type StorageError } from "../../src/index.ts";
 import { surveyDisk } from "../../src/recover.ts";

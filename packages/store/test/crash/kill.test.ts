@@ -1,5 +1,5 @@
 // P1: a process that is killed with -9 at any moment loses nothing that it had acknowledged.
-import type { LogStore } from "@parley/node/ports";
+import type { LogStore } from "@parley/cluster/ports";
 import { afterEach, beforeEach, expect, TestRunner, test } from "vitest";
 import { logStoreAt } from "../../src/index.ts";
 import { readWhole } from "../contract/log-store-contract.ts";

@@ -1,5 +1,5 @@
 // What a log should hold after a history of writes, so that one found after a crash can be judged.
-import type { LogWrite } from "@parley/node/ports";
+import type { LogWrite } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 
 /** Entries first … last of `term`, replacing what stood there, with a hard state of that term. */

@@ -13,7 +13,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { LogState } from "@parley/node/ports";
+import type { LogState } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { convertPath, highWaterPath, segmentPath } from "../../src/files.ts";

@@ -3,15 +3,8 @@ import { DatabaseSync } from "node:sqlite";
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
-import type {
-  ApplyRequest,
-  ChatStore,
-  ChatStoreState,
-  CopyHead,
-  Erasure,
-  InstalledCopy,
-  Membership,
-} from "@parley/node/ports";
+import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
+import type { CopyHead, Erasure, Membership } from "@parley/cluster/ports";
 import type { HardState } from "@parley/raft";
 import { decodeConfState, encodeConfState } from "../../src/conf-state-codec.ts";
 import { StorageError } from "../../src/errors.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { ChatMachine } from "@parley/chat/machine";
-import type { CopyHead, CopyPiece, CopyStore } from "@parley/node/ports";
+import type { CopyHead, CopyPiece, CopyStore } from "@parley/cluster/ports";
 import { decodeConfState } from "../../src/conf-state-codec.ts";
 import { isSameCopy, isSameState } from "../../src/copy-head.ts";
 import { StorageError } from "../../src/errors.ts";

@@ -9,7 +9,7 @@ import type {
   LogStore,
   LogWrite,
   NodeIdentity,
-} from "@parley/node/ports";
+} from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { ENTRY_OVERHEAD_BYTES } from "../../src/entry-codec.ts";
 import { StorageError } from "../../src/errors.ts";

@@ -1,0 +1,1 @@
+export { DEFAULT_TUNING, type NodeConfig, type NodeTuning } from "@parley/cluster/config";

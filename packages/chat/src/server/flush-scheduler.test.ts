@@ -1,0 +1,23 @@
+import { expect, test, vi } from "vitest";
+import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import { FlushScheduler, PAUSE_MS_MAX } from "./flush-scheduler.ts";
+
+test.each([
+  { listeners: 3, atOnce: 10, inAll: 10 },
+  { listeners: 1_000, atOnce: 1, inAll: 2 },
+])("ten quick events take $inAll frames to each of $listeners; no reply waits", async (row) => {
+  const clock = new VirtualClock();
+  const flushScheduler = new FlushScheduler(clock);
+  const writer = { flush: vi.fn() };
+  const flush = vi.fn();
+  const listeners = Array.from({ length: row.listeners }, () => ({ flush }));
+  for (let event = 0; event < 10; event += 1) {
+    flushScheduler.add(writer);
+    for (const listener of listeners) flushScheduler.gather(listener);
+    await clock.advance(1);
+  }
+  expect(writer.flush).toHaveBeenCalledTimes(10);
+  expect(flush).toHaveBeenCalledTimes(row.atOnce * row.listeners);
+  await clock.advance(PAUSE_MS_MAX);
+  expect(flush).toHaveBeenCalledTimes(row.inAll * row.listeners);
+});

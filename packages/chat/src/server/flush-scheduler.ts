@@ -1,0 +1,75 @@
+// The end of the turn: what was gathered for a connection is written once, in slices that leave
+// the loop to others (P11). A frame costs both ends more than the events in it. So after events
+// have gone to many connections, the next ones gather for a moment. Replies never wait.
+import type { Clock } from "./ports.ts";
+
+const SLICE_MS = 4;
+const CONNECTIONS_PER_PAUSE_MS = 6;
+export const PAUSE_MS_MAX = 60;
+
+export interface Flushable {
+  flush(): void;
+}
+
+export class FlushScheduler {
+  readonly #clock: Clock;
+  readonly #dirty = new Set<Flushable>();
+  readonly #gathering = new Set<Flushable>();
+  #isScheduled = false;
+  #isPaused = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Flushes `item` at the end of the turn, once however often it is called. */
+  add(item: Flushable): void {
+    this.#dirty.add(item);
+    this.#schedule();
+  }
+
+  /** The same, but after the pause, if there is one. */
+  gather(item: Flushable): void {
+    this.#gathering.add(item);
+    if (!this.#isPaused) this.#schedule();
+  }
+
+  remove(item: Flushable): void {
+    this.#dirty.delete(item);
+    this.#gathering.delete(item);
+  }
+
+  /** The first slice at once, when nothing more is to come in this turn. */
+  flush(): void {
+    if (!this.#isPaused && this.#gathering.size > 0) this.#release();
+    if (this.#dirty.size === 0) return;
+    const startedMs = this.#clock.monotonicMs();
+    for (const item of this.#dirty) {
+      this.#dirty.delete(item);
+      item.flush();
+      if (this.#clock.monotonicMs() - startedMs >= SLICE_MS) break;
+    }
+    if (this.#dirty.size > 0) this.#schedule();
+  }
+
+  #release(): void {
+    const pauseMs = Math.floor(this.#gathering.size / CONNECTIONS_PER_PAUSE_MS);
+    for (const item of this.#gathering) this.#dirty.add(item);
+    this.#gathering.clear();
+    if (pauseMs === 0) return;
+    this.#isPaused = true;
+    this.#clock.after(Math.min(pauseMs, PAUSE_MS_MAX), () => {
+      this.#isPaused = false;
+      this.flush();
+    });
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#clock.after(0, () => {
+      this.#isScheduled = false;
+      this.flush();
+    });
+  }
+}

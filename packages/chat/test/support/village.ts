@@ -1,0 +1,164 @@
+// A few rooms and all kinds of people in and around them, for tests of who may do what. Built once; after each write that came through a
+// fresh world is made of the same log.
+import {
+  OPERATIONS,
+  type OperationName,
+  ParleyError,
+  type RequestOf,
+  RoomRole,
+  RoomVisibility,
+} from "@parley/protocol";
+import { World } from "./server-world.ts";
+
+const { ROOM_VISIBILITY_PUBLIC, ROOM_VISIBILITY_PRIVATE, ROOM_VISIBILITY_DIRECT } = RoomVisibility;
+
+export const FILE = {
+  clientFileId: "f",
+  name: "f",
+  size: 1,
+  sha256: new Uint8Array(32),
+  data: new Uint8Array(1),
+};
+
+/** The first owns the instance. From `owner` to `removed` each is that in the square and in the attic, where paul is a member as well. */
+export const PEOPLE = [
+  ...["root", "owner", "admin", "member", "muted", "stranger", "banned", "removed"],
+  ...["paul", "nina", "blocker", "blocked", "gone"],
+] as const;
+type Person = (typeof PEOPLE)[number];
+
+/** Texts that only some may be shown. */
+export const WHISPERS = {
+  "whisper before they came": ["owner"],
+  "whisper in the attic": ["owner", "admin", "member", "muted", "paul"],
+  "what the attic is for": ["owner", "admin", "member", "muted", "paul"],
+  "whisper between two": ["owner", "admin"],
+  "whisper of the blocked": ["blocker", "blocked"],
+} as const satisfies Record<string, readonly Person[]>;
+
+/** What a request can name. */
+export interface Place {
+  readonly roomId: number;
+  readonly visibility: RoomVisibility;
+  readonly fileId: number;
+  readonly inviteId: number;
+}
+
+/** A public room, a private one, two conversations, in the second of which one has blocked the other, and numbers of nothing. */
+export type PlaceName = "square" | "attic" | "pair" | "apart" | "nowhere";
+
+/** What came of a request. */
+export interface Answer {
+  /** "ok", or the reason of the refusal. */
+  readonly outcome: string;
+  /** All that was answered. */
+  readonly words: string;
+}
+
+export class Village {
+  readonly places: Readonly<Record<PlaceName, Place>>;
+  /** Also of guests whose sign-in does not count. */
+  readonly #tokens: ReadonlyMap<string, string>;
+  readonly #log: readonly Uint8Array[];
+  #world: World;
+  #isChanged = false;
+  #seed = 0;
+
+  private constructor(
+    world: World,
+    tokens: ReadonlyMap<string, string>,
+    places: Readonly<Record<PlaceName, Place>>,
+  ) {
+    this.#world = world;
+    this.#tokens = tokens;
+    this.#log = [...world.log.commands];
+    this.places = places;
+  }
+
+  async ask<N extends OperationName>(
+    who: string,
+    name: N,
+    request: Partial<RequestOf<N>>,
+  ): Promise<Answer> {
+    const world = await this.#untouched();
+    try {
+      const answer = await world.call(name, request, this.#tokens.get(who));
+      this.#isChanged = OPERATIONS[name].kind === "write";
+      return { outcome: "ok", words: JSON.stringify(answer) };
+    } catch (cause) {
+      const error = ParleyError.from(cause);
+      return { outcome: error.reason, words: JSON.stringify(error.toWire()) };
+    }
+  }
+
+  async #untouched(): Promise<World> {
+    if (!this.#isChanged) return this.#world;
+    // Another seed than the log's own, whose tokens are in use.
+    this.#seed += 1;
+    const world = await World.start({ seed: this.#seed });
+    for (const command of this.#log) world.log.append(command);
+    await world.clock.until(() => world.log.appliedRevision === world.log.lastIndex);
+    this.#isChanged = false;
+    this.#world = world;
+    return world;
+  }
+
+  static async build(): Promise<Village> {
+    const world = await World.upgraded();
+    const tokens = new Map<string, string>();
+    for (const name of PEOPLE) tokens.set(name, (await world.register(name)).token);
+    const as = <N extends OperationName>(who: Person, name: N, request: Partial<RequestOf<N>>) =>
+      world.call(name, request, tokens.get(who));
+    const say = async (who: Person, roomId: number, body: string) => {
+      const clientFileId = `${roomId} ${body}`;
+      await as(who, "upload", { ...FILE, clientFileId });
+      const sent = { roomId, body, clientMessageId: clientFileId, clientFileIds: [clientFileId] };
+      return (await as(who, "send", sent)).message?.attachments[0]?.fileId ?? 0;
+    };
+    const furnish = async (name: string, visibility: 1 | 2, topic: string, words: string[]) => {
+      const { room } = await as("owner", "createRoom", { name, visibility, topic });
+      const roomId = room?.id ?? 0;
+      await say("owner", roomId, words[0] ?? "");
+      for (const username of ["admin", "member", "muted", "banned", "removed", "paul"] as const) {
+        await as("owner", "inviteMember", { roomId, username });
+      }
+      await as("owner", "setRole", { roomId, username: "admin", role: RoomRole.ROOM_ROLE_ADMIN });
+      await as("owner", "muteMember", { roomId, username: "muted", muted: true });
+      await as("owner", "removeMember", { roomId, username: "removed" });
+      await as("owner", "removeMember", { roomId, username: "banned", ban: true });
+      const fileId = await say("owner", roomId, words[1] ?? "");
+      const invite = { roomId, secret: `${name}-`.padEnd(22, "x") };
+      const inviteId = (await as("owner", "createInvite", invite)).invite?.id ?? 0;
+      return { roomId, visibility, fileId, inviteId };
+    };
+    const talk = async (one: Person, other: Person, text: string) => {
+      const { room } = await as(one, "openDirect", { username: other });
+      const roomId = room?.id ?? 0;
+      await say(one, roomId, text);
+      return {
+        roomId,
+        visibility: ROOM_VISIBILITY_DIRECT,
+        fileId: await say(other, roomId, text),
+        inviteId: 0,
+      };
+    };
+    const square = await furnish("Square", ROOM_VISIBILITY_PUBLIC, "all", ["hello", "hello again"]);
+    const [before = "", since = "", topic = ""] = Object.keys(WHISPERS);
+    const attic = await furnish("Attic", ROOM_VISIBILITY_PRIVATE, topic, [before, since]);
+    const pair = await talk("owner", "admin", "whisper between two");
+    const apart = await talk("blocked", "blocker", "whisper of the blocked");
+    await as("blocker", "block", { username: "blocked", blocked: true });
+    // Numbers of the log that are an account's.
+    const nowhere = { roomId: 3, visibility: ROOM_VISIBILITY_PRIVATE, fileId: 3, inviteId: 3 };
+    const login = async () =>
+      await world.call("login", { username: "member", password: "member-password" });
+    tokens.set("no sign-in", "").set("garbage", "garbage");
+    tokens.set("signed out", (await login()).token);
+    await world.call("logout", {}, tokens.get("signed out"));
+    tokens.set("revoked", (await login()).token);
+    const { sessions } = await as("member", "listSessions", {});
+    await as("member", "revokeSession", { sessionId: sessions.at(-1)?.id ?? 0 });
+    await as("gone", "deleteAccount", { password: "gone-password" });
+    return new Village(world, tokens, { square, attic, pair, apart, nowhere });
+  }
+}

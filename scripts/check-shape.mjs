@@ -1,0 +1,54 @@
+// Keeps the sources easy to read: narrow comments, short files, short functions, few arguments.
+// With paths as arguments, it lists every finding under them.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseSync, Visitor } from "rolldown/utils";
+
+const root = join(import.meta.dirname, "..");
+const CODE = "{packages,apps,tests,bench,scripts}/**/*.{ts,tsx,mjs}";
+const NOT_OURS = ["**/node_modules", "**/generated", "**/dist"];
+const PRODUCT = /^(?!packages\/sim\/|.*\/test\/|.*\.test\.)(packages|apps)\//;
+
+const rule = (what, allowed) => ({ what, allowed, found: [] });
+const wideComments = rule("comments over 100 columns", 0);
+const longFiles = rule("files over 400 lines", 6);
+const longFunctions = rule("functions over 70 lines", 10);
+const longConstructors = rule("constructors with over 6 arguments", 0);
+
+function inspect(file) {
+  const text = readFileSync(join(root, file), "utf8");
+  const lines = text.trimEnd().split("\n");
+  const lineAt = (offset) => text.slice(0, offset).split("\n").length;
+  const { program, comments } = parseSync(file, text);
+  for (const { start, end } of comments) {
+    for (let line = lineAt(start); line <= lineAt(end); line++) {
+      if ([...lines[line - 1]].length > 100) wideComments.found.push(`${file}:${line}`);
+    }
+  }
+  if (!PRODUCT.test(file)) return;
+  if (lines.length > 400) longFiles.found.push(`${file} (${lines.length})`);
+  const measure = ({ start, end }) => {
+    const { length } = text.slice(start, end).split("\n");
+    if (length > 70) longFunctions.found.push(`${file}:${lineAt(start)} (${length})`);
+  };
+  new Visitor({
+    FunctionDeclaration: measure,
+    FunctionExpression: measure,
+    ArrowFunctionExpression: measure,
+    MethodDefinition({ kind, value, start }) {
+      if (kind !== "constructor" || value.params.length <= 6) return;
+      longConstructors.found.push(`${file}:${lineAt(start)}`);
+    },
+  }).visit(program);
+}
+
+const paths = process.argv.slice(2);
+const isWhole = paths.length === 0;
+for (const file of globSync(CODE, { cwd: root, exclude: NOT_OURS })) {
+  if (isWhole || paths.some((path) => file.startsWith(path))) inspect(file);
+}
+for (const { what, allowed, found } of [wideComments, longFiles, longFunctions, longConstructors]) {
+  if (found.length <= (isWhole ? allowed : 0)) continue;
+  console.error(`${found.length} ${what} (${allowed} allowed in all):\n  ${found.join("\n  ")}`);
+  process.exitCode = 1;
+}
