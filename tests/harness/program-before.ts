@@ -1,27 +1,35 @@
-// The program of before this state version, out of the project's history: what servers run that have not been upgraded yet.
-import { spawnSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { STATE_VERSION } from "@parley/chat";
+// The last release, built from the project's history.
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
 
-const ROOT = fileURLToPath(new URL("../../", import.meta.url));
-const PLACE = "packages/chat/src/state-version.ts";
-const PARTS = ["package.json", "package-lock.json", "apps", "packages"];
-const NPM = "npm ci --omit=dev --ignore-scripts --no-audit --no-fund --workspace=apps/parley";
+const COMMIT = "414fa0df075f4a4fdcb5c7994a3dfd348884ec7e";
+const ROOT = join(import.meta.dirname, "../..");
+const INSTALL = "ci --omit=dev --ignore-scripts --no-audit --no-fund --workspace=apps/parley";
 
-/** Installs it in `folder`, from the npm registry. Returns its command; undefined = a clone without history. */
-export function programBefore(folder: string): string | undefined {
-  const run = (cwd: string, [program = "", ...args]: readonly string[], input?: Buffer) => {
-    const { status, stdout } = spawnSync(program, args, { cwd, input, maxBuffer: 2 ** 30 });
-    return status === 0 ? stdout : undefined;
-  };
-  const version = `-SSTATE_VERSION = ${STATE_VERSION};`;
-  const begun = run(ROOT, ["git", "log", "-1", "--format=%H", version, "--", PLACE]);
-  const files = run(ROOT, ["git", "archive", `${begun?.toString().trim()}^`, ...PARTS]);
-  if (files === undefined) return undefined;
-  mkdirSync(folder);
-  run(folder, ["tar", "-x"], files);
-  if (run(folder, NPM.split(" ")) === undefined) throw new Error(`${NPM} failed in ${folder}`);
-  return join(folder, "apps/parley/bin/parley.mjs");
+export const RELEASED_STATE_VERSION = 19;
+/** Kept between runs. Not under node_modules, where Node refuses to run TypeScript. */
+export const RELEASED_ROOT = join(ROOT, ".released.tmp", COMMIT);
+/** False in a shallow clone or a source archive. */
+export const HAS_RELEASE = spawnSync("git", ["cat-file", "-e", COMMIT], { cwd: ROOT }).status === 0;
+
+/** The path of the release's `parley` command. The first call needs the npm registry. */
+export function programBefore(): string {
+  if (!existsSync(RELEASED_ROOT)) install();
+  return join(RELEASED_ROOT, "apps/parley/bin/parley.mjs");
+}
+
+function install(): void {
+  mkdirSync(dirname(RELEASED_ROOT), { recursive: true });
+  const cwd = mkdtempSync(`${RELEASED_ROOT}-`);
+  try {
+    const input = execFileSync("git", ["archive", COMMIT], { cwd: ROOT, maxBuffer: 2 ** 30 });
+    execFileSync("tar", ["-x"], { cwd, input });
+    execFileSync("npm", INSTALL.split(" "), { cwd });
+    renameSync(cwd, RELEASED_ROOT);
+  } catch (error) {
+    rmSync(cwd, { recursive: true, force: true });
+    // A parallel test may have finished first.
+    if (!existsSync(RELEASED_ROOT)) throw error;
+  }
 }
