@@ -1,6 +1,6 @@
-// `npm run bench:copies`: what a copy of a large chat file costs those who write meanwhile. The same load is measured three
-// times: in quiet, while the leader makes a backup, and while a new server is given a copy. Beside the latency of
-// sends stands the longest time that the leader's loop stood still.
+// `npm run bench:copies`: what copying a large chat file costs concurrent writers. It measures send
+// latency and the leader's longest event-loop stall three times: undisturbed, during a backup, and
+// while a new server gets a snapshot.
 // Options: --mib 200 --clients 16 --seconds 10
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +33,7 @@ interface Phase {
   readonly seconds: number;
 }
 
-/** The longest that the loop of a node stood still since the last question. */
+/** The node's longest event-loop stall since the last call. */
 async function longestStallMs(http: string): Promise<number> {
   const text = await (await fetch(`http://${http}/metrics`)).text();
   const found = /^nodejs_eventloop_lag_max_seconds(?:\{[^}]*\})? (\S+)/m.exec(text)?.[1];
@@ -51,7 +51,7 @@ async function fill(servers: readonly string[], fleet: Fleet, bytes: number): Pr
   await closeWriters(writers);
 }
 
-/** Sends, one at a time from each, until `what` is over. */
+/** Each client sends one message at a time until `what` ends. */
 async function measure(
   writers: readonly Writer[],
   http: string,

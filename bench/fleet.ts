@@ -22,7 +22,7 @@ export interface FleetOptions {
   readonly setupToken?: string;
 }
 
-/** Registers the accounts and gives each a room that it writes to. */
+/** Registers the accounts and gives each its own room. */
 export async function prepareFleet(
   servers: readonly string[],
   prefix: string,

@@ -20,7 +20,7 @@ export interface ClosedLoop {
   readonly count: number;
   readonly warmUpMs: number;
   readonly windowMs: number;
-  /** The processes whose time is taken. */
+  /** The processes whose CPU time is measured. */
   readonly pids?: readonly number[];
 }
 

@@ -37,7 +37,7 @@ const FLAGS = {
   messages: { type: "string", default: "1000000" },
 } as const;
 
-/** Installs the peers if told to. Ends the process with a sentence when an option is wrong. */
+/** Installs the peers on request. Exits with a message if an option is invalid. */
 export function readOptions(parts: readonly string[]): Options {
   try {
     return parse(parts);
@@ -75,7 +75,7 @@ function available(peers: readonly Peer[], mayInstall: boolean): readonly Peer[]
   return peers.filter(isInstalled);
 }
 
-/** Without a list, all that are known. */
+/** Defaults to all known names. */
 function chosen<Name extends string>(
   list: string | undefined,
   known: readonly Name[],

@@ -8,7 +8,7 @@ export const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
 type Page = "performance" | "scaling";
 
-/** Replaces what stands between `<!-- section -->` and `<!-- /section -->`. */
+/** Replaces the text between `<!-- section -->` and `<!-- /section -->`. */
 export function writeSection(page: Page, section: string, markdown: string): void {
   const path = join(ROOT, `docs/${page}.md`);
   const text = readFileSync(path, "utf8");

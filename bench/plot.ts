@@ -22,7 +22,7 @@ const [LEFT, RIGHT, TOP, BOTTOM] = [70, 580, 55, 340];
 /** From Okabe and Ito's palette, which colour-blind readers can tell apart. */
 const COLOURS = ["#0072b2", "#56b4e9", "#d55e00", "#009e73", "#cc79a7"];
 
-/** The whole file. It has a white ground, so that it can be read on dark pages too. */
+/** The background is white, so the plot is readable on dark pages too. */
 export function svgOf({ title, xLabel, xTicks, yMax, lines }: Plot): string {
   const yTicks = ticksUpTo(
     yMax ?? Math.max(1, ...lines.flatMap(({ points }) => points.map(({ y }) => y))),

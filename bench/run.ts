@@ -59,7 +59,7 @@ function publish({ sections, plot, costs }: Report): void {
   if (costs !== undefined) saveCosts(costs);
 }
 
-/** Stands below each table, because parts can be run on different days. */
+/** Printed below each table, because parts can run on different days. */
 function circumstances(): string {
   const args = process.argv.slice(2);
   return [

@@ -1,5 +1,5 @@
-// `npm run bench:search`: how long searches take among a million messages, in a chat file that was filled through apply as a node fills
-// it, read as a read thread reads it. A page of 20 hits each; what a thread hop and the network add is not in it.
+// `npm run bench:search`: the time for a page of 20 hits among a million messages. The file is
+// filled and read as a node does it. Thread hops and the network are not included.
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -30,7 +30,7 @@ export class Servers implements AsyncDisposable {
     process.once("exit", this.#remove);
   }
 
-  /** Of those that run, in the order of their starts. */
+  /** The running servers, in start order. */
   get pids(): readonly number[] {
     return [...this.#running].flatMap(({ pid }) => pid ?? []);
   }
@@ -71,7 +71,7 @@ export class Servers implements AsyncDisposable {
     await once(child, "close");
   }
 
-  /** Waits for the condition. After two minutes it throws, with the servers' last words. */
+  /** Throws after two minutes, with the servers' last output. */
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     const deadlineMs = performance.now() + WAIT_MS_MAX;
     while (!(await condition())) {

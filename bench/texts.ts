@@ -1,4 +1,4 @@
-// Texts as a chat has them, the same in every run: words as common as in speech.
+// Deterministic chat texts with natural word frequencies.
 
 const VOCABULARY = 60_000;
 const LETTERS = "etaoinshrdlu";

@@ -13,7 +13,7 @@ const WRITERS = fileURLToPath(new URL("failover-writers.ts", import.meta.url));
 const WRITERS_MACHINE = 9;
 
 interface Fault {
-  /** Resolves as soon as the fault is there. */
+  /** Resolves once the fault is in effect. */
   strike(cluster: Cluster, id: number): Promise<void>;
   mend(cluster: Cluster, id: number): Promise<void>;
 }

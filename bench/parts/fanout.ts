@@ -10,7 +10,7 @@ import { medianOf, table, whole } from "../stats.ts";
 import type { Report } from "./part.ts";
 
 const SENDS_PER_SECOND = 100;
-/** A text begins with the time at which it was due, in so many characters. */
+/** The width of the due time that starts each text. */
 const STAMP = 12;
 
 type Start = (servers: Servers, program: string) => Promise<Broadcaster>;

@@ -61,7 +61,7 @@ async function prepare(servers: Servers, program: string, messages: number): Pro
     startsMs.push(await timeMs(() => startAndRead(cluster, fleet, id)));
   }
   await servers.quiet();
-  // Both chats are asked at their leaders, or one send would have a longer way than the other.
+  // Query both chats at their leaders, so that sends take the same path.
   await using scouts = await connectWriters(cluster.addresses, fleet, 1);
   const leader = cluster.grpc(inTurn(scouts, 0).client.state.leaderId);
   const session = inTurn(await connectWriters([leader], fleet, 1), 0);

@@ -1,5 +1,4 @@
-// A cluster under pressure: how long its loops stand still at full load, and what it gets done
-// when it is offered three times what it can take.
+// Event-loop stalls at full load, and throughput at three times the peak load.
 import { Cluster } from "../cluster.ts";
 import { connectWriters, type Fleet, inEveryRoom, prepareFleet } from "../fleet.ts";
 import { closedLoop, inTurn, openLoop, perSecondSince, TEXTS } from "../load.ts";

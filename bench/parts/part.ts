@@ -1,4 +1,3 @@
-// What every part of the benchmark is.
 import type { Options } from "../options.ts";
 import type { Plot } from "../plot.ts";
 import type { Costs } from "../scaling/costs.ts";

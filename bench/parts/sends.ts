@@ -1,5 +1,5 @@
-// Durable sends a second, by Parley and its peers. They take turns, each on a new cluster, because
-// a machine's minutes differ.
+// Durable sends per second, for Parley and its peers. They take turns on fresh clusters, because a
+// machine's speed varies over time.
 import { total } from "../cpu.ts";
 import { closedLoop } from "../load.ts";
 import type { Options } from "../options.ts";
@@ -14,7 +14,7 @@ import { medianOf, sum, table, whole } from "../stats.ts";
 import type { Report } from "./part.ts";
 import { costsOf, type Sample, threadsTable } from "./threads.ts";
 
-/** The number of writers at which latency and processor time are told. */
+/** The number of writers at which latency and CPU time are reported. */
 const BUSY = 256;
 
 interface Entrant {

@@ -54,7 +54,7 @@ async function connectWriters(port: number, count: number): Promise<Writers> {
   };
 }
 
-/** The least of XMPP that it takes to talk in a room, one exchange at a time. */
+/** Just enough XMPP to talk in a room, one exchange at a time. */
 class Occupant {
   readonly #room = `${randomUUID()}@conference.localhost`;
   readonly #socket: Socket;

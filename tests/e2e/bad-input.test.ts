@@ -1,5 +1,5 @@
-// P11: whatever comes from outside gets a clear error, and no node is harmed by it. After every test
-// all three processes are the same ones, serve, and hold one state.
+// P11: bad input gets a clear error and harms no node. After every test, the same three processes
+// still serve and agree on the state.
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -37,7 +37,7 @@ import { framed, RawGrpc, type RawReply, type RawStream } from "../harness/raw-g
 import { ServingCheck } from "../harness/serving.ts";
 import { leaderOf } from "../harness/status.ts";
 
-// Each test is many small calls, and after each the whole cluster is looked at: a slow machine takes minutes.
+// Many small calls and a cluster check per test can take minutes on a slow machine.
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });
 
 const CHAT = "parley.v1.Chat";
@@ -49,7 +49,7 @@ let raw: RawGrpc;
 let token = "";
 let roomId = 0;
 let serving: ServingCheck;
-/** Opened before everything else, because it takes a node some seconds to be sure of them. */
+/** Opened first, because the node takes seconds to time them out. */
 let halfOpen: readonly { readonly what: string; readonly socket: Socket }[] = [];
 let silentSession: RawStream;
 let silentPeer: RawStream;
@@ -205,7 +205,7 @@ describe("a unary request", () => {
     for (const { path, fields } of unaryMethods()) {
       for (const { name, number, kind } of fields) {
         if (kind !== "number" && kind !== "enum") continue;
-        // The real wait of StateHash{at_index} is the next test's.
+        // The next test covers the wait in StateHash{at_index}.
         if (path.endsWith("/StateHash")) continue;
         for (const value of absurd) {
           const reply = await raw.call(path, numberField(number, value), {
@@ -302,7 +302,7 @@ function openSession(on = raw) {
     send: (frame: Partial<ClientFrame>) =>
       call.send(ClientFrame.encode(messageOf(ClientFrame, frame)).finish()),
     welcomed: () => until(() => frames().some((one) => one.welcome !== undefined), "a welcome"),
-    /** Waits for the node's farewell. */
+    /** Waits for the node's GoAway. */
     goAway: async (): Promise<GoAway | undefined> => {
       await call.ended;
       return frames().find((one) => one.goAway !== undefined)?.goAway;
@@ -354,7 +354,7 @@ describe("a session", () => {
       [Buffer.alloc(1024 * 1024, Uint8Array.of(0x0a, 0)), "TOO_LARGE"],
       // More requests than a frame may hold.
       [Buffer.alloc(2 * 1_001, Uint8Array.of(0x12, 0)), "TOO_LARGE"],
-      // A request numbered 0; then bodies and ids that are no text, groups in groups, trailing noise.
+      // Request id 0, then non-text bodies and ids, nested groups and trailing noise.
       [bytesField(2, numberField(2, 5n)), "MALFORMED"],
       [sendOf(2, Uint8Array.of(0xc3, 0x28)), "MALFORMED"],
       [sendOf(3, Uint8Array.of(0xed, 0xa0, 0x80)), "MALFORMED"],
@@ -392,7 +392,7 @@ describe("a session", () => {
         value: { reason, message: expect.stringMatching(/./) },
       });
     }
-    // Room and body as numbers where text belongs, and the other way round: fields that nobody knows.
+    // Fields with the wrong wire type count as unknown fields.
     const wrong = Buffer.concat([bytesField(1, "7"), numberField(2, 7n), numberField(3, 7n)]);
     session.call.send(bytesField(2, Buffer.concat([numberField(1, 50n), bytesField(32, wrong)])));
     session.send({
@@ -529,7 +529,7 @@ describe("a request again", () => {
 });
 
 describe("a peer", () => {
-  /** What a stranger hears who greets node 1 like this. */
+  /** Node 1's answer to an unknown peer with this greeting. */
   async function refusal(first: Uint8Array): Promise<string | undefined> {
     const call = raw.open("parley.v1.Raft/Peer");
     call.send(first);
@@ -580,7 +580,7 @@ describe("a peer", () => {
     const stranger = new RawGrpc(cluster.node(1).grpc);
     let isHolding = true;
     let heard = 0;
-    /** As soon as one is ended there is another. */
+    /** Reconnects as soon as it is dropped. */
     const hold = async (greeting: Uint8Array | undefined) => {
       while (isHolding && !stranger.session.destroyed) {
         const call = stranger.open("parley.v1.Raft/Peer");
@@ -594,7 +594,7 @@ describe("a peer", () => {
     );
     try {
       await until(() => heard > 600, "the first of them to be ended");
-      // A real peer comes back meanwhile: the strangers' node must let it in, and lead or follow it.
+      // A real peer restarts meanwhile, and the node must still let it in.
       cluster.kill(3);
       await cluster.waitDead(3);
       await cluster.restart(3);
@@ -651,7 +651,7 @@ describe("a connection", () => {
   });
 });
 
-/** At most 10,000, and fewer where the limit of open files leaves a node no room for others beside them. */
+/** Fewer if the open-file limit would leave no room for other connections. */
 const IDLE_MAX = Math.min(10_000, connectionsWithinLimit(20_000) - 100);
 const IDLE_MIN = 2_000;
 
@@ -702,7 +702,7 @@ describe("many and slow", () => {
     );
     const last = acknowledged.at(-1)?.message.seq ?? 0;
     await client.close();
-    // By now three times of what may wait for it has been said; what did wait is still to be read.
+    // Three times the backlog limit has been sent. What was buffered is still unread.
     slow.call.stream.resume();
     const farewell = await slow.goAway();
     const seqsOf = (frames: readonly ServerFrame[]) =>
@@ -715,7 +715,7 @@ describe("many and slow", () => {
         );
     const seen = seqsOf(slow.frames());
     expect(seen.at(-1) ?? 0).toBeLessThan(last);
-    // Unless it slept so long that the node gave the connection up, it hears why.
+    // It learns the reason, unless the node has already dropped the connection.
     if (farewell !== undefined) expect(farewell.reason).toBe("SLOW_SUBSCRIBER");
     await slowOn.close();
 

@@ -1,4 +1,4 @@
-// Three servers, people who write, and other programs that take all the processor time there is: nobody has died, so nobody is elected.
+// CPU starvation by other programs must not cause an election.
 import { type ChildProcess, spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
@@ -8,7 +8,7 @@ import { DevCluster } from "../harness/dev-cluster.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
 
 const BUSY_MS = 60_000;
-/** Other programs that never rest, for each core. */
+/** Busy-looping processes. */
 const OTHERS_PER_CORE = 3;
 
 let cluster: DevCluster | undefined;

@@ -1,5 +1,5 @@
-// What a cluster does about itself, with real processes: leadership goes back to who is preferred, a witness comes to vote, and
-// a spare takes the place of a dead voter.
+// Self-management with real processes: leadership returns to the preferred node, a witness becomes
+// a voter, and a spare replaces a dead voter.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { statusOf } from "../harness/status.ts";
 const PREFERRED = 2;
 const SPARE = 4;
 const WITNESS = 5;
-/** For whatever takes an election, a start or a promotion: the machines are slow at times. */
+/** Enough for an election, start or promotion on a slow machine. */
 const PATIENCE_MS = 120_000;
 
 const dir = mkdtempSync(join(tmpdir(), "parley-by-itself-"));
@@ -52,7 +52,7 @@ function idsOf({ members }: StatusResponse, role: MemberRole): string {
   return ids.sort((a, b) => a - b).join();
 }
 
-/** Until server `id` says so of the cluster. */
+/** Waits until the status from server `id` meets the condition. */
 async function seen(
   id: number,
   what: string,
@@ -137,7 +137,7 @@ test("preference, a witness that joins, and a spare for the dead", {
   // Three of the four voters are needed, and the witness is one of them.
   await say("by the vote of the witness");
 
-  // A spare comes, and votes in the place of the dead one, which is a spare when it is back.
+  // A spare replaces the dead voter, which returns as a spare.
   await bringIn(new JoiningServer(SPARE), "--learner");
   await seen(1, "the spare to vote", (status) => {
     return (

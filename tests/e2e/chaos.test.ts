@@ -33,7 +33,7 @@ async function rounds(count: number, victimsMax: number): Promise<void> {
     while (victims.size < wanted) victims.add(ids[random(ids.length)] ?? leader);
     const before = crowd.acknowledged.length;
     for (const id of victims) cluster.kill(id);
-    // It goes on with the victims dead: that is P6.
+    // Writes continue while the victims are dead (P6).
     await until(
       () => (crowd?.acknowledged.length ?? 0) > before + 20,
       `acknowledgements in round ${round} with ${[...victims].join(", ")} dead`,

@@ -1,5 +1,4 @@
-// A follower that was away while the log went on without it comes back through a copy of the chat file; a backup
-// becomes a new cluster. Real processes, real sockets, kill -9.
+// With real processes: a lagging follower recovers by snapshot, and a backup becomes a new cluster.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -61,7 +60,7 @@ function logOf(running: DevCluster, id: number): string {
   return readFileSync(join(running.dir, "logs", `n${id}.log`), "utf8");
 }
 
-/** People talk, and a follower is dead for so long that the log can't catch it up any more. */
+/** Keeps a follower down under load until the log can no longer catch it up. */
 async function oneLeftBehind(subscribers: number) {
   const running = await DevCluster.start(3, undefined, SHORT_LOG);
   cluster = running;
@@ -192,7 +191,7 @@ describe("copies of the chat file", () => {
     expect(sound, sound.text).toMatchObject({ code: 0 });
     expect(sound.text).toMatch(/^all 3 nodes hold the same state at revision \d+$/m);
 
-    // Behind a running node's back; one that starts would find it, and make its tables again.
+    // Change it while the node runs. At start-up it would notice and rebuild its tables.
     const changed = 2;
     changeOneRow(
       running.node(changed).db_path,
@@ -211,14 +210,14 @@ describe("copies of the chat file", () => {
     expect(json.code).toBe(1);
     expect(JSON.parse(json.text)).toMatchObject({ equal: true, sound: false });
 
-    // What is made of the row from now on is something else there.
+    // Anything derived from the row now differs on that node.
     await editor.call("edit", { roomId, seq, body: "hello", expectedVersion: 0 });
     await editor.close();
     const differing = parley("verify", "--server", servers);
     expect(differing, differing.text).toMatchObject({ code: 1 });
     expect(differing.text).toMatch(/^the nodes DIFFER at revision \d+$/m);
 
-    // Started again it finds the damage, and has the others' state.
+    // On restart it finds the damage and recovers the others' state.
     running.kill(changed);
     await running.waitDead(changed);
     await running.restart(changed);

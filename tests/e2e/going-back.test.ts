@@ -1,4 +1,5 @@
-// A rolling upgrade from the program of before, as it was: until the last server has been upgraded each of them may go back, and take its files along.
+// A rolling upgrade from the last release. Until the last server is upgraded, any of them can be
+// downgraded with its files.
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -39,13 +40,13 @@ function run({ id, process }: Server, program: string | undefined): void {
   process.run(["--id", String(id), "--config", join(dir, "config.yaml")], {}, program);
 }
 
-/** Its log does not begin at the beginning any more. */
+/** Whether the server has dropped the start of its log. */
 async function isCompacted({ id, address }: Server): Promise<boolean> {
   const own = (await statusOf(address))?.members.find((member) => member.id === id);
   return (own?.storage?.compactedIndex ?? 0) > 0;
 }
 
-/** Starts a server again with another program; `isBare`: its chat file is gone, so the leader sends it a copy. */
+/** Restarts with another program. `isBare` deletes the chat file to force a snapshot. */
 async function change(server: Server, program: string | undefined, isBare = false): Promise<void> {
   if (isBare) await until(() => isCompacted(server), "a compaction");
   await server.process.stop();
@@ -102,7 +103,7 @@ test("P1–P5: servers of this program and of the one before have one state, and
   await change(first, undefined);
   await change(third, undefined);
   await until(async () => (await stateVersion(second)) === STATE_VERSION, "the version to rise");
-  // Nobody goes back from here on: the next start may store the log otherwise.
+  // Downgrades end here: the next start may convert the log.
   await until(() => existsSync(convertPath(join(dir, "n1/parley.db"))), "the log to be marked");
   await change(first, undefined);
   expect(existsSync(highWaterPath(join(dir, "n1/parley.db")))).toBe(false);

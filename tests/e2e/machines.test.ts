@@ -1,5 +1,4 @@
-// Across machines: each server in a network namespace with an address of its own, the same file on each, TLS by `parley certs`; links
-// that are cut, cut one way, cut in part, or slow. What an operator does is done there as well.
+// Operating a TLS cluster across network namespaces, with cut, one-way, partial and slow links.
 import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,7 +11,7 @@ import { PORT, Site } from "../harness/site.ts";
 
 const FORWARDER = fileURLToPath(new URL("../harness/forwarder.ts", import.meta.url));
 
-/** The machine of server 5 is reached by way of another one, which passes everything on later. */
+/** This server is reached through a delaying proxy. */
 const SLOW = 5;
 const RELAY = 105;
 const PEOPLE = 200;
@@ -92,7 +91,7 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
     }
     await running.settled(1, [1, 2, 3, 4, SLOW]);
 
-    // A sixth machine joins as a read replica, by a copy of the chat file, and takes the place of the one behind the slow link.
+    // A sixth machine joins as a read replica by snapshot, then replaces the slow one.
     await running.logsAreCut(1);
     running.start(6, await running.writeJoining(6, [1, 2]));
     const six = running.addressOf(6);
@@ -111,8 +110,8 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
     await running.settled(6, [1, 2, 3, 4, 6]);
     await running.progress();
 
-    // Leadership goes where it is told to; a vote is taken away and given back.
-    // A server that is too busy to lead passes it on at once: then it is told again.
+    // Transfer leadership, then demote and promote a voter. An overloaded server passes leadership
+    // on at once, so the transfer is retried.
     await until(
       async () => {
         await running.done("transfer-leader", six, "6");
@@ -142,7 +141,7 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
     await running.settled(6, [1, 2, 3, 4, 6]);
     await running.progress();
 
-    // One is taken out, and has nothing more to say.
+    // A removed server no longer takes part.
     const removed = wiped === 3 ? 4 : 3;
     const left = [1, 2, 3, 4, 6].filter((id) => id !== removed);
     await running.done("remove-server", six, String(removed));
@@ -167,7 +166,7 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
     const data = [1, 2, 3];
     const othersThan = (...ids: readonly number[]) => data.filter((id) => !ids.includes(id));
 
-    // At once, each pair: the one that is left leads, and has everything.
+    // Kill each pair at once. The survivor leads and has everything.
     for (const alone of data) {
       for (const other of othersThan(alone)) await machines.cable(other, "down");
       await running.leader(alone, [alone]);
@@ -176,7 +175,7 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
       await running.settled(alone, data);
     }
 
-    // In turn, whoever leads.
+    // Kill successive leaders.
     const first = await running.leader(1);
     await machines.cable(first, "down");
     const second = await running.leader(othersThan(first)[0] ?? 0, othersThan(first));
@@ -213,7 +212,7 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
     site = running;
     await running.open("older");
 
-    // P10: the operator token of a node counts on its own machine, and on no other.
+    // P10: a node's operator token is valid only on its own machine.
     const own = await running.statusByToken(1, 1);
     expect(own, own.output).toMatchObject({ code: 0 });
     expect((await running.statusByToken(1, 2)).output).toContain("PERMISSION_DENIED");

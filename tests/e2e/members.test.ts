@@ -30,7 +30,7 @@ async function boot(nodes: number): Promise<{ cluster: DevCluster; crowd: Crowd 
     subscribers: 2,
     rooms: 2,
   });
-  // The first account owns the instance: its login is an operator's on every server, those that join later too.
+  // The first account is the owner, so its token has operator rights on every server.
   vi.stubEnv("PARLEY_OPERATOR_TOKEN", crowd.token);
   return { cluster, crowd };
 }
@@ -68,7 +68,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     expect(added4, added4.output).toMatchObject({ code: 0 });
     expect(added4.output).toContain("server 4 is a voter");
 
-    // Interrupted before there is anything to add, and again while it catches up: asked again, it goes on.
+    // Interrupt the command before the server exists, and again during catch-up. A rerun resumes.
     const port5 = await freePort();
     const add5 = ["add-server", any, "5", `127.0.0.1:${port5}`, "--wait", "120"] as const;
     const waiting = await interruptedParley("no server answers", ...add5);
@@ -116,7 +116,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     }
     await progress(run.crowd);
 
-    // One that stays, whoever it was that led.
+    // Pick a server that stays, whichever one led.
     const stays = leader === 4 ? fifth : fourth;
     const [id, member] = [String(stays.id), `127.0.0.1:${leader === 4 ? port5 : port4}`];
     const elsewhere = `127.0.0.1:${await freePort()}`;
@@ -159,7 +159,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     for (const which of ["other", "leader"] as const) {
       let leader = await leaderOf(run.cluster, true);
       if (leader === before) {
-        // The same one twice would be one.
+        // The two must be different servers.
         leader = before === 1 ? 2 : 1;
         const given = await parley("transfer-leader", run.cluster.node(3).grpc, String(leader));
         expect(given, given.output).toMatchObject({ code: 0 });
@@ -255,7 +255,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     ).finally(() => {
       isAskedFor = false;
     });
-    // As soon as anybody shows that the change has begun, or is through already.
+    // Wait until any node shows the change as started or finished.
     await until(async () => {
       const status = await statusOf(run.cluster.node(leader).grpc);
       return status?.joint === true || voters(status).includes(4) || !isAskedFor;
@@ -272,7 +272,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
       );
     }, "the new majority");
     await progress(run.crowd);
-    // Run again, with or without the address, it is done.
+    // A rerun succeeds, with or without the address.
     const replace = ["replace-server", run.cluster.node(asked).grpc, String(old), "4"];
     for (const args of [replace, [...replace, address4]]) {
       const again = await parley(...args);

@@ -1,4 +1,4 @@
-// A server that is killed tells nobody, and still leaves something for its next start.
+// Even a killed server leaves a compile cache for its next start.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,6 +25,6 @@ test("what it has compiled is kept once it serves", async ({ onTestFinished }) =
   await until(async () => (await readyz())?.status === 200, "the server to be ready");
   await server.kill();
   const kept = readdirSync(cache, { recursive: true, withFileTypes: true });
-  // A file for each module, whatever Node calls it: about 1,000 of the main thread, 200 of those of its storage.
+  // One file per module: about 1,000 for the main thread and 200 for the storage threads.
   expect(kept.filter((entry) => entry.isFile()).length).toBeGreaterThan(500);
 });

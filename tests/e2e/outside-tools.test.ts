@@ -141,7 +141,7 @@ describe("stock gRPC with the .proto files", () => {
     return messages as readonly Message[];
   }
 
-  /** A read that must be current may take its whole deadline, one with a min_revision a second only. */
+  /** A linearizable read may wait for its whole deadline; `min_revision` waits only a second. */
   async function caughtUp(reader: Stranger): Promise<void> {
     await reader.chat("Unread", { consistency: "CONSISTENCY_LINEARIZABLE" });
   }

@@ -1,4 +1,4 @@
-// A chat's files are for whoever runs the server, whatever umask that one has.
+// Only the server's user can access a chat's files, whatever the umask.
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -77,7 +77,7 @@ describe("without a majority", () => {
       ]);
     }
 
-    // Whoever restarts servers waits for /readyz: it tells who has been in touch with a majority.
+    // Rolling restarts rely on /readyz, which shows contact with a majority.
     const readiness = async (id: number) =>
       (await fetch(`http://${running.node(id).http}/readyz`)).status;
     for (const id of [2, 3]) running.kill(id);
@@ -130,8 +130,8 @@ describe("a leader that is stopped for 5 s", () => {
     clients.push(elsewhere);
     await elsewhere.start();
     const sent = await elsewhere.send(roomId, "while the old leader sleeps");
-    // Asked while it still sleeps, after the acknowledgement: whatever it answers once it wakes has to show
-    // the new message, so it must not believe that it leads.
+    // Ask the paused leader after the acknowledgement. On waking it must show the new message, so
+    // it must not assume that it still leads.
     const ask = onOld.history(
       { roomId, limit: 200, consistency: Consistency.CONSISTENCY_LINEARIZABLE },
       60_000,

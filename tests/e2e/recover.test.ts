@@ -1,5 +1,5 @@
-// Four disks of five are gone for good: the fifth becomes a new cluster with everything that it had, which grows again. What
-// comes back of the old cluster does not get in.
+// Four of five disks are lost. The fifth becomes a new cluster with all its data, and grows again.
+// Returning members of the old cluster are refused.
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

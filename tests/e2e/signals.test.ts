@@ -1,5 +1,5 @@
-// What a person is shown of the cluster (P1, P6), over real processes: ticks that follow the disks,
-// and a pill that says read-only exactly while there is no majority.
+// The status shown to users (P1, P6): ticks follow the disks, and the pill says read-only exactly
+// while there is no majority.
 import { Deliveries, HealthMonitor, ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";

@@ -1,5 +1,5 @@
-// P10 with real processes: a cluster whose nodes and clients speak TLS, found in `certs/` beside a file
-// with nothing but `nodes`; failover, foreign and old certificates, none, and new ones under way.
+// P10 with real processes: TLS from `certs/` beside a minimal config. Covers failover, rotation,
+// and foreign, expired and missing certificates.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { tmpdir } from "node:os";
@@ -203,7 +203,7 @@ describe("a cluster with certificates", () => {
     expect(client.state.address).toBe(grpc);
     await client.close();
 
-    // One that cannot be used changes nothing but the log.
+    // An unusable certificate is only logged.
     writePair(certs, "node-1", await lab.sign("node", "1", { validity: EXPIRED }), true);
     await until(() => logOf(1).includes("those from before stay"), "the node to complain");
     expect(logOf(1)).toMatch(/those from before stay: .*node-1\.crt: the certificate expired on/);

@@ -1,5 +1,4 @@
-// A rolling upgrade with real processes: five servers with a program from before messages could be edited are
-// replaced one after the other by this one, while people write.
+// A rolling upgrade of five servers under load, from a program that predates message edits.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -108,12 +107,12 @@ test("a newer program comes to one server after the other; what it brings is the
   expect(reacted.reactions).toMatchObject([{ emoji: "🎉", count: 1 }]);
   await verify(crowd, addresses);
 
-  // There is no way back, neither for a member nor for a newcomer, and both are told so.
+  // The old program is refused with a reason, both as a member and as a newcomer.
   await servers[4]?.stop();
   servers[4]?.run(args(4), OLDER_PROGRAM);
   await until(() => servers[4]?.isRunning === false, "the older program to refuse");
   expect(servers[4]?.says("it is too old, start the newer one")).toBe(true);
-  // Nor did it touch what it does not know: put aside as damaged, the chat would be lost where all servers go back at once.
+  // It must not set newer files aside as damaged, or downgrading all servers would lose the chat.
   expect(readdirSync(join(dir, "n5")).filter((name) => name.includes("corrupt"))).toEqual([]);
   servers[4]?.run(args(4));
   await settled(4);

@@ -1,4 +1,4 @@
-// What a browser speaks, to real servers: the session over a WebSocket, through the SDK's browser transport; and who may open one.
+// The SDK's WebSocket transport against real servers, and which origins may connect.
 import { ParleyClient } from "@parley/client";
 import { webSocketTransport } from "@parley/client/browser";
 import { type Event, RoomVisibility } from "@parley/protocol";
@@ -24,7 +24,7 @@ async function browserClient(username: string): Promise<ParleyClient> {
   return client;
 }
 
-/** Opens a socket as a page with these headers would; resolves with the status of a refusal, or "open". */
+/** Opens a socket with these headers. Resolves with "open" or the refusal's status. */
 function knock(headers: Readonly<Record<string, string>>, path = "/session"): Promise<string> {
   const socket = new RawSocket(`ws://${cluster.node(1).http}${path}`, { headers });
   return new Promise((resolve) => {
@@ -80,7 +80,7 @@ test("P2, P5, P7: the node that serves it dies, and a conversation goes on witho
 test("P10: a page of a stranger can't open one, nor by another name of this address", async () => {
   const own = cluster.node(1).http;
   const local = own.replace("127.0.0.1", "localhost");
-  // It may have been the one that was killed, and is told of the others a moment after it listens.
+  // A restarted node learns of its peers shortly after it starts listening.
   const another = { origin: originOf(2) };
   await until(async () => (await knock(another)) === "open", "node 1 to know the others");
   expect(await knock({})).toBe("open");
@@ -109,7 +109,7 @@ test("P11: text, garbage and what is too large end the socket, and nothing else"
   };
   expect(await ends("hello")).toBe(1003);
   expect(await ends(new Uint8Array(2 * 1024 * 1024))).toBe(1009);
-  // A farewell frame comes first, which says why.
+  // A GoAway with the reason comes first.
   expect(await ends(new Uint8Array([0xff, 0xff, 0xff]))).toBe(1005);
   const ready = await fetch(`http://${cluster.node(1).http}/readyz`);
   expect(ready.status).toBe(200);

@@ -1,5 +1,5 @@
-// P6 with witnesses: three nodes with the chat and two without, as real processes. Any two of the three die, one after the
-// other or at once, and sends and reads go on; nothing is lost, nothing stored twice.
+// P6 with three data nodes and two witnesses. Any two data nodes die, in turn or together. Sends
+// and reads continue, with nothing lost or duplicated.
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, RoomVisibility } from "@parley/protocol";
@@ -25,7 +25,7 @@ async function clientOf(servers: readonly string[], token = ""): Promise<ParleyC
   return client;
 }
 
-/** Sends one after the other, as fast as they are acknowledged; every failure is one too many. */
+/** Sends in a closed loop. Any error fails the test. */
 class Chatterbox {
   readonly bodies: string[] = [];
   #running = true;
@@ -37,7 +37,7 @@ class Chatterbox {
     this.#client = client;
     this.#roomId = roomId;
     this.#loop = this.#run();
-    // Told by `stop`.
+    // `stop` reports the error.
     this.#loop.catch(() => {});
   }
 
@@ -49,7 +49,7 @@ class Chatterbox {
     }
   }
 
-  /** Sends that begin now are acknowledged. */
+  /** Waits until new sends are acknowledged. */
   async goesOn(): Promise<void> {
     const before = this.bodies.length;
     await until(() => this.bodies.length >= before + 5, "sends to go on");
@@ -129,7 +129,7 @@ describe("three data nodes and two witnesses", () => {
       await allBack();
     }
 
-    // The one that is left was away: what was said meanwhile comes to it from a witness.
+    // The survivor was down, and catches up from a witness.
     running.kill(3);
     await running.waitDead(3);
     await dataNodeLeads(running, [1, 2]);

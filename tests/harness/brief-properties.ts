@@ -1,4 +1,4 @@
-// In a quick run each property is tried for so long at the most, and in a whole one as often as its test says.
+// Caps the time per property in a quick run. A full run uses each test's own count.
 import fc from "fast-check";
 import { TestRunner } from "vitest";
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
 const BUF = fileURLToPath(new URL("../../node_modules/.bin/buf", import.meta.url));
-/** One process takes half a second on an idle machine; no call of these tests is worth more than this. */
+/** A call takes half a second on an idle machine. */
 const CALL_MS_MAX = 60_000;
 
 export interface Curled {
@@ -17,7 +17,7 @@ export interface Curled {
   readonly replies: readonly Record<string, unknown>[];
 }
 
-/** Stops buf and the real program that npm's wrapper of that name started: they are one process group. */
+/** Kills the process group: npm's wrapper and the real buf. */
 function stop(child: ChildProcess): void {
   if (child.pid === undefined) return;
   try {
@@ -28,7 +28,7 @@ function stop(child: ChildProcess): void {
   }
 }
 
-/** Runs `buf curl` to its end, or until `isEnough` says of its output that there is no need for more. */
+/** Runs until buf exits or `isEnough` accepts its output. */
 export async function bufCurl(
   args: readonly string[],
   isEnough: (stdout: string) => boolean = () => false,
@@ -55,7 +55,7 @@ export async function bufCurl(
       code: code ?? -1,
       stdout,
       output: stdout + stderr,
-      // What was stopped may have been in the middle of an object.
+      // Stopping may have cut an object short.
       replies: code === null ? [] : texts.map((text) => JSON.parse(text)),
     };
   } finally {

@@ -1,9 +1,8 @@
-// A node's chat file, looked at and damaged from outside.
+// Inspects and damages a node's chat file from outside.
 import { closeSync, openSync, readdirSync, writeSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 
-/** The current chat file of the node with this `db_path`. */
 export function chatFileOf(dbPath: string): string {
   const prefix = `${basename(dbPath)}-chat-`;
   const names = readdirSync(dirname(dbPath)).filter(
@@ -25,7 +24,7 @@ export function changeOneRow(dbPath: string, sql: string, ...values: (string | n
   }
 }
 
-/** Makes the bytes of one page of messages, in the middle of them, meaningless. */
+/** Corrupts a page in the middle of the messages table. */
 export function damageMessagesPage(dbPath: string): void {
   const path = chatFileOf(dbPath);
   const db = new DatabaseSync(path, { timeout: 10_000 });

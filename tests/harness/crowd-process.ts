@@ -1,4 +1,4 @@
-// A crowd in a process of its own, which can be put on another machine: told what to do in lines of JSON, it answers each with one.
+// A crowd in its own process, so it can run on another machine. It speaks JSON lines.
 import { createInterface } from "node:readline";
 import { Crowd, type CrowdOptions } from "./crowd.ts";
 import { DirectNode } from "./direct-node.ts";
@@ -7,7 +7,7 @@ export type CrowdCommand =
   | { readonly do: "gather"; readonly options: CrowdOptions }
   /** Answered when so many more sends are acknowledged. */
   | { readonly do: "progress"; readonly count: number }
-  /** Answered with everything that is known, once all sends are acknowledged and all subscribers had the time to hear of them. */
+  /** Returns all records, once sends are acknowledged and subscribers have had time to catch up. */
   | { readonly do: "finish" }
   /** The whole history of each room, as each of these nodes has it. */
   | { readonly do: "read"; readonly addresses: readonly string[] };
@@ -32,7 +32,7 @@ async function carryOut(command: CrowdCommand): Promise<unknown> {
     }
     case "finish":
       await crowd.finishWriting();
-      // Who has not heard by then is what the oracle is there to say.
+      // The oracle reports subscribers that are still behind.
       for (const endMs = Date.now() + HEARD_MS_MAX; !crowd.heard && Date.now() < endMs; ) {
         await pause();
       }

@@ -1,5 +1,4 @@
-// Writers and subscribers through the SDK, as an application would use it: no error handling, because
-// there must be nothing to handle.
+// SDK writers and subscribers. They handle no errors, because none may occur.
 import { ParleyClient } from "@parley/client";
 import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import { type Event, ParleyError, RegistrationMode, RoomVisibility } from "@parley/protocol";
@@ -15,11 +14,11 @@ export interface CrowdOptions {
   readonly tls?: TlsOptions | undefined;
   /** What the first account of an instance beyond loopback needs. */
   readonly setupToken?: string | undefined;
-  /** An older program, which does not know who may register: everybody may. */
+  /** The servers predate registration modes, so anyone may register. */
   readonly isOlder?: boolean;
 }
 
-/** A new cluster learns within a moment that all its programs know of registration modes. */
+/** A new cluster needs a moment to reach the state version with registration modes. */
 async function openTo(owner: ParleyClient): Promise<void> {
   const mode = RegistrationMode.REGISTRATION_MODE_OPEN;
   await until(

@@ -1,4 +1,4 @@
-// A development cluster as a person starts it: `parley dev` with real server processes, killed by pid.
+// Runs `parley dev`, with real server processes that tests kill by pid.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,9 +12,9 @@ import { fileURLToPath } from "node:url";
 const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 /** Generous: the machines are slow at times. */
 const START_MS_MAX = 120_000;
-/** A node that answers later is looked at again. */
+/** A slower node is polled again. */
 const LOOK_MS_MAX = 2_000;
-/** Looking takes processor time from what is waited for. */
+/** Polling takes CPU time from the servers. */
 const LOOK_AGAIN_MS = 100;
 
 export interface ClusterFileNode {
@@ -23,7 +23,7 @@ export interface ClusterFileNode {
   readonly grpc: string;
   readonly http: string;
   readonly db_path: string;
-  /** Left out: it has the chat. */
+  /** Absent for a data node. */
   readonly role?: "witness";
 }
 
@@ -36,7 +36,7 @@ export class DevCluster {
     this.dir = dir;
   }
 
-  /** Starts and waits for the line that begins with "ready". `settings`: sections of YAML beside the nodes. */
+  /** Waits for the "ready" line. `settings`: extra YAML sections. */
   static async start(
     nodes: number,
     dir = mkdtempSync(join(tmpdir(), "parley-e2e-")),
@@ -60,7 +60,7 @@ export class DevCluster {
     return cluster;
   }
 
-  /** One that somebody else has started, and ends: by its files, without what it printed. */
+  /** Attaches to a cluster that another process owns. Its output is not available. */
   static at(dir: string): DevCluster {
     return new DevCluster(dir);
   }
@@ -79,12 +79,12 @@ export class DevCluster {
     return node;
   }
 
-  /** Those that have the chat; all but the witnesses. */
+  /** All but the witnesses. */
   get dataNodes(): readonly ClusterFileNode[] {
     return this.nodes.filter(({ role }) => role !== "witness");
   }
 
-  /** Of whom a client may ask something. */
+  /** The nodes that serve clients. */
   get addresses(): readonly string[] {
     return this.dataNodes.map((node) => node.grpc);
   }
@@ -135,7 +135,7 @@ export class DevCluster {
     await until(async () => {
       const { pid, http } = this.node(id);
       if (pid === null) await this.restart(id);
-      // It may have gone since it was written down.
+      // It may have exited since its pid was recorded.
       else if (isAlive(pid)) process.kill(pid, "SIGCONT");
       const answer = await fetch(`http://${http}/readyz`, {
         signal: AbortSignal.timeout(LOOK_MS_MAX),
@@ -156,12 +156,12 @@ export class DevCluster {
     this.#child = undefined;
   }
 
-  /** After `stop`, with what its directory holds by now. */
+  /** Restarts after `stop`, from the same directory. */
   async startAgain(nodes: number): Promise<void> {
     await this.#spawn(nodes, 0);
   }
 
-  /** Nobody needs what it holds any more, so it is not asked to stop in good order. */
+  /** Skips the graceful shutdown, since the data is discarded. */
   async destroy(): Promise<void> {
     if (this.#child?.exitCode === null) for (const { id } of this.nodes) this.kill(id);
     await this.stop();
@@ -174,7 +174,7 @@ export class DevCluster {
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.#child = child;
-    // Whoever ends the tests ends the cluster.
+    // The cluster must not outlive the tests.
     const end = () => child.kill("SIGTERM");
     process.once("exit", end);
     child.once("exit", () => process.off("exit", end));

@@ -1,4 +1,4 @@
-// One node alone, over unary gRPC: what this very node says, without the SDK's moving elsewhere.
+// Unary gRPC to one node, without the SDK's failover.
 import { Metadata } from "@grpc/grpc-js";
 import { channelSecurity, hostOf, type TlsOptions } from "@parley/client/grpc";
 import { HistoryRequest, type HistoryResponse, type Message, messageOf } from "@parley/protocol";

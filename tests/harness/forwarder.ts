@@ -1,4 +1,4 @@
-// A slow link: passes on what comes to `host:port`, each way so many milliseconds later.
+// A proxy that delays both directions.
 // node forwarder.ts LISTEN_HOST PORT TARGET_HOST DELAY_MS
 import { connect, createServer, type Socket } from "node:net";
 

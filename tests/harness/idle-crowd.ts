@@ -1,18 +1,18 @@
-// A process of its own that holds many idle connections to one node: it has its own limit of open
-// files. Arguments: port, count. Prints `open N` when N stand, `left N` at the end of its input.
+// Holds idle connections to a node, in a separate process with its own open-file limit. Arguments:
+// port, count. Prints `open N` once connected, and `left N` when its input ends.
 import { connect, type Socket } from "node:net";
 
 const [port, count] = process.argv.slice(2).map(Number);
 if (port === undefined || count === undefined) throw new Error("usage: idle-crowd PORT COUNT");
 
 const AT_ONCE = 200;
-/** The preface and an empty SETTINGS frame (RFC 9113, section 3.4): a client that then only answers. */
+/** The client preface and an empty SETTINGS frame (RFC 9113, section 3.4). */
 const GREETING = Buffer.concat([
   Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1"),
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-/** Of a PING frame, 8 bytes long, and of its answer (6.7). */
+/** The headers of an 8-byte PING and its acknowledgement (6.7). */
 const PING = Buffer.from([0, 0, 8, 6, 0, 0, 0, 0, 0]);
 const PING_ANSWER = Buffer.from([0, 0, 8, 6, 1, 0, 0, 0, 0]);
 
@@ -24,7 +24,7 @@ function open(): Promise<Socket | undefined> {
     socket.once("close", () => resolve(undefined));
     socket.on("data", (bytes: Buffer) => {
       resolve(socket);
-      // A node hangs up on who does not answer that.
+      // The node drops clients that ignore pings.
       const ping = bytes.indexOf(PING);
       if (ping < 0) return;
       const payload = ping + PING.length;

@@ -15,8 +15,8 @@ const HTTP_OFFSET = 1_000;
 const given = new Set<number>();
 
 /**
- * A port that nothing listened on a moment ago, with the one above it by 1000 free as well: below those that outgoing
- * connections get, so that none of them takes it meanwhile.
+ * A free port whose HTTP port is free too. It is below the ephemeral range, so no outgoing
+ * connection takes it meanwhile.
  */
 export async function freePort(): Promise<number> {
   for (;;) {
@@ -46,7 +46,6 @@ export class JoiningServer extends ServerProcess {
     this.id = id;
   }
 
-  /** `env`: see ServerProcess. */
   start(join: readonly string[], env: Readonly<Record<string, string>> = {}): void {
     this.run(["--id", String(this.id), "--join", join.join(","), "--data", this.dir], env);
   }
@@ -62,7 +61,6 @@ export interface Finished {
   readonly output: string;
 }
 
-/** Runs one command to its end. */
 export function parley(...args: readonly string[]): Promise<Finished> {
   return runParley(args, () => false);
 }
@@ -90,7 +88,7 @@ function runParley(
   });
 }
 
-/** What a disk held is gone: everything beside `dbPath` that belongs to it. */
+/** Simulates a lost disk by deleting every file of `dbPath`. */
 export function wipe(dbPath: string): void {
   const folder = dirname(dbPath);
   for (const name of readdirSync(folder)) {

@@ -1,5 +1,5 @@
-// Machines of the test's own: network namespaces, each with an address, on one switch. Nothing outside of them is touched; their
-// names carry this process' id, and what a killed test has left is swept up by the next one.
+// Test machines: network namespaces on one private switch. Their names include this process's id,
+// so the next run can clean up after a killed one.
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
@@ -93,7 +93,7 @@ export class Machines {
     await this.#inSwitch("link", "set", `port${number}`, state);
   }
 
-  /** Nothing that `from` sends reaches `to` any more; the other way is as it was. */
+  /** Drops traffic in this direction only. */
   async cut(from: number, to: number): Promise<void> {
     await this.#in(from, "route", "add", "blackhole", `${Machines.address(to)}/32`);
   }
@@ -134,7 +134,7 @@ export class Machines {
   }
 }
 
-/** Removes the machines of tests that are not there any more. */
+/** Removes the machines of dead test processes. */
 async function sweep(): Promise<void> {
   const names = (await ip("netns", "list")).split("\n").map((line) => line.split(" ")[0] ?? "");
   for (const name of names) {
@@ -143,7 +143,7 @@ async function sweep(): Promise<void> {
   }
 }
 
-/** A process that is asked in lines of JSON, and answers in such. */
+/** A child process that answers requests in JSON lines. */
 export class Asked {
   readonly #child: ChildProcess;
   readonly #waiting: { resolve(value: unknown): void; reject(error: Error): void }[] = [];
@@ -166,7 +166,7 @@ export class Asked {
     });
   }
 
-  /** It ends by itself when there is nothing more to be asked. */
+  /** It exits when its input ends. */
   end(): void {
     this.#child.stdin?.end();
   }

@@ -30,7 +30,7 @@ export function checkHistory(
       breaches.push(`${where}: P1 acknowledged ${ack.clientMessageId} is not at ${ack.seq}`);
     }
   }
-  // One sender's messages stand in the order in which they were sent: bodies end in "#n".
+  // Bodies end in "#n", which gives each sender's order.
   const last = new Map<number, number>();
   for (const message of history) {
     const number = Number(message.body.split("#")[1]);

@@ -1,5 +1,4 @@
-// The fields of every unary method, read from the .proto files, and fields by hand: any number, any
-// wire type, any bytes.
+// Lists the unary methods' fields from the .proto files, and encodes arbitrary protobuf fields.
 import { fileURLToPath } from "node:url";
 import { loadSync } from "@grpc/proto-loader";
 
@@ -75,7 +74,7 @@ export function bytesField(fieldNumber: number, content: Uint8Array | string): U
   return Buffer.concat([varint(BigInt(fieldNumber * 8 + 2)), varint(BigInt(bytes.length)), bytes]);
 }
 
-/** The field under each of the eight wire types, the two that do not exist too. */
+/** The field in all eight wire types, including the two invalid ones. */
 export function everyWireType(fieldNumber: number): readonly Uint8Array[] {
   return Array.from({ length: 8 }, (_, wireType) =>
     Buffer.concat([varint(BigInt(fieldNumber * 8 + wireType)), new Uint8Array(9).fill(1)]),

@@ -1,9 +1,7 @@
-// gRPC by hand over HTTP/2: whatever bytes, headers and lengths a broken or hostile client could send,
-// and what comes back as it stands on the wire.
+// Raw gRPC over HTTP/2, for sending the bytes, headers and lengths of a broken client.
 import { once } from "node:events";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from "node:http2";
 
-/** How a call ended. */
 export interface RawEnd {
   readonly httpStatus: number;
   /** `grpc-status`; -1 = the stream ended without one. */
@@ -19,7 +17,7 @@ export interface RawReply extends RawEnd {
 }
 
 const HEADER_BYTES = 5;
-/** No call of these tests takes so long; a node that is silent for it has failed. */
+/** A node that is silent this long has failed. */
 const CALL_MS_MAX = 45_000;
 
 /** The bytes of one gRPC message: a flag, the length, the message. */
@@ -48,14 +46,14 @@ export class RawStream {
       this.#trailers = headers;
     });
     stream.on("data", (bytes: Buffer) => this.#take(bytes));
-    // The node has said its last word; as every client, this one hangs up then.
+    // Hang up after the node's last frame, as any client would.
     stream.once("end", () => {
       if (!stream.destroyed) stream.end();
     });
     const timer = setTimeout(() => stream.destroy(), CALL_MS_MAX);
     const done = Promise.withResolvers<RawEnd>();
     this.ended = done.promise;
-    // A reset is an end like others here.
+    // A reset counts as a normal end here.
     stream.on("error", () => {});
     stream.once("close", () => {
       clearTimeout(timer);
@@ -63,7 +61,6 @@ export class RawStream {
     });
   }
 
-  /** Sends one message. */
   send(message: Uint8Array): void {
     this.write(framed(message));
   }
@@ -124,7 +121,7 @@ export class RawGrpc {
     return new RawStream(stream);
   }
 
-  /** Bytes that are already framed, or are no frame at all. */
+  /** Sends the bytes without adding a frame. */
   async callBytes(path: string, bytes: Uint8Array, options?: RawCallOptions): Promise<RawReply> {
     const call = this.open(path, options);
     call.stream.end(bytes);

@@ -13,7 +13,7 @@ export class ServerProcess {
   readonly output: string[] = [];
   #child: ChildProcess | undefined;
 
-  /** Starts it; `env` beside this process' own variables. `program`: see program-before.ts. */
+  /** `env` extends this process's environment. For `program`, see program-before.ts. */
   run(
     args: readonly string[],
     env: Readonly<Record<string, string>> = {},
@@ -27,7 +27,7 @@ export class ServerProcess {
     );
   }
 
-  /** One that was started elsewhere, with pipes for its output. */
+  /** Adopts a process that was started elsewhere with piped output. */
   follow(child: ChildProcess): void {
     if (child.stdout === null || child.stderr === null) throw new Error("it has no pipes");
     this.#child = child;
@@ -52,7 +52,7 @@ export class ServerProcess {
     return this.#end("SIGKILL");
   }
 
-  /** In good order. */
+  /** Shuts down gracefully. */
   stop(): Promise<void> {
     return this.#end("SIGTERM");
   }

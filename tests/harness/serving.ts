@@ -1,4 +1,4 @@
-// Whether a cluster came through something unharmed: the same processes, all of them serving, one state.
+// Checks that a cluster is unharmed: the same processes, all serving, with one state.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf, SendRequest, SendResponse, StatusCode, StatusResponse } from "@parley/protocol";
@@ -6,10 +6,10 @@ import { type DevCluster, until } from "./dev-cluster.ts";
 import { sameStateEverywhere } from "./oracle.ts";
 import { RawGrpc } from "./raw-grpc.ts";
 
-/** Far less than what would need a person, more than what a busy machine takes. */
+/** Enough for a busy machine. */
 const SERVES_MS_MAX = 60_000;
 
-/** Over all checks: each send must be a new one, not the repeat of an earlier check's. */
+/** Shared by all checks, so that no send looks like a retry. */
 let sends = 0;
 
 export class ServingCheck {
@@ -18,7 +18,7 @@ export class ServingCheck {
   readonly #token: string;
   readonly #roomId: number;
 
-  /** `token`: of a member of the room, who may send there. */
+  /** `token` must allow sending to the room. */
   constructor(cluster: DevCluster, token: string, roomId: number) {
     this.#cluster = cluster;
     this.#pids = cluster.nodes.map((node) => node.pid);
@@ -47,7 +47,7 @@ export class ServingCheck {
       const request = messageOf(SendRequest, { roomId: this.#roomId, body, clientMessageId });
       const bytes = SendRequest.encode(request).finish();
       let last = "";
-      // As every client does: what may have been written is asked for again, with the same id.
+      // Retry with the same id, as any client would.
       await until(
         async () => {
           const sent = await raw.call("parley.v1.Chat/Send", bytes, { token: this.#token });
@@ -71,7 +71,7 @@ export class ServingCheck {
     }
   }
 
-  /** A node that met something it did not expect says so in its log. */
+  /** Nodes log unexpected errors. */
   #nothingInternal(id: number): void {
     const log = readFileSync(join(this.#cluster.dir, "logs", `n${id}.log`), "utf8");
     const line = log

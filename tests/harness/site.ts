@@ -1,5 +1,5 @@
-// A cluster on machines of the test's own, and a crowd on another one: one folder with the file and the certificates that every
-// machine sees, each server in its own network namespace.
+// A cluster and a crowd in separate network namespaces. They share one folder with the config and
+// the certificates.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -18,9 +18,9 @@ export const PORT = 7400;
 const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 const CROWD = fileURLToPath(new URL("crowd-process.ts", import.meta.url));
 const COMMAND_MS_MAX = 180_000;
-/** A member further behind is not well. */
+/** A member further behind is unhealthy. */
 const LAG_MAX = 500;
-/** Logs are cut so early that who comes later, or has lost its disk, needs a copy of the chat file. */
+/** Compacts early, so that new and wiped servers need a snapshot. */
 const SHORT_LOG = "compaction: {log_entries_max: 200, log_tail_entries: 20}";
 
 export interface Status {
@@ -46,7 +46,7 @@ export interface Ran {
 /** One line of `nodes:`. */
 export interface SiteNode {
   readonly id: number;
-  /** Where the others find it, if not on its own machine: the number of the machine that passes everything on. */
+  /** The machine that proxies for this node, if any. */
   readonly by?: number;
   readonly witness?: boolean;
 }
@@ -62,10 +62,10 @@ export class Site {
   #roomIds: readonly number[] = [];
   #acknowledged: readonly Acknowledged[] = [];
   #token = "";
-  /** What the last question for a status gave, for a failure's report. */
+  /** For failure reports. */
   #lastStatus = "";
 
-  /** `people`: the machine of the crowd and of who gives commands. */
+  /** `people`: the machine that runs the crowd and the commands. */
   constructor(machines: Machines, nodes: readonly SiteNode[], people: number) {
     this.#machines = machines;
     this.#nodes = nodes;
@@ -157,17 +157,17 @@ export class Site {
     await Promise.all([...this.#servers.keys()].map((id) => this.kill(id)));
   }
 
-  /** Ends it in good order. */
+  /** Shuts down gracefully. */
   async stop(id: number): Promise<void> {
     await this.#servers.get(id)?.stop();
   }
 
-  /** A command of somebody on the people's machine. */
+  /** Runs a command on the crowd's machine. */
   parley(...args: readonly string[]): Promise<Ran> {
     return this.#run(this.#people, this.#token, args);
   }
 
-  /** The status of node `id` for whoever has its operator token, on that node's machine or on another one. */
+  /** Requests the status of node `id` from `machine`, with that node's operator token. */
   statusByToken(id: number, machine: number): Promise<Ran> {
     const token = readFileSync(join(this.dir, `n${id}/operator.token`), "utf8").trim();
     return this.#run(machine, token, ["status", "--server", this.addressOf(id)]);
@@ -213,12 +213,12 @@ export class Site {
     return found;
   }
 
-  /** People write, and are told that it is stored. */
+  /** Waits for more acknowledged sends. */
   async progress(): Promise<void> {
     await this.#ask({ do: "progress", count: 40 });
   }
 
-  /** All members are well, and these are the voters with a chat. */
+  /** Waits until all members are healthy and these are the data voters. */
   async settled(seenBy: number, voters: readonly number[]): Promise<void> {
     const wanted = [...voters].sort().join();
     await until(
@@ -235,7 +235,7 @@ export class Site {
     );
   }
 
-  /** Everybody who can has forgotten the beginning of the log. */
+  /** Waits until every member that can has compacted its log. */
   async logsAreCut(seenBy: number): Promise<void> {
     await until(
       async () => {
@@ -249,12 +249,12 @@ export class Site {
     );
   }
 
-  /** Whether this server has ever gone on from another one's chat file. */
+  /** Whether this server ever installed a snapshot. */
   hasInstalledCopy(id: number): boolean {
     return this.#servers.get(id)?.says("a copy of the chat file was installed") === true;
   }
 
-  /** People stop; nobody saw an error, and each of these nodes has what was acknowledged, once and in order. */
+  /** Stops the crowd, checks that it saw no error, then checks these nodes' histories. */
   async judge(nodes: readonly number[]): Promise<void> {
     const { acknowledged, events, errors } = await this.#ask<{
       acknowledged: Acknowledged[];
@@ -266,7 +266,7 @@ export class Site {
     expect(errors).toEqual([]);
   }
 
-  /** Each of these nodes has what was acknowledged, once and in order, and it is what the subscribers were told. */
+  /** Each node has every acknowledged send once, in order, and as the subscribers saw it. */
   async judgeHistories(nodes: readonly number[], events: readonly Event[][] = []): Promise<void> {
     const histories = await this.#ask<{ address: string; roomId: number; messages: Message[] }[]>({
       do: "read",
@@ -292,7 +292,7 @@ export class Site {
     return [...said, `the last status: ${this.#lastStatus}`].join("\n");
   }
 
-  /** Ends everybody, and removes the folder. */
+  /** Stops all processes and removes the folder. */
   async close(): Promise<void> {
     this.#crowd?.end();
     await this.killAll();

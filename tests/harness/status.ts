@@ -14,10 +14,7 @@ export function statusOf(address: string): Promise<StatusResponse | undefined> {
   });
 }
 
-/**
- * The leader's id, once a live node names one; with `allBack` once every node itself answers, follows
- * that leader and has caught up.
- */
+/** Waits until a node names a leader. With `allBack`, all must follow it and have caught up. */
 export async function leaderOf(cluster: DevCluster, allBack = false): Promise<number> {
   let leader = 0;
   await until(async () => {

@@ -1,5 +1,5 @@
-// A client that knows nothing of this project but its .proto files: stock gRPC and stock loader, field
-// names as they stand in the files, enums by name, 64-bit numbers as numbers.
+// A stock gRPC client built only from the .proto files. Field names are as written there, enums are
+// strings, and 64-bit integers are numbers.
 import { fileURLToPath } from "node:url";
 import {
   type Client,
@@ -71,12 +71,10 @@ export class Stranger {
     });
   }
 
-  /** A unary method of parley.v1.Chat. */
   chat(method: string, request: Fields = {}): Promise<Reply> {
     return this.#unary(this.#chat, method, request);
   }
 
-  /** A unary method of parley.v1.Cluster. */
   cluster(method: string, request: Fields = {}): Promise<Reply> {
     return this.#unary(this.#cluster, method, request);
   }

@@ -1,12 +1,16 @@
-// A line to one node that gives trouble on demand: it is cut, goes dead without a word, or brings what no node has said. It runs in the test
-// itself, so that a test says when. A browser that is launched with `throughLines` reaches the node by this line only.
+// An in-process proxy to one node that injects faults on demand. A browser launched with
+// `throughLines` reaches the node only through it.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
 /**
- * `pass`: as it comes. `dead`: connections stay, and new ones are taken, but not a byte goes through. `random`: each WebSocket frame of the
- * node becomes one of random bytes. `truncated`: each lacks its end. `broken`: instead of frames come bytes that are none. `html`: whatever is
- * asked is answered with a page and status 200, as a hotel's network does. `refused`: no connection comes about, and those that there were have ended.
+ * - `pass`: no fault.
+ * - `dead`: connections open and stay open, but carry nothing.
+ * - `random`: the node's WebSocket frames get random contents.
+ * - `truncated`: they lose their ends.
+ * - `broken`: they become bytes that are not frames.
+ * - `html`: every request gets a page with status 200, as from a captive portal.
+ * - `refused`: open connections end and new ones fail.
  */
 export type Trouble = "pass" | "dead" | "random" | "truncated" | "broken" | "html" | "refused";
 
@@ -41,39 +45,38 @@ export class TroubledLine {
     return line;
   }
 
-  /** The rule by which a Chromium goes over this line. */
+  /** The Chromium rule that routes through this proxy. */
   get rule(): string {
     const { port } = this.#server.address() as AddressInfo;
     return `MAP ${this.#target.host}:${this.#target.port} 127.0.0.1:${port}`;
   }
 
-  /** Connections with a WebSocket on them that were cut. */
+  /** WebSocket connections cut so far. */
   get cuts(): number {
     return this.#cuts;
   }
 
-  /** Answers that were spoilt. */
+  /** Responses corrupted so far. */
   get spoilt(): number {
     return this.#spoilt;
   }
 
-  /** Connections that did not come about. */
+  /** Connections refused so far. */
   get refusals(): number {
     return this.#refusals;
   }
 
-  /** From now on. What is connected stays so and gets the same, but for `html` and `refused`, which nobody gets in the middle of something. */
+  /** Also applies to open connections, except that `html` and `refused` close them. */
   set trouble(trouble: Trouble) {
     this.#trouble = trouble;
     if (trouble === "html" || trouble === "refused") this.cut();
   }
 
-  /** Ends every connection, now. */
   cut(): void {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Again and again; undefined = no longer. */
+  /** Pass undefined to stop. */
   cutEvery(ms: number | undefined): void {
     clearInterval(this.#cutting);
     this.#cutting = ms === undefined ? undefined : setInterval(() => this.cut(), ms);
@@ -114,7 +117,7 @@ export class TroubledLine {
     });
   }
 
-  /** What a node says over a WebSocket. */
+  /** Relays the node's WebSocket bytes. */
   #answer(socket: Socket, bytes: Buffer): void {
     const trouble = this.#trouble;
     if (trouble === "pass") socket.write(bytes);

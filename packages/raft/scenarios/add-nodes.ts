@@ -1,4 +1,4 @@
-/** `add-nodes`: members of a given configuration and membership. */
+/** The `add-nodes` command. */
 import type { ConfState, NodeId, RaftConfig } from "../src/index.ts";
 import { bool, firstInteger, integer } from "./arguments.ts";
 import type { Directive } from "./datadriven.ts";
@@ -11,7 +11,7 @@ const utf8 = new TextEncoder();
 
 type Options = { -readonly [K in keyof RaftConfig]?: RaftConfig[K] };
 
-/** What `add-nodes` can say of a configuration, besides the membership it starts with. */
+/** The options of `add-nodes`, apart from the initial membership. */
 const NODE_OPTIONS: Readonly<Record<string, (options: Options, value: string) => void>> = {
   inflight: (o, v) => {
     o.maxInflightMsgs = integer(v, v);
@@ -57,7 +57,7 @@ const NODE_OPTIONS: Readonly<Record<string, (options: Options, value: string) =>
   },
 };
 
-/** Adds members with the next ids, which start from a snapshot of the membership, or empty. */
+/** New members get the next ids. They start empty, or from a snapshot of the membership. */
 export function addNodes(env: Environment, directive: Directive): void {
   const options: Options = {};
   const voters: NodeId[] = [];

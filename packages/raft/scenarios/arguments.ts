@@ -1,22 +1,20 @@
-/** Reading the arguments of a command. */
 import type { Directive } from "./datadriven.ts";
 import { ScenarioError } from "./environment.ts";
 
-/** A safe integer; `what` names it where there is none. */
+/** Parses a safe integer. `what` names it in the error. */
 export function integer(text: string | undefined, what: string): number {
   const value = text === undefined ? Number.NaN : Number(text);
   if (text === "" || !Number.isSafeInteger(value)) throw new ScenarioError(`no number: ${what}`);
   return value;
 }
 
-/** `true` or `false`. */
 export function bool(text: string | undefined, what: string): boolean {
   if (text === "true") return true;
   if (text === "false") return false;
   throw new ScenarioError(`neither true nor false: ${what}`);
 }
 
-/** The first argument, which most commands take a member's id from. */
+/** For most commands this is a member's id. */
 export function firstInteger({ args }: Directive): number {
   return integer(args[0]?.key, "the first argument");
 }

@@ -1,4 +1,4 @@
-/** The commands of the scenario language; what each one does is said above its handler. */
+/** The commands of the scenario language. Each handler has its syntax above it. */
 import type { ConfChange, ConfChangeTransition, ProposeResult } from "../src/index.ts";
 import { describeProgress, makeMessage, parseChanges } from "../src/index.ts";
 import { addNodes } from "./add-nodes.ts";

@@ -1,6 +1,6 @@
 /**
- * The file format of scenarios: a command line, optional input lines, `----`, and the expected output up
- * to a blank line. Output with blank lines in it stands between doubled separators. `#` begins a comment.
+ * The scenario file format: a command, optional input lines, `----`, then the expected output up to
+ * a blank line. Output with blank lines goes between doubled separators. `#` starts a comment.
  *
  *     propose-conf-change 1 transition=explicit
  *     v2 l3
@@ -21,7 +21,7 @@ export interface Directive {
   readonly args: readonly Arg[];
   readonly input: string;
   readonly expected: string;
-  /** Everything before the `----`, comments included, as it stands in the file. */
+  /** Everything before the `----`, verbatim, with comments. */
   readonly source: readonly string[];
 }
 
@@ -108,7 +108,7 @@ function parseCommand(head: string, line: number): { command: string; args: Arg[
   return { command: command.key, args };
 }
 
-/** The file again, with other output. */
+/** Rebuilds the file with new output. */
 export function formatScenario(
   directives: readonly Directive[],
   outputs: readonly string[],

@@ -1,9 +1,8 @@
 /**
- * A cluster in one process: members with storage in memory, their storage threads, and the messages
- * between them, all moved only by the commands of a scenario.
+ * A cluster in one process, driven only by a scenario's commands.
  *
- * The replicated application appends the data of all entries. Its states are kept (`history`), so the
- * newest one can be sent as a snapshot and any one that is stored can be restarted from.
+ * The replicated application concatenates the data of all entries. Its states are kept in
+ * `history`, so the newest can be sent as a snapshot and a member can restart from any stored one.
  */
 import type {
   Entry,
@@ -27,7 +26,7 @@ import {
 import { describeEntries, describeMessage, describeReady } from "./notation.ts";
 import { Output } from "./output.ts";
 
-/** What a scenario asks for can't be done; it becomes the command's output. */
+/** An impossible command. The message becomes its output. */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
 }
@@ -41,7 +40,7 @@ export interface Recipient {
 const utf8 = new TextEncoder();
 const AS_OF = "membership as of ";
 
-/** As of when the membership of a witness's snapshot is; 0 for others. */
+/** The index of the membership in a witness's snapshot; 0 for other snapshots. */
 function membershipIndex({ data }: Snapshot): Index {
   const text = new TextDecoder().decode(data);
   return text.startsWith(AS_OF) ? Number.parseInt(text.slice(AS_OF.length), 10) : 0;
@@ -59,8 +58,8 @@ class ScenarioStorage extends MemoryStorage {
   }
 
   /**
-   * A witness gets one without a state, which the log must continue. It has to be in the membership that it gets, so that
-   * is the newest one, and the data says as of when.
+   * A witness gets a stateless snapshot that the log continues. The witness must appear in its
+   * membership, so the newest membership is sent, with its index as the data.
    */
   override snapshot(_to: NodeId, indexMax: Index): Snapshot | Unavailable {
     if (indexMax === NO_LIMIT) return this.latest();
@@ -225,14 +224,14 @@ export class Environment {
     }
   }
 
-  /** Messages to `to`. Storage threads and a member's messages to itself can't be dropped by the network. */
+  /** The network cannot drop local messages: those of storage threads, or to the sender itself. */
   messagesTo(to: NodeId, type: string | null, drop: boolean): Message[] {
     return this.messages.filter(
       (m) => m.to === to && (type === null || m.type === type) && !(drop && isLocal(m)),
     );
   }
 
-  /** Delivers or drops what is in flight; returns how many messages that were. */
+  /** Delivers or drops the messages in flight, and returns their count. */
   deliver(type: string | null, recipients: readonly Recipient[]): number {
     let count = 0;
     for (const { id, drop } of recipients) {
@@ -254,7 +253,7 @@ export class Environment {
     if (!result.ok) this.output.write(`${STEP_ERRORS[result.reason]}\n`);
   }
 
-  /** Readys, deliveries and storage work in turn, until there is nothing to do among these members. */
+  /** Runs Readys, deliveries and storage work until these members are idle. */
   stabilize(members: readonly Member[]): void {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const passes = [
@@ -305,7 +304,7 @@ export class Environment {
     return any;
   }
 
-  /** The process dies: what isn't stored is gone, with whatever its storage threads had still to do. */
+  /** Loses everything unstored, including the storage threads' pending work. */
   crash(member: Member): void {
     for (const message of [...member.appendWork, ...member.applyWork]) {
       this.output.write(`lost: ${describeMessage({ ...message, responses: [] })}\n`);

@@ -97,12 +97,11 @@ export function describeEntry(entry: Entry, format: EntryFormatter = quoted): st
   return `${term}/${index} ${type}${text === "" ? "" : ` ${text}`}`;
 }
 
-/** One line for each entry. */
 export function describeEntries(entries: readonly Entry[], format?: EntryFormatter): string {
   return entries.map((entry) => `${describeEntry(entry, format)}\n`).join("");
 }
 
-/** A read's context is shown as the one entry of a message, as that is how it came to be written. */
+/** The notation shows a read's context as the message's only entry. */
 function entriesOf(m: Message): readonly Entry[] {
   if (m.type !== "MsgReadIndex" && m.type !== "MsgReadIndexResp") return m.entries;
   return [{ type: "EntryNormal", term: 0, index: 0, data: m.context }];

@@ -1,4 +1,4 @@
-/** What a command prints: its own text and the members' logs, in the order in which they come about. */
+/** A command's output, interleaved with the members' logs. */
 import type { Logger } from "../src/index.ts";
 
 export const LEVELS = ["DEBUG", "INFO", "WARN", "ERROR", "FATAL", "NONE"] as const;
@@ -6,7 +6,7 @@ const QUIET = LEVELS.length - 1;
 
 export class Output {
   #text = "";
-  /** Position in {@link LEVELS}; log texts below it are left out, at NONE everything is. */
+  /** Position in {@link LEVELS}. Logs below it are omitted; NONE omits all output. */
   level = 0;
 
   /** Writes its texts here, with their level. */
@@ -35,7 +35,7 @@ export class Output {
     else this.#text += text;
   }
 
-  /** What `body` writes is moved in by two columns. */
+  /** Indents what `body` writes by two columns. */
   indented(body: () => void): void {
     const before = this.#text;
     this.#text = "";

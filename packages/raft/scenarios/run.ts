@@ -1,8 +1,8 @@
 /**
  * `npm run scenarios -- DIR [--print] [--strict] [--rewrite]`
  *
- * Runs every scenario file (*.txt) of a directory. `--print` prints the files with their actual output
- * instead of the differences, `--rewrite` stores them so, `--strict` compares log texts too.
+ * Runs every *.txt scenario in a directory. `--print` shows the actual output instead of a diff,
+ * `--rewrite` saves it, and `--strict` also compares log lines.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

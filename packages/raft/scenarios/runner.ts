@@ -1,4 +1,3 @@
-/** Runs scenario files and compares. */
 import { runDirective } from "./commands.ts";
 import type { Directive } from "./datadriven.ts";
 import { formatScenario, parseScenario } from "./datadriven.ts";
@@ -39,7 +38,7 @@ function agrees({ expected }: Directive, actual: string, strict: boolean): boole
   return strict ? expected === actual : withoutLogs(expected) === withoutLogs(actual);
 }
 
-/** Without its log texts a command may have nothing else to say, which is as good as `ok`. */
+/** Output that consists only of logs counts as `ok`. */
 function withoutLogs(text: string): string {
   const lines = text.split("\n").filter((line) => !LOG_LINE.test(line));
   const rest = lines.map((line) => line.trimEnd()).join("\n");

@@ -32,13 +32,13 @@ export interface RaftConfig {
   readonly random: (n: number) => number;
   /** Index up to which the application has durably applied entries. Default 0. */
   readonly applied?: Index;
-  /** Storage is written by threads that answer with messages, instead of `advance`. Default false. */
+  /** Storage threads answer with messages, which replaces `advance`. Default false. */
   readonly asyncStorageWrites?: boolean;
   /** Bytes of entries in one MsgApp (at least one entry goes). Default unlimited. */
   readonly maxSizePerMsg?: number;
   /** Bytes of entries being applied at a time. Default `maxSizePerMsg`. */
   readonly maxCommittedSizePerReady?: number;
-  /** Payload bytes that may wait for commit in the leader's log; more is refused. Default unlimited. */
+  /** The leader refuses proposals beyond this many uncommitted bytes. Default unlimited. */
   readonly maxUncommittedEntriesSize?: number;
   /** MsgApps in flight to one follower. Default 256. */
   readonly maxInflightMsgs?: number;
@@ -49,20 +49,21 @@ export interface RaftConfig {
   /** Ask for votes before raising the term (thesis, 9.6). Default false. */
   readonly preVote?: boolean;
   readonly readOnly?: ReadOnlyOption;
-  /** Reads that may wait for their quorum (or for the first commit of the term) at once. Default 65,536. */
+  /** Reads that may wait for a quorum, or for the term's first commit. Default 65,536. */
   readonly maxPendingReads?: number;
   /** A follower refuses proposals instead of passing them on to the leader. Default false. */
   readonly disableProposalForwarding?: boolean;
-  /** Leave the check that a configuration change fits to whoever proposes it. Default false. */
+  /** Trust the proposer to validate configuration changes. Default false. */
   readonly disableConfChangeValidation?: boolean;
-  /** A leader that is removed (or made a learner) steps down when that is applied. Default false. */
+  /** A leader steps down once its removal or demotion is applied. Default false. */
   readonly stepDownOnRemoval?: boolean;
   /**
-   * Whether a member is a witness: it votes and keeps the log, and has no state. The answer never changes for an id, and is known
-   * here before the member has a vote. All members of a cluster have this or none. Default: nobody is, and nobody ever will be.
+   * A witness votes and keeps the log, but has no state. The answer for an id never changes, and is
+   * known before that member can vote. Set this on all members or none. Without it, the cluster can
+   * never have witnesses.
    */
   readonly isWitness?: (id: NodeId) => boolean;
-  /** The data floor that this member knew of before it was restarted (see `witness.ts`); default 0: it knows of none. */
+  /** The data floor known before the restart (see `witness.ts`). Default 0: unknown. */
   readonly dataFloor?: Index;
   readonly logger?: Logger;
 }
@@ -76,7 +77,7 @@ export type ProposalRefusal =
   | "transferring"
   /** `maxUncommittedEntriesSize` is reached. */
   | "uncommitted-limit"
-  /** This leader is a witness, which takes none but configuration changes. */
+  /** This leader is a witness, which accepts only configuration changes. */
   | "witness"
   /** This leader is no longer a member. */
   | "not-a-member"
@@ -85,7 +86,7 @@ export type ProposalRefusal =
   /** An entry of a configuration change that can't be decoded. */
   | "malformed-conf-change";
 
-/** What became of a proposal. "appended" is not "committed": compare the term at that index when it is applied. */
+/** "appended" does not mean committed: compare the term when that index is applied. */
 export type ProposeResult =
   | {
       readonly ok: true;
@@ -98,9 +99,9 @@ export type ProposeResult =
   | { readonly ok: false; readonly reason: ProposalRefusal; readonly detail: string };
 
 export type StepRefusal =
-  /** A message that only the member itself may make came from outside. */
+  /** A local-only message came from outside. */
   | "local-message"
-  /** A response of someone who is not a member. */
+  /** A response from a non-member. */
   | "peer-not-found"
   /** A forwarded proposal was refused. */
   | "proposal-dropped";
@@ -114,14 +115,16 @@ export type ReadIndexResult =
   | { readonly ok: false; readonly reason: "no-leader" | "too-many-reads" };
 
 /**
- * Everything there is to do after a few inputs. Without `asyncStorageWrites`, in this order: store
- * `hardState`, `snapshot` and the `entries` after it durably; send `messages`; apply `snapshot` and
- * `committedEntries`; call `advance()`. With it: hand `messages` to whom they are addressed, nothing
- * else (the other fields say the same for information); each storage thread processes its messages in
- * order and then delivers their `responses` (to peers: send; to this member: `step`).
+ * The work that is due after some inputs.
  *
- * A snapshot replaces the application's state and goes with the MsgStorageAppend. Entries that wait to be
- * applied at that moment are part of it: those up to its index are skipped, conf changes included.
+ * Without `asyncStorageWrites`, in this order: durably store `hardState`, `snapshot` and `entries`;
+ * send `messages`; apply `snapshot` and `committedEntries`; call `advance()`.
+ *
+ * With it, only deliver `messages`; the other fields are informational. Each storage thread
+ * processes its messages in order, then delivers their `responses` (to this member via `step`).
+ *
+ * A snapshot replaces the application's state and travels in the MsgStorageAppend. Skip entries up
+ * to its index that still wait to be applied, conf changes included.
  */
 export interface Ready {
   /** Set when the leader or the role has changed. */
@@ -129,10 +132,7 @@ export interface Ready {
   /** Set when it has changed. */
   readonly hardState: HardState | null;
   readonly readStates: readonly ReadState[];
-  /**
-   * New entries to store; they replace whatever is stored at their indices and above. If there is a snapshot
-   * as well, they follow it.
-   */
+  /** Entries to store, after any snapshot. They replace the log from their first index on. */
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | null;
   /** To be applied, in order; each conf change through `applyConfChange`. */
@@ -164,14 +164,14 @@ export interface RaftStatus {
   readonly commit: Index;
   readonly applied: Index;
   readonly lastIndex: Index;
-  /** Up to here the log is known to be in storage; a new leader's own progress already counts what is still being written. */
+  /** The last index known to be stored. A new leader's own progress may be ahead of it. */
   readonly stableIndex: Index;
   readonly lead: NodeId;
   readonly state: StateType;
   /** To whom leadership is being handed, or NONE. */
   readonly leadTransferee: NodeId;
   readonly config: ConfState;
-  /** Who is to become a voter with a state must have the log up to here; 0 unless this member leads. */
+  /** A new data voter needs the log up to here; 0 unless this member leads. */
   readonly promotionFloor: Index;
   /** In ascending order of id; empty unless this member leads. */
   readonly progress: ReadonlyMap<NodeId, ProgressStatus>;
@@ -190,11 +190,11 @@ export interface RawNodeApi {
   readonly state: StateType;
   readonly commit: Index;
   readonly applied: Index;
-  /** It leads and has committed in its own term, so it knows everything that was committed before. */
+  /** It leads and has committed in its own term, so it knows all earlier commits. */
   readonly hasCommittedInTerm: boolean;
   /**
-   * Up to here every data voter has the log on disk: no log may be truncated above it. No limit where there are no witnesses;
-   * 0 until a leader has said it.
+   * Every data voter has stored the log up to here, and no log may be compacted past it. Unlimited
+   * without witnesses; 0 until a leader announces it.
    */
   readonly dataFloor: Index;
 
@@ -209,23 +209,23 @@ export interface RawNodeApi {
   /** Append one entry for each payload, all or none. */
   propose(data: readonly Uint8Array[]): ProposeResult;
   proposeConfChange(change: ConfChange): ProposeResult;
-  /** To be called for every applied conf-change entry; the result belongs in the storage of the applied index. */
+  /** Call for every applied conf change. Store the result together with the applied index. */
   applyConfChange(change: ConfChange): ConfState;
   hasReady(): boolean;
-  /** The work at hand. It counts as accepted: it must be done, and is not offered again. */
+  /** Takes the pending work. It must be done, and is not offered again. */
   ready(): Ready;
   /** The last Ready has been stored and applied. Only without `asyncStorageWrites`. */
   advance(): void;
-  /** Entries that storage called "unavailable" have come: send them to whom they were meant for. */
+  /** Resumes replication once entries that were "unavailable" have been loaded. */
   retryAppends(): void;
   /** The last message to `id` may be lost. */
   reportUnreachable(id: NodeId): void;
   /** The transfer of a snapshot to `id` has ended. */
   reportSnapshot(id: NodeId, ok: boolean): void;
   transferLeader(to: NodeId): void;
-  /** Leave the leader (not the term), and grant votes at once. */
+  /** Forget the leader but keep the term, and grant votes at once. */
   forgetLeader(): void;
-  /** Lead no more: the application knows that a majority is out of reach before check-quorum does. */
+  /** For when the application sees the loss of a majority before check-quorum does. */
   stepDown(): void;
   /** Ask for a read index; it comes back in `Ready.readStates` with this context, or never. */
   readIndex(context: Uint8Array): ReadIndexResult;

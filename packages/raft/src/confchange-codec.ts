@@ -1,10 +1,10 @@
 /**
- * The data of a conf-change entry: a compact, versioned encoding. Decoding is total, since the bytes of a
- * forwarded proposal come from another machine.
+ * The encoding of a conf-change entry. Decoding never throws, because a forwarded proposal comes
+ * from another machine.
  *
- * Layout: format (1), version of the change (1 or 2), transition, number of changes, each as kind
- * and node id, length of the context, context. Numbers are varints. No bytes at all are the empty
- * change, which leaves a joint configuration.
+ * Layout: format (1), change version (1 or 2), transition, number of changes, each change's kind
+ * and node id, context length, context. Numbers are varints. Zero bytes encode the empty change,
+ * which leaves a joint configuration.
  */
 
 import { assert } from "./invariant.ts";

@@ -1,13 +1,11 @@
 /**
- * From one configuration to the next (thesis, 4; joint consensus as in 4.3).
+ * Configuration changes (thesis, 4; joint consensus, 4.3).
  *
- * A change is worked out on a draft, checked against the invariants of a configuration, and only then
- * put in force, so a change that doesn't fit leaves nothing behind:
+ * A change is made on a draft and takes effect only if these invariants hold:
  *
- * - a member is a voter or a learner, never both, and has a progress;
- * - `learnersNext` are outgoing voters that will be learners: a voter can't become one at once;
- * - outside of a joint configuration at most one voter comes or goes at a time, so any two
- *   majorities before and after overlap.
+ * - A member is a voter or a learner, never both, and has a progress.
+ * - `learnersNext` are outgoing voters. They become learners when they stop voting.
+ * - Outside a joint configuration only one voter changes at a time, so majorities overlap.
  */
 import { assert } from "./invariant.ts";
 import type { Progress } from "./tracker/progress.ts";
@@ -45,7 +43,7 @@ export function entersJoint(change: ConfChangeV2): boolean {
   return change.transition !== "auto" || change.changes.length > 1;
 }
 
-/** The configuration after `change`, with new members probed from `lastIndex`; nothing is put in force. */
+/** Computes the next configuration without installing it. New members start at `lastIndex`. */
 export function nextConfig(
   tracker: ProgressTracker,
   lastIndex: Index,
@@ -223,8 +221,8 @@ class Draft {
   }
 
   /**
-   * A new member is probed from the end of the log: most often it starts from a snapshot anyway. It
-   * counts as active, or the next check of the quorum would come before it could have said anything.
+   * Probes a new member from the end of the log, since it usually needs a snapshot anyway. It
+   * starts as active, or check-quorum could run before it has had time to answer.
    */
   #track(id: NodeId, isLearner: boolean): void {
     if (this.#progress.has(id)) return;

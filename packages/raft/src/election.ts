@@ -1,6 +1,6 @@
 /**
- * Leader election (paper, 5.2 and 5.4.1), pre-election (thesis, 9.6) and the lease that keeps a
- * disturbing server from deposing a leader that is in contact with its followers (4.2.3).
+ * Leader election (paper, 5.2 and 5.4.1), pre-vote (thesis, 9.6), and the lease that stops a
+ * disruptive server from deposing a healthy leader (4.2.3).
  */
 
 import { jointVoters } from "./quorum/joint.ts";
@@ -36,7 +36,7 @@ export function hup(r: RaftState, kind: CampaignKind): void {
     r.logger.warn?.(`${hex(r.id)} is unpromotable and can not campaign`);
     return;
   }
-  // The configuration that it would campaign in isn't the one that is known to be committed.
+  // It would campaign in an outdated configuration.
   if (hasUnappliedConfChange(r)) {
     r.logger.warn?.(
       `${hex(r.id)} cannot campaign at term ${r.term} since there are still pending configuration changes to apply`,
@@ -51,7 +51,6 @@ function hasUnappliedConfChange(r: RaftState): boolean {
   return r.log.someUnapplied((entry) => entry.type !== "EntryNormal");
 }
 
-/** Whether elections here begin with a pre-election. */
 export function electionKind(r: RaftState): CampaignKind {
   return r.settings.preVote ? "pre-election" : "election";
 }
@@ -83,8 +82,8 @@ function voteResponse(type: "MsgVote" | "MsgPreVote"): "MsgVoteResp" | "MsgPreVo
 }
 
 /**
- * Whether a request for a vote in a later term is to be ignored, term and all: this member has heard from
- * its leader within the minimum election timeout (4.2.3).
+ * A vote request from a later term is ignored, term included, if the leader was heard within the
+ * minimum election timeout (4.2.3).
  */
 export function leaseForbids(r: RaftState, m: Message): boolean {
   const inLease =
@@ -97,8 +96,8 @@ export function leaseForbids(r: RaftState, m: Message): boolean {
 }
 
 /**
- * Answers a request for a vote of this term (for a pre-vote: of a later one). Learners answer too: one that
- * doesn't know yet that it has become a voter may be needed for the majority.
+ * Answers a vote request for this term, or a pre-vote for a later one. Learners answer too: the
+ * majority may need one that has not yet heard of its promotion.
  */
 export function handleVoteRequest(r: RaftState, m: Message, type: "MsgVote" | "MsgPreVote"): void {
   const free =
@@ -120,10 +119,9 @@ export function handleVoteRequest(r: RaftState, m: Message, type: "MsgVote" | "M
 }
 
 /**
- * Refuses a vote. A member that can't be elected itself, because it has been removed or made a learner, may have a
- * longer log than all who can be, and they may need its vote only because they don't know yet that it has
- * none (a change takes effect when applied): they would be stuck with each other. So when the candidate's log is
- * too short, but reaches to what is committed, the refusal says what that is.
+ * A removed or demoted member may have a longer log than every candidate. The candidates still need
+ * its vote until they apply that change, which would be a deadlock. So if a candidate's log is too
+ * short but reaches the commit index, the rejection carries that index.
  */
 export function rejectVote(r: RaftState, m: Message, type: "MsgVote" | "MsgPreVote"): void {
   r.logger.info?.(`${voter(r)} rejected ${type} from ${candidate(m)} at term ${r.term}`);
@@ -142,8 +140,8 @@ export function rejectVote(r: RaftState, m: Message, type: "MsgVote" | "MsgPreVo
 }
 
 /**
- * Learns from a refusal what is committed. What is committed at (index, term) is so everywhere, and whoever has
- * that entry has all before it. A campaign in a configuration that is no longer the last committed one is over.
+ * Takes the commit index from a rejection. This is safe: (index, term) is committed everywhere, and
+ * a log with that entry has all earlier ones. A campaign in an outdated configuration ends.
  */
 function learnCommit(r: RaftState, m: Message): void {
   if (m.commit <= r.log.committed || !r.log.matchTerm(m.commit, m.logTerm)) return;
@@ -181,7 +179,7 @@ export function handleVoteResponse(r: RaftState, m: Message, type: MessageType):
       }
       return;
     case "lost":
-      // The answer to a pre-vote may carry the term to come; it isn't reached.
+      // A pre-vote response may carry the next term, which this member has not entered.
       becomeFollower(r, r.term, NONE);
       break;
     case "pending":

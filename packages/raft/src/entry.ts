@@ -1,7 +1,6 @@
 /**
- * Sizes of entries. Two are in use: the *encoded* size bounds what is sent or applied at a time, the
- * *payload* size bounds what waits for commit or is in flight. The payload of a leader's no-op is 0, so
- * that no limit can ever refuse it.
+ * Entries have two sizes. The *encoded* size bounds what is sent or applied at once. The *payload*
+ * size bounds what is uncommitted or in flight. A no-op has no payload, so no limit refuses it.
  */
 import type { Entry, EntryType, Index, Term } from "./types.ts";
 import { NO_BYTES } from "./types.ts";
@@ -12,7 +11,7 @@ function varintSize(value: number): number {
   return size;
 }
 
-/** Bytes of one entry as a tag-length-value record with varints, which is how it travels and is stored. */
+/** The size on the wire and on disk: a tag-length-value record with varints. */
 export function entrySize(entry: Entry): number {
   const length = entry.data.length;
   const dataSize = length === 0 ? 0 : 1 + varintSize(length) + length;

@@ -1,4 +1,4 @@
-/** What followers and candidates make of messages (paper, figure 2: rules for followers, candidates). */
+/** How followers and candidates handle messages (paper, figure 2). */
 import type { StepResult } from "./api.ts";
 import { handleVoteResponse, hup } from "./election.ts";
 import type { ReadRequest } from "./read-rounds.ts";
@@ -63,7 +63,7 @@ function forwardProposal(r: RaftState, m: Message): StepResult {
   return OK;
 }
 
-/** Passes the wish that `to` should lead on to the leader. */
+/** Forwards a leadership transfer request to the leader. */
 export function forwardTransfer(r: RaftState, to: NodeId): void {
   if (r.lead === NONE) {
     r.logger.info?.(`${hex(r.id)} no leader at term ${r.term}; dropping leader transfer msg`);
@@ -117,11 +117,11 @@ function fromLeader(r: RaftState, m: Message): void {
   else handleSnapshot(r, m);
 }
 
-/** Leaves the leader, not the term: this member may now vote for, or be, another one. */
+/** Keeps the term. This member may now vote for another leader, or campaign. */
 export function forgetLeader(r: RaftState): void {
   if (r.state !== "StateFollower") return;
   if (r.settings.readOnly === "lease-based") {
-    // The leader's lease rests on the followers' loyalty.
+    // The lease relies on followers not voting for anyone else.
     r.logger.error?.("ignoring MsgForgetLeader due to ReadOnlyLeaseBased");
     return;
   }

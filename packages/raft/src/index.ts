@@ -1,6 +1,6 @@
 /**
- * Consensus as a pure state machine: no I/O, no clock, no randomness, no imports. `RawNode` is one
- * member; `api.ts` says what it promises, `raft.ts` is where its inside begins.
+ * Consensus as a pure state machine: no I/O, clock, randomness or dependencies. `RawNode` is one
+ * member. `api.ts` has its contract, and the implementation starts in `raft.ts`.
  */
 export type * from "./api.ts";
 export type { DecodedConfChange } from "./confchange-codec.ts";

@@ -1,11 +1,11 @@
 /** The one way out of an impossible state: stop, and say which invariant is broken. */
 
-/** An invariant of the consensus core does not hold. The node must stop; its state can't be trusted. */
+/** The node must stop: its state cannot be trusted. */
 export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation";
 }
 
-/** Stops unless `condition` holds. `message` is a function where building the text costs something. */
+/** Pass `message` as a function if it is costly to build. */
 export function assert(condition: boolean, message: string | (() => string)): asserts condition {
   if (!condition) throw new InvariantViolation(typeof message === "string" ? message : message());
 }

@@ -1,4 +1,4 @@
-/** What a leader makes of messages, and of time (paper, figure 2: rules for leaders). */
+/** How a leader handles messages and ticks (paper, figure 2). */
 import type { StepResult } from "./api.ts";
 import { assert } from "./invariant.ts";
 import { proposeAsLeader } from "./proposals.ts";
@@ -26,7 +26,7 @@ export function stepLeader(r: RaftState, m: Message): StepResult {
       return { ok: false, reason: "proposal-dropped", detail: result.detail };
     }
     case "MsgReadIndex":
-      // Who asks too much gets no answer, and asks again.
+      // A read over the limit is dropped, and the follower retries.
       requestRead(r, { from: m.from, context: m.context });
       return OK;
     case "MsgTransferLeader":
@@ -57,7 +57,7 @@ export function stepLeader(r: RaftState, m: Message): StepResult {
   return OK;
 }
 
-/** The logs don't match at `m.index`: try where they may. */
+/** The logs differ at `m.index`, so probe further back. */
 function handleRejection(r: RaftState, m: Message, progress: Progress): void {
   r.logger.debug?.(
     `${hex(r.id)} received MsgAppResp(rejected, hint: (index ${m.rejectHint}, term ${m.logTerm})) from ${hex(m.from)} for index ${m.index}`,
@@ -87,7 +87,7 @@ function handleAcknowledgement(r: RaftState, m: Message, progress: Progress): vo
       progress.becomeReplicate();
       break;
     case "StateSnapshot":
-      // It may have caught up by another way than the snapshot that was sent last.
+      // It may have caught up without the last snapshot sent.
       if (progress.match + 1 >= r.log.firstIndex()) {
         r.logger.debug?.(
           `${hex(r.id)} recovered from needing snapshot, resumed sending replication messages to ${hex(m.from)} [${progress}]`,
@@ -116,8 +116,8 @@ function handleAcknowledgement(r: RaftState, m: Message, progress: Progress): vo
 
 function handleHeartbeatResponse(r: RaftState, m: Message, progress: Progress): void {
   progress.paused = false;
-  // Also a full window gets an (empty) MsgApp, or losing all that filled it would stop replication. One who
-  // has everything, but is being probed, gets it for its answer.
+  // Send an empty MsgApp even if the window is full, or losing the whole window would stall
+  // replication. An up-to-date follower gets one too while probed, so that it answers.
   if (progress.match < r.log.lastIndex() || progress.state === "StateProbe") {
     sendAppend(r, m.from, true);
   }
@@ -142,7 +142,7 @@ export function tickLeader(r: RaftState): void {
     r.electionElapsed = 0;
     const next = successorOfStuck(r);
     if (r.settings.checkQuorum) checkQuorum(r);
-    // The transfer has not come about in time (3.10).
+    // The transfer timed out (3.10).
     if (r.state === "StateLeader") r.leadTransferee = NONE;
     if (r.state === "StateLeader" && next !== NONE) startTransfer(r, next);
   }
@@ -151,7 +151,7 @@ export function tickLeader(r: RaftState): void {
   broadcastHeartbeat(r, r.reads.newestPending());
 }
 
-/** A leader without a quorum for an election timeout steps down, so that its clients look elsewhere (6.2). */
+/** Steps down after an election timeout without a quorum, so clients look elsewhere (6.2). */
 function checkQuorum(r: RaftState): void {
   if (!r.tracker.quorumActive()) {
     r.logger.warn?.(`${hex(r.id)} stepped down to follower since quorum is not active`);

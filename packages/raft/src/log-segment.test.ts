@@ -82,7 +82,7 @@ describe("LogSegment", () => {
   });
 
   it("appends and drops in time proportional to what is appended and dropped", () => {
-    // 200,000 entries behind a window of 100,000: copying the window on each drop would be 10^10 steps.
+    // Copying the window of 100,000 on each drop would take 10^10 steps.
     const segment = new LogSegment(1);
     const total = 200_000;
     for (let next = 1; next <= total; next += 10) {

@@ -1,9 +1,8 @@
 /**
- * A run of consecutive entries, held in memory: what both the unstable tail and `MemoryStorage` are
- * made of.
+ * Consecutive entries in memory, used by the unstable tail and `MemoryStorage`.
  *
- * Appending, dropping a prefix and dropping a suffix are amortised O(1) for each entry: a dropped prefix only
- * moves `#head`, and the array is moved down once more than half of it is dead.
+ * Appending and dropping at either end are amortised O(1) per entry. Dropping a prefix only moves
+ * `#head`; the array is shifted once over half of it is dead.
  */
 import { entrySize, makeEntry } from "./entry.ts";
 import { assert } from "./invariant.ts";
@@ -87,10 +86,7 @@ export class LogSegment {
     this.#first = first;
   }
 
-  /**
-   * A copy of [lo, hi), cut after the last entry that keeps the sum of the sizes within `maxSize`, but never
-   * before the first one. Looks only at what it returns.
-   */
+  /** Copies [lo, hi) within `maxSize`, but at least one entry. Cost is linear in the result. */
   slice(lo: Index, hi: Index, maxSize: number): Entry[] {
     assert(
       lo >= this.#first && hi <= this.end && lo <= hi,

@@ -1,10 +1,9 @@
 /**
- * The replicated log (paper, 5.3 and 5.4): stored entries, the unstable tail after them, and how far they
- * are committed, being applied and applied.
+ * The replicated log (paper, 5.3 and 5.4): stored entries, then the unstable tail. Invariants:
  *
- * Invariants: applied <= applying <= committed <= lastIndex; a committed entry is never overwritten
- * (Leader Completeness, State Machine Safety); two logs that agree on an entry's index and term agree on
- * all before it (Log Matching), which `maybeAppend` keeps up.
+ * - applied <= applying <= committed <= lastIndex.
+ * - A committed entry is never overwritten (Leader Completeness, State Machine Safety).
+ * - Logs that share an entry share all earlier ones (Log Matching, kept by `maybeAppend`).
  */
 import { entriesSize } from "./entry.ts";
 import { assert } from "./invariant.ts";
@@ -86,15 +85,15 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Whether a log that ends in `their` holds everything that this one may have committed (5.4.1). */
+  /** Whether a log ending in `their` has everything this one may have committed (5.4.1). */
   isUpToDate(their: EntryId): boolean {
     const our = this.lastEntryId();
     return their.term > our.term || (their.term === our.term && their.index >= our.index);
   }
 
   /**
-   * Appends what follows the entry (prevIndex, prevTerm), if this log has that one, and commits up to
-   * `committed` within it. Returns the last index of what matches now, -1 if it doesn't.
+   * Appends after (prevIndex, prevTerm) and commits the matching part up to `committed`. Returns
+   * the last matching index, or -1 if the log lacks that entry.
    */
   maybeAppend(
     prevIndex: Index,
@@ -117,7 +116,7 @@ export class RaftLog {
     return last;
   }
 
-  /** Appends entries over whatever is at their indices and above, which is not committed. */
+  /** Overwrites the log from the first entry's index, which must be uncommitted. */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) return;
@@ -128,7 +127,7 @@ export class RaftLog {
     this.unstable.truncateAndAppend(entries);
   }
 
-  /** Index of the first entry that this log lacks or has otherwise; 0 if it has them all. */
+  /** The index of the first missing or conflicting entry; 0 if there is none. */
   #findConflict(entries: readonly Entry[]): Index | 0 {
     for (const { index, term } of entries) {
       if (this.matchTerm(index, term)) continue;
@@ -143,9 +142,9 @@ export class RaftLog {
   }
 
   /**
-   * Where this log may end matching another one, of which only the entry (index, term) is known: the
-   * highest position up to `index` with a term of at most `term`, as terms never fall along a log
-   * (paper, end of 5.3). Its term is 0 if that is unknown.
+   * The last position that could match a log containing (index, term). Terms never decrease, so it
+   * is the highest one up to `index` with at most that term (paper, end of 5.3). The returned term
+   * is 0 if unknown.
    */
   findConflictByTerm(index: Index, term: Term): EntryId {
     for (let at = index; at > 0; at--) {
@@ -156,7 +155,7 @@ export class RaftLog {
     return { index: 0, term: 0 };
   }
 
-  /** Commits up to `index` if that is an entry of `term`: only a leader's own term counts (5.4.2). */
+  /** Only an entry of the leader's own term commits this way (5.4.2). */
   maybeCommit(index: Index, term: Term): boolean {
     if (term === 0 || index <= this.committed || !this.matchTerm(index, term)) return false;
     this.commitTo(index);
@@ -173,7 +172,7 @@ export class RaftLog {
     this.committed = index;
   }
 
-  /** The highest index that may be applied; entries of which only others have a durable copy may or may not count. */
+  /** `allowUnstable` includes entries that are durable only on other members. */
   #maxAppliable(allowUnstable: boolean): Index {
     return allowUnstable ? this.committed : Math.min(this.committed, this.unstable.offset - 1);
   }
@@ -204,7 +203,7 @@ export class RaftLog {
     );
     this.applying = index;
     this.#applyingSize += size;
-    // Entries held back by the size limit wait as well, even if they are smaller than what is left of it.
+    // Entries held back by the size limit wait too, even if they would fit the remainder.
     this.#applyingPaused =
       this.#applyingSize >= this.#maxApplyingSize || index < this.#maxAppliable(allowUnstable);
   }
@@ -237,10 +236,7 @@ export class RaftLog {
     this.unstable.restore(snapshot);
   }
 
-  /**
-   * Entries from `lo` to the end, within `maxSize` but at least one if there are any. "unavailable" when
-   * the storage has yet to fetch them.
-   */
+  /** Entries from `lo` within `maxSize`, at least one if any. "unavailable": not yet loaded. */
   entriesFrom(lo: Index, maxSize: number): readonly Entry[] | Compacted | Unavailable {
     return lo > this.lastIndex() ? NO_ENTRIES : this.slice(lo, this.lastIndex() + 1, maxSize);
   }

@@ -1,6 +1,6 @@
 /**
- * Membership in force (thesis, 4). A change takes effect when its entry is applied; a leader
- * that should leave a joint configuration by itself proposes that once it has applied entering it.
+ * The active membership (thesis, 4). A change takes effect when applied. With auto-leave, the
+ * leader proposes leaving a joint configuration once it has applied entering it.
  */
 
 import { nextConfig, restoredConfig } from "./confchange.ts";
@@ -24,7 +24,7 @@ export function applyConfChange(r: RaftState, change: ConfChange): ConfState {
   return switchTo(r, outcome.config, outcome.progress);
 }
 
-/** Takes a membership over as it is, on start or from a snapshot. */
+/** Adopts a membership at start-up or from a snapshot. */
 export function restoreMembership(r: RaftState, state: ConfState): void {
   const outcome = restoredConfig(r.tracker, r.log.lastIndex(), state);
   assert(outcome.ok, () => `a stored membership does not fit: ${outcome.ok || outcome.detail}`);
@@ -73,8 +73,8 @@ export function appliedTo(r: RaftState, index: Index, size: number): void {
   r.log.appliedTo(Math.max(index, r.log.applied), size);
   const { autoLeave } = r.tracker.config;
   if (!autoLeave || r.state !== "StateLeader" || r.log.applied < r.pendingConfIndex) return;
-  // An empty change: no size limit refuses it. A transfer in progress does; then it is tried again with the
-  // next entry applied, here or at the next leader.
+  // No size limit refuses an empty change, but a transfer in progress does. This leader or the next
+  // then retries after the next applied entry.
   const result = proposeAsLeader(r, [{ type: "EntryConfChangeV2", data: NO_BYTES }]);
   const config = describeConfig(r.tracker.config);
   if (result.ok) {

@@ -1,9 +1,7 @@
 /**
- * `Storage` in memory. The scenario environment and the simulator use it as it is; the server's node
- * keeps one as a cache of the log's tail in front of its disk.
+ * `Storage` in memory, for scenarios and the simulator, and as the server's cache of the log tail.
  *
- * It keeps one run of entries behind a *base*: the position (index, term) just before the first of
- * them, which is where the log was compacted or a snapshot was installed (paper, 7).
+ * The entries follow a *base*: the (index, term) of the last compaction or snapshot (paper, 7).
  */
 import { assert } from "./invariant.ts";
 import { LogSegment } from "./log-segment.ts";
@@ -78,7 +76,7 @@ export class MemoryStorage implements Storage {
     this.#log.append(fresh);
   }
 
-  /** Replaces the whole log by a snapshot. An older snapshot than the stored one is ignored: false. */
+  /** Replaces the whole log. Returns false, and does nothing, if the snapshot is outdated. */
   applySnapshot(snapshot: Snapshot): boolean {
     if (snapshot.index <= this.#snapshot.index) return false;
     this.#snapshot = snapshot;
@@ -100,8 +98,8 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * Drops the entries up to and including `index` (which must be applied, as the core does not look
-   * below what is). "compacted" if that has been done before.
+   * Drops entries through `index`, which must be applied: the core still needs later ones. Returns
+   * "compacted" if they are already gone.
    */
   compact(index: Index): "ok" | Compacted {
     if (index < this.#log.first) return "compacted";
@@ -114,7 +112,7 @@ export class MemoryStorage implements Storage {
     return "ok";
   }
 
-  /** Starts the log behind (index, term) without a snapshot, for a cache in front of another store. */
+  /** Starts the log after (index, term) without a snapshot, for use as a cache. */
   startAfter(index: Index, term: Term): void {
     assert(this.#log.length === 0, "startAfter needs an empty log");
     this.#baseTerm = term;

@@ -1,7 +1,4 @@
-/**
- * Proposals at the leader (paper, 5.3), and the check that a configuration change fits: only one may be
- * unapplied at a time (thesis, 4.1).
- */
+/** Proposals at the leader (paper, 5.3). Only one conf change may be unapplied (thesis, 4.1). */
 import type { ProposalRefusal, ProposeResult } from "./api.ts";
 import { asV2, nextConfig } from "./confchange.ts";
 import { decodeConfChange } from "./confchange-codec.ts";
@@ -99,8 +96,8 @@ function misfit(r: RaftState, change: ConfChange): string | null {
   }
   if (r.tracker.isJoint() && !leaves) return "must transition out of joint config first";
   if (!r.tracker.isJoint() && leaves) return "not in joint state; refusing empty conf change";
-  // As nothing else is pending, this is the configuration that the change will be applied to. Once it is in the
-  // log, a change that can't be applied would stop every member.
+  // Nothing else is pending, so the change will apply to this configuration. An invalid change in
+  // the log would stop every member.
   const outcome = nextConfig(r.tracker, r.log.lastIndex(), change);
   return outcome.ok ? lacksForPromotion(r, change) : outcome.detail;
 }

@@ -1,11 +1,13 @@
 /**
- * Where to start reading. A member's state is in `state.ts`; here is what moves it: messages, through
- * `step`, and time, through `tick`. Terms come first, as they order everything else (paper, 5.1);
- * then the role decides.
+ * Start reading here. `step` (messages) and `tick` (time) drive the state in `state.ts`. Terms are
+ * compared first (paper, 5.1), then the role decides.
  *
- * The paper's five properties and who keeps them: Election Safety (`election.ts`: one durable vote a term), Leader
- * Append-Only (`log.ts`), Log Matching (`log.ts`), Leader Completeness (`election.ts`: only an up-to-date log gets
- * votes; `replication.ts`: only the own term is committed by counting), State Machine Safety (all of them).
+ * Where the paper's five properties are kept:
+ * - Election Safety: `election.ts`, one durable vote per term.
+ * - Leader Append-Only and Log Matching: `log.ts`.
+ * - Leader Completeness: only an up-to-date log gets votes (`election.ts`), and only the current
+ *   term commits by counting (`replication.ts`).
+ * - State Machine Safety follows from the others.
  */
 import type { StepResult } from "./api.ts";
 import { electionKind, handleVoteRequest, hup, leaseForbids, rejectVote } from "./election.ts";
@@ -22,7 +24,6 @@ import { NONE } from "./types.ts";
 
 const OK: StepResult = { ok: true };
 
-/** One unit of logical time has passed. */
 export function tick(r: RaftState): void {
   if (r.state === "StateLeader") {
     tickLeader(r);
@@ -34,7 +35,6 @@ export function tick(r: RaftState): void {
   hup(r, electionKind(r));
 }
 
-/** A message has arrived. */
 export function step(r: RaftState, m: Message): StepResult {
   if (m.term > r.term) {
     if (!enterTerm(r, m)) return OK;
@@ -68,7 +68,7 @@ export function step(r: RaftState, m: Message): StepResult {
   }
 }
 
-/** The message is of a later term. False: it is ignored. */
+/** Handles a message from a later term. Returns false to ignore it. */
 function enterTerm(r: RaftState, m: Message): boolean {
   switch (m.type) {
     case "MsgPreVote":
@@ -92,18 +92,18 @@ function enterTerm(r: RaftState, m: Message): boolean {
   return true;
 }
 
-/** The message is of an earlier term. */
+/** Handles a message from an earlier term. */
 function stepOld(r: RaftState, m: Message): void {
   const { checkQuorum, preVote } = r.settings;
   if ((checkQuorum || preVote) && (m.type === "MsgHeartbeat" || m.type === "MsgApp")) {
-    // A leader that can't learn of the later term from a vote request, because its followers keep to it
-    // (or never asked for votes), learns it from this; else a member that got ahead would stay cut off.
+    // Tell the stale leader of the later term. With leases or pre-vote, no vote request would, and
+    // a member that got ahead would stay cut off.
     r.send({ type: "MsgAppResp", to: m.from });
   } else if (m.type === "MsgPreVote") {
-    // An answer, so that a candidate that is behind in terms doesn't ask for ever.
+    // Answer, or a candidate with a stale term would ask forever.
     rejectVote(r, m, m.type);
   } else if (m.type === "MsgStorageAppendResp") {
-    // What was written then may have been overwritten since. A snapshot stays what it is.
+    // Entries written in that term may have been overwritten. A snapshot stays valid.
     if (m.index !== 0) {
       r.logger.info?.(
         `${hex(r.id)} [term: ${r.term}] ignored entry appends from a ${m.type} message with lower term [term: ${m.term}]`,

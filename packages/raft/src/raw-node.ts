@@ -1,4 +1,4 @@
-/** One consensus member, as the application drives it; what the methods promise is said in `api.ts`. */
+/** One consensus member, as the application drives it. `api.ts` documents the methods. */
 import type {
   BootstrapPeer,
   ProgressStatus,
@@ -36,12 +36,12 @@ import { dataFloor, promotionFloor } from "./witness.ts";
 const NO_LEADER: ReadIndexResult = { ok: false, reason: "no-leader" };
 const READ_SENT: ReadIndexResult = { ok: true };
 
-/** A member that is started from its storage: a new one if that is empty, else one that comes back. */
+/** Starts from its storage. An empty storage makes a new member. */
 export class RawNode implements RawNodeApi {
   readonly #r: RaftState;
   readonly #storage: Storage;
   #told: Told;
-  /** What the last Ready has to be followed by; null if it has been, or there is none. */
+  /** Messages to step on `advance`; null if no Ready is outstanding. */
   #onAdvance: readonly Message[] | null = null;
 
   constructor(config: RaftConfig) {
@@ -59,7 +59,7 @@ export class RawNode implements RawNodeApi {
       r.term = hardState.term;
       r.vote = hardState.vote;
     }
-    // What is applied is committed, whether or not the stored hard state got to know.
+    // Applied implies committed, even if the stored hard state lags.
     r.log.commitTo(Math.max(hardState.commit, applied));
     if (applied > 0) r.log.appliedTo(applied, 0);
     becomeFollower(r, r.term, NONE);
@@ -278,7 +278,7 @@ function fromThread({ type }: Message): boolean {
   );
 }
 
-/** Answers make sense from members only; requests may come from who has become one unnoticed. */
+/** Only members may respond. Requests may come from a member that is not yet known here. */
 function isResponse({ type }: Message): boolean {
   return (
     type === "MsgAppResp" ||

@@ -1,11 +1,9 @@
 /**
- * Reads that wait for proof that their leader still leads (thesis, 6.4).
+ * Reads waiting for proof that the leader still leads (thesis, 6.4).
  *
- * Every read opens a *round* with a number of the leader's own making, which the heartbeats carry out
- * and the answers bring back. A round is confirmed once a quorum has acknowledged it or a later
- * one: "up to which round" is the same question as "up to which index is the log committed", and
- * the same function answers it. So an answer to an old heartbeat can never confirm a newer read, and what
- * clients use as context doesn't matter.
+ * Each read opens a *round*, numbered by the leader and echoed in heartbeat responses. A round is
+ * confirmed once a quorum acknowledges it or a later one, computed just like the commit index. So
+ * an old response never confirms a newer read, whatever contexts clients use.
  */
 import type { JointConfig } from "./quorum/joint.ts";
 import { jointCommitted } from "./quorum/joint.ts";

@@ -1,10 +1,10 @@
 /**
- * Linearizable reads without the log (thesis, 6.4). A leader may answer "applied up to here, it is
- * current" once it has committed in its own term (or it might not know all that is committed) and
- * has proof that it still led after the read arrived: a round of heartbeats, or its lease (6.4.1).
+ * Linearizable reads without the log (thesis, 6.4). The leader must have committed in its own term,
+ * or it might not know all commits. It also needs proof that it still led after the read arrived: a
+ * heartbeat round, or its lease (6.4.1).
  *
- * The lease rests on clocks and on check-quorum; handing leadership over breaks it, as the election that
- * follows doesn't wait for it, so such a leader goes back to rounds for the rest of its term.
+ * The lease relies on clocks and check-quorum. A leadership transfer ignores it, so a leader that
+ * starts one uses rounds for the rest of its term.
  */
 import type { ReadIndexResult } from "./api.ts";
 import type { ReadRequest } from "./read-rounds.ts";
@@ -17,7 +17,6 @@ import { NONE } from "./types.ts";
 const OK: ReadIndexResult = { ok: true };
 const TOO_MANY: ReadIndexResult = { ok: false, reason: "too-many-reads" };
 
-/** The leader takes on a read, its own or a follower's. */
 export function requestRead(r: RaftState, request: ReadRequest): ReadIndexResult {
   if (r.postponedReads.length + r.reads.pendingCount >= r.settings.maxPendingReads) return TOO_MANY;
   if (committedInOwnTerm(r)) proveAndAnswer(r, request);
@@ -32,7 +31,7 @@ function proveAndAnswer(r: RaftState, request: ReadRequest): void {
   else broadcastHeartbeat(r, r.reads.open(r.id, r.log.committed, request));
 }
 
-/** This leader has committed something: if it was of its own term, the reads that waited for it go on. */
+/** Resumes the reads that waited for the first commit of this term. */
 export function releasePostponedReads(r: RaftState): void {
   if (r.postponedReads.length === 0 || !committedInOwnTerm(r)) return;
   const requests = r.postponedReads;
@@ -40,7 +39,7 @@ export function releasePostponedReads(r: RaftState): void {
   for (const request of requests) proveAndAnswer(r, request);
 }
 
-/** A follower has answered a heartbeat; if that one carried a round, the round may be complete now. */
+/** A heartbeat response may complete the round it echoes. */
 export function acknowledgeRead(r: RaftState, m: Message): void {
   if (r.reads.acknowledge(m.from, decodeRound(m.context))) answerConfirmedReads(r);
 }

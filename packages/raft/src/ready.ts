@@ -1,10 +1,10 @@
 /**
- * What a Ready holds, and the messages to the storage threads (etcd-raft's two contracts, see `Ready`).
+ * Builds Readys and storage-thread messages (etcd-raft's two contracts; see `Ready`).
  *
- * With asynchronous storage writes, everything that must wait for durability travels as `responses` of a
- * MsgStorageAppend: acknowledgements and votes, and last a MsgStorageAppendResp that moves the unstable log on.
- * That one names the last entry of the whole unstable log, and this term: the writes are done in
- * order, so when it comes back in the same term, all up to there is stored.
+ * With asynchronous writes, whatever must wait for durability travels in a MsgStorageAppend's
+ * `responses`: acknowledgements, votes, and finally a MsgStorageAppendResp. That names the current
+ * term and the last unstable entry. Writes finish in order, so if it returns in the same term,
+ * everything up to that entry is stored.
  */
 import type { Ready } from "./api.ts";
 import { entriesSize } from "./entry.ts";
@@ -67,7 +67,7 @@ export function makeReady(r: RaftState, told: Told): Ready {
   return work;
 }
 
-/** The work has been taken. Returns what is to be stepped once it is done, in the synchronous contract. */
+/** Returns the messages to step once the work is done (synchronous contract only). */
 export function acceptReady(r: RaftState, ready: Ready): Message[] {
   const asynchronous = r.settings.asyncStorageWrites;
   const onAdvance: Message[] = [];
@@ -115,7 +115,7 @@ function storageAppend(r: RaftState, work: Ready): Message {
   });
 }
 
-/** Also while earlier entries are being written: an answer that was of an older term has said nothing. */
+/** Also true during earlier writes, because their responses are ignored if the term changed. */
 function needsAppendResponse(r: RaftState, work: Ready): boolean {
   return r.log.unstable.length > 0 || work.snapshot !== null;
 }
@@ -138,7 +138,7 @@ function storageApply(r: RaftState, entries: readonly Entry[]): Message {
     type: "MsgStorageApply",
     to: LOCAL_APPLY_THREAD,
     from: r.id,
-    // What is committed is so in every term.
+    // Committed entries are valid in every term.
     term: 0,
     entries,
     responses: [storageApplyResponse(r, entries)],

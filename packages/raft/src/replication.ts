@@ -1,8 +1,8 @@
 /**
- * Log replication (paper, 5.3): what a leader sends, what it commits (5.4.2), and how a follower answers.
+ * Log replication (paper, 5.3) and commitment (5.4.2).
  *
- * Entries are sent before they are durable here (thesis, 10.2.1); the leader acknowledges its own entries to
- * itself once they are, like everybody else.
+ * The leader sends entries before they are durable locally (thesis, 10.2.1). Once they are, it
+ * acknowledges them to itself like any follower.
  */
 import { makeEntry, payloadsSize } from "./entry.ts";
 import { assert } from "./invariant.ts";
@@ -17,8 +17,8 @@ import { raiseDataFloor } from "./witness.ts";
 const NO_ENTRIES: readonly Entry[] = [];
 
 /**
- * Appends entries to the leader's own log. False if too much is uncommitted already. Something without
- * payload (a no-op, leaving a joint configuration) always has room.
+ * Returns false if too much is uncommitted. Entries without payload (a no-op, leaving a joint
+ * configuration) always fit.
  */
 export function appendAsLeader(
   r: RaftState,
@@ -59,10 +59,7 @@ export function broadcastAppend(r: RaftState): void {
   }
 }
 
-/**
- * Sends a MsgApp, or a snapshot where the log doesn't reach back far enough. False if nothing may be
- * sent now, or there is nothing to send and `evenIfEmpty` is not set.
- */
+/** Sends a MsgApp, or a snapshot if the entries are compacted. Returns whether it sent one. */
 export function sendAppend(r: RaftState, to: NodeId, evenIfEmpty: boolean): boolean {
   const progress = r.tracker.progress.get(to);
   assert(progress !== undefined, () => `sending to ${to}, who is no member`);
@@ -73,8 +70,8 @@ export function sendAppend(r: RaftState, to: NodeId, evenIfEmpty: boolean): bool
   if (prevTerm === "compacted") return sendSnapshot(r, to, progress);
   if (prevTerm === "unavailable") return waitForStorage(r, to, prevIndex);
 
-  // With a full window an empty MsgApp still goes, as a probe: if all that filled the window was lost, its
-  // answer is what gets replication going again.
+  // A full window still allows an empty MsgApp. If the whole window was lost, the response restarts
+  // replication.
   const full = progress.state === "StateReplicate" && progress.inflights.full();
   const entries = full ? NO_ENTRIES : r.log.entriesFrom(progress.next, r.settings.maxSizePerMsg);
   if (entries === "compacted") return sendSnapshot(r, to, progress);
@@ -88,7 +85,7 @@ export function sendAppend(r: RaftState, to: NodeId, evenIfEmpty: boolean): bool
   return true;
 }
 
-/** Storage will have the entry, but not now: the next answer to a heartbeat, or `retryAppends`, tries again. */
+/** The entry is not loaded yet. The next heartbeat response or `retryAppends` tries again. */
 function waitForStorage(r: RaftState, to: NodeId, index: Index): false {
   r.logger.debug?.(
     `${hex(r.id)} can't send to ${hex(to)} yet: entry ${index} is not available from storage`,
@@ -137,19 +134,19 @@ export function broadcastHeartbeat(r: RaftState, round: number): void {
 }
 
 /**
- * Commits what a quorum stores, provided that the last of it is an entry of this term (5.4.2: older entries are
- * never committed by counting, only along with one of the leader's own).
+ * Commits what a quorum stores, if it ends in an entry of this term. Older entries never commit by
+ * counting (5.4.2).
  */
 export function maybeCommit(r: RaftState): boolean {
   return r.log.maybeCommit(r.tracker.committed(), r.term);
 }
 
-/** Whether this leader has committed in its own term, and so knows all that is committed (6.4; paper, 8). */
+/** Only then does a leader know everything that is committed (6.4; paper, 8). */
 export function committedInOwnTerm(r: RaftState): boolean {
   return r.log.termOrZero(r.log.committed) === r.term;
 }
 
-/** A follower appends, or tells where the logs may meet. */
+/** A follower appends, or rejects with a hint at where the logs may match. */
 export function handleAppend(r: RaftState, m: Message): void {
   if (m.index < r.log.committed) {
     r.send({ type: "MsgAppResp", to: m.from, index: r.log.committed });
@@ -163,8 +160,8 @@ export function handleAppend(r: RaftState, m: Message): void {
   r.logger.debug?.(
     `${hex(r.id)} [logterm: ${r.log.termOrZero(m.index)}, index: ${m.index}] rejected MsgApp [logterm: ${m.logTerm}, index: ${m.index}] from ${hex(m.from)}`,
   );
-  // The hint skips whole terms at a time: nothing here with a term above the leader's can match at or
-  // below its entry. The leader does the same with what it gets.
+  // The hint skips whole terms: no entry with a term above the leader's can match at or below its
+  // index. The leader skips likewise on its side.
   const hint = r.log.findConflictByTerm(Math.min(m.index, r.log.lastIndex()), m.logTerm);
   r.send({
     type: "MsgAppResp",

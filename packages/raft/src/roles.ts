@@ -1,4 +1,4 @@
-/** The four roles (paper, 5.1 and 5.2; thesis, 9.6) and what taking each of them on means. */
+/** Transitions between the four roles (paper, 5.1 and 5.2; thesis, 9.6). */
 import { assert } from "./invariant.ts";
 import { appendAsLeader } from "./replication.ts";
 import type { RaftState } from "./state.ts";
@@ -31,7 +31,7 @@ export function becomePreCandidate(r: RaftState): void {
   r.logger.info?.(`${hex(r.id)} became pre-candidate at term ${r.term}`);
 }
 
-/** Starts its term with an entry of its own, as only that can commit what came before (5.4.2; paper, 8). */
+/** Appends a no-op, since only an entry of this term can commit earlier ones (5.4.2; paper, 8). */
 export function becomeLeader(r: RaftState): void {
   assert(r.state !== "StateFollower", "invalid transition [follower -> leader]");
   assert(r.vote === r.id, () => `Election Safety: the leader has voted for ${hex(r.vote)}`);

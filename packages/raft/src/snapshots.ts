@@ -23,7 +23,7 @@ function restore(r: RaftState, snapshot: Snapshot): boolean {
   if (snapshot.index <= r.log.committed) return false;
   assert(r.state === "StateFollower", () => `${r.state} restores a snapshot`);
   if (!names(snapshot.confState, r.id)) {
-    // Without this member in it, what the snapshot says isn't meant for it.
+    // A snapshot that omits this member is not meant for it.
     r.logger.warn?.(
       `${hex(r.id)} attempted to restore snapshot but it is not in the ConfState; should never happen`,
     );
@@ -31,7 +31,7 @@ function restore(r: RaftState, snapshot: Snapshot): boolean {
   }
   const what = `snapshot [index: ${snapshot.index}, term: ${snapshot.term}]`;
   if (r.log.matchTerm(snapshot.index, snapshot.term)) {
-    // The log has all of it already, and is worth more.
+    // The log already covers the snapshot, and may hold more.
     r.logger.info?.(`${describeLog(r)} fast-forwarded commit to ${what}`);
     r.log.commitTo(snapshot.index);
     return false;
@@ -58,12 +58,12 @@ export function appliedSnapshot(r: RaftState, snapshot: Snapshot): void {
   appliedTo(r, snapshot.index, 0);
 }
 
-/** The transfer of a snapshot to a member has ended, well or not. */
+/** A snapshot transfer succeeded or failed. */
 export function snapshotSent(r: RaftState, to: NodeId, ok: boolean): void {
   const progress = r.tracker.progress.get(to);
   if (r.state !== "StateLeader" || progress === undefined) return;
   if (progress.state !== "StateSnapshot") return;
-  // If it failed, what comes next isn't after the snapshot.
+  // After a failure, probing must not start from the snapshot's index.
   if (!ok) progress.pendingSnapshot = 0;
   progress.becomeProbe();
   r.logger.debug?.(

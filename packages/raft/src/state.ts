@@ -1,7 +1,6 @@
 /**
- * The state of one member (paper, figure 2) and the few things that every part of the protocol does
- * with it: sending and starting a new term. The parts themselves are functions over it, one
- * subject to a file; `raft.ts` says which message goes where.
+ * One member's state (paper, figure 2), plus sending and starting a term. The protocol is functions
+ * over this state, one subject per file. `raft.ts` routes messages to them.
  */
 import type { RaftConfig } from "./api.ts";
 import { assert } from "./invariant.ts";
@@ -30,7 +29,6 @@ const MAX_PENDING_READS = 65_536;
 const NO_ENTRIES: readonly Entry[] = [];
 const NO_MESSAGES: readonly Message[] = [];
 
-/** A configuration with its defaults filled in. */
 export interface Settings {
   readonly id: NodeId;
   readonly electionTick: number;
@@ -53,7 +51,7 @@ export interface Settings {
   readonly isWitness: ((id: NodeId) => boolean) | null;
 }
 
-/** Fills in the defaults and checks what can't work. */
+/** Fills in the defaults and validates. */
 export function settingsOf(config: RaftConfig): Settings {
   const maxSizePerMsg = config.maxSizePerMsg ?? NO_LIMIT;
   const settings: Settings = {
@@ -117,17 +115,17 @@ export class RaftState {
 
   /** To whom this leader is handing over (thesis, 3.10). */
   leadTransferee: NodeId = NONE;
-  /** A hand-over may be under way in this term: the election it causes does not respect the lease. */
+  /** A transfer was started in this term, and its election ignores the lease. */
   leaseBroken = false;
   /** Only one conf change may be unapplied: the last one may be at up to this index. */
   pendingConfIndex: Index = 0;
-  /** Members that the conf change there makes data voters; see `witness.ts`. */
+  /** Members that the pending conf change makes data voters; see `witness.ts`. */
   promoting: readonly NodeId[] = [];
   /** This leader's first entry, its no-op. */
   termStart: Index = 0;
   /** Every data voter is known to have the log up to here; see `witness.ts`. Never falls. */
   dataFloor: Index;
-  /** The commit index when this leader last looked whether it gets on; 0 before it first did. */
+  /** The commit index at the leader's last progress check; 0 before the first. */
   commitSeen: Index = 0;
   /** Payload bytes appended as leader and not known to be applied. */
   uncommittedSize = 0;
@@ -139,7 +137,7 @@ export class RaftState {
 
   /** May be sent at once. */
   messages: Message[] = [];
-  /** Promise something that must be durable first: votes and acknowledgements. */
+  /** Votes and acknowledgements, held until what they promise is durable. */
   messagesAfterAppend: Message[] = [];
 
   constructor(config: RaftConfig) {
@@ -160,10 +158,7 @@ export class RaftState {
     return { term: this.term, vote: this.vote, commit: this.log.committed };
   }
 
-  /**
-   * Queues a message. Votes and acknowledgements wait until what they promise is durable, also those to
-   * this member itself.
-   */
+  /** Queues a message. Votes and acknowledgements wait for durability, even those to itself. */
   send(outgoing: Outgoing): void {
     switch (outgoing.type) {
       case "MsgVote":
@@ -194,7 +189,7 @@ export class RaftState {
     return term;
   }
 
-  /** Written out, not spread: this makes every message. */
+  /** No spread here, because this runs for every message. */
   #complete(outgoing: Outgoing, term: Term): Message {
     return {
       type: outgoing.type,
@@ -214,7 +209,7 @@ export class RaftState {
     };
   }
 
-  /** Starts over as a member that knows of no leader, no votes and nobody's log, in `term`. */
+  /** Enters `term`, forgetting the leader, the vote count and all progress. */
   reset(term: Term): void {
     assert(term >= this.term, () => `term falls from ${this.term} to ${term}`);
     if (this.term !== term) {
@@ -240,8 +235,8 @@ export class RaftState {
   }
 
   /**
-   * A time out of [electionTick, 2 electionTick), so that split votes are rare (paper, 5.2). A witness waits for one more
-   * electionTick: it leads only when no data node can.
+   * Picks from [electionTick, 2 electionTick) to make split votes rare (paper, 5.2). A witness
+   * waits one more electionTick, so it leads only when no data node can.
    */
   randomizeElectionTimeout(): void {
     const { electionTick, random } = this.settings;

@@ -8,9 +8,9 @@ import type { ConfState, Entry, HardState, Index, NodeId, Snapshot, Term } from 
 /** The position is below the first index: a snapshot has taken its place. */
 export type Compacted = "compacted";
 /**
- * The position is above the last index; or what was asked for is stored, but not at hand. The latter is
- * allowed below the applied index only, where nothing but a follower far behind needs it: the leader asks again
- * with each answer to a heartbeat, and when it is told to (`retryAppends`).
+ * The position is past the last index, or stored but not loaded. The latter is allowed only below
+ * the applied index, which only lagging followers need. The leader retries on each heartbeat
+ * response and on `retryAppends`.
  */
 export type Unavailable = "unavailable";
 
@@ -32,9 +32,9 @@ export interface Storage {
   /** Index of the last stored entry (of the snapshot, if there is none after it). */
   lastIndex(): Index;
   /**
-   * The newest snapshot, to be sent to the follower `to`, whom the log can't catch up any more. A witness is meant to keep
-   * what follows `indexMax`, so its snapshot is not past that; for others there is no such limit.
-   * "unavailable" while one is being made: the core asks again later.
+   * The newest snapshot, for a follower that the log can no longer catch up. A witness must keep
+   * the entries after `indexMax`, so its snapshot may not go past that. Return "unavailable" while
+   * one is being made; the core asks again.
    */
   snapshot(to: NodeId, indexMax: Index): Snapshot | Unavailable;
 }

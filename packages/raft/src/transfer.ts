@@ -1,6 +1,6 @@
 /**
- * Leadership transfer (thesis, 3.10): the leader stops taking proposals, brings the target up to date,
- * and tells it to campaign at once. It gives up after an election timeout.
+ * Leadership transfer (thesis, 3.10). The leader stops taking proposals, catches the target up, and
+ * tells it to campaign at once. It gives up after an election timeout.
  */
 import { sendAppend } from "./replication.ts";
 import type { RaftState } from "./state.ts";
@@ -8,7 +8,6 @@ import { hex } from "./state.ts";
 import type { NodeId } from "./types.ts";
 import { NONE } from "./types.ts";
 
-/** The leader is asked to hand over to `to`. */
 export function startTransfer(r: RaftState, to: NodeId): void {
   const progress = r.tracker.progress.get(to);
   if (progress === undefined) {
@@ -37,7 +36,7 @@ export function startTransfer(r: RaftState, to: NodeId): void {
     return;
   }
   r.logger.info?.(`${hex(r.id)} [term ${r.term}] starts to transfer leadership to ${hex(to)}`);
-  // The time it may take runs from now.
+  // Start the transfer's timeout.
   r.electionElapsed = 0;
   r.leadTransferee = to;
   if (progress.match === r.log.lastIndex()) {

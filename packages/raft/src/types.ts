@@ -1,9 +1,8 @@
 /**
- * The vocabulary of the consensus core: plain data that crosses its boundary.
+ * The data that crosses the core's boundary, named as in the Raft paper and thesis.
  *
- * Names are those of the Raft paper and thesis. Everything here is a plain, immutable object, so the
- * application may keep, queue and encode what it is given; entry payloads are `Uint8Array`s that
- * nobody may modify after handing them over.
+ * All of it is plain and immutable, so the application may keep, queue and encode it. Nobody may
+ * modify a payload after handing it over.
  */
 
 /** A Raft term (paper, 5.1). A safe integer; 0 is "before the first election". */
@@ -28,7 +27,7 @@ export const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** `EntryNormal` belongs to the application; the other two carry an encoded {@link ConfChange}. */
 export type EntryType = "EntryNormal" | "EntryConfChange" | "EntryConfChangeV2";
 
-/** One log entry (paper, 5.3). A normal entry without data is the no-op of a new leader (5.4, 8). */
+/** A log entry (paper, 5.3). A normal one without data is a new leader's no-op (5.4, 8). */
 export interface Entry {
   readonly type: EntryType;
   readonly term: Term;
@@ -53,8 +52,8 @@ export interface SoftState {
 }
 
 /**
- * The membership as of an applied index (thesis, 4). `votersOutgoing` is non-empty exactly while the
- * configuration is joint. Lists are in ascending order.
+ * The membership at an applied index (thesis, 4). `votersOutgoing` is non-empty exactly while the
+ * configuration is joint. Lists are ascending.
  */
 export interface ConfState {
   readonly voters: readonly NodeId[];
@@ -75,7 +74,7 @@ export interface Snapshot {
   readonly data: Uint8Array;
 }
 
-/** The messages of the protocol. Which fields of {@link Message} each one uses is said there. */
+/** {@link Message} lists the fields that each type uses. */
 export type MessageType =
   | "MsgProp"
   | "MsgApp"
@@ -97,16 +96,16 @@ export type MessageType =
   | "MsgStorageApplyResp";
 
 /**
- * One protocol message. All messages share this one flat shape (unused fields are 0, empty, `null` or
+ * All messages share this one flat shape (unused fields are 0, empty, `null` or
  * `false`), which keeps the hot path monomorphic and the wire encoding trivial.
  *
  * | type | uses, beside `from`, `to`, `term` |
  * | --- | --- |
  * | MsgProp | entries (term 0: valid in any term) |
  * | MsgApp | index, logTerm = the entry before `entries`; entries; commit |
- * | MsgAppResp | index = last matching entry; or reject, index = what was rejected, rejectHint, logTerm |
- * | MsgVote, MsgPreVote | index, logTerm = the candidate's last entry; context = a transfer's mark |
- * | MsgVoteResp, MsgPreVoteResp | reject; from who can't be elected also commit = index, logTerm |
+ * | MsgAppResp | index = last match; or reject, index = the rejected one, rejectHint, logTerm |
+ * | MsgVote, MsgPreVote | index, logTerm = the candidate's last entry; context = transfer mark |
+ * | MsgVoteResp, MsgPreVoteResp | reject; from a non-voter also commit = index, logTerm |
  * | MsgSnap | snapshot |
  * | MsgHeartbeat | commit; index = the data floor, 0 without witnesses; context = a read round |
  * | MsgHeartbeatResp | context, echoed |
@@ -114,7 +113,7 @@ export type MessageType =
  * | MsgTimeoutNow | |
  * | MsgReadIndex | context = the client's (term 0) |
  * | MsgReadIndexResp | index = the read index; context = the client's |
- * | MsgStorageAppend | entries, snapshot, hard state as term, vote, commit (all 0: unchanged); responses |
+ * | MsgStorageAppend | entries; snapshot; term, vote, commit (all 0: unchanged); responses |
  * | MsgStorageAppendResp | index, logTerm = last entry known stable (0: none); snapshot |
  * | MsgStorageApply | entries; responses |
  * | MsgStorageApplyResp | entries |
@@ -139,9 +138,9 @@ export interface Message {
 
 /** How a change of several members is carried out (thesis, 4.3). */
 export type ConfChangeTransition =
-  /** One voter at a time goes directly; anything more goes through a joint configuration and leaves it by itself. */
+  /** Direct for a single voter. Otherwise joint, and left automatically. */
   | "auto"
-  /** Always joint; left by itself. */
+  /** Always joint; left automatically. */
   | "joint-implicit"
   /** Always joint; left by proposing an empty change. */
   | "joint-explicit";
@@ -187,8 +186,8 @@ export type ReadOnlyOption =
   | "lease-based";
 
 /**
- * Where the core's decisions are told. A missing method costs nothing: its text is not even built.
- * The texts are stable enough to be compared in scenario files.
+ * A missing method costs nothing: its text is not even built. Scenario files compare the texts, so
+ * keep them stable.
  */
 export interface Logger {
   readonly debug?: (text: string) => void;

@@ -1,10 +1,10 @@
 /**
- * The tail of the log that is not known to be durable yet (paper, 5.3; thesis, 10.2.1: the leader
- * writes in parallel with its followers), and a snapshot on its way to storage.
+ * The log's tail that is not yet known to be durable, and any snapshot being stored (paper, 5.3;
+ * thesis, 10.2.1: the leader writes in parallel with its followers).
  *
- * Entries below `offsetInProgress` have been handed out for writing, those below `offset` are stored. A write that
- * is acknowledged counts only if the entry at that position is still the one that was written: the tail may
- * have been overwritten by another leader meanwhile, even back and forth (the ABA race).
+ * Entries below `offsetInProgress` were handed out for writing; those below `offset` are stored. A
+ * finished write counts only if its entry is still in place. Other leaders may have overwritten the
+ * tail meanwhile, even back and forth (the ABA race).
  */
 import { LogSegment } from "./log-segment.ts";
 import type { Entry, Index, Logger, Snapshot, Term } from "./types.ts";
@@ -33,7 +33,6 @@ export class Unstable {
     return this.#offsetInProgress;
   }
 
-  /** The index after the last entry. */
   get end(): Index {
     return this.#entries.end;
   }
@@ -95,7 +94,6 @@ export class Unstable {
     this.#offsetInProgress = Math.max(this.#offsetInProgress, this.offset);
   }
 
-  /** The snapshot at `index` is stored. */
   stableSnapTo(index: Index): void {
     if (this.#snapshot === null || this.#snapshot.index !== index) return;
     this.#snapshot = null;

@@ -1,14 +1,14 @@
 /**
- * Witnesses: voters that keep the log, but no state. Three data nodes and two of them survive the loss of any two data
- * nodes: the third may be behind, and then it is the witnesses that have the entries which it lacks.
+ * Witnesses are voters that keep the log but no state. With two of them, three data nodes survive
+ * the loss of any two: if the third is behind, the witnesses have the entries it lacks.
  *
- * For that no log may be truncated above the *data floor*: the index up to which every data voter has the log on its
- * disk. It only rises, because what it speaks of is committed, and a leader lets nobody become a data voter who lacks
- * anything below it. So whoever wins an election can bring every data voter up to date from its log. The floor is kept whether
- * or not there are witnesses now, so that it is true when the first one comes.
+ * So no log may be compacted past the *data floor*, the index up to which every data voter has
+ * stored the log. The floor only rises: it covers only committed entries, and no member below it is
+ * promoted to data voter. Any election winner can therefore catch up every data voter. The floor is
+ * kept even while there are no witnesses, so it is valid when the first one joins.
  *
- * A witness leads only for that: it takes no proposals, appends nothing but its no-op and configuration changes, and hands
- * over as soon as a data voter has everything. The argument as a whole: docs/witnesses.md.
+ * A witness leads only to catch others up. It appends only its no-op and configuration changes, and
+ * hands over once a data voter has everything. docs/witnesses.md has the full argument.
  */
 import { asV2 } from "./confchange.ts";
 import { isVoter, jointVoters } from "./quorum/joint.ts";
@@ -21,7 +21,7 @@ import { NO_LIMIT, NONE } from "./types.ts";
 /** A learner that lacks no more entries than this follows closely. */
 const CLOSE_ENTRIES = 1_000;
 
-/** Up to where a log may be truncated, as far as this member knows; no limit where there are no witnesses. */
+/** How far this member knows that a log may be compacted. Unlimited without witnesses. */
 export function dataFloor(r: RaftState): Index {
   if (r.isWitness(r.id)) return r.dataFloor;
   for (const id of r.tracker.progress.keys()) if (r.isWitness(id)) return r.dataFloor;
@@ -29,10 +29,10 @@ export function dataFloor(r: RaftState): Index {
 }
 
 /**
- * Raises the leader's data floor, and returns it for the heartbeats.
+ * Raises the leader's data floor and returns it for the heartbeats.
  *
- * Not before this term's first entry is applied: until then there may be a data voter whom this leader doesn't know as
- * such. And never above the commit index: an entry that is not committed may be on the disks of all, and go again.
+ * It waits until this term's first entry is applied, since the leader may not know all data voters
+ * before. It never passes the commit index: an uncommitted entry can be lost even from all disks.
  */
 export function raiseDataFloor(r: RaftState): Index {
   if (r.settings.isWitness === null || r.log.applied < r.termStart) return r.dataFloor;
@@ -40,10 +40,10 @@ export function raiseDataFloor(r: RaftState): Index {
   if (dataVoters.length === 0) return r.dataFloor;
   let floor = r.log.committed;
   for (const id of dataVoters) floor = Math.min(floor, matchOf(r, id));
-  // Whoever is about to become one counts already: it is when others apply it.
+  // A pending promotion counts already, because others may apply it first.
   const isPromoting = r.log.applied < r.pendingConfIndex;
   if (isPromoting) for (const id of r.promoting) floor = Math.min(floor, matchOf(r, id));
-  // While people write, the floor would stay ahead of a learner for ever, and nobody could promote it.
+  // Otherwise steady writes keep the floor ahead of a learner, which blocks its promotion.
   for (const [id, { isLearner, recentActive, match }] of r.tracker.progress) {
     const isClose = recentActive && match + CLOSE_ENTRIES >= r.log.committed;
     if (isLearner && isClose && !r.isWitness(id)) floor = Math.min(floor, match);
@@ -56,7 +56,7 @@ function matchOf(r: RaftState, id: NodeId): Index {
   return r.tracker.progress.get(id)?.match ?? 0;
 }
 
-/** The members that a change makes data voters, who are none now. */
+/** The members that a change turns into data voters. */
 export function promotedBy(r: RaftState, change: ConfChange): readonly NodeId[] {
   if (r.settings.isWitness === null) return [];
   return asV2(change)
@@ -68,14 +68,14 @@ export function promotedBy(r: RaftState, change: ConfChange): readonly NodeId[] 
 }
 
 /**
- * What a leader wants of who is to become a data voter: the log up to any place that an earlier leader's floor, or its
- * own, may have reached. Earlier ones are below this term's first entry.
+ * A new data voter needs the log up to any floor that this leader or an earlier one may have set.
+ * Earlier floors are below this term's first entry.
  */
 export function promotionFloor(r: RaftState): Index {
   return r.settings.isWitness === null ? 0 : Math.max(r.dataFloor, r.termStart);
 }
 
-/** Why the change would make somebody a data voter who may need what no log has any more; null = it doesn't. */
+/** Explains which promoted member may need entries that no log has any more; null if none. */
 export function lacksForPromotion(r: RaftState, change: ConfChange): string | null {
   const floor = promotionFloor(r);
   for (const id of promotedBy(r, change)) {
@@ -87,7 +87,7 @@ export function lacksForPromotion(r: RaftState, change: ConfChange): string | nu
   return null;
 }
 
-/** A witness that leads looks for somebody to hand over to; called whenever it has heard of somebody. */
+/** A leading witness looks for a successor whenever it hears from a member. */
 export function handOverAsWitness(r: RaftState): void {
   if (!r.isWitness(r.id) || r.state !== "StateLeader" || r.leadTransferee !== NONE) return;
   const to = successor(r);
@@ -95,10 +95,11 @@ export function handOverAsWitness(r: RaftState): void {
 }
 
 /**
- * A data node's log begins above the floor where it has had a copy. As a leader it can't bring up a witness that is further behind:
- * it has nothing that the witness may begin with. When nothing gets committed without that one, somebody else has to lead, whose
- * log may reach further back: the next one, in the order of ids, that has everything. To be called once in an election timeout; none where
- * all is well.
+ * After a snapshot, a data node's log may start above the floor. As leader it then cannot catch up
+ * a witness that is further behind. If commits stall without that witness, a member whose log may
+ * reach further back must lead: the next up-to-date one by id.
+ *
+ * Call once per election timeout. Returns NONE if all is well.
  */
 export function successorOfStuck(r: RaftState): NodeId {
   const { committed } = r.log;
@@ -113,16 +114,18 @@ export function successorOfStuck(r: RaftState): NodeId {
   return able.find((id) => id > r.id) ?? able[0] ?? NONE;
 }
 
-/** Whether it needs entries that this log has no more. */
+/** Whether the member needs compacted entries. */
 function isBeyondReach(r: RaftState, id: NodeId): boolean {
   const progress = r.tracker.progress.get(id);
   return progress !== undefined && r.log.term(progress.next - 1) === "compacted";
 }
 
 /**
- * A data voter that has everything, but at first only when this term's first entry is committed without the witnesses that could be brought up
- * here, and perhaps not there; else, when those that are there need what this log lacks (an entry was damaged), another witness, which
- * may have it; else nobody: there is somebody to be brought up to date.
+ * In order of preference:
+ * - An up-to-date data voter. But until this term's first entry commits, keep catching up lagging
+ *   witnesses, which the successor might be unable to do.
+ * - Another witness, if the active data voters need an entry that this log lost to damage.
+ * - Nobody: a member still has to catch up.
  */
 function successor(r: RaftState): NodeId {
   const lastIndex = r.log.lastIndex();
@@ -145,7 +148,7 @@ function successor(r: RaftState): NodeId {
       isNeeded = true;
     }
   }
-  // For an election timeout at the most: it may have fallen silent, and a data node may need a copy.
+  // For one election timeout at most: the witness may be gone, or a data node need a snapshot.
   const isHelping = helps && r.log.committed < r.termStart && r.commitSeen === 0;
   if (data !== NONE) return isHelping ? NONE : data;
   return lacks && !isNeeded ? witness : NONE;

@@ -1,4 +1,4 @@
-/** Committing entries from previous terms: paper, 5.4.2 (figure 8 is a scenario) and 5.4.3; section 8. */
+/** Committing entries from previous terms: paper, 5.4.2, 5.4.3 and 8. Figure 8 is a scenario. */
 import { describe, expect, it } from "vitest";
 import { World } from "./world.ts";
 

@@ -1,7 +1,6 @@
 /**
- * The published interaction scenarios of etcd-raft, an outside oracle, where they are at hand: beside the
- * repository, in ../shared/conformance/etcd-raft. Compared with their log texts, since those show that
- * the transitions agree, not only what comes out of them.
+ * Runs etcd-raft's published scenarios as an outside oracle, if they are in
+ * ../shared/conformance/etcd-raft. Logs are compared too, which shows that the transitions agree.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

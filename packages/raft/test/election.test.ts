@@ -55,7 +55,7 @@ describe("an election (5.2)", () => {
 
   it("is put off by a vote that was given: that candidate may win", () => {
     const world = new World(three);
-    // 3 is in term 1 already, and has waited for most of its timeout, when it is asked for its vote.
+    // When asked for its vote, 3 is already in term 1 and near its timeout.
     world.node(3).step(makeMessage({ type: "MsgAppResp", from: 2, to: 3, term: 1 }));
     world.tick(3, 2);
     const ask = { from: 1, to: 3, term: 1, index: 1, logTerm: 1 };

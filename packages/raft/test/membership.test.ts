@@ -1,4 +1,6 @@
-/** Cluster membership changes: paper, 6; thesis, 4 (catching up 4.2.1, removing the leader 4.2.2, disruption 4.2.3). */
+/**
+ * Membership changes: paper, 6; thesis, 4 (catch-up 4.2.1, leader removal 4.2.2, disruption 4.2.3).
+ */
 import { describe, expect, it } from "vitest";
 import type { ConfChange, ConfChangeTransition } from "../src/index.ts";
 import {

@@ -1,4 +1,4 @@
-/** The core is a pure state machine: it imports nothing of others and asks nobody for time, chance or I/O. */
+/** The core is a pure state machine: no dependencies, clock, randomness or I/O. */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";

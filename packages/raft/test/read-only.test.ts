@@ -1,4 +1,6 @@
-/** Linearizable reads: thesis, 6.3 and 6.4; paper, 8. The index is checked in `World` against all commits. */
+/**
+ * Linearizable reads: thesis, 6.3 and 6.4; paper, 8. `World` checks each index against all commits.
+ */
 import { describe, expect, it } from "vitest";
 import { makeMessage, NO_BYTES } from "../src/index.ts";
 import { World } from "./world.ts";
@@ -94,7 +96,7 @@ describe("a read", () => {
     const [member] = world.members;
     if (member === undefined) throw new Error("no member 1");
     world.crash(member);
-    // The commit index is a hint, and need not be synced: the one on disk is older than what was answered for.
+    // The commit index need not be synced, so the stored one can be older than an answered read.
     member.storage.setHardState({ ...member.storage.hardState, commit: 2 });
     world.restart(member);
     world.node(1).campaign();

@@ -1,7 +1,7 @@
 /**
- * The core under any schedule: messages lost, doubled, late and out of order, writes that end late or never,
- * crashes, restarts, elections at any time, transfers, reads, membership changes, compaction. What must always
- * hold is checked by `World` after every step; at the end the faults stop, and the cluster must get on.
+ * The core under any schedule: lost, duplicated, late and reordered messages, stalled writes,
+ * crashes, elections, transfers, reads, membership changes and compaction. `World` checks the
+ * invariants after every step. Finally the faults stop, and the cluster must make progress.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -14,7 +14,7 @@ const SIZE = 5;
 const ROUNDS_MAX = 200;
 const NO_CONTEXT = new Uint8Array(0);
 
-/** What happens next, with two choices that mean something to some of the kinds. */
+/** The next action, with two random parameters that some actions use. */
 interface Step {
   readonly kind: number;
   readonly who: number;
@@ -60,7 +60,7 @@ function work(world: World, member: WorldMember): void {
   }
 }
 
-/** Each as often as the number says. The first ones get things done, the others get in their way. */
+/** Weighted. The first actions make progress, and the rest disrupt it. */
 const ACTIONS: readonly [number, Action][] = [
   [3, (w) => void w.settle()],
   [30, work],

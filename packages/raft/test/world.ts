@@ -1,12 +1,10 @@
 /**
- * A cluster for tests, in which every step is the test's choice: which message arrives, which write ends,
- * who crashes. After each step it checks what must always hold:
+ * A cluster in which the test chooses every delivery, write and crash. It checks after each step:
  *
- * - Election Safety (paper, 5.2): one leader a term.
- * - State Machine Safety (5.4.3): no two members apply different entries at the same index, and each applies all
- *   of them in order.
- * - What is stored does not go back: terms rise, a vote stays in its term.
- * - Linearizable reads (thesis, 6.4): a read index is at least what was committed anywhere when it was asked for.
+ * - Election Safety (paper, 5.2): one leader per term.
+ * - State Machine Safety (5.4.3): all members apply the same entries, in order.
+ * - Stored terms never decrease, and a vote never changes within its term.
+ * - Linearizable reads (thesis, 6.4): a read index covers every commit before the request.
  */
 import type {
   ConfState,
@@ -30,7 +28,7 @@ function must(condition: boolean, what: string): asserts condition {
   if (!condition) throw new Broken(what);
 }
 
-/** The application's state is the index that it has applied; what was applied is compared entry by entry. */
+/** The state is just the applied index. Applied entries are compared separately. */
 interface AppState {
   readonly index: Index;
   readonly term: Term;
@@ -94,7 +92,7 @@ export class World {
   readonly members: WorldMember[] = [];
   /** In flight between members. */
   network: Message[] = [];
-  /** Whether messages from one member to another get through; those that don't vanish on delivery. */
+  /** Messages on a blocked link are dropped at delivery. */
   reaches: (from: NodeId, to: NodeId) => boolean = () => true;
   /** What was applied by anyone, by index. */
   readonly applied = new Map<Index, Entry>();
@@ -140,7 +138,6 @@ export class World {
     return member;
   }
 
-  /** A running member. */
   node(id: NodeId): RawNode {
     const { node } = this.member(id);
     if (node === null) throw new Error(`member ${id} is down`);
@@ -250,7 +247,7 @@ export class World {
     return read;
   }
 
-  /** Everything that is going on comes to its end, in the simplest order. Returns this. */
+  /** Runs all pending work in the simplest order. */
   settle(stepsMax = 100_000): this {
     for (let step = 0; step < stepsMax; step++) {
       if (!this.#anything()) return this;
@@ -272,7 +269,7 @@ export class World {
     return any;
   }
 
-  /** Makes `id` campaign, and everything that follows happen. */
+  /** Makes `id` campaign, then settles. */
   elect(id: NodeId): this {
     this.node(id).campaign();
     return this.settle();

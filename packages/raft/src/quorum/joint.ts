@@ -1,6 +1,6 @@
 /**
- * Joint quorums (thesis, 4.3): a decision needs a majority of the incoming *and* of the outgoing voters. With
- * no outgoing voters it is a plain majority.
+ * Joint quorums (thesis, 4.3) need a majority of both the incoming and the outgoing voters. Without
+ * outgoing voters, that is a plain majority.
  */
 import type { Index, NodeId } from "../types.ts";
 import type { MajorityConfig, VoteResult } from "./majority.ts";

@@ -20,7 +20,7 @@ export function majorityOf(n: number): number {
 /** Acknowledged indices, highest first; reused, as this runs for every acknowledgement. */
 const acked: Index[] = [];
 
-/** The highest index that a majority has acknowledged. `ackedIndex` answers 0 for who hasn't any. */
+/** The highest index acknowledged by a majority. `ackedIndex` returns 0 for none. */
 export function majorityCommitted(
   voters: MajorityConfig,
   ackedIndex: (id: NodeId) => Index,
@@ -40,7 +40,7 @@ export function majorityCommitted(
   return acked[majorityOf(n) - 1] as Index;
 }
 
-/** How a vote stands; `vote` answers undefined for who hasn't voted yet. An empty electorate agrees to all. */
+/** `vote` returns undefined for a missing vote. An empty configuration always wins. */
 export function majorityVote(
   voters: MajorityConfig,
   vote: (id: NodeId) => boolean | undefined,
@@ -58,7 +58,6 @@ export function majorityVote(
   return granted + missing >= needed ? "pending" : "lost";
 }
 
-/** `(1 2 3)` */
 export function describeMajority(voters: MajorityConfig): string {
   return `(${voters.join(" ")})`;
 }

@@ -24,7 +24,7 @@ function committedBruteForce(ids: readonly number[], ack: (id: number) => number
   return 0;
 }
 
-/** What every completion of the missing votes comes to, if they agree. */
+/** The result, if it is the same however the missing votes fall. */
 function voteBruteForce(
   config: JointConfig,
   vote: (id: number) => boolean | undefined,
@@ -110,8 +110,8 @@ describe("a joint quorum (thesis, 4.3)", () => {
         const vote = (id: number): boolean | undefined => answers[id];
         const expected = voteBruteForce(config, vote);
         const actual = jointVote(config, vote);
-        // Two halves that depend on the same vote in different ways may be decided together and still be
-        // reported as open, never the other way round.
+        // When both halves depend on the same vote, a decided result may be reported as pending,
+        // but never the reverse.
         if (actual === "pending") expect(["pending", "lost"]).toContain(expected);
         else expect(actual).toBe(expected);
       }),

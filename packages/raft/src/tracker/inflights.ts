@@ -1,7 +1,6 @@
 /**
- * The window of MsgApps that a follower has not acknowledged yet, bounded by their count and by
- * their payload bytes (thesis, 10.2.1: pipelining needs flow control). A ring that grows as needed, so
- * that a large bound costs nothing until it is used.
+ * A follower's unacknowledged MsgApps, bounded by count and payload bytes (thesis, 10.2.1:
+ * pipelining needs flow control). The ring grows on demand, so a large bound is free until used.
  */
 import { assert } from "../invariant.ts";
 import type { Index } from "../types.ts";

@@ -1,12 +1,11 @@
 /**
- * A leader's view of one member's log (paper, 5.3: nextIndex and matchIndex), and the flow control that
- * follows from it:
+ * A leader's view of one member's log (paper, 5.3: nextIndex and matchIndex), with flow control:
  *
- * - *Probe*: where the logs agree is not known; one MsgApp at a time until it is.
- * - *Replicate*: it is known; MsgApps are pipelined optimistically, within the in-flight window.
- * - *Snapshot*: the log can't catch the member up; nothing is sent until the snapshot has arrived.
+ * - *Probe*: the match point is unknown. One MsgApp at a time.
+ * - *Replicate*: MsgApps are pipelined within the in-flight window.
+ * - *Snapshot*: the log cannot catch the member up. Nothing is sent until the snapshot arrives.
  *
- * Invariants: match < next; match never falls while the leader's term lasts.
+ * Invariants: match < next, and match never decreases within a term.
  */
 
 import type { ProgressState, ProgressStatus } from "../api.ts";
@@ -22,7 +21,7 @@ export class Progress {
   state: ProgressState = "StateProbe";
   /** The index of the snapshot on its way, in state Snapshot. */
   pendingSnapshot: Index = 0;
-  /** Has been heard of since the last check of the quorum. */
+  /** Heard from since the last quorum check. */
   recentActive = false;
   /** No MsgApp until an answer (or a heartbeat's answer) comes. */
   paused = false;
@@ -37,7 +36,7 @@ export class Progress {
     this.isLearner = isLearner;
   }
 
-  /** A copy for a configuration in the making; the in-flight window is shared, as only one of the two lives on. */
+  /** For a draft configuration. The window is shared, since only one of the two survives. */
   copy(): Progress {
     const copy = new Progress(this.next, this.inflights, this.isLearner);
     copy.match = this.match;
@@ -76,7 +75,6 @@ export class Progress {
     this.#sentCommit = index;
   }
 
-  /** Whether a MsgApp must wait. */
   isPaused(): boolean {
     return this.state === "StateSnapshot" || this.paused;
   }
@@ -104,7 +102,7 @@ export class Progress {
     this.#sentCommit = commit;
   }
 
-  /** Whether telling `commit` could raise the member's, beyond what it will learn from messages on their way. */
+  /** Whether sending `commit` could advance the member beyond the messages in flight. */
   canBumpCommit(commit: Index): boolean {
     return commit > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
@@ -123,8 +121,8 @@ export class Progress {
   }
 
   /**
-   * The member has no entry that matches the one at `rejected`; it may have one up to `hint`. Moves `next`
-   * down, but not to what it is known to have. False: an old message that says nothing now.
+   * Lowers `next` after a mismatch at `rejected`, using `hint`, but keeps it above `match`. Returns
+   * false for a stale rejection.
    */
   maybeDecrease(rejected: Index, hint: Index): boolean {
     if (this.state === "StateReplicate") {

@@ -69,7 +69,7 @@ export class ProgressTracker {
     return this.#config.votersOutgoing.length > 0;
   }
 
-  /** Whether this voter decides alone. A leader that has been removed doesn't, however few are left. */
+  /** Never true for a removed leader, however few voters remain. */
   decidesAlone(id: NodeId): boolean {
     const { voters } = this.#config;
     return voters.length === 1 && voters[0] === id && !this.isJoint();

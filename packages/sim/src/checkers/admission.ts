@@ -1,5 +1,6 @@
-// Who is let in: nobody makes an account in an instance that has an owner while that owner has closed it, or without an invite where one
-// is needed; an invite of k uses admits k at the most, and none once it is revoked; and nobody who comes in has a name that looks like somebody's who is there. Kept here from the log alone, which every node applies alike.
+// Registration, modelled from the log. Once an instance has an owner, nobody registers while it is
+// closed, or without a required invite. An invite admits at most its number of uses, and nobody
+// once revoked. No new username is confusable with an existing one.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import { type Command, RegistrationMode } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -7,7 +8,7 @@ import type { Checker, Report } from "../observer.ts";
 import { FirstApplied } from "./first-applied.ts";
 
 const PROPERTY = "admission";
-/** As the state versions have it. */
+/** A state version. */
 const CONFUSABLES_SINCE = 19;
 const {
   REGISTRATION_MODE_UNSPECIFIED,
@@ -29,11 +30,11 @@ export class Admission implements Checker {
   readonly #report: Report;
   readonly #coverage: Coverage;
   #mode: RegistrationMode = REGISTRATION_MODE_UNSPECIFIED;
-  /** Changes of the mode that were done: a retry is answered as the first was, and changes nothing. */
+  /** Mode changes already applied. A retry changes nothing. */
   readonly #changes = new Set<string>();
   #ownerId = 0;
   #stateVersion = 0;
-  /** How the usernames look, by account. */
+  /** Username skeletons, by account. */
   readonly #looks = new Map<number, string>();
   /** By the hash of their secrets. */
   readonly #invites = new Map<string, Invite>();
@@ -68,7 +69,7 @@ export class Admission implements Checker {
         return;
       case "createInvite": {
         const hash = hex(op.value.secretHash);
-        // A retry makes no other one.
+        // A retry creates no second invite.
         const { usesMax } = op.value;
         if (!this.#invites.has(hash))
           this.#invites.set(hash, { id: index, usesMax, uses: 0, isRevoked: false });
@@ -82,7 +83,7 @@ export class Admission implements Checker {
         this.#coverage.add("invites-revoked");
         return;
       }
-      // A retry is answered whatever has become of the mode and the invite: it changes nothing.
+      // A retry succeeds even if the mode or the invite has changed since.
       case "register": {
         if (!changes.some(({ kind }) => kind === "account")) return;
         const hash = hex(op.value.inviteHash);
@@ -107,7 +108,7 @@ export class Admission implements Checker {
     this.#violated(`${username} made an account at index ${index}, in mode ${this.#mode}`);
   }
 
-  /** Asked before the account itself is among them. */
+  /** Call before adding the new account. */
   #looksLikeNobody(username: string, index: number): void {
     if (this.#stateVersion < CONFUSABLES_SINCE) return;
     if (![...this.#looks.values()].includes(lookOf(username))) return;
@@ -145,7 +146,7 @@ export class Admission implements Checker {
   }
 }
 
-/** Of the letters that people in the simulator use for it. */
+/** Covers only the confusable letters that the workload uses. */
 function lookOf(username: string): string {
   const latin = new Map([..."\u0440\u0430\u0441\u0435"].map((letter, at) => [letter, "pace"[at]]));
   return [...username].map((letter) => latin.get(letter) ?? letter).join("");

@@ -1,5 +1,5 @@
-// What the leader does about dead voters by itself (P6, P8): it waits as long as it was told to, keeps its hands off a cluster with few
-// voters, and gives a vote only to who can help at once. Looked at when the change is written, which its leader does first.
+// Automatic replacement of dead voters (P6, P8). The leader waits the configured time, leaves small
+// clusters alone, and promotes only caught-up spares. Checked when it writes the change.
 import type { AppliedBatch } from "@parley/chat";
 import type { LogWrite, Membership } from "@parley/cluster";
 import { type ConfChange, decodeConfChange, type Entry } from "@parley/raft";
@@ -12,7 +12,7 @@ const PROPERTY = "autopilot";
 const PATIENCE_SHARE = 0.99;
 
 export interface AutopilotPromise {
-  /** A voter that was heard of within this time stays; 0 = all do. */
+  /** How long a voter may be silent; 0 = forever. */
   readonly deadMs: number;
   readonly votersMin: number;
   /** Entries that a spare may lack. */
@@ -26,7 +26,7 @@ export class Autopilot implements Checker {
   readonly #now: () => number;
   readonly #membership: () => Membership | undefined;
   readonly #durableIndex: (raftId: number) => number | undefined;
-  /** When a member's word last reached another one, by both. */
+  /** The time of the last delivery, by pair of members. */
   readonly #heardUs = new Map<string, number>();
   /** Index and term of each change that was looked at. */
   readonly #seen = new Set<string>();
@@ -91,7 +91,7 @@ export class Autopilot implements Checker {
   }
 }
 
-/** A voter that stays as a learner, for a learner: no operator asks for that in one change. */
+/** Finds a swap of a voter and a learner. Operators never request that in one change. */
 function exchangeIn(
   change: ConfChange,
 ): { readonly dead: number; readonly spare: number } | undefined {

@@ -1,5 +1,5 @@
-// Whom somebody has blocked: nothing that they write or pin in the direct conversation of the two is accepted, nor can they open it, or
-// bring the other into a room, until the block is taken back; and nobody else is refused as blocked. Kept here from the log alone.
+// Blocking, modelled from the log. A blocked account cannot open, write or pin in the direct
+// conversation, or add the blocker to a room. Nobody else is refused as blocked.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import { type Command, OpenDirectResponse } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -7,7 +7,7 @@ import type { Checker, Report } from "../observer.ts";
 import { FirstApplied } from "./first-applied.ts";
 
 const PROPERTY = "blocking";
-/** The state version from which on it is so for pins and rooms. */
+/** The state version that extends blocking to pins and rooms. */
 const SINCE_VERSION = 20;
 
 type Outcome = AppliedEntry["outcome"];
@@ -18,9 +18,9 @@ export class Blocking implements Checker {
   readonly #coverage: Coverage;
   /** Who has blocked whom, as "blocker blocked". */
   readonly #blocked = new Set<string>();
-  /** The two of each direct conversation that was opened. */
+  /** The participants of each direct conversation. */
   readonly #pairs = new Map<number, readonly [number, number]>();
-  /** What was done already: a retry is answered as the first was, and changes nothing. */
+  /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
   readonly #first = new FirstApplied();
   #stateVersion = 1;
@@ -84,7 +84,7 @@ export class Blocking implements Checker {
     this.#judge(index, accountId, peer, outcome, isDone);
   }
 
-  /** `peer`: whom the account writes to; 0 = nobody in particular. `isDone`: by this very command, and not by one before that it repeats. */
+  /** `peer`: the recipient, or 0. `isDone`: the command took effect and was not a retry. */
   #judge(index: number, accountId: number, peer: number, outcome: Outcome, isDone: boolean): void {
     const isBlocked = this.#blocked.has(`${peer} ${accountId}`);
     const what = `account ${accountId} to account ${peer} at index ${index}`;

@@ -1,19 +1,20 @@
-// Clocks that are set, by years even: while most of the voters run and have right ones, nobody is refused for the time, and messages bear the right one.
+// Clocks may jump by years. While a majority of voters runs with correct clocks, timestamps are
+// correct and no request is refused because of the time.
 import type { Coverage } from "../coverage.ts";
 import type { Checker, Operation, Outcome, Report } from "../observer.ts";
 import { EPOCH_MS } from "../world/clock.ts";
 
 const PROPERTY = "clocks";
-/** What the clocks of a world differ by from the first, and drift. */
+/** Covers initial skew and drift. */
 const RIGHT_MS = 6_000;
-/** What a message's time may be wrong by, beyond what its way through the log took. */
+/** The allowed timestamp error, on top of replication delay. */
 const WRONG_MS_MAX = 10_000;
 /** Until all nodes have heard that a clock is right again. */
 const SETTLING_US = 5_000_000;
 
 export interface VotersClock {
   readonly clock: { wallMs(): number };
-  /** Others hear what it says. */
+  /** Its messages reach the others. */
   readonly isRunning: boolean;
 }
 
@@ -44,7 +45,7 @@ export class Clocks implements Checker {
   sample(): void {
     const voters = this.#voters();
     const nowMs = EPOCH_MS + this.#now() / 1000;
-    // Those that are down count by what they said last, if anybody has heard that.
+    // A node that is down counts with its last report, if anyone received it.
     const right = voters.filter(
       ({ clock, isRunning }) => isRunning && Math.abs(clock.wallMs() - nowMs) <= RIGHT_MS,
     );
@@ -55,7 +56,7 @@ export class Clocks implements Checker {
   onOutcome({ client, kind, invokedUs }: Operation, outcome: Outcome): void {
     // A clock may have been set just now.
     this.sample();
-    // Others repeat what is old.
+    // Other clients replay old requests.
     if (!this.#isSdk(client) || invokedUs - this.#wrongUs < SETTLING_US) return;
     if (outcome.kind === "refused" && outcome.reason === "ID_EXPIRED") {
       this.#say(`${client}: ${kind.kind} is refused as too old`);

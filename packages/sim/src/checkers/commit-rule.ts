@@ -1,6 +1,5 @@
-// The commit rule (Raft paper, 5.4.2 and figure 8): a leader commits by counting copies only up to an
-// entry of its own term; older ones are committed along with it. So whenever the commit index of the
-// whole cluster rises, the entry there is of the term in which it rose.
+// The commit rule (Raft paper, 5.4.2 and figure 8): a leader counts replicas only for entries of
+// its own term. So whenever the cluster's commit index rises, it lands on an entry of that term.
 import type { AppliedBatch } from "@parley/chat";
 import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";

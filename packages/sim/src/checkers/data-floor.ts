@@ -1,26 +1,25 @@
-// Rules 1 to 3 of docs/witnesses.md, as they can be seen on the disks: whatever floor a leader has said, every data voter has the log up to
-// it, also one that was promoted later; and no witness's log begins where a data voter's has not come yet.
+// Rules 1 to 3 of docs/witnesses.md, checked on the disks. Every data voter, even one promoted
+// later, has the log up to every announced floor. No witness compacts past a data voter's log.
 import type { LogWrite, Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 
 const PROPERTY = "data floor";
 
-/** What is seen of a machine. */
 export interface Disk {
   readonly raftId: number;
   readonly logDisk: { readonly compactedIndex: number; readonly durableLastIndex: number };
 }
 
-/** A floor that was said by who knows of a change of the membership that others may not have applied yet. */
+/** A floor announced under a membership that others may not have applied yet. */
 interface Said {
   readonly floor: number;
-  /** The index of the last change in the log of who said it. */
+  /** The index of the last conf change in the announcer's log. */
   readonly asOf: number;
   samplesLeft: number;
 }
 
-/** A change that has not come to pass by then never does. */
+/** A change still unapplied after this many samples counts as lost. */
 const SAMPLES_MAX = 200;
 
 export class DataFloor implements Checker {
@@ -28,7 +27,7 @@ export class DataFloor implements Checker {
   readonly #report: Report;
   readonly #disks: readonly Disk[];
   readonly #newest: () => { readonly index: number; readonly membership: Membership } | undefined;
-  /** The highest that anybody has said as of a membership that is known here. */
+  /** The highest floor announced under a known membership. */
   #floor = 0;
   #ahead: Said[] = [];
   /** The index of the last change in each log. */
@@ -62,7 +61,7 @@ export class DataFloor implements Checker {
     this.#look();
   }
 
-  /** To be called now and then: logs are cut at any time. */
+  /** Call periodically, since compaction can happen at any time. */
   sample(): void {
     for (const said of this.#ahead) said.samplesLeft -= 1;
     this.#ahead = this.#ahead.filter(({ samplesLeft }) => samplesLeft > 0);
@@ -85,7 +84,7 @@ export class DataFloor implements Checker {
     if (witnesses.size === 0) return;
     for (const { raftId, logDisk } of this.#disks) {
       if (witnesses.has(raftId)) continue;
-      // A lost disk is nobody's.
+      // A wiped disk belongs to no member.
       if (!voters.includes(raftId) && !votersOutgoing.includes(raftId)) continue;
       const last = logDisk.durableLastIndex;
       if (last < this.#floor) {

@@ -1,7 +1,5 @@
-// What a member promises it has on disk first (Raft paper, figure 2: "updated on stable storage before
-// responding to RPCs"): a granted vote and an acknowledged entry are durable when the answer arrives.
-// And what is on disk is never taken back: the term and the commit index never fall, and a vote, once
-// given, stays the vote of its term.
+// Votes and acknowledged entries are durable before the response arrives (Raft paper, figure 2). On
+// disk, the term and commit index never decrease, and a vote never changes within its term.
 import type { LogWrite } from "@parley/cluster";
 import type { HardState } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";

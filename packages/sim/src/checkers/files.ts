@@ -1,12 +1,12 @@
-// Files: a message that was acknowledged with files has them, the bytes are those that were uploaded, on every node; and whoever reads one
-// is given these bytes, or told that it was deleted.
+// Every node has the uploaded bytes of an acknowledged message's files. A reader gets exactly those
+// bytes, or learns that the file was deleted.
 import type { Reason } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
 import type { Checker, FinalState, Operation, Outcome, Report } from "../observer.ts";
 
 const PROPERTY = "files";
 
-/** What is said of requests that the SDK does not make. */
+/** Errors that the SDK's requests never cause. */
 const NEVER: ReadonlySet<Reason> = new Set<Reason>(["TOO_LARGE", "INVALID_ARGUMENT", "ID_REUSED"]);
 
 export class Files implements Checker {
@@ -15,7 +15,7 @@ export class Files implements Checker {
   readonly #coverage: Coverage;
   readonly #isSdk: (client: string) => boolean;
 
-  /** `isSdk`: who makes no requests that make no sense. */
+  /** `isSdk`: whether a client makes only valid requests. */
   constructor(report: Report, coverage: Coverage, isSdk: (client: string) => boolean) {
     this.#isSdk = isSdk;
     this.#report = report;

@@ -1,5 +1,5 @@
-// The commands of the log as their first applier answers them. State machine safety makes every node's answer the same, so that one
-// speaks for all.
+// Each command with the result from the first node to apply it. By State Machine Safety, that
+// result holds for all nodes.
 import {
   type AppliedBatch,
   type AppliedEntry,
@@ -15,14 +15,14 @@ export interface AppliedCommand {
   readonly applied: AppliedEntry;
   /** The chat's age then. */
   readonly ageMs: number;
-  /** The servers' clocks had been set: whoever is muted for a time is told anew when that ends. */
+  /** The clocks jumped, so the ends of timed mutes are announced again. */
   readonly isClockSet: boolean;
 }
 
 /** Several checkers look at the same bytes. */
 const decoded = new WeakMap<Uint8Array, Command>();
 
-/** Nobody may change it. */
+/** The result is shared: do not modify it. */
 export function commandOf(bytes: Uint8Array): Command {
   const known = decoded.get(bytes);
   if (known !== undefined) return known;
@@ -31,13 +31,13 @@ export function commandOf(bytes: Uint8Array): Command {
   return command;
 }
 
-/** Each checker has one of its own. */
+/** Stateful, so each checker needs its own. */
 export class FirstApplied {
   #index = 0;
   #time: ChatTime = { dateMs: 0, ageMs: 0 };
   #stateVersion = STATE_VERSION_FIRST;
 
-  /** Those of the batch that nobody has applied before, in the order of the log; empty entries are left out. Nobody may change them. */
+  /** The non-empty entries that no node applied before, in order. Do not modify them. */
   *of(batch: AppliedBatch, entries: readonly CommittedEntry[]): Generator<AppliedCommand> {
     for (const [at, { index, command }] of entries.entries()) {
       const applied = batch.entries[at];

@@ -1,5 +1,6 @@
-// What was said in a private room before somebody entered it is shown to them on no way, unless an owner has opened it or it has become
-// public since. Where it fell to somebody who does not see all of it, nobody opens more than they see. Kept here from the log: what an owner wants, who came when, and how much had been said by then.
+// A private room's history stays hidden from later members, unless an owner opens it or the room
+// becomes public. A member who inherits a room cannot open more than they see. Modelled from the
+// log.
 import type { AppliedEntry } from "@parley/chat";
 import {
   type Command,
@@ -13,16 +14,16 @@ import type { Coverage } from "../coverage.ts";
 import type { Checker, Report, SubscriptionItem } from "../observer.ts";
 
 const PROPERTY = "history from joining";
-/** The state versions from which on it is so, and so for heirs. */
+/** The state versions that introduce the rule, and extend it to inherited rooms. */
 const SINCE_VERSION = 17;
 const HEIRS_SINCE_VERSION = 20;
 const { ROOM_VISIBILITY_PUBLIC, ROOM_VISIBILITY_PRIVATE } = RoomVisibility;
 
 interface Stay {
-  /** The revision of coming, and of going. */
+  /** The revisions of joining and leaving. */
   readonly from: number;
   until: number;
-  /** What had been said by then and is not shown, and the revision that opened it. */
+  /** The last hidden message, and the revision that revealed it. */
   readonly hiddenUpToSeq: number;
   openedAt: number;
 }
@@ -48,7 +49,7 @@ export class Visibility {
       room.lastSeq = Math.max(room.lastSeq, seq);
     }
     const { op } = command ?? {};
-    // Of an owner who may open nothing, whatever the servers make of it.
+    // This owner may not open the history, whatever the servers answered.
     if (op?.$case === "updateRoom" && this.#isSealedTo(command, op.value.roomId, entry.index)) {
       return;
     }
@@ -63,7 +64,7 @@ export class Visibility {
     if (op?.$case === "leaveRoom" || op?.$case === "deleteAccount") this.#inherit(entry);
   }
 
-  /** Whoever becomes an owner by another one's going. */
+  /** Tracks members who become owners because the owner left. */
   #inherit({ index, changes }: AppliedEntry): void {
     if (this.#stateVersion < HEIRS_SINCE_VERSION) return;
     for (const change of changes) {
@@ -128,7 +129,7 @@ export class Visibility {
     }
   }
 
-  /** The last message that an account does not see as of a revision, because it came after it. */
+  /** The last message hidden from an account at a revision. */
   historyFloor(accountId: number, roomId: number, revision: number): number {
     const stays = this.#rooms.get(roomId)?.stays.get(accountId) ?? [];
     const stay = stays.findLast(({ from, until }) => from <= revision && revision < until);
@@ -157,7 +158,7 @@ export class HiddenHistory implements Checker {
     this.#coverage = coverage;
   }
 
-  /** Of an answer, which is of one revision. */
+  /** Checks a response, which reflects a single revision. */
   onShown(
     client: string,
     accountId: number,
@@ -175,7 +176,7 @@ export class HiddenHistory implements Checker {
     if (item.kind !== "event") return;
     const message = messageOf(item.event);
     if (message === undefined) return;
-    // A node that has applied more tells of it as that allows.
+    // A node that is further ahead may use its newer permissions.
     this.#judge(client, accountId, message, [item.event.revision, Number.MAX_SAFE_INTEGER]);
   }
 

@@ -1,7 +1,6 @@
-// Leader Completeness (Raft paper, figure 3): an entry committed in a term is present in the logs of
-// the leaders of all higher-numbered terms. What any node applies is committed. A leader's log is
-// what it has written, durable or not: it may count its own entries before they are on disk only for
-// being a candidate, never for a commit.
+// Leader Completeness (Raft paper, figure 3): a committed entry is in the log of every later
+// leader. Anything applied counts as committed. A leader's log includes unsynced writes, which
+// count for its candidacy but never for a commit.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";

@@ -1,5 +1,5 @@
-// Leadership transfer (thesis, 3.10): the leader tells another member to campaign only once that one has its whole log. Otherwise the
-// election that follows is lost, or makes everybody wait, which a transfer is there to avoid (P7).
+// Leadership transfer (thesis, 3.10): the target is told to campaign only once it has the whole
+// log. Otherwise the election fails or stalls, which a transfer is meant to avoid (P7).
 import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
@@ -18,7 +18,7 @@ export class LeadershipTransfer implements Checker {
   }
 
   onRaftMessageSent({ type, from, to, term }: ObservedRaftMessage): void {
-    // Of a disk that has just been lost a leader can't know yet, and nothing is said under its id any more (P9).
+    // The leader cannot know of a fresh wipe, and that id stays silent anyway (P9).
     if (type !== "MsgTimeoutNow" || this.#wiped.has(to)) return;
     const last = this.#logs.lastIndex(from);
     if (this.#logs.termAt(to, last) === this.#logs.termAt(from, last)) return;

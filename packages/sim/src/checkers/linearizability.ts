@@ -1,7 +1,6 @@
-// Linearizability: sends and linearizable reads of a room behave as if each had taken effect at one
-// moment between its call and its return (P1, P2 and P4 seen together, and more: no client is answered
-// before what another client had been answered earlier). Rooms are independent of each other, so each
-// is checked by itself. An operation without an answer may have happened at any time, or never.
+// Linearizability (implies P1, P2 and P4): each send and linearizable read takes effect at one
+// instant between its call and its return. Rooms are independent and checked separately. An
+// unanswered operation may have happened at any time, or never.
 
 import { type RoomOperation, roomHistory, type Shown } from "../linearizability/room-model.ts";
 import { checkLinearizable, type TimedOperation } from "../linearizability/wing-gong.ts";
@@ -28,7 +27,7 @@ export class Linearizability implements Checker {
   rooms = 0;
   operations = 0;
 
-  /** `stepsMax`: of the search in one room; one that takes more is a failure, as nothing is shown then. */
+  /** Exceeding `stepsMax` in a room is a failure, since nothing was proved. */
   constructor(report: Report, stepsMax = STEPS_MAX) {
     this.#report = report;
     this.#stepsMax = stepsMax;
@@ -53,7 +52,7 @@ export class Linearizability implements Checker {
   }
 
   atEnd(end: FinalState): void {
-    // Whether the nodes agree is what others check.
+    // Other checkers compare the nodes.
     const rooms = end.nodes[0]?.rooms;
     for (const [roomId, recorded] of this.#rooms) {
       this.#check(roomId, recorded, rooms === undefined ? undefined : (rooms.get(roomId) ?? []));

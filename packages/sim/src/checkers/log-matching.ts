@@ -1,13 +1,11 @@
-// Log Matching (Raft paper, figure 3): if two logs contain an entry with the same index and term, the
-// logs are identical in all entries up through it. By induction it is enough that an (index, term)
-// pair always stands for the same payload and always follows an entry of the same term.
+// Log Matching (Raft paper, figure 3): logs that share an (index, term) are identical up to it. By
+// induction, it suffices that each pair always has the same payload and preceding term.
 import type { LogWrite } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { Checker, Report } from "../observer.ts";
 
 const PROPERTY = "Log Matching";
 
-/** Whether two payloads are the same bytes. */
 export function samePayload(a: Uint8Array, b: Uint8Array): boolean {
   return a === b || Buffer.compare(a, b) === 0;
 }

@@ -1,5 +1,5 @@
-// Whom an admin has muted: nothing that they write in the room is accepted until that is over, and nobody else is refused as muted. Kept
-// here from the log alone, by the chat's age, which every node applies alike.
+// A muted member cannot write in the room until the mute ends, and nobody else is refused as muted.
+// Modelled from the log, using the chat's age, which is the same on every node.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import type { Command } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -13,9 +13,9 @@ export class Muting implements Checker {
   readonly property = PROPERTY;
   readonly #report: Report;
   readonly #coverage: Coverage;
-  /** By room and account, until which age of the chat. */
+  /** The chat's age at which each mute ends, by room and account. */
   readonly #mutedUntilMs = new Map<string, number>();
-  /** What was done already: a retry is answered as the first was, and changes nothing. */
+  /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
   #ageMs = 0;
   readonly #first = new FirstApplied();
@@ -29,7 +29,7 @@ export class Muting implements Checker {
     for (const { command, applied, ageMs } of this.#first.of(batch, entries)) {
       this.#ageMs = ageMs;
       this.#look(command, applied);
-      // Whoever is made an admin may write; but an owner can mute one who is.
+      // Promotion to admin lifts a mute, but an owner can still mute an admin.
       if (command.op?.$case === "muteMember") continue;
       for (const change of applied.changes) {
         if (change.kind !== "member" || change.role < ADMIN) continue;

@@ -1,12 +1,11 @@
-// P1 durable: a send is acknowledged only after a majority of voters has it on disk, and no
-// acknowledged message is ever lost while a majority of disks survives. Nor is one shown to be on more
-// disks than it is or was.
+// P1 durable: a send is acknowledged only once a majority of voters has synced it. It survives
+// while a majority of disks does. The number of copies shown is never too high.
 import type { Message } from "@parley/protocol";
 import type { Checker, FinalState, Operation, Outcome, Report } from "../observer.ts";
 
 const PROPERTY = "P1 durable";
 
-/** On how many voters' disks the committed entry at an index is or was synced, and how many are a majority. */
+/** How many voters ever synced a committed entry, and how many make a majority. */
 export interface Copies {
   readonly copies: number;
   readonly needed: number;
@@ -19,7 +18,7 @@ export class P1Durable implements Checker {
   readonly #disksOf: (index: number) => number;
   readonly #acknowledged: { readonly message: Message; readonly client: string }[] = [];
 
-  /** `disksOf`: how many members, voters or not, have or had the committed entry at an index synced. */
+  /** `disksOf`: how many members, learners included, ever synced a committed entry. */
   constructor(
     report: Report,
     copiesOf: (index: number) => Copies,

@@ -1,5 +1,5 @@
-// P11 bounded: what waits for a slow client never grows past its bound. Looked at as bytes on the
-// virtual wires, where nothing but the node's own restraint limits them.
+// P11 bounded: a slow client's backlog stays within its limit. It is measured on the virtual wires,
+// which impose no limit of their own.
 import { LIMITS } from "@parley/protocol";
 import type { Checker, Report } from "../observer.ts";
 

@@ -1,5 +1,4 @@
-// P2 once: however often and late a send or another write is retried, it is executed once, and every
-// retry gets the first result.
+// P2 once: a write runs once, however often or late it is retried. Retries get the first result.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import { type Command, EditResponse, LoginResponse, RegisterResponse } from "@parley/protocol";
 import type { Checker, FinalState, Operation, Outcome, Report } from "../observer.ts";
@@ -102,10 +101,7 @@ export class P2Once implements Checker {
   }
 }
 
-/**
- * A read position is a maximum, and so is how much of a file is there: a repeat answers where it stands now. An edit's shows the message as it is
- * now.
- */
+/** Retries of read marks, uploads and edits return the current state, so they may differ. */
 function isComparedWrite(
   operation: Operation,
 ): operation is Operation & { readonly kind: { readonly kind: "write" } } {
@@ -113,10 +109,7 @@ function isComparedWrite(
   return kind.kind === "write" && !["markRead", "upload", "edit"].includes(kind.name);
 }
 
-/**
- * A response as text, without what a retry may answer differently: a retried sign-in brings a token of
- * its own, which is told apart from the first one's by an expiry of 0.
- */
+/** Omits what may differ in a retry: a retried sign-in has its own token, with expiry 0. */
 function comparable(command: Command, response: Uint8Array): string {
   switch (command.op?.$case) {
     case "register":

@@ -11,7 +11,7 @@ export class P3Order implements Checker {
   readonly #report: Report;
   /** `client room` → client message ids in the order of sending. */
   readonly #sent = new Map<string, string[]>();
-  /** Refused for good, or forgotten by a sender that died without its outbox: these have no place to keep. */
+  /** Sends that were rejected, or lost with their outbox. Order does not apply to them. */
   readonly #givenUp = new Set<string>();
 
   constructor(report: Report) {

@@ -1,6 +1,5 @@
-// P4 no going back: a client that has seen revision R is not shown an older state as if it were
-// current, whichever node it moves to, and reads its own writes. And a linearizable read is at least
-// as new as everything acknowledged to anybody before it began.
+// P4 no going back: a client reads its own writes, and no node shows it older state as current. A
+// linearizable read reflects everything acknowledged to anyone before it began.
 import type { Checker, Operation, Outcome, Report } from "../observer.ts";
 
 const PROPERTY = "P4 no going back";

@@ -1,6 +1,6 @@
-// P5 no gap: a subscription resumed from a cursor delivers every message once as new, in room order,
-// and every later state of it at least as its latest; what a subscriber sees equals what history
-// shows. And visibility: exactly the rooms that one is a member of, from the moment of joining on.
+// P5 no gap: a resumed subscription delivers every message once as new, in room order, and then at
+// least its latest state. Subscribers see what history shows, for exactly their rooms, from the
+// moment they join.
 import type { Event, Message } from "@parley/protocol";
 import type {
   Checker,
@@ -19,7 +19,7 @@ interface RoomView {
   /** The last seq delivered as new; undefined = none yet. */
   lastSeq: number | undefined;
   readonly messages: Map<number, Message>;
-  /** As the last event told it; undefined = none did since a resync. */
+  /** From the last event; undefined if there was none since a resync. */
   wanted: Wanted | undefined;
 }
 
@@ -137,7 +137,7 @@ export class P5Subscriptions implements Checker {
 
   #changed(client: string, subscriber: Subscriber, message: Message): void {
     const room = subscriber.rooms.get(message.roomId);
-    // What was there before the room appeared is the business of History.
+    // Earlier messages come from History.
     if (room === undefined || message.id <= room.sinceRevision) return;
     if (!room.messages.has(message.seq)) {
       this.#fail(
@@ -217,19 +217,19 @@ function sameMessage(a: Message, b: Message): boolean {
   );
 }
 
-/** A tombstone says of its thread how that was when it was deleted, which the replies do not tell. */
+/** A tombstone keeps the thread summary from its deletion, which the replies cannot reproduce. */
 function threadText({ thread, deleted }: Message): string {
   if (thread === undefined || deleted) return "";
   const { replyCount, lastReplySeq, lastReplyAtMs, participantIds } = thread;
   return `${replyCount}, the last ${lastReplySeq} at ${lastReplyAtMs}, by ${participantIds}`;
 }
 
-/** Where everybody is mentioned, the table of mentions says that alone. */
+/** If the whole room is mentioned, the mentions table records only that. */
 function mentionsText({ mentions, mentionsRoom }: Message): string {
   return mentionsRoom ? "room" : mentions.toSorted((x, y) => x - y).join();
 }
 
-/** Which of them was there first is not kept once some are taken back. */
+/** Order is not preserved once reactions are removed. */
 function reactionsText({ reactions }: Message): string {
   return reactions
     .map(({ emoji, count, accountIds }) => `${emoji} ${count} ${accountIds}`)

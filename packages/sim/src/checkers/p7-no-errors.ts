@@ -1,11 +1,10 @@
-// P7 quick failover: the application above the client SDK sees no error of a failover, only a delay.
-// Whatever another attempt, possibly on another node, can cure must not surface.
+// P7 quick failover: the application sees a delay, but no error that a retry could cure.
 import { ParleyError, type Reason } from "@parley/protocol";
 import type { Checker, Operation, Outcome, Report } from "../observer.ts";
 
 const PROPERTY = "P7 quick failover";
 
-/** Reasons that speak of the cluster and not of the request. */
+/** Errors about the cluster rather than the request. */
 const CURABLE: ReadonlySet<Reason> = new Set<Reason>([
   "NOT_LEADER",
   "NO_QUORUM",
@@ -18,7 +17,6 @@ const CURABLE: ReadonlySet<Reason> = new Set<Reason>([
   "INTERNAL",
 ]);
 
-/** Whether another try, or another node, may answer otherwise. */
 export function isCurable(reason: Reason): boolean {
   return CURABLE.has(reason);
 }
@@ -34,8 +32,8 @@ export class P7NoErrors implements Checker {
   readonly #now: () => number;
 
   /**
-   * Only the clients that use the SDK are promised this, and requests with a deadline only while a
-   * majority can serve: `servedSinceUs` says since when it could, without a break.
+   * The promise covers only SDK clients, and requests with deadlines only while a majority can
+   * serve. `servedSinceUs` is the start of that period.
    */
   constructor(
     report: Report,
@@ -77,7 +75,6 @@ function describe(operation: Operation): string {
   return operation.kind.kind === "write" ? operation.kind.name : operation.kind.kind;
 }
 
-/** The outcome that an error means for the application. */
 export function outcomeOf(cause: unknown): Outcome {
   const error = ParleyError.from(cause);
   switch (error.reason) {

@@ -1,6 +1,5 @@
-// P8 safe growth: the membership is the same on every node as of the same index, changes in steps whose
-// majorities overlap, and gives no raft id twice. (That no two leaders are elected in a term is Election Safety's to
-// check, under every configuration; that no acknowledged message is lost, P1's.) A copy of the chat file comes with the one as of its index.
+// P8 safe growth: all nodes and snapshots have the same membership at the same index. Consecutive
+// majorities overlap, and no raft id is reused. Election Safety and P1 check the rest of P8.
 import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import type { ConfState } from "@parley/raft";
@@ -10,7 +9,7 @@ import type { Checker, ObservedRaftMessage, OfferedCopy, Report } from "../obser
 
 const PROPERTY = "P8 safe growth";
 
-/** Entries that may be under way while a server is promoted: a new voter may lack them beside what the leader tolerates. */
+/** Extra lag allowed for entries in flight during a promotion. */
 export const UNDER_WAY_MAX = 60;
 
 /** A removed leader's last heartbeats may still be on their way out, to each of the others. */
@@ -37,7 +36,7 @@ export class P8SafeGrowth implements Checker {
   readonly #durableIndex: (raftId: number) => number | undefined;
   readonly #caughtUpEntries: number;
 
-  /** `durableIndex`: the last index on a server's disk, where it is known. `caughtUpEntries`: what the leader tolerates. */
+  /** `durableIndex`: a server's last synced index, if known. `caughtUpEntries`: allowed lag. */
   constructor(
     report: Report,
     coverage: Coverage,
@@ -56,7 +55,7 @@ export class P8SafeGrowth implements Checker {
     return this.#history.at(-1)?.membership;
   }
 
-  /** The newest, and those that were the newest since then: some members may not have learnt of a later one. */
+  /** Every membership in force since that time. Some members may still use an older one. */
   since(us: number): readonly Membership[] {
     const later = this.#history.findIndex(({ sinceUs }) => sinceUs > us);
     const from = later < 0 ? this.#history.length - 1 : later - 1;
@@ -69,7 +68,7 @@ export class P8SafeGrowth implements Checker {
     return this.#history.slice(Math.max(0, at));
   }
 
-  /** The memberships under which an entry may have been committed: the newest up to it, and the one before. */
+  /** An entry was committed under the newest membership up to it, or the one before. */
   candidates(index: number): readonly Membership[] {
     const upTo = this.#history.filter((one) => one.index <= index);
     return upTo.slice(-2).map(({ membership }) => membership);
@@ -83,7 +82,7 @@ export class P8SafeGrowth implements Checker {
     if (before === FAREWELL_HEARTBEATS_MAX) this.#say(`r${from} leads on after its removal`);
   }
 
-  /** Whoever takes the copy goes on from its index, and applies later changes to what came with it. */
+  /** The receiver applies later changes on top of the snapshot's membership. */
   onCopyOffered({ from, index, configurations }: OfferedCopy): void {
     const asOf = this.#history.findLast((one) => one.index <= index)?.membership;
     if (asOf === undefined) return;
@@ -149,7 +148,7 @@ export class P8SafeGrowth implements Checker {
     this.#count(before, after);
   }
 
-  /** Whoever votes must be able to help at once: a majority that waits for its copies is none. */
+  /** A new voter must be caught up, or commits could stall on it. */
   #checkPromotion(index: number, raftId: number): void {
     const durable = this.#durableIndex(raftId);
     if (durable === undefined) return;
@@ -194,11 +193,10 @@ function halves({ voters, votersOutgoing }: Membership): readonly Voters[] {
   return votersOutgoing.length === 0 ? [incoming] : [incoming, new Set(votersOutgoing)];
 }
 
-/** Whether any majority of one has a member in common with any majority of the other. */
 export function majoritiesOverlap(one: Voters, other: Voters): boolean {
   const common = [...one].filter((id) => other.has(id)).length;
   const majority = (voters: Voters) => Math.floor(voters.size / 2) + 1;
-  // A majority of one that avoids the other as far as it can still needs so many of the common ones.
+  // The fewest shared voters that a majority of `one` must include.
   const needsOfOne = Math.max(0, majority(one) - (one.size - common));
   const needsOfOther = Math.max(0, majority(other) - (other.size - common));
   return needsOfOne + needsOfOther > common;

@@ -1,5 +1,5 @@
-// P9: a wiped disk is a new server. Once a disk is lost, nothing is said under its raft id any more: no vote,
-// no acknowledgement, no leadership. And a raft id is never taken up on two disks.
+// P9: a wiped disk is a new server. Its old raft id never votes, acknowledges or leads again, and
+// no raft id is used on two disks.
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 
 const PROPERTY = "P9 a wiped disk is a new server";

@@ -1,5 +1,5 @@
-// Links for forgotten passwords: only the owner makes them, each sets one password, once, before it expires, and none counts any more when
-// another was made for the account or its password was changed otherwise. Kept here from the log alone, by the chat's age.
+// Password reset links, modelled from the log. Only the owner creates them. Each works once, until
+// it expires, a newer link replaces it, or the password changes.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import type { Command } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -18,9 +18,9 @@ export class PasswordLinks implements Checker {
   readonly property = PROPERTY;
   readonly #report: Report;
   readonly #coverage: Coverage;
-  /** Those that count, by the hash of their secrets. */
+  /** Valid links, by the hash of their secret. */
   readonly #links = new Map<string, Link>();
-  /** What was done already: a retry is answered as the first was, and changes nothing. */
+  /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
   readonly #first = new FirstApplied();
   #ownerId = 0;

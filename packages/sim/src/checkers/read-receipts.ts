@@ -1,6 +1,6 @@
-// How far somebody has read is told by those who show it, to those who show it, and to members, not between two one of whom has blocked the
-// other; it is as far as they have said. What a list says is judged by the state that it is of; what is pushed, by the states that the node
-// may have looked at: none is older than what the subscriber had been shown.
+// Read receipts pass only between members who both share them and have not blocked each other. They
+// never exceed what was marked read. A list is checked at its revision. A push is checked against
+// every state since the subscriber's last revision.
 import type { AppliedBatch } from "@parley/chat";
 import type { RequestOf, RoomMember } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";

@@ -1,5 +1,5 @@
-// Who may be in a room and read it: members, of a public one everybody; nobody who is banned until an admin lets them in again, and of a
-// deleted one nobody. Kept here from the log, as of any revision.
+// Room access at any revision, modelled from the log. Members read private rooms, and everyone
+// reads public ones. A ban holds until an admin lifts it. Nobody reads a deleted room.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import { type Command, type RoomMember, RoomRole, RoomVisibility } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -41,7 +41,7 @@ export class RoomAccess implements Checker {
   readonly #report: Report;
   readonly #coverage: Coverage;
   readonly #rooms = new Map<number, Room>();
-  /** What was done already: a retry is answered as the first was, and changes nothing. */
+  /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
   readonly #first = new FirstApplied();
 
@@ -56,7 +56,7 @@ export class RoomAccess implements Checker {
     }
   }
 
-  /** Of an answer, which is of one revision. */
+  /** Checks a response, which reflects a single revision. */
   onShown(client: string, accountId: number, roomId: number, revision: number): void {
     const room = this.#room(roomId);
     const kind = room.kindAt(revision);
@@ -66,7 +66,7 @@ export class RoomAccess implements Checker {
     this.#say(`${client} reads room ${roomId} as of ${revision}, which is ${kind}, as ${standing}`);
   }
 
-  /** Who is in the room, or without a role who is banned from it. */
+  /** An entry without a role is a banned account. */
   onMembers(
     client: string,
     _accountId: number,
@@ -126,7 +126,7 @@ export class RoomAccess implements Checker {
     this.#done.add(id);
   }
 
-  /** Somebody who is banned, by somebody with this role there; 0 = by themselves. */
+  /** Readmits a banned account. The role is that of the actor; 0 = the account itself. */
   #letIn(accountId: number, roomId: number, index: number, role: number): void {
     this.#coverage.add("bans-lifted");
     if (role >= RoomRole.ROOM_ROLE_ADMIN) return;

@@ -1,5 +1,5 @@
-// Search is exact: what it finds is all, and nothing but, what the searcher may see of what fits, as of the revision of the answer. The
-// expected answer comes from the events and membership changes of the entries that were applied, kept for every revision.
+// Search returns exactly the matches that the searcher may see at the response's revision. The
+// expected result is built from applied events and membership changes.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import { type Command, Event, type Message } from "@parley/protocol";
 import type { Checker, Operation, Outcome, Report } from "../observer.ts";
@@ -10,13 +10,13 @@ const PROPERTY = "search";
 const NO_COMMAND = new Uint8Array(0);
 const BEGINNING_LENGTH_MIN = 2;
 
-/** What somebody searches for: all of these words, the last of which may be the beginning of one, of this author. */
+/** All words must match. The last may be a prefix. */
 export interface Sought {
-  /** As messages have them, in lower case; the query may have them without their marks. */
+  /** Lower case, as in the messages. The query may omit diacritics. */
   readonly words: readonly string[];
-  /** 0 = of anybody. */
+  /** 0 = any author. */
   readonly authorId: number;
-  /** Hits that are asked for at the most. */
+  /** The most hits requested. */
   readonly pageSize: number;
 }
 
@@ -47,10 +47,10 @@ export class Search implements Checker {
   readonly #deletedRooms = new Map<number, number>();
   /** Answers that had hits in them. */
   withHits = 0;
-  /** Searches that did not find messages which fit, because they may not be seen or were deleted. */
+  /** Searches that rightly omitted hidden or deleted matches. */
   withHidden = 0;
 
-  /** `visibility` is told here of what is applied. */
+  /** This checker feeds the applied entries to `visibility`. */
   constructor(report: Report, visibility: Visibility) {
     this.#report = report;
     this.#visibility = visibility;

@@ -1,5 +1,5 @@
-// Tokens and passwords that have ended: once that was acknowledged, nothing that is asked for with one is answered out of a state in which it
-// had ended, whichever node is asked. One that has not heard of it may still show what there was before (P6).
+// Once a token or password is revoked, no node serves it state from after the revocation. A lagging
+// node may still serve earlier state (P6).
 import type { Report } from "../observer.ts";
 
 const PROPERTY = "ended sign-ins";
@@ -13,12 +13,12 @@ export class SignIns {
     this.#report = report;
   }
 
-  /** The end was acknowledged as this revision. */
+  /** The revocation was acknowledged at this revision. */
   ended(secret: string, revision: number): void {
     this.#ended.set(secret, revision);
   }
 
-  /** Something that was asked for after that, with the token or password, is answered as of `revision`. */
+  /** A later request with that secret was answered at `revision`. */
   answered(secret: string, what: string, revision: number): void {
     const endedAt = this.#ended.get(secret);
     if (endedAt === undefined || revision < endedAt) return;

@@ -1,5 +1,5 @@
-// Rolling upgrades: the state's version only rises, and once somebody was served what came with it, nobody who asks later is told
-// that it is too early. (That no program meets what it doesn't know shows in the servers themselves: they would stop.)
+// Rolling upgrades: the state version only rises, and a feature that was served once is never
+// refused as too new. A server that meets an unknown command stops, so that needs no checker.
 import type { AppliedBatch } from "@parley/chat";
 import type { CallName } from "@parley/client";
 import type { Coverage, CoverageName } from "../coverage.ts";
@@ -7,7 +7,7 @@ import type { Checker, Operation, Outcome, Report } from "../observer.ts";
 
 const PROPERTY = "rolling upgrade";
 
-/** What came after the first state version, and what it counts as. */
+/** Operations added after state version 1, with their coverage names. */
 const LATER: { readonly [N in CallName]?: CoverageName } = {
   edit: "edits",
   react: "reactions",

@@ -1,4 +1,4 @@
-// What can be on or off, by name, at each revision: whether an account hides how far it has read, or has blocked another one.
+// Named flags with a value at each revision, for hidden read receipts and blocks.
 import type { AccessChange } from "@parley/chat";
 
 interface Turn {
@@ -6,12 +6,12 @@ interface Turn {
   readonly isOn: boolean;
 }
 
-/** All is off at first. */
+/** Every flag starts off. */
 export class Switches {
   /** Ascending. */
   readonly #turns = new Map<string, Turn[]>();
 
-  /** `revision`: no older one than any before of this name. */
+  /** A name's revisions must not decrease. */
   turn(name: string, revision: number, isOn: boolean): void {
     const turns = this.#turns.get(name) ?? [];
     if (turns.at(-1)?.isOn !== isOn) turns.push({ revision, isOn });
@@ -31,7 +31,6 @@ export class Switches {
   }
 }
 
-/** Who has blocked whom. */
 export class Blocks {
   readonly #switches = new Switches();
   /** Whom an account has ever blocked. */
@@ -48,12 +47,12 @@ export class Blocks {
     }
   }
 
-  /** Which of the two has blocked the other in the state of that revision; undefined: neither. */
+  /** Which of the two blocks the other at that revision, if either. */
   at(revision: number, oneId: number, otherId: number): string | undefined {
     return pairs(oneId, otherId).find((name) => this.#switches.isOnAt(name, revision));
   }
 
-  /** Which of the two has blocked the other in the state of that revision and in every later one; undefined: neither. */
+  /** Which of the two blocks the other from that revision on, if either. */
   since(revision: number, oneId: number, otherId: number): string | undefined {
     return pairs(oneId, otherId).find((name) => this.#switches.isOnSince(name, revision));
   }

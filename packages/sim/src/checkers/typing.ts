@@ -1,5 +1,5 @@
-// Who types: it is told of nobody who did not type, and of members alone, to members alone, not between two one of whom has blocked the other.
-// Judged by the states that the node may have looked at: none is older than what the subscriber had been shown when it was told.
+// Typing signals are genuine, and pass only between members who have not blocked each other. Each
+// is checked against every state since the subscriber's last revision.
 import type { AppliedBatch } from "@parley/chat";
 import type { Coverage } from "../coverage.ts";
 import type { Checker, Report } from "../observer.ts";

@@ -1,12 +1,12 @@
-// What is unread: every node says what its tables say, counted anew message by message, and what the events told a subscriber, added up
-// as the SDK does it, is the same. In rooms and in threads; mentions apart.
+// Unread and mention counts, in rooms and threads. A node's answer, a recount of its tables, and
+// the SDK's sum over events must all agree.
 import { afterEvent, type CachedRoom, roomOf, unreadOf } from "@parley/client";
 import type { Coverage } from "../coverage.ts";
 import type { Checker, FinalState, Report, SubscriptionItem } from "../observer.ts";
 
 const PROPERTY = "unread counts";
 
-/** A subscriber's rooms, as far as events have shown them whole. */
+/** Only rooms whose full state is known from events. */
 interface Subscriber {
   readonly accountId: number;
   readonly rooms: Map<number, CachedRoom>;
@@ -31,7 +31,7 @@ export class UnreadCounts implements Checker {
     }
     const { rooms } = subscriber;
     if (item.kind === "resync") {
-      // What its rooms are like is for ListRooms to say; those that appear later are whole again.
+      // Existing rooms now come from ListRooms. Only later ones are fully known from events.
       rooms.clear();
       return;
     }
@@ -74,7 +74,6 @@ export class UnreadCounts implements Checker {
   }
 }
 
-/** As it is compared and shown. */
 export function unreadText(unread: number, mentions: number): string {
   return `${unread} unread, ${mentions} mentions`;
 }

@@ -1,5 +1,4 @@
-// P6 with witnesses: any two of three data nodes may be away, and writes go on. And what a witness is: it votes and keeps the log, but
-// nothing of the chat ever leaves it.
+// P6 with witnesses: writes continue without any two of three data nodes. Witnesses serve no chat.
 import type { LogWrite } from "@parley/cluster";
 import { ServerFrame } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -32,7 +31,7 @@ export class WitnessServesNoChat {
   }
 }
 
-/** Counts what was acknowledged while no more than one data node was there to do it. */
+/** Counts acknowledgements made while at most one data node was up. */
 export class DataNodes implements Checker {
   readonly property = PROPERTY;
   readonly #servers: readonly Server[];
@@ -54,7 +53,7 @@ export class DataNodes implements Checker {
   }
 }
 
-/** A witness leads until a data voter has everything: it takes configuration changes, and nothing of its clients'. */
+/** A leading witness accepts configuration changes, but no client commands. */
 export class WitnessesAppendNothing implements Checker {
   readonly property = PROPERTY;
   readonly #report: Report;

@@ -1,5 +1,4 @@
-// What a node outside the healed quorum is left in, for good: the cluster must do without it, and must
-// not be held up by what it still does (P6).
+// Permanent faults for nodes outside the healed quorum. They must not hold the cluster up (P6).
 import type { Server } from "../server.ts";
 import type { Network } from "../world/network.ts";
 import type { Prng } from "../world/prng.ts";
@@ -48,7 +47,7 @@ export function freeze(server: Server, world: FreezeContext): FrozenAs {
 
 function cutOff(server: Server, world: FreezeContext, ways: readonly ("to" | "from")[]): void {
   const { random, network } = world;
-  // Users may still reach it: it must send them on.
+  // Clients may still reach it, and must be redirected.
   const clients = world.clients.filter(() => random.chance(0.3));
   for (const other of [...world.others, ...clients]) {
     if (ways.includes("to")) network.setCut(server.name, other.name, true);

@@ -6,7 +6,6 @@ import type { Server } from "../server.ts";
 import type { Network } from "../world/network.ts";
 import type { Prng } from "../world/prng.ts";
 
-/** What a fault may do to the world. */
 export interface FaultContext {
   readonly random: Prng;
   readonly network: Network;
@@ -18,7 +17,7 @@ export interface FaultContext {
   leader(): Server | undefined;
   /** A node that runs and is not paused, other than `except`. */
   running(except?: Server): Server | undefined;
-  /** Calls `end` after a time of the world, or sooner when everything is healed. */
+  /** Calls `end` after this much simulated time, or earlier on healing. */
   during(durationUs: number, end: () => void): void;
   garbleNextFrame(from: string, to: string): void;
   /** Whether enough copies of everything are left without this one's disk. */
@@ -101,14 +100,14 @@ export const FAULTS: Readonly<Record<FaultKind, (world: FaultContext, victim: Se
   },
   "power-cut": (world, victim) => crash(world, victim, "power-cut"),
   "crash-while-writing": (world, victim) => crashAtNext(world, victim, "write"),
-  // What comes so seldom that no crash at any step meets it.
+  // Targets phases too rare for a random crash to hit.
   "crash-in-phase": (world, victim) => {
     const phase = world.random.pick(["compact", "make", "receive", "finish"] as const);
     if (phase === "compact") {
       crashAtNext(world, victim, "compact");
       return;
     }
-    // Whoever is the next to come to it.
+    // Whichever server gets there first.
     for (const server of world.servers) {
       server.chatDisk.copyDisk.crashAt(phase, () => {
         for (const other of world.servers) other.chatDisk.copyDisk.forgetCrash();
@@ -182,7 +181,7 @@ export const FAULTS: Readonly<Record<FaultKind, (world: FaultContext, victim: Se
     fill(world, victim, 0, 4_000_000);
   },
   "chat-file-lost": (world, victim) => {
-    // What the log does not hold any more is gone with it, as with a whole disk.
+    // Compacted entries are lost with it, as with a whole disk.
     if (victim.isWitness || !world.mayLoseDisk(victim)) return;
     world.say(victim.name, "loses its chat file");
     victim.crash("kill");
@@ -207,7 +206,8 @@ export const FAULTS: Readonly<Record<FaultKind, (world: FaultContext, victim: Se
   },
   "wall-jump": (world, victim) => {
     const { random } = world;
-    // Up to ten years, a day, a quarter of an hour, some seconds. A chat of an older program keeps a future that most clocks agreed on.
+    // Up to ten years, a day, 15 minutes or seconds. An older program never recovers from a future
+    // time that most clocks agreed on.
     const days = [1, 0.01, 0.0001, world.options.upgradeAfterUs === undefined ? 3_650 : 1];
     const rangeMs = 86_400_000 * random.pick(days);
     const byMs = Math.round((random.unit() * 2 - 1) * rangeMs);

@@ -1,5 +1,5 @@
-// The nemesis: begins a fault now and then and ends it again. It goes beyond what the cluster must
-// survive with a majority (then nothing may be lost, only waited for), but always lets it come back.
+// Starts and ends random faults. It may take the majority away, which must cause only delay and no
+// loss, but it always lets the cluster recover.
 import type { ClientHost } from "../client-host.ts";
 import type { Coverage } from "../coverage.ts";
 import type { WorldOptions } from "../options.ts";
@@ -26,13 +26,13 @@ export interface NemesisParts {
   garbleNextFrame(from: string, to: string): void;
   /** Whether enough copies of everything are left without this one's disk. */
   mayLoseDisk(server: Server): boolean;
-  /** Whether these can serve everybody, whatever the others are in. */
+  /** Whether these can serve all clients, whatever happens to the rest. */
   canGoOnAlone(servers: readonly Server[]): boolean;
   /** Whether nothing may go wrong now. */
   mustRest(): boolean;
 }
 
-/** How often a leader is struck while the configuration is joint, which is too short for chance to find. */
+/** Joint configurations are too brief for random faults, so the leader is targeted this often. */
 const STRUCK_WHILE_JOINT = 0.15;
 const JOINT_US_MAX = 20_000;
 
@@ -81,7 +81,7 @@ export class Nemesis {
     }
   }
 
-  /** The leader has applied a joint configuration, which it has yet to lead the others out of. */
+  /** The leader has entered a joint configuration and not yet left it. */
   onJoint(): void {
     if (this.#stopped || !this.#strikes.chance(STRUCK_WHILE_JOINT)) return;
     this.#parts.scheduler.after(this.#strikes.int(JOINT_US_MAX), () => {
@@ -92,7 +92,7 @@ export class Nemesis {
     });
   }
 
-  /** Ends the faults that go on; others may begin. */
+  /** Ends the current faults. New ones may start. */
   calm(): void {
     const { servers, trace } = this.#parts;
     trace.add("nemesis", "rests");
@@ -114,8 +114,8 @@ export class Nemesis {
   }
 
   /**
-   * Ends every fault among a random smallest set of servers that can go on alone, and brings those up; each other node is left in a
-   * fault for good. Returns the healed ones, and how the others are; undefined where not even all of them could go on.
+   * Heals a random minimal quorum and leaves every other node in a permanent fault. Returns
+   * undefined if even all servers together could not make progress.
    */
   healQuorum(): { readonly quorum: readonly Server[]; readonly frozen: string } | undefined {
     const { servers, network, clients, trace, options, canGoOnAlone } = this.#parts;

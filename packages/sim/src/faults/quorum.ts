@@ -1,11 +1,10 @@
-// Who can go on without all the others (P6), while the membership changes: more than a majority of the newest configuration, as some of
-// them may not know of it yet, and what one of them has in its log may come to pass.
+// Which servers can make progress alone (P6) during membership changes. A majority of the newest
+// configuration is not enough: some may not know it yet, and pending changes may still commit.
 import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import { type ConfChange, decodeConfChange, type Entry } from "@parley/raft";
 import type { Prng } from "../world/prng.ts";
 
-/** What is seen of a server. */
 export interface Survivor {
   readonly id: number;
   readonly raftId: number;
@@ -19,11 +18,11 @@ export interface Survivor {
 export interface Growth {
   /** Clients and servers with empty disks know only those with ids up to here. */
   readonly founders: number;
-  /** The membership in force as of an index, and all later ones, each with the index from which it is in force. */
+  /** The membership at an index and all later ones, each with its starting index. */
   from(index: number): readonly { readonly index: number; readonly membership: Membership }[];
 }
 
-/** A random smallest set of those that is enough: the first in their order that are, without those that are not needed. */
+/** Takes the shortest sufficient prefix, then drops the unneeded items. */
 export function smallestSet<T>(
   ordered: readonly T[],
   isEnough: (some: readonly T[]) => boolean,
@@ -38,7 +37,7 @@ export function smallestSet<T>(
   return chosen;
 }
 
-/** And some more, at random, as long as it stays enough. */
+/** Adds random items while the set stays sufficient. */
 export function andSomeMore<T>(
   chosen: readonly T[],
   ordered: readonly T[],
@@ -53,7 +52,7 @@ export function andSomeMore<T>(
   return all;
 }
 
-/** Whether these servers can elect a leader, commit, finish every change that may be under way, and be found by clients, all by themselves. */
+/** Whether they can elect a leader, commit, finish pending changes and be found by clients. */
 export function canGoOnAlone(servers: readonly Survivor[], { from, founders }: Growth): boolean {
   const newest = from(Number.POSITIVE_INFINITY)[0];
   if (newest === undefined) return false;

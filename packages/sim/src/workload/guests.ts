@@ -1,5 +1,5 @@
-// People who come for a moment: they make an account, say something, sign in on a second device and out there, change their password, and
-// delete the account. In between somebody tries what has ended by then, on any node.
+// Short-lived users. They register, post, sign a second device in and out, change their password
+// and delete the account. In between, their revoked credentials are tried on random nodes.
 import type { OperationName, Reason, RequestOf, ResponseOf } from "@parley/protocol";
 import { isCurable } from "../checkers/p7-no-errors.ts";
 import type { SignIns } from "../checkers/sign-ins.ts";
@@ -13,10 +13,10 @@ import type { Scheduler } from "../world/scheduler.ts";
 import { type RawResult, rawRequest } from "./raw-session.ts";
 
 const NAME = "guest";
-/** Tries of one request, on one node after the other. */
+/** Attempts per request, rotating through the nodes. */
 const TRIES_MAX = 20;
 const RETRY_US = 400_000;
-/** Of what has ended. */
+/** Attempts with each revoked credential. */
 const PROBES = 4;
 
 export class Guests {
@@ -67,7 +67,7 @@ export class Guests {
     await this.#tryPassword(username, newPassword);
   }
 
-  /** Where there is a room that everybody may join. */
+  /** Only if there is a public room. */
   async #talk(token: string, accountId: number): Promise<void> {
     const { rooms, random, history } = this.#parts;
     if (rooms().length === 0) return;
@@ -144,7 +144,7 @@ export class Guests {
     else if (reasonOf(result) === "WRONG_CREDENTIALS") coverage.add("old-passwords-refused");
   }
 
-  /** Until it is answered, with one request id; undefined = it was refused, or never answered. */
+  /** Retries with one request id. Returns undefined if refused or never answered. */
   async #ask<N extends OperationName>(
     name: N,
     fields: Partial<RequestOf<N>>,
@@ -182,7 +182,7 @@ export class Guests {
 export interface GuestsParts {
   readonly clients: readonly ClientHost[];
   readonly nodes: readonly string[];
-  /** Of those who stay. */
+  /** The regular users' rooms. */
   readonly rooms: () => readonly number[];
   readonly random: Prng;
   readonly gapUsMean: number;

@@ -1,5 +1,5 @@
-// Somebody with other people's tokens and no manners: repeats their requests over connections of its
-// own, reuses their ids for other contents, and sends garbage. None of it may do anything (P2, P11).
+// A misbehaving client with other people's tokens. It replays their requests, reuses their ids for
+// other content, and sends garbage. None of it may have an effect (P2, P11).
 import type { CallName } from "@parley/client";
 import { LIMITS } from "@parley/protocol";
 import type { ClientHost } from "../client-host.ts";
@@ -17,11 +17,11 @@ const NAME = "intruder";
 const REMEMBERED_MAX = 400;
 /** Accounts that it tries to make. */
 const KNOCKS_MAX = 30;
-/** Pages of history that it asks for at once, of as many messages as there may be in one. */
+/** Full pages of history requested at once. */
 const PAGES = 200;
 const PROPERTY = "P2 once";
 
-/** Answered alike only in substance when repeated: a read position is a maximum. */
+/** A retry may get a different answer, since a read position is a maximum. */
 const NOT_COMPARED: ReadonlySet<string> = new Set(["markRead"]);
 
 interface KnownWrite {
@@ -36,7 +36,7 @@ interface KnownSend {
   readonly roomId: number;
   readonly clientMessageId: string;
   readonly body: string;
-  /** The same sender's send before it in the room; "" = none. */
+  /** The sender's previous send in the room; "" = none. */
   readonly after: string;
 }
 
@@ -69,14 +69,14 @@ export class Intruder implements Checker {
     nodes: readonly string[],
     random: Prng,
     parts: {
-      /** Mean time between two deeds. */
+      /** Mean time between actions. */
       readonly gapUsMean: number;
       readonly asksWithoutReading: boolean;
       readonly scheduler: Scheduler;
       readonly network: Network;
       readonly coverage: Coverage;
       readonly report: Report;
-      /** Of a link that goes about. */
+      /** The secret of a shared invite. */
       readonly someSecret: (random: Prng) => string | undefined;
       /** For a forgotten password. */
       readonly someLink: (random: Prng) => string | undefined;
@@ -272,7 +272,7 @@ export class Intruder implements Checker {
     });
   }
 
-  /** Tries to make an account, sometimes twice with one id, once everybody else has one. Who may is for the checker to judge. */
+  /** Registers once all users have, sometimes twice with one id. The checker judges the result. */
   #knock(): void {
     if (this.#knocks >= KNOCKS_MAX || this.#clients.some(({ accountId }) => accountId === 0))
       return;
@@ -295,7 +295,7 @@ export class Intruder implements Checker {
     }
   }
 
-  /** Sets a password by a link, sometimes twice: as a retry, or as if it were another use. Whether it counts is for the checker to judge. */
+  /** Uses a reset link, sometimes twice: as a retry or anew. The checker judges the result. */
   #useLink(): void {
     const secret = this.#someLink(this.#random);
     if (secret === undefined) return;
@@ -335,7 +335,7 @@ export class Intruder implements Checker {
     });
   }
 
-  /** A node must not answer somebody who says to have seen more than the node has (P4). */
+  /** A node must not answer a client that claims a newer revision than it has (P4). */
   #askAhead(): void {
     if (this.#sends.length === 0) return;
     const { client, roomId } = this.#random.pick(this.#sends);
@@ -354,7 +354,7 @@ export class Intruder implements Checker {
     );
   }
 
-  /** The node holds no more of the answers than it may (P11). */
+  /** The node must bound the unread responses (P11). */
   #askWithoutReading(): void {
     if (this.#sends.length === 0) return;
     const { client, roomId } = this.#random.pick(this.#sends);

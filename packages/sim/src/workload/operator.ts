@@ -1,6 +1,5 @@
-// An operator, and bad luck with disks: servers are added, promoted, demoted, removed and replaced, leadership
-// is moved, and disks are lost, while everything else goes on. Nothing is forced: what would stop the
-// cluster has to be refused by itself (P8).
+// Changes the membership, transfers leadership and wipes disks during the workload. Nothing is
+// forced: the cluster itself must refuse changes that would stop it (P8).
 
 import type { Membership } from "@parley/cluster";
 import {
@@ -18,7 +17,7 @@ import type { Scheduler } from "../world/scheduler.ts";
 import type { Trace } from "../world/trace.ts";
 
 export interface OperatorParts {
-  /** Mean time between two wishes. */
+  /** Mean time between requests. */
   readonly gapUsMean: number;
   readonly scheduler: Scheduler;
   readonly random: Prng;
@@ -27,11 +26,11 @@ export interface OperatorParts {
   /** The first members come first. */
   readonly servers: readonly Server[];
   readonly founders: number;
-  /** All of those lose their disks at once, as soon as the others can do without them. */
+  /** All founders lose their disks at once, as soon as the others can do without them. */
   readonly losesFounders: boolean;
   /** The newest membership that anybody has applied. */
   membership(): Membership | undefined;
-  /** The newest, and those that were it since that time. */
+  /** Every membership in force since that time. */
   membershipsSince(us: number): readonly Membership[];
   leader(): Server | undefined;
   /** Its disk is about to be lost. */
@@ -58,7 +57,7 @@ const WEIGHTS: Readonly<Record<Wish, number>> = {
   wipe: 4,
   recycle: 2,
 };
-/** Until there are enough. */
+/** Weights while the cluster is too small. */
 const GROWING: Readonly<Record<Wish, number>> = {
   add: 3,
   promote: 1,
@@ -76,7 +75,7 @@ export class Operator {
   #isGrowing: boolean;
   /** Fewer voters may be left than are known of. */
   #shrinkingUntilUs = 0;
-  /** Until when each wish may be under way. */
+  /** Until when each request may be in progress. */
   #busyUntilUs: number[] = [];
 
   constructor(parts: OperatorParts) {
@@ -92,7 +91,7 @@ export class Operator {
     this.#stopped = true;
   }
 
-  /** Nothing that was asked for is under way any more, and nobody may be carrying it out. */
+  /** No request can still be in progress. */
   get isDone(): boolean {
     return this.#stopped && this.#busyUntilUs.every((us) => us <= this.#parts.scheduler.nowUs);
   }
@@ -116,7 +115,7 @@ export class Operator {
     const others = this.#parts.servers.filter((server) => !members.includes(server));
     const voters = members.filter((server) => membership.voters.includes(server.raftId));
     const learners = members.filter((server) => membership.learners.includes(server.raftId));
-    // Now and then something that makes no sense: it has to be refused.
+    // Sometimes make an invalid request, which must be refused.
     const any = random.chance(0.1) ? random.pick(this.#parts.servers) : undefined;
     switch (wish) {
       case "add":
@@ -207,7 +206,7 @@ export class Operator {
     this.#ask("replaceServer", request.finish(), `replace ${old.name} by ${next.name}`);
   }
 
-  /** Clients and servers without a disk know the first members' addresses only: two of them, who have the chat, stay. */
+  /** Two founding data nodes stay, since clients and wiped servers know only the founders. */
   #canGo(server: Server, members: readonly Server[]): boolean {
     if (members.length <= 3) return false;
     const founders = members.filter(
@@ -216,7 +215,7 @@ export class Operator {
     return founders.filter((one) => one !== server).length >= 2;
   }
 
-  /** Whether as many copies of everything are left without this disk as are promised to be enough. */
+  /** Whether the promised number of copies survives without these disks. */
   mayLoseDisk(...lost: readonly Server[]): boolean {
     const membership = this.#parts.membership();
     if (membership === undefined || membership.votersOutgoing.length > 0) return false;
@@ -225,8 +224,8 @@ export class Operator {
     const { voters, learners } = membership;
     const isLost = (raftId: number) => lost.some((server) => server.raftId === raftId);
     if ([...voters, ...learners].some(isLost) && nowUs < this.#shrinkingUntilUs) return false;
-    // Those that are left may have to elect somebody by an earlier membership: that of the last entry that they know to be
-    // committed. And a learner may be promoted by who has not noticed yet, or had decided it before.
+    // Survivors may have to elect under the last membership they know to be committed. A leader
+    // unaware of the loss may also still promote a learner.
     return this.#parts
       .membershipsSince(nowUs - KNOWN_EVERYWHERE_US)
       .flatMap(({ voters, votersOutgoing, learners }) => [
@@ -242,7 +241,7 @@ export class Operator {
       );
   }
 
-  /** The voters once these learners are among them: beside all that there are, or in the places of some, at worst of such whose disks are whole. */
+  /** Possible voter sets after these learners are added, or at worst replace intact voters. */
   #promoted(
     learners: readonly number[],
     voters: readonly number[],
@@ -257,7 +256,7 @@ export class Operator {
     ];
   }
 
-  /** Whether one of these voters is left that has the chat: witnesses have what came after it at the most. */
+  /** Whether a voter with the chat state remains. Witnesses have only the log's tail. */
   #hasChatWithout(lost: readonly Server[], voters: readonly number[]): boolean {
     return this.#parts.servers.some(
       (one) =>
@@ -281,7 +280,7 @@ export class Operator {
     if (!this.mayLoseDisk(...founders)) return;
     this.#isGrowing = false;
     this.#replaceDisks(founders);
-    // Their file names nobody but one another: who has the cluster must find them.
+    // Their config lists only each other, so the surviving cluster must find them.
     for (const server of founders) server.join = undefined;
   }
 
@@ -305,7 +304,7 @@ export class Operator {
     });
   }
 
-  /** A machine that was taken out is emptied, for its next use. */
+  /** Wipes a removed machine for reuse. */
   #recycle(server: Server | undefined): void {
     if (server === undefined || server.raftId === 0 || !this.mayLoseDisk(server)) return;
     server.crash("kill");
@@ -316,7 +315,7 @@ export class Operator {
     this.#parts.trace.add(server.name, `loses its disk (raft id ${server.raftId})`);
     this.#parts.onWipe(server);
     server.wipe();
-    // It may have been one of the first, but those may be gone: it asks everybody.
+    // The founders may be gone, so it asks every server.
     if (server.id > this.#parts.founders || this.#parts.random.chance(0.5)) this.joinAll(server);
   }
 
@@ -332,7 +331,7 @@ export class Operator {
     const through = pick(random, serving);
     if (through === undefined) return;
     const isShrinking = SHRINKING.has(method);
-    // For a moment the cluster takes a voter for alive whose disk has just been lost, and would let the vote go.
+    // A freshly wiped voter briefly looks alive, so the cluster would allow the change.
     if (isShrinking && this.#lostAmong(this.#parts.membership()?.voters ?? []) > 0) return;
     trace.add("operator", `asks ${through.name}: ${what}`);
     const untilUs = scheduler.nowUs + TIMEOUT_MS * 1_000 + SETTLING_US;

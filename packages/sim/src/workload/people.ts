@@ -1,4 +1,4 @@
-// What the users do: a random but ordinary life in a chat, through the client SDK.
+// Random but ordinary user behaviour, through the SDK.
 import { LIMITS } from "@parley/protocol";
 import type { ClientHost } from "../client-host.ts";
 import type { WorldOptions } from "../options.ts";
@@ -10,7 +10,7 @@ const PRIVATE = 2;
 const ROOMS_MAX = 14;
 const SECRETS_MAX = 6;
 const LINKS_MAX = 3;
-/** Of the strangers that come in, those who forget their passwords. */
+/** How many strangers forget their passwords. */
 const FORGETFUL = 4;
 /** Sends of one client that may be under way: beyond it, it waits as a person would. */
 const PENDING_SENDS_MAX = 60;
@@ -64,11 +64,11 @@ type Activity = keyof typeof WEIGHTS;
 
 /** Open (mostly), invite-only, closed. */
 const MODES = [1, 1, 2, 3] as const;
-/** For what people send here, or for nearly all of it. */
+/** Enough for all uploads, or for nearly all. */
 const FILE_QUOTAS = [2 ** 33, 2 ** 23] as const;
 const EMOJI = ["👍", "🎉", "❤️"] as const;
 
-/** Of those that the intruder tries to make accounts for. */
+/** A username that the intruder tries to register. */
 export function strangerName(number: number): string {
   return `pace-${number}`;
 }
@@ -87,9 +87,9 @@ export class People {
   readonly #rooms: number[] = [];
   readonly #publicRooms: number[] = [];
 
-  /** Secrets of the invites that were handed about, the last ones. */
+  /** Secrets of the latest invites. */
   readonly #secrets: string[] = [];
-  /** Secrets of links for forgotten passwords, likewise. */
+  /** Secrets of the latest password reset links. */
   readonly #links: string[] = [];
   /** Rooms that a client believes to be a member of. */
   readonly #memberOf = new Map<ClientHost, Set<number>>();
@@ -108,12 +108,12 @@ export class People {
     this.#options = options;
   }
 
-  /** What an invite's link that goes about says; undefined = there is none. */
+  /** The secret of a recent invite, if any. */
   someSecret(random: Prng): string | undefined {
     return this.#secrets.length === 0 ? undefined : random.pick(this.#secrets);
   }
 
-  /** What a link for a forgotten password says. */
+  /** The secret of a recent password reset link, if any. */
   someLink(random: Prng): string | undefined {
     return this.#links.length === 0 ? undefined : random.pick(this.#links);
   }
@@ -133,7 +133,7 @@ export class People {
     this.#stopped = true;
   }
 
-  /** Everyone who can sends one message, also after the end of their ordinary life. */
+  /** Every client that can sends one message, even after the workload has ended. */
   everybodySpeaks(): void {
     for (const client of this.#clients) {
       const rooms = [...(this.#memberOf.get(client) ?? [])];
@@ -156,7 +156,7 @@ export class People {
     const random = client.random;
     const rooms = this.#memberOf.get(client) ?? new Set<number>();
     const room = rooms.size === 0 ? undefined : random.pick([...rooms]);
-    // Now and then also where they were once, or never.
+    // Sometimes use a room they have left or never joined.
     if (random.chance(0.15) && this.#rooms.length > 0) client.types(random.pick(this.#rooms));
     else if (room !== undefined && random.chance(0.3)) client.types(room);
     if (random.chance(0.03)) this.#watchSome(client);
@@ -190,7 +190,7 @@ export class People {
         settle(this.#openDirect(client, rooms));
         break;
       case "block": {
-        // Mostly for a short time: nobody would talk to anybody in the end.
+        // Mostly unblock, or in the end nobody could talk.
         const blocked = client.random.chance(0.4);
         settle(client.write("block", { username: this.#other(client).username, blocked }));
         break;
@@ -321,7 +321,7 @@ export class People {
         );
         break;
       case "turn-public":
-        // Seldom: among the private rooms it is most that there is to see.
+        // Rarely, because private rooms exercise more rules.
         if (client.random.chance(0.3)) {
           const visibility = client.random.pick([PUBLIC, PRIVATE, PRIVATE] as const);
           settle(client.write("updateRoom", { roomId, visibility }));
@@ -374,7 +374,7 @@ export class People {
     client.send(roomId, `${client.name} answers ${this.#words++}`, { replyToSeq: seq });
   }
 
-  /** The thread that a recent message belongs to, or that may begin at it; undefined = nothing was said. */
+  /** The root of a recent message's thread, or that message. Undefined in an empty room. */
   async #recentThread(client: ClientHost, roomId: number): Promise<number | undefined> {
     const messages = await client.history(roomId, false, { limit: 8 });
     if (messages.length === 0) return undefined;
@@ -471,7 +471,7 @@ export class People {
     });
   }
 
-  /** Some deeds on, if the person's device runs then. */
+  /** Runs a few actions later, if the device is up. */
   #later(client: ClientHost, act: () => Promise<unknown>): void {
     const us = client.random.between(20, 150) * this.#options.operationGapUs;
     this.#scheduler.after(us, () => {
@@ -484,7 +484,7 @@ export class People {
     const secret = Buffer.from(random.bytes(24)).toString("base64url");
     const usesMax = random.pick([0, 1, 2]);
     const ttlMs = random.chance(0.3) ? random.between(1_000, 20_000) : 0;
-    // Known before it counts: whoever is too quick is refused.
+    // Shared before it is valid, so an early use is refused.
     this.#secrets.push(secret);
     if (this.#secrets.length > SECRETS_MAX) this.#secrets.shift();
     const made = await client.write("createInvite", { roomId, secret, usesMax, ttlMs });
@@ -493,7 +493,7 @@ export class People {
     this.#later(client, () => client.write("revokeInvite", { inviteId }));
   }
 
-  /** For one of the strangers, if there is one of that name by now; nobody but the owner may. */
+  /** For a stranger, if registered by now. Only the owner may do this. */
   async #linkPassword(client: ClientHost): Promise<void> {
     const { random } = client;
     if (client !== this.#owner() && !random.chance(0.1)) return;
@@ -545,13 +545,13 @@ export class People {
     await client.write("pin", { roomId, seq, pinned: client.random.chance(0.7) });
   }
 
-  /** Whoever came first, once everybody has an account: who has none yet must not be locked out. */
+  /** The first account, but only once all have registered, so that nobody is locked out. */
   #owner(): ClientHost | undefined {
     if (this.#clients.some(({ accountId }) => accountId === 0)) return undefined;
     return this.#clients.reduce((first, one) => (one.accountId < first.accountId ? one : first));
   }
 
-  /** Words that people have used here, numbers of lines among them, and names; without the marks that many leave out. */
+  /** Searches for words, line numbers and names in use, without diacritics. */
   #search(client: ClientHost, linearizable: boolean): Promise<void> {
     const { random } = client;
     const other = random.chance(0.5) ? client : this.#other(client);
@@ -573,7 +573,7 @@ export class People {
   }
 }
 
-/** An operation's failure is in the history; there is nobody to tell of it here. */
+/** Ignores failed operations, which the history already records. */
 function settle(promise: Promise<unknown>): void {
   promise.catch((error: unknown) => {
     // Only a defect of the simulator itself gets here; it must not pass unseen.

@@ -22,7 +22,6 @@ import { CLIENT_SERVICE } from "../world/transports.ts";
 const NO_BYTES = new Uint8Array(0);
 const TIMEOUT_US = 8_000_000;
 
-/** How a raw request ended. */
 export type RawResult<N extends OperationName> =
   | { readonly kind: "ok"; readonly response: ResponseOf<N> }
   | { readonly kind: "error"; readonly error: ParleyError }
@@ -76,10 +75,10 @@ export function rawRequest<N extends OperationName>(
   });
 }
 
-/** How much slower comes what is not taken. */
+/** The slowdown of a connection that is not being read. */
 const SLOWER = 100_000;
 
-/** Asks for a page of history so many times at once, takes hardly anything of it, and leaves after a while. */
+/** Requests many history pages at once, barely reads them, and later disconnects. */
 export function rawReads(
   options: RawSessionOptions,
   fields: Partial<RequestOf<"history">>,
@@ -110,10 +109,7 @@ function helloWith(token: string, requests: Request[]): Uint8Array {
   return ClientFrame.encode(messageOf(ClientFrame, { hello, requests })).finish();
 }
 
-/**
- * Sends these bytes as the first (or, with `greetFirst`, the second) frame of a session, and resolves
- * with what the node did about it.
- */
+/** Sends the bytes as the first frame, or after a hello. Resolves with the node's reaction. */
 export function rawBytes(
   options: RawSessionOptions,
   bytes: Uint8Array,

@@ -1,5 +1,4 @@
-// A rolling upgrade: the older program on each server is replaced by the newer one, one server after the other, as an
-// operator does it. Whatever restarts a server after its turn starts the newer one too.
+// A rolling upgrade, one server at a time. After its turn, a server always runs the new program.
 import { STATE_VERSION } from "@parley/chat";
 import type { Coverage } from "../coverage.ts";
 import type { Server } from "../server.ts";
