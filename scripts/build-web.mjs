@@ -1,5 +1,4 @@
-// Builds the web app that every node serves, when its sources changed since the last time, and otherwise does nothing. Runs before
-// `npm start`; browser tests run it too.
+// Builds the web app, if its sources have changed.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
@@ -39,10 +38,10 @@ if (!existsSync(stamp) || readFileSync(stamp, "utf8") !== wanted) {
   console.error("Building the web app (when its sources changed) …");
   const vite = join(root, "node_modules/vite/bin/vite.js");
   const args = [vite, "build", "--config", join(root, "apps/web/vite.config.ts")];
-  // The Node that came with the dependencies: whoever runs this may be older.
+  // This script may be running under an older Node.
   const pinned = join(root, "node_modules/.bin/node");
   const node = existsSync(pinned) ? pinned : process.execPath;
-  // Whoever runs this may have another NODE_ENV, as tests do, and React would be the one for developers.
+  // Tests set another NODE_ENV, which would select React's development build.
   const env = { ...process.env, NODE_ENV: "production" };
   const result = spawnSync(node, args, { cwd: root, env, stdio: ["ignore", 2, 2] });
   if (result.status !== 0) {

@@ -1,19 +1,28 @@
-// Some tests need a program of the system's: chromium-headless-shell is the browser. With --all: chromium is the one whose user has changed
-// its settings, strace shows the order of sync and acknowledgement, ip makes machines. Where one is missing and this is Debian and root, it is
-// installed; elsewhere those tests say that they skip.
+// Installs the system programs that tests need, as root on Debian. Elsewhere those tests skip and
+// say so. --all adds the programs of the slow tests.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 
+const namedAlike = (name) => ({ name, package: name });
 const PROGRAMS = [{ name: "chromium-headless-shell", package: "chromium-headless-shell" }];
 if (process.argv.includes("--all")) {
   PROGRAMS.push(
     { name: "chromium", package: "chromium" },
     { name: "strace", package: "strace" },
     { name: "ip", package: "iproute2" },
+    { name: "nginx", package: "nginx-light" },
+    ...["caddy", "crun", "docker-compose", "iptables", "mmdebstrap", "podman"].map(namedAlike),
+    ...["aardvark-dns", "netavark"].map(namedAlike),
   );
 }
 
-const folders = [...(process.env.PATH ?? "").split(":"), "/usr/sbin", "/sbin", "/usr/bin"];
+const folders = [
+  ...(process.env.PATH ?? "").split(":"),
+  "/usr/sbin",
+  "/sbin",
+  "/usr/bin",
+  "/usr/lib/podman",
+];
 const has = (name) => folders.some((folder) => existsSync(`${folder}/${name}`));
 const wanted = PROGRAMS.filter(({ name }) => !has(name)).map((program) => program.package);
 
@@ -30,7 +39,7 @@ if (wanted.length > 0) {
     apt("update", "-qq");
   }
   const install = (name) => apt("install", "-y", "-qq", "--no-install-recommends", name);
-  // Each by itself: one that this Debian does not have takes no other along.
+  // One at a time, so that an unknown package does not fail the others.
   const missing = wanted.filter((name) => !canInstall || !install(name)).join(" ");
   if (missing !== "") {
     console.error(

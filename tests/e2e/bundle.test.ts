@@ -11,7 +11,13 @@ const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** Fills `folder` with the sources, and with links to the packages that are installed here. */
 function copySourcesTo(folder: string): void {
   const filter = (path: string) => !path.endsWith("/dist");
-  for (const part of ["apps/parley", "packages", "scripts", "node_modules/@parley"]) {
+  for (const part of [
+    "package.json",
+    "apps/parley",
+    "packages",
+    "scripts",
+    "node_modules/@parley",
+  ]) {
     const options = { recursive: true, verbatimSymlinks: true, filter };
     fs.cpSync(join(ROOT, part), join(folder, part), options);
   }
@@ -33,7 +39,7 @@ test("runs, but never when a source has changed since", ({ onTestFinished }) => 
   const version = () => run("apps/parley/bin/parley.mjs", "--version");
   const setVersion = (file: string, to: string) => {
     const text = fs.readFileSync(join(folder, file), "utf8");
-    fs.writeFileSync(join(folder, file), text.replace(/VERSION = ".+"/, `VERSION = "${to}"`));
+    fs.writeFileSync(join(folder, file), text.replace(/VERSION\b.* = .+;/, `VERSION = "${to}";`));
   };
   expect(build()).toMatch(/^Bundling[^\n]*$/);
   expect(build()).toBe("");

@@ -1,2 +1,5 @@
-/** As in package.json, which a test compares with it. */
-export const VERSION = "0.1.0";
+import { readFileSync } from "node:fs";
+
+const MANIFEST = new URL("../../../package.json", import.meta.url);
+
+export const VERSION: string = JSON.parse(readFileSync(MANIFEST, "utf8")).version;

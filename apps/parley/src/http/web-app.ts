@@ -1,5 +1,5 @@
-// The page that every node serves: the files that `npm start` built, in memory, with a strict policy. The page may dial the cluster's members
-// and nothing else, runs no inline script, and is never framed.
+// Serves the built web app from memory. Under its policy the page connects only to the cluster's
+// members, runs no inline script, and is never framed.
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -9,15 +9,14 @@ import { fileURLToPath } from "node:url";
 interface WebFile {
   readonly type: string;
   readonly bytes: Buffer;
-  /** As the build packed it. Undefined: it would be no smaller. */
+  /** Undefined if compression would not help. */
   readonly gzip: Buffer | undefined;
   readonly etag: string;
   /** Its name changes with its contents. */
   readonly isHashed: boolean;
 }
 
-/** Where the build is. */
-export const WEB_APP_FOLDER = fileURLToPath(new URL("../../../web/dist/", import.meta.url));
+const WEB_APP_FOLDER = fileURLToPath(new URL("../../../web/dist/", import.meta.url));
 
 export function isWebAppBuilt(folder = WEB_APP_FOLDER): boolean {
   return existsSync(join(folder, "index.html"));
@@ -32,7 +31,7 @@ const TYPES: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
   ".webmanifest": "application/manifest+json",
 };
-/** The page finds its way by itself below these. */
+/** Routes that the page handles itself. */
 const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password)?$/;
 
 export class WebApp {
@@ -90,7 +89,7 @@ export class WebApp {
     response.setHeader("cross-origin-resource-policy", "same-origin");
     response.setHeader("vary", "accept-encoding");
     response.setHeader("content-security-policy", policyFor(isPage ? connectSources : []));
-    // A page is not "not modified" when the nodes that it may dial are others.
+    // The page has no ETag, because its policy changes with the cluster's members.
     if (!isPage && request.headers["if-none-match"] === file.etag) {
       response.writeHead(304).end();
       return;

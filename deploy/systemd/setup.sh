@@ -1,0 +1,19 @@
+#!/bin/sh
+# Adds the user, the folders and the unit. Safe to run again. --no-unit is for packages that ship it.
+set -eu
+
+if [ "$(id -u)" != 0 ]; then
+  echo "This adds a user and a service. Run it as root." >&2
+  exit 1
+fi
+
+getent passwd parley >/dev/null ||
+  useradd --system --user-group --home-dir /var/lib/parley --shell /usr/sbin/nologin parley
+install -d -m 755 /etc/parley
+install -d -m 700 -o parley -g parley /etc/parley/certs /var/lib/parley
+if [ "${1-}" != --no-unit ]; then
+  install -m 644 "$(dirname "$0")/parley@.service" /etc/systemd/system/
+fi
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+fi

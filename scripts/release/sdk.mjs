@@ -1,0 +1,86 @@
+// The npm package of the SDK: the client and the protocol as JavaScript, with their types.
+import { cpSync, globSync, readFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { rolldown } from "rolldown";
+import { MANIFEST, ROOT } from "../../apps/parley/bin/bundle.mjs";
+import { readJson, run, write, writeJson } from "./tools.mjs";
+
+const CLIENT = readJson("packages/client/package.json");
+const PROTOCOL = readJson("packages/protocol/package.json");
+const LIBRARIES = Object.entries({ ...PROTOCOL.dependencies, ...CLIENT.dependencies }).filter(
+  ([name]) => name !== PROTOCOL.name,
+);
+/** What Node 20 and browsers have. Using anything newer fails the build. */
+const LIB = ["es2023", "es2024.promise", "es2024.string", "dom", "dom.iterable"];
+
+const ENTRIES = Object.entries(CLIENT.exports).map(([path, file]) => ({
+  path,
+  name: path === "." ? "index" : path.slice(2),
+  source: join(ROOT, "packages/client", file),
+  types: `./${join("types/client", file.replace(/\.ts$/, ".d.ts"))}`,
+}));
+
+async function writeCode(folder) {
+  const shim = [join(import.meta.dirname, "with-resolvers.mjs"), "withResolvers"];
+  const bundle = await rolldown({
+    cwd: ROOT,
+    input: Object.fromEntries(ENTRIES.map(({ name, source }) => [name, source])),
+    platform: "neutral",
+    external: [/^node:/, ...LIBRARIES.map(([name]) => new RegExp(`^${name}(/|$)`))],
+    transform: { target: "node20", inject: { "Promise.withResolvers": shim } },
+  });
+  // The declarations carry the documentation.
+  await bundle.write({ dir: join(folder, "lib"), comments: false });
+}
+
+function writeTypes(folder) {
+  const outDir = join(folder, "types");
+  const project = `${folder}.tsconfig.json`;
+  const protocol = Object.values(PROTOCOL.exports).map((file) =>
+    join(ROOT, "packages/protocol", file),
+  );
+  writeJson(project, {
+    extends: join(ROOT, "tsconfig.json"),
+    compilerOptions: {
+      noEmit: false,
+      declaration: true,
+      emitDeclarationOnly: true,
+      lib: LIB,
+      typeRoots: [join(ROOT, "node_modules/@types")],
+      rootDir: join(ROOT, "packages"),
+      outDir,
+    },
+    include: [],
+    files: [...ENTRIES.map(({ source }) => source), ...protocol],
+  });
+  run(join(ROOT, "node_modules/.bin/tsc"), "--project", project);
+  for (const file of globSync(join(outDir, "**/*.d.ts"))) {
+    const text = readFileSync(file, "utf8")
+      .replace(/"@parley\/protocol([^"]*)"/g, (_, path) => {
+        const target = join(outDir, "protocol", PROTOCOL.exports[`.${path}`]);
+        return `"${relative(dirname(file), target)}"`;
+      })
+      .replace(/("\.[^"]+)\.ts"/g, '$1.js"');
+    write(file, text);
+  }
+}
+
+export async function stageSdk(folder) {
+  await writeCode(folder);
+  writeTypes(folder);
+  cpSync(join(ROOT, "LICENSE"), join(folder, "LICENSE"));
+  cpSync(join(ROOT, "packages/client/README.md"), join(folder, "README.md"));
+  writeJson(join(folder, "package.json"), {
+    name: CLIENT.name,
+    version: MANIFEST.version,
+    description: "The client of the Parley chat, with failover, for Node and browsers.",
+    license: MANIFEST.license,
+    type: "module",
+    sideEffects: false,
+    engines: { node: ">=20" },
+    exports: Object.fromEntries(
+      ENTRIES.map(({ path, name, types }) => [path, { types, default: `./lib/${name}.js` }]),
+    ),
+    dependencies: Object.fromEntries(LIBRARIES.map(([name, version]) => [name, `^${version}`])),
+  });
+}
