@@ -12,6 +12,8 @@ export interface Ran {
 }
 
 export interface RunOptions {
+  /** Another `parley` command; see program-before.ts. */
+  readonly program?: string | undefined;
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -25,7 +27,8 @@ export function parley(args: readonly string[], options: RunOptions = {}): Promi
       env: { ...process.env, ...options.env },
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     } as const;
-    execFile(process.execPath, [PARLEY, ...args], settings, (error, stdout, stderr) => {
+    const { program = PARLEY } = options;
+    execFile(process.execPath, [program, ...args], settings, (error, stdout, stderr) => {
       const code = error === null ? 0 : typeof error.code === "number" ? error.code : -1;
       resolve({ code, stdout, stderr });
     });

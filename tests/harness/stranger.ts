@@ -24,9 +24,9 @@ type Method = (
 ) => void;
 
 /** A service of chat.proto or cluster.proto, loaded from disk. */
-function serviceOf(name: "Chat" | "Cluster"): ServiceClientConstructor {
+function serviceOf(name: "Chat" | "Cluster", protoFolder: string): ServiceClientConstructor {
   const definition = loadSync(["parley/v1/chat.proto", "parley/v1/cluster.proto"], {
-    includeDirs: [PROTO_FOLDER],
+    includeDirs: [protoFolder],
     keepCase: true,
     longs: Number,
     enums: String,
@@ -47,9 +47,9 @@ export class Stranger {
   /** Sent as `authorization: Bearer …` when it is set. */
   token = "";
 
-  constructor(address: string, token = "") {
-    this.#chat = new (serviceOf("Chat"))(address, credentials.createInsecure());
-    this.#cluster = new (serviceOf("Cluster"))(address, credentials.createInsecure());
+  constructor(address: string, token = "", protoFolder = PROTO_FOLDER) {
+    this.#chat = new (serviceOf("Chat", protoFolder))(address, credentials.createInsecure());
+    this.#cluster = new (serviceOf("Cluster", protoFolder))(address, credentials.createInsecure());
     this.token = token;
   }
 

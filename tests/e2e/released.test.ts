@@ -1,0 +1,261 @@
+// What worked with the last release still works. The release itself runs here as the reference.
+// New fields and names are allowed; missing or changed ones are not.
+import { execFile } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { Command } from "commander";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { buildProgram } from "../../apps/parley/src/cli/program.ts";
+import { parseConfig } from "../../apps/parley/src/config/load.ts";
+import { until } from "../harness/dev-cluster.ts";
+import { freePort } from "../harness/joining.ts";
+import { HAS_RELEASE, programBefore, RELEASED_ROOT } from "../harness/program-before.ts";
+import { ServerProcess } from "../harness/server-process.ts";
+import { statusOf } from "../harness/status.ts";
+import { reasonOf, Stranger } from "../harness/stranger.ts";
+import { LoneServer, PASSWORD } from "./released/lone-server.ts";
+import { readAll, writeSampleChat } from "./released/sample-chat.ts";
+import { releasedClient, requireIn, sdkSurface } from "./released/sdk.ts";
+import { STEPS, stable, walk } from "./released/walk.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+const loadReleased = requireIn(RELEASED_ROOT);
+const readReleased = (path: string) => readFileSync(join(RELEASED_ROOT, path), "utf8");
+
+function firstExample(page: string, language: string): string {
+  return readReleased(page).split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
+}
+
+/** `sample` proves that the list is not empty by mistake. */
+function expectAllKept(before: string[], now: string[], sample: string): void {
+  expect(before).toContain(sample);
+  expect(before.filter((name) => !now.includes(name))).toEqual([]);
+}
+
+function syntaxOf(command: Command): string[] {
+  const flags = command.options.flatMap((option) => [
+    `${option.long}${option.required ? " VALUE" : ""}`,
+    ...[option.short, option.defaultValue, option.mandatory ? "" : "optional", option.argChoices]
+      .flat()
+      .filter(Boolean)
+      .map((trait) => `${option.long}: ${trait}`),
+  ]);
+  const positions = command.registeredArguments.flatMap((argument, at) =>
+    ["exists", !argument.required && "optional", argument.variadic && "many", argument.argChoices]
+      .flat()
+      .filter(Boolean)
+      .map((trait) => `argument ${at}: ${trait}`),
+  );
+  const parts = [
+    ...command.aliases(),
+    ...flags,
+    ...positions,
+    ...command.commands.flatMap(syntaxOf),
+  ];
+  return [command.name(), ...parts.map((part) => `${command.name()} ${part}`)];
+}
+
+describe.runIf(HAS_RELEASE)("the last release", { tags: "slow", timeout: 600_000 }, () => {
+  beforeAll(() => void programBefore());
+
+  test("has no command, flag, default or choice that is gone", async () => {
+    const before = await loadReleased("./apps/parley/src/cli/program.ts").buildProgram();
+    expectAllKept(
+      syntaxOf(before),
+      syntaxOf(await buildProgram()),
+      "parley certs node --days VALUE",
+    );
+  });
+
+  test("has no SDK export that is gone", () => {
+    expectAllKept(sdkSurface(RELEASED_ROOT), sdkSurface(ROOT), "@parley/client: ParleyClient.send");
+  });
+
+  test("has YAML files that mean the same, but for the default election timeout", () => {
+    const released = loadReleased("./apps/parley/src/config/load.ts");
+    const files = globSync("config/*.yaml", { cwd: RELEASED_ROOT }).map(readReleased);
+    expect(files).toHaveLength(3);
+    for (const text of [...files, firstExample("README.md", "yaml")]) {
+      const args = [join(RELEASED_ROOT, "config/any.yaml"), text, { insecure: true }] as const;
+      const { tuning, ...before } = released.parseConfig(...args);
+      const electionTicks = text.includes("election_ms") ? tuning.electionTicks : 100;
+      expect(parseConfig(...args)).toMatchObject({
+        ...before,
+        tuning: { ...tuning, electionTicks },
+      });
+    }
+  });
+
+  test.concurrent("gives scripts the same output as a new server does, with either command", async ({
+    expect,
+  }) => {
+    const old = programBefore();
+    const walks = [walk({ server: old, command: old }), walk({ command: old }), walk({})] as const;
+    // Each must stop its server, even if another fails.
+    await Promise.allSettled(walks);
+    const [before, mixed, now] = await Promise.all(walks);
+    for (const step of STEPS)
+      expect.soft(before[step], step).toMatchObject({ code: Number(step[0]) });
+    expect.soft(mixed, "the old command").toMatchObject(before);
+    expect.soft(now, "the new command").toMatchObject(before);
+  });
+
+  test.concurrent.for([
+    ["its own", RELEASED_ROOT],
+    ["the new", ROOT],
+  ] as const)("has a README example that runs with %s SDK", async ([, root]) => {
+    await using server = await LoneServer.create();
+    await server.start();
+    const example = firstExample("packages/client/README.md", "ts");
+    const addresses = "127.0.0.1:7001,127.0.0.1:7002";
+    expect(example).toContain(addresses);
+    writeFileSync(join(server.dir, "example.mts"), example.replace(addresses, server.address));
+    symlinkSync(join(root, "node_modules"), join(server.dir, "node_modules"));
+    const options = { cwd: server.dir, timeout: 60_000 };
+    const { stdout } = await promisify(execFile)(process.execPath, ["example.mts"], options);
+    expect(stdout).toBe("Kill any server, I don't mind.\n");
+  });
+
+  test("has an SDK that survives failover on new servers run from its YAML (P2, P5, P7)", async () => {
+    const dir = mkdtempSync(join(tmpdir(), "parley-released-"));
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const yaml = readReleased("config/three.yaml")
+      .replace(/port: 750(\d)/g, (_, id) => `port: ${ports[id - 1]}`)
+      .replaceAll("../.parley/", "");
+    writeFileSync(join(dir, "three.yaml"), yaml);
+    const servers = ports.map((port, at) => {
+      const process = new ServerProcess();
+      process.run(["--id", String(at + 1), "--config", join(dir, "three.yaml")]);
+      return { process, address: `127.0.0.1:${port}` };
+    });
+    onTestFinished(async () => {
+      await Promise.all(servers.map(({ process }) => process.kill()));
+      rmSync(dir, { recursive: true, force: true });
+    });
+    let leaderId = 0;
+    await until(async () => {
+      leaderId = (await statusOf(`127.0.0.1:${ports[0]}`))?.leaderId ?? 0;
+      return leaderId !== 0;
+    }, "a leader");
+    const leader = servers[leaderId - 1];
+
+    // It knows only the leader, and must learn of the others.
+    const client = releasedClient(leader?.address ?? "", join(dir, "outbox"));
+    onTestFinished(() => client.close());
+    await client.start();
+    await client.register({ username: "ada", password: PASSWORD });
+    const { room, revision } = await client.call("createRoom", { name: "lobby", visibility: 1 });
+    const events = client.subscribe({ afterRevision: revision });
+    const bodies = Array.from({ length: 200 }, (_, at) => `message ${at}`);
+    const sends = bodies.map((body) => client.send(room?.id ?? 0, body));
+    await sends[0];
+    await leader?.process.kill();
+    await Promise.all([...sends, client.send(room?.id ?? 0, "last")]);
+    const heard: string[] = [];
+    for await (const item of events) {
+      if (item.kind === "resync" || item.event.event?.$case !== "message") continue;
+      if (item.event.event.value.body === "last") break;
+      heard.push(item.event.event.value.body);
+    }
+    expect(heard).toEqual(bodies);
+  });
+
+  describe("beside a new server", () => {
+    let old: LoneServer;
+    let current: LoneServer;
+    const onBoth = <T>(ask: (server: LoneServer) => Promise<T>) =>
+      Promise.all([ask(old), ask(current)]);
+    const stockClient = ({ address }: LoneServer) => {
+      const client = new Stranger(address, "", join(RELEASED_ROOT, "proto"));
+      onTestFinished(() => client.close());
+      return client;
+    };
+
+    beforeAll(async () => {
+      [old, current] = [await LoneServer.create(), await LoneServer.create()];
+      await Promise.all([old.start(programBefore()), current.start()]);
+    });
+    afterAll(() => onBoth((server) => server[Symbol.asyncDispose]()));
+
+    test("gives a stock client of its .proto files the same replies, events and errors", async () => {
+      const unary = readReleased("proto/parley/v1/chat.proto").matchAll(
+        /rpc (\w+)\(\w+\) returns \(\w+\)/g,
+      );
+      const methods = [...unary].map(([, name = ""]) => name).filter((name) => name !== "Logout");
+      expect(methods).toContain("Send");
+      const [before, now] = await onBoth(async (server) => {
+        const client = stockClient(server);
+        const { replies, reads } = await writeSampleChat(client);
+        const answers = await readAll(client, reads);
+        const { events, cancel } = client.subscribe({ after_revision: 1 });
+        const lastMessage = () =>
+          events.findIndex((event) => JSON.stringify(event).includes("Just for you"));
+        await until(() => lastMessage() >= 0, "the last message");
+        cancel();
+        const empty: Record<string, unknown> = {};
+        for (const method of [...methods, "Logout"]) {
+          empty[method] = await client.chat(method).catch((error) => [error.code, reasonOf(error)]);
+        }
+        return stable(
+          JSON.stringify({ replies, answers, empty, events: events.slice(0, lastMessage() + 1) }),
+        );
+      });
+      expect(now).toEqual(before);
+    });
+
+    test("differs on purpose in what it tells outsiders of a private room", async () => {
+      const seen = await onBoth(async (server) => {
+        const client = stockClient(server);
+        const signUp = async (username: string) => {
+          const { token } = await client.chat("Register", { username, password: PASSWORD });
+          client.token = String(token);
+        };
+        await signUp("ivy");
+        const { room } = await client.chat("CreateRoom", { name: "vault", visibility: 2 });
+        const room_id = (room as { id: number }).id;
+        await signUp("joe");
+        return client.chat("History", { room_id }).catch(reasonOf);
+      });
+      expect(seen).toEqual(["NOT_A_MEMBER", "ROOM_NOT_FOUND"]);
+    });
+
+    test("has no metric, type or label that is gone", async () => {
+      const [before, now] = await onBoth(async ({ http }) => {
+        const text = await (await fetch(`${http}/metrics`)).text();
+        const types = text.match(/(?<=^# TYPE ).*/gm) ?? [];
+        const series = text.replace(/="[^"]*"/g, "").match(/^parley\S+/gm) ?? [];
+        return [...new Set([...types, ...series])];
+      });
+      expectAllKept(before, now, "parley_term gauge");
+    });
+
+    test.for([
+      "GET /livez",
+      "HEAD /livez",
+      "POST /livez",
+      "GET /readyz",
+      "GET /metrics",
+      "GET /none",
+    ])("answers %s alike", async (request) => {
+      const [method = "", path] = request.split(" ");
+      const [before, now] = await onBoth(async ({ http }) => {
+        const response = await fetch(`${http}${path}`, { method });
+        const text = await response.text();
+        const body = response.ok && text.startsWith("{") ? stable(text) : undefined;
+        return { status: response.status, type: response.headers.get("content-type"), body };
+      });
+      expect(now).toMatchObject(before);
+    });
+
+    test("has a browser SDK that still signs up over /session", async () => {
+      const { ParleyClient, webSocketCarrier } = loadReleased("@parley/client/browser");
+      const client = new ParleyClient({ servers: current.http, carrier: webSocketCarrier() });
+      onTestFinished(() => client.close());
+      await client.start();
+      const { account } = await client.register({ username: "wes", password: PASSWORD });
+      expect(account.username).toBe("wes");
+    });
+  });
+});

@@ -1,0 +1,57 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { STATE_VERSION } from "@parley/chat";
+import { parley, type Ran } from "../../harness/command.ts";
+import { until } from "../../harness/dev-cluster.ts";
+import { freePort } from "../../harness/joining.ts";
+import { RELEASED_STATE_VERSION } from "../../harness/program-before.ts";
+import { ServerProcess } from "../../harness/server-process.ts";
+import { statusOf } from "../../harness/status.ts";
+
+export const PASSWORD = "correct horse";
+
+/** A one-node cluster in a temporary folder, with `config.yaml` and `data/`. */
+export class LoneServer extends ServerProcess {
+  readonly dir = mkdtempSync(join(tmpdir(), "parley-released-"));
+  readonly address: string;
+  readonly http: string;
+
+  static async create(): Promise<LoneServer> {
+    return new LoneServer(await freePort());
+  }
+
+  private constructor(port: number) {
+    super();
+    this.address = `127.0.0.1:${port}`;
+    this.http = `http://127.0.0.1:${port + 1_000}`;
+    const node = `{id: 1, host: 127.0.0.1, port: ${port}, db_path: data/parley.db}`;
+    writeFileSync(join(this.dir, "config.yaml"), `nodes: [${node}]`);
+  }
+
+  /** `released`: the release's command, to run instead of the current one. */
+  async start(released?: string): Promise<void> {
+    this.run(["--id", "1", "--config", join(this.dir, "config.yaml")], {}, released);
+    const version = released === undefined ? STATE_VERSION : RELEASED_STATE_VERSION;
+    await until(async () => {
+      if (!this.isRunning) throw new Error(this.output.join("\n"));
+      return (await statusOf(this.address))?.stateVersion === version;
+    }, `state version ${version}`);
+  }
+
+  /** Runs a command against this server. Each user has their own saved sign-in. */
+  command(user: string, args: readonly string[], program?: string): Promise<Ran> {
+    const env = {
+      PARLEY_SERVER: this.address,
+      PARLEY_PASSWORD: PASSWORD,
+      XDG_STATE_HOME: join(this.dir, user),
+      NO_COLOR: "1",
+    };
+    return parley(args, { cwd: this.dir, env, program });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.kill();
+    rmSync(this.dir, { recursive: true, force: true });
+  }
+}
