@@ -1,37 +1,22 @@
-// The client: one object that is connected to a cluster, not to a server. It finds the nodes, moves
-// between them when they die, and the application above sees only a delay (P7).
+// The public face of the SDK. A client connects to a cluster, not to a server. It moves between
+// nodes when they die, and the application sees only a delay (P7).
 import {
   type Account,
   type ClusterView,
-  type Hello,
-  LIMITS,
   type LoginRequest,
   type LoginResponse,
   type NodePosition,
   OPERATIONS,
   ParleyError,
-  PROTOCOL_VERSION,
   type PresenceNews,
   type ReadReceipts,
   type RegisterRequest,
   type RegisterResponse,
   type RequestOf,
-  type ServerFrame,
-  type Welcome,
 } from "@parley/protocol";
-import { parseSeeds } from "./address-book.ts";
-import { type CallName, type CallOptions, type CallResult, Calls } from "./calls.ts";
-import { ClusterTracker } from "./cluster-tracker.ts";
-import { Connection, type Link } from "./connection.ts";
-import type { ConnectionState } from "./connection-machine.ts";
-import { Exchange } from "./exchange.ts";
-import { type Listener, Listeners } from "./listeners.ts";
-import { MemoryOutbox } from "./memory-outbox.ts";
-import { Outbox } from "./outbox.ts";
-import type { OutboxPeers } from "./outbox-peers.ts";
-import { platformClock, platformRandom } from "./platform.ts";
-import type { Clock, OutboxItem, OutboxStore, Random, Timer, Transport, Trouble } from "./ports.ts";
-import { type SearchFields, searchOn } from "./search.ts";
+import { type SearchFields, searchOn } from "./chat/search.ts";
+import type { ConnectionState } from "./connection/connection-machine.ts";
+import { refusedSend } from "./outbox/outbox.ts";
 import type {
   CancelOutcome,
   OutboxBounds,
@@ -39,17 +24,18 @@ import type {
   QueuedSend,
   SendOptions,
   SendResult,
-} from "./sends.ts";
-import { SignIn } from "./sign-in.ts";
-import { Signals } from "./signals.ts";
-import { Subscribing } from "./subscribing.ts";
-import type { SubscribeOptions, Subscription } from "./subscription.ts";
+} from "./outbox/sends.ts";
+import type { OutboxPeers } from "./outbox/sharing.ts";
+import type { Clock, OutboxItem, OutboxStore, Random, Transport, Trouble } from "./ports.ts";
+import type { CallName, CallOptions, CallResult } from "./session/calls.ts";
+import { Session } from "./session/session.ts";
+import type { TypingNews } from "./session/signals.ts";
+import type { SubscribeOptions, Subscription } from "./session/subscription.ts";
 import { TIMING } from "./timing.ts";
-import type { TypingNews } from "./typing-signals.ts";
-import { Uuid7Source } from "./uuid7.ts";
+import { deferred, type Listener, Listeners } from "./waiting.ts";
 
 export interface ClientOptions {
-  /** `host:port,…` of any nodes of the cluster; one that answers tells of the others. */
+  /** `host:port,…` of any nodes. The client learns the others from the first that answers. */
   readonly servers: string | readonly string[];
   /** How nodes are reached. Required, unless `carrier` is given. */
   readonly transport?: Transport | undefined;
@@ -62,7 +48,7 @@ export interface ClientOptions {
   readonly outboxBounds?: Partial<OutboxBounds> | undefined;
   /** A token from an earlier sign-in. */
   readonly token?: string | undefined;
-  /** `tokenRevision` as it was then; guards a young token against nodes that lag. */
+  /** The revision of that sign-in. It keeps a lagging node from rejecting a new token. */
   readonly tokenRevision?: number | undefined;
   /** The cluster that the token, cursor and outbox belong to, if known from before. */
   readonly clusterId?: string | undefined;
@@ -73,8 +59,8 @@ export interface ClientOptions {
   /** Requests (not sends) that may wait for an answer at a time. */
   readonly callsMax?: number | undefined;
   /**
-   * For people, who would rather be told than wait: once no majority has served this client for so many milliseconds, `call` refuses changes with
-   * NO_QUORUM, and nothing of them was sent. Those with a deadline of their own wait for it, as all do by default.
+   * For interactive use. After this long without a quorum, `call` refuses writes with NO_QUORUM and
+   * sends nothing. Calls with their own `deadlineMs` still wait, as all do by default.
    */
   readonly quorumPatienceMs?: number | undefined;
   readonly clock?: Clock | undefined;
@@ -95,11 +81,11 @@ export interface ClientState {
   readonly leaderId: number;
   /** Whether the node in use reaches a leader with a quorum. */
   readonly hasQuorum: boolean;
-  /** Age of the node's data when it does not; grows from one look to the next. */
+  /** The age of the node's data while it has no quorum. */
   readonly staleMs: number;
   readonly clusterId: string;
   readonly nodes: readonly string[];
-  /** host:port where the nodes serve the page, as far as they do. */
+  /** `host:port` of the nodes that serve the web page. */
   readonly pages: readonly string[];
   readonly signedIn: boolean;
   readonly account: Account | undefined;
@@ -111,276 +97,97 @@ export interface ClientState {
   readonly clockOffsetMs: number;
   /** Why the last link ended, in English; "" = none has. */
   readonly problem: string;
-  /** The same, for those who have words of their own. */
+  /** The same as data, for applications with their own wording. */
   readonly trouble: Trouble | undefined;
 }
 
-const OUTBOX_BOUNDS: OutboxBounds = { itemsMax: 10_000, bytesMax: 32 * 1024 * 1024 };
-const CALLS_MAX = 1_024;
-/** A device's clock that differs from the node's by more is not used where its time matters. */
-const CLOCK_TRUSTED_MS = 60 * 60 * 1_000;
+const closed = () => new ParleyError("CANCELLED", "the client is closed");
 
-/** Makes a client; nothing happens before `start`. */
+/** A connection to a cluster. Nothing happens before `start`. */
 export class ParleyClient {
-  readonly #clock: Clock;
-  readonly #random: Random;
-  readonly #messageIds: Uuid7Source;
-  readonly #requestIds: Uuid7Source;
-  readonly #signIn: SignIn;
-  readonly #connection: Connection;
-  readonly #cluster: ClusterTracker;
-  readonly #exchange: Exchange;
-  readonly #calls: Calls;
-  readonly #outbox: Outbox;
-  readonly #subscribing: Subscribing;
-  readonly #signals: Signals;
+  readonly #session: Session;
   readonly #onState = new Listeners<ClientState>();
-  readonly #onOutbox = new Listeners<OutboxChange>();
-  readonly #onSignedOut = new Listeners<ParleyError>();
-  #clusterId: string;
-  #seen: number;
-  #nodeId = 0;
-  #address = "";
-  #clockOffsetMs = 0;
-  #stateChanged = false;
-  /** Ends when a node that failed last may be called unreached. */
-  #unreachedTimer: Timer | undefined;
-  #phase: Phase = "idle";
 
   constructor(options: ClientOptions) {
-    const transport = options.transport ?? options.carrier;
-    if (transport === undefined) throw new TypeError("a ParleyClient needs the option `transport`");
-    this.#clock = options.clock ?? platformClock;
-    this.#random = options.random ?? platformRandom;
-    this.#messageIds = new Uuid7Source(this.#clock, this.#random);
-    const serversClock = { wallMs: () => this.#requestTimeMs() };
-    this.#requestIds = new Uuid7Source(serversClock, this.#random);
-    const { preferLeader = false } = options;
-    this.#clusterId = options.clusterId ?? "";
-    this.#seen = options.seenRevision ?? 0;
-    const { token = "", tokenRevision: revision = 0 } = options;
-    this.#signIn = new SignIn({ token, revision });
-    const seeds = parseSeeds(options.servers);
-    if (seeds.length === 0) throw new ParleyError("INVALID_ARGUMENT", "no server address is given");
-    this.#connection = new Connection({
-      clock: this.#clock,
-      random: this.#random,
-      transport,
-      seeds,
-      preferLeader,
-      user: {
-        hello: (subscribe) => this.#hello(subscribe),
-        wantsSubscription: () => this.#subscribing.wanted !== undefined,
-        acceptsSession: (welcome, token) => this.#signIn.judge(welcome, token) !== "lagging",
-        token: () => this.#signIn.token,
-        onWelcome: (link, welcome, tokenSent) => this.#onWelcome(link, welcome, tokenSent),
-        onOnline: (link) => this.#onOnline(link),
-        onOffline: () => this.#onOffline(),
-        onHedge: (link) => this.#exchange.offer(link),
-        onFrame: (link, frame, first) => this.#onFrame(link, frame, first),
-        onCluster: (view) => this.#onCluster(view),
-        onUnfit: (address) => {
-          this.#calls.unfit(address);
-          this.#unreachedTimer?.cancel();
-          const look = () => this.#changed();
-          this.#unreachedTimer = this.#clock.after(TIMING.unreachedShownMs, look);
-          this.#subscribing.unfit(address);
-        },
-        onTokenRefused: (token) => {
-          if (token === this.#signIn.token) this.#refused();
-        },
-        onGoAway: (address, reason) => {
-          if (reason === "BEHIND") this.#subscribing.behind(address);
-        },
-        onStateChange: () => this.#changed(),
-      },
-    });
-    this.#cluster = new ClusterTracker({
-      clock: this.#clock,
-      random: this.#random,
-      preferLeader,
-      seek: (goal) => this.#connection.seek(goal),
-      unseek: (kind) => this.#connection.unseek(kind),
-      onQuorum: () => {
-        this.#calls.quorumBack();
-        this.#subscribing.tryAgain();
-      },
-    });
-    this.#subscribing = new Subscribing({
-      clock: this.#clock,
-      isSignedIn: () => this.#signIn.token !== "",
-      greetAgain: () => this.#connection.greetAgain(),
-      allAmong: (addresses) => this.#connection.book.allAmong(addresses),
-    });
-    this.#signals = new Signals(this.#clock, (frame) => this.#signal(frame));
-    const soon = (action: () => void) => queueMicrotask(action);
-    this.#exchange = new Exchange({
-      clock: this.#clock,
-      soon,
-      send: (link, frame) => this.#connection.send(link, frame),
-      onOverdue: () => this.#connection.overdue(),
-      onSettled: () => this.#connection.settled(),
-      onHedgeWon: () => this.#connection.hedgeWon(),
-      onBroken: (problem) => this.#connection.broken(problem),
-    });
-    const shared = {
-      clock: this.#clock,
-      random: this.#random,
-      exchange: this.#exchange,
-      token: () => this.#signIn.token,
-      observe: (revision: number) => this.#observe(revision),
-      onUnauthenticated: (link: Link, token: string) => this.#onUnauthenticated(link, token),
-      onNodeUnfit: (link: Link, reason: string) => {
-        // Several answers of one frame may say so; only the first of them moves the session.
-        if (link === this.#connection.link) this.#connection.broken(reason);
-      },
-    };
-    this.#calls = new Calls({
-      ...shared,
-      newId: () => this.#requestIds.next(),
-      seenRevision: () => this.#seen,
-      seek: (goal) => this.#connection.seek(goal),
-      unseek: () => this.#connection.unseek("revision"),
-      allAmong: (addresses) => this.#connection.book.allAmong(addresses),
-      callsMax: options.callsMax ?? CALLS_MAX,
-      quorumPatienceMs: () => {
-        const { quorumPatienceMs } = options;
-        const { noQuorumMs } = this.#cluster;
-        if (noQuorumMs === undefined || quorumPatienceMs === undefined) return undefined;
-        return Math.max(0, quorumPatienceMs - noQuorumMs);
-      },
-    });
-    this.#outbox = new Outbox({
-      ...shared,
-      newId: () => this.#messageIds.next(),
-      newRequestId: () => this.#requestIds.next(),
-      deleteMessage: (roomId, seq, requestId, signal) =>
-        this.#calls.call("delete", { roomId, seqs: [seq], requestId }, { signal }),
-      soon,
-      store: options.outbox ?? new MemoryOutbox(),
-      bounds: { ...OUTBOX_BOUNDS, ...options.outboxBounds },
-      account: () => ({
-        clusterId: this.#clusterId,
-        accountId: this.#signIn.account?.id ?? 0,
-      }),
-      peers: options.outboxPeers,
-      hasQuorum: () => this.#cluster.view?.hasQuorum ?? false,
-      onChange: (change) => {
-        this.#onOutbox.tell(change);
-        this.#changed();
-      },
-      onPutOff: () => this.#changed(),
+    this.#session = new Session(options, () => {
+      if (this.#onState.size > 0) this.#onState.emit(this.state);
     });
   }
 
-  // ---- Life --------------------------------------------------------------------------------------
-
-  /**
-   * Opens the outbox and begins to connect. Resolves when the outbox is open; rejects when it can't
-   * be. Being offline is no error: requests and sends wait.
-   */
-  async start(): Promise<void> {
-    if (this.#phase !== "idle") return;
-    this.#phase = "connecting";
-    this.#cluster.offline();
-    await this.#outbox.open();
-    if (this.#phase === "connecting") this.#connection.start();
+  /** Opens the outbox, or rejects, and starts connecting. While offline, calls and sends wait. */
+  start(): Promise<void> {
+    return this.#session.start();
   }
 
-  /** Ends everything: waiting requests reject with CANCELLED, unsent messages stay in the outbox. */
-  async close(): Promise<void> {
-    if (this.#phase === "closed") return;
-    this.#phase = "closed";
-    this.#connection.stop();
-    this.#cluster.stop();
-    this.#unreachedTimer?.cancel();
-    this.#exchange.close();
-    this.#calls.close(new ParleyError("CANCELLED", "the client was closed"));
-    this.#subscribing.close();
-    await this.#outbox.close();
-    this.#changed();
+  /** Shuts down. Pending calls reject with CANCELLED; unsent messages stay in the outbox. */
+  close(): Promise<void> {
+    return this.#session.close();
   }
 
-  /** Resolves when a session is served; rejects with CANCELLED when it is given up. */
+  /** Resolves once connected. Rejects with CANCELLED on abort or close. */
   online(signal?: AbortSignal): Promise<void> {
-    if (this.#phase === "online") return Promise.resolve();
-    return new Promise((resolve, reject) => {
-      const off = this.onState(({ phase }) => {
-        if (phase === "online") finish();
-        else if (phase === "closed") finish(new ParleyError("CANCELLED", "the client was closed"));
-      });
-      const onAbort = () => finish(new ParleyError("CANCELLED", "the waiting was given up"));
-      const finish = (error?: ParleyError) => {
-        off();
-        signal?.removeEventListener("abort", onAbort);
-        if (error === undefined) resolve();
-        else reject(error);
-      };
-      if (signal?.aborted === true) onAbort();
-      else signal?.addEventListener("abort", onAbort, { once: true });
+    if (this.#session.phase === "online") return Promise.resolve();
+    const finish = (why?: string) => {
+      stopListening();
+      result.settle(why === undefined ? undefined : new ParleyError("CANCELLED", why));
+    };
+    const onAbort = () => finish("the waiting was given up");
+    const result = deferred<void>(signal, onAbort);
+    const stopListening = this.onState(({ phase }) => {
+      if (phase === "online") finish();
+      else if (phase === "closed") finish("the client was closed");
     });
+    if (signal?.aborted) onAbort();
+    return result.promise;
   }
 
   /** Tests the link at once: call it when the network changed or the page became visible again. */
   probe(): void {
-    this.#connection.probe();
+    this.#session.connection.dispatch("silence");
   }
 
-  // ---- State -------------------------------------------------------------------------------------
-
+  /** A snapshot of the connection, the sign-in and the outbox. */
   get state(): ClientState {
-    const { view, staleMs } = this.#cluster;
+    const { view, staleMs } = this.#session.cluster;
     return {
-      phase: this.#phase,
-      connection: this.#connection.state,
-      nodeId: this.#nodeId,
-      address: this.#address,
+      phase: this.#session.phase,
+      connection: this.#session.connection.state,
+      nodeId: this.#session.nodeId,
+      address: this.#session.address,
       leaderId: view?.leaderId ?? 0,
       hasQuorum: view?.hasQuorum ?? false,
       staleMs,
-      clusterId: this.#clusterId,
-      nodes: this.#connection.book.addresses,
+      clusterId: this.#session.clusterId,
+      nodes: this.#session.book.addresses,
       pages: (view?.nodes ?? []).map((node) => node.httpAddress).filter((one) => one !== ""),
-      signedIn: this.#signIn.token !== "",
-      account: this.#signIn.account,
-      pendingSends: this.#outbox.pending,
-      revision: this.#seen,
-      clockOffsetMs: this.#clockOffsetMs,
-      problem: this.#connection.lastProblem,
-      trouble: this.#connection.trouble,
+      signedIn: this.#session.signIn.token !== "",
+      account: this.#session.signIn.account,
+      pendingSends: this.#session.outbox.pending,
+      revision: this.#session.seenRevision,
+      clockOffsetMs: this.#session.clockOffsetMs,
+      problem: this.#session.connection.problem,
+      trouble: this.#session.connection.trouble,
     };
   }
 
-  /**
-   * Nodes refuse a request id that is a day old or a day ahead (P2), so on a device whose clock is
-   * that wrong it is made by theirs. A smaller difference may as well be a node's fault.
-   */
-  #requestTimeMs(): number {
-    const trusted = Math.abs(this.#clockOffsetMs) < CLOCK_TRUSTED_MS;
-    return this.#clock.wallMs() + (trusted ? 0 : this.#clockOffsetMs);
-  }
-
-  /** Called soon after something of `state` changed. Returns how to stop it. */
+  /** Called soon after `state` changes. Like every `on…` method, it returns how to unsubscribe. */
   onState(listener: Listener<ClientState>): () => void {
-    return this.#onState.add(listener);
+    return this.#onState.listen(listener);
   }
 
   /** Called when the token was refused for good, or the session revoked. Unsent messages stay. */
   onSignedOut(listener: Listener<ParleyError>): () => void {
-    return this.#onSignedOut.add(listener);
+    return this.#session.signIn.onSignedOut.listen(listener);
   }
 
   /** Called for every change of an unsent message, those of earlier processes too. */
   onOutbox(listener: Listener<OutboxChange>): () => void {
-    return this.#onOutbox.add(listener);
+    return this.#session.outbox.onChange.listen(listener);
   }
 
-  /**
-   * On how many of the members' disks `revision` is, as far as the node in use has told; undefined =
-   * it has told nothing. Nodes tell a few times a second at most, while there is a subscription.
-   */
+  /** How many members have `revision` on disk, if known. Needs a subscription. */
   spread(revision: number): { readonly replicas: number; readonly nodes: number } | undefined {
-    const { positions } = this.#signals;
+    const { positions } = this.#session.signals;
     if (positions.length === 0) return undefined;
     const replicas = positions.filter((position) => position.revision >= revision).length;
     return { replicas, nodes: positions.length };
@@ -388,66 +195,61 @@ export class ParleyClient {
 
   /** Called when `spread` may have changed. */
   onPositions(listener: () => void): () => void {
-    return this.#signals.onPositions.add(listener);
+    return this.#session.signals.onPositions.listen(listener);
   }
 
-  /** What a node last said of the cluster; undefined = none has yet. */
+  /** The latest view of the cluster, once a node has sent one. */
   get cluster(): ClusterView | undefined {
-    return this.#cluster.view;
+    return this.#session.cluster.view;
   }
 
-  /** Ids of nodes that this device could not reach lately although the cluster hears of them, ascending; `onState` tells of changes. */
+  /** Sorted ids of healthy nodes that this device recently failed to reach. See `onState`. */
   get unreached(): readonly number[] {
-    return this.#connection.book.unreached(this.#clock.monotonicMs(), TIMING.unreachedShownMs);
+    return this.#session.book.unreached(this.#session.clock.monotonicMs(), TIMING.unreachedShownMs);
   }
 
-  /** How far each member's disk has the log, witnesses too, as last told; see `spread`. */
+  /** Each member's last reported log position on disk, including witnesses. See `spread`. */
   get positions(): readonly NodePosition[] {
-    return this.#signals.positions;
+    return this.#session.signals.positions;
   }
 
   /** The bearer token; "" = nobody is signed in. */
   get token(): string {
-    return this.#signIn.token;
+    return this.#session.signIn.token;
   }
 
+  /** Who is signed in, once a node has confirmed it. */
   get account(): Account | undefined {
-    return this.#signIn.account;
+    return this.#session.signIn.account;
   }
 
-  // ---- Signing in --------------------------------------------------------------------------------
-
+  /** Creates an account and signs in to it. */
   async register(
     fields: Partial<RegisterRequest>,
     options?: CallOptions,
   ): Promise<RegisterResponse> {
-    const response = await this.#calls.call("register", fields, options);
-    this.#signedIn(response);
+    const response = await this.#session.calls.call("register", fields, options);
+    this.#session.signIn.use(response.token, response.revision, response.account);
     return response;
   }
 
+  /** Signs in with a username and a password. */
   async login(fields: Partial<LoginRequest>, options?: CallOptions): Promise<LoginResponse> {
-    const response = await this.#calls.call("login", fields, options);
-    this.#signedIn(response);
+    const response = await this.#session.calls.call("login", fields, options);
+    this.#session.signIn.use(response.token, response.revision, response.account);
     return response;
   }
 
-  /** Ends the session on the servers, then forgets the token. Unsent messages stay in the outbox. */
+  /** Revokes the token and forgets it. Unsent messages stay in the outbox. */
   async logout(options?: CallOptions): Promise<void> {
     await this.call("logout", {}, options);
-    this.#forgetToken();
+    if (this.token !== "") this.#session.signIn.use("");
   }
 
-  /** Takes a token from elsewhere. */
+  /** Signs in with an existing token. */
   useToken(token: string, tokenRevision = 0): void {
-    this.#signIn.signedIn(token, undefined, tokenRevision);
-    this.#outbox.signedOut();
-    this.#calls.tokenChanged();
-    this.#connection.greetAgain();
-    this.#changed();
+    this.#session.signIn.use(token, tokenRevision);
   }
-
-  // ---- Requests ----------------------------------------------------------------------------------
 
   /**
    * Any operation but a send. Retried over failovers until its deadline; a write happens once (P2),
@@ -459,280 +261,89 @@ export class ParleyClient {
     fields: Partial<RequestOf<N>> = {},
     options?: CallOptions,
   ): Promise<CallResult<N>> {
-    if (this.#phase === "closed") {
-      return Promise.reject(new ParleyError("CANCELLED", "the client is closed"));
-    }
-    if (this.#signIn.token === "" && OPERATIONS[name].auth === "account") {
+    if (this.#session.phase === "closed") return Promise.reject(closed());
+    if (this.#session.signIn.token === "" && OPERATIONS[name].auth === "account") {
       return Promise.reject(new ParleyError("UNAUTHENTICATED", "nobody is signed in"));
     }
-    return this.#calls.call(name, fields, options);
+    return this.#session.calls.call(name, fields, options);
   }
 
   /**
-   * A page of messages that fit a query, the newest first; `nextPageToken` leads to the next one. Goes on by itself where a page ends
-   * early without a hit. Rejects as `call` does: a query that makes no sense is INVALID_ARGUMENT, with a sentence for people.
+   * A page of matching messages, newest first. Skips empty pages. A bad query rejects with
+   * INVALID_ARGUMENT and a message fit to show.
    */
   search(fields: SearchFields, options?: CallOptions): Promise<CallResult<"search">> {
     return searchOn((page) => this.call("search", page, options), fields);
   }
 
   /**
-   * Sends a message: durable in the outbox first, resolves when it is committed (P1), once (P2), in
-   * the order of the calls within the room (P3). It waits as long as it takes; rejects only with
-   * what can never succeed, CANCELLED, or a full outbox (LIMIT_REACHED).
+   * Stores a message in the outbox and resolves when it is committed (P1), exactly once (P2) and in
+   * order within its room (P3). It has no deadline. Rejects on a permanent failure, with CANCELLED,
+   * or with LIMIT_REACHED if the outbox is full.
    */
   send(roomId: number, body: string, options?: SendOptions): Promise<SendResult> {
     return this.enqueue(roomId, body, options).committed;
   }
 
-  /** Like `send`, for those who show a message before it is committed. */
+  /** Like `send`, for applications that show a message before it is committed. */
   enqueue(roomId: number, body: string, options?: SendOptions): QueuedSend {
-    if (this.#phase === "closed") {
-      const rejected = Promise.reject<never>(new ParleyError("CANCELLED", "the client is closed"));
-      rejected.catch(() => {});
-      return { clientMessageId: "", stored: rejected, committed: rejected };
-    }
-    this.#signals.typing.sent(roomId);
-    return this.#outbox.enqueue(roomId, body, options);
+    if (this.#session.phase === "closed") return refusedSend("", closed());
+    this.#session.signals.typedAtMs.delete(roomId);
+    return this.#session.outbox.enqueue(roomId, body, options);
   }
 
-  /**
-   * The person is writing in a room: call it with every key. The room's other members are told every few seconds while it goes on, where
-   * there is a session; nothing of it waits, is repeated, or fails.
-   */
+  /** Call on every key press. Other members are told every few seconds, on a best-effort basis. */
   typing(roomId: number): void {
-    if (this.#phase === "online") this.#signals.typing.typed(roomId);
+    if (this.#session.phase === "online") this.#session.signals.typed(roomId);
   }
 
-  /** Called when somebody else writes in a room, or has stopped by sending. Needs a subscription. See `Typists`. */
+  /** Called when someone types, or stops by sending. Needs a subscription. See `Typists`. */
   onTyping(listener: Listener<TypingNews>): () => void {
-    return this.#signals.onTyping.add(listener);
+    return this.#session.signals.onTyping.listen(listener);
   }
 
-  /** Called when others have read on in small rooms. Needs a subscription. See `RoomReaders`. */
+  /** Called when others read further in small rooms. Needs a subscription. See `RoomReaders`. */
   onReadReceipts(listener: Listener<ReadReceipts>): () => void {
-    return this.#signals.onReadReceipts.add(listener);
+    return this.#session.signals.onReadReceipts.listen(listener);
   }
 
-  /**
-   * From now on nodes tell who of these is online, and who comes and goes, in the place of those named before; 200 at most, of more the
-   * first. See `Presences`, which puts together what several views show.
-   */
+  /** Replaces the accounts whose presence is reported. The first 200 count. See `Presences`. */
   watch(accountIds: readonly number[]): void {
-    this.#signals.watch(accountIds);
+    this.#session.signals.watch(accountIds);
   }
 
-  /** Called with who has come and who has gone; after a gap in the connection, with how it is with all that are watched. */
+  /** Called when watched accounts come or go, and with all of them after a reconnect. */
   onPresence(listener: Listener<PresenceNews>): () => void {
-    return this.#signals.onPresence.add(listener);
+    return this.#session.signals.onPresence.listen(listener);
   }
 
-  /** What is written and not committed; failed messages too. */
+  /** Uncommitted messages in the order of writing, including failed ones. */
   outbox(): readonly OutboxItem[] {
-    return this.#outbox.items();
+    return [...this.#session.outbox.entries.values()].map(({ item }) => item);
   }
 
-  /** Why a message was not taken when it was tried last, such as DISK_FULL; undefined = it was not refused, or is not here. `onState` tells of changes. */
+  /** Why a waiting message was last refused, such as DISK_FULL. `onState` reports changes. */
   whyUnsent(clientMessageId: string): ParleyError | undefined {
-    return this.#outbox.refusalOf(clientMessageId);
+    return this.#session.outbox.entries.get(clientMessageId)?.refusal;
   }
 
-  /**
-   * Takes a message back. Certain before transmission; afterwards it is deleted once it is committed, if need be by a later process: until
-   * then it stays in the outbox, with its `withdrawal`.
-   */
+  /** Cancels a message. If already transmitted, it stays in the outbox until it is deleted. */
   cancelSend(clientMessageId: string): CancelOutcome {
-    return this.#outbox.cancel(clientMessageId);
+    return this.#session.outbox.cancellations.cancel(clientMessageId);
   }
 
   /** Forgets a failed message, or one that could not be deleted. */
   dismissFailed(clientMessageId: string): boolean {
-    return this.#outbox.dismiss(clientMessageId);
+    return this.#session.outbox.dismiss(clientMessageId);
   }
 
-  /** Sends a failed message again, or tries again to delete one that was taken back. Resolves with whether there was one. */
+  /** Retries a failed send or deletion. Resolves with whether there was one. */
   retryFailed(clientMessageId: string): Promise<boolean> {
-    return this.#outbox.retry(clientMessageId);
+    return this.#session.outbox.retry(clientMessageId);
   }
 
-  /** One subscription at a time. It goes on over reconnects and failovers (P5). */
+  /** Opens the client's one subscription. It survives reconnects and failovers (P5). */
   subscribe(options: SubscribeOptions = {}): Subscription {
-    const known = this.#seen > 0 ? this.#seen : undefined;
-    const subscription = this.#subscribing.open(
-      { ...options, afterRevision: options.afterRevision ?? known },
-      this.#clusterId,
-    );
-    if (options.signal?.aborted === true) subscription.close();
-    else this.#beginSubscription();
-    return subscription;
+    return this.#session.subscribing.open(options);
   }
-
-  // ---- The session -------------------------------------------------------------------------------
-
-  #hello(subscribe: boolean): Hello {
-    const subscription = subscribe ? this.#subscribing.wanted : undefined;
-    return {
-      protocolVersion: PROTOCOL_VERSION,
-      token: this.#signIn.token,
-      clusterId: subscription?.clusterId ?? this.#clusterId,
-      subscribe: subscription !== undefined,
-      afterRevision: subscription?.received ?? 0,
-      maxCatchUpEvents: subscription?.maxCatchUpEvents ?? 0,
-    };
-  }
-
-  /** "From now on" means after what the first node that is met has applied. */
-  #beginSubscription(): void {
-    const welcome = this.#connection.link?.welcome;
-    if (this.#phase !== "online" || welcome === undefined) return;
-    this.#subscribing.current?.startAt(welcome.revision, this.#clusterId);
-    this.#connection.greetAgain();
-  }
-
-  #onWelcome(link: Link, welcome: Welcome, tokenSent: string): void {
-    this.#nodeId = welcome.nodeId;
-    this.#address = link.address;
-    this.#hearTime(welcome.serverTimeMs, welcome.cluster);
-    if (welcome.cluster !== undefined) this.#useCluster(welcome.cluster.clusterId);
-    switch (this.#signIn.judge(welcome, tokenSent)) {
-      case "valid":
-        if (welcome.account !== undefined) this.#signIn.welcomed(welcome.account);
-        break;
-      case "invalid":
-        // An answer to an earlier hello says nothing of the present token.
-        if (link.settled) this.#refused();
-        break;
-      case "lagging":
-      case "none":
-        break;
-    }
-    this.#subscribing.current?.startAt(welcome.revision, this.#clusterId);
-  }
-
-  #onOnline(link: Link): void {
-    this.#phase = "online";
-    if (link.settled) this.#serve(link);
-    this.#changed();
-  }
-
-  /** The node knows who we are: what waits may go. */
-  #serve(link: Link): void {
-    this.#outbox.setReady(link.welcome?.account !== undefined);
-    this.#exchange.online(link);
-    this.#calls.online(link);
-    this.#signals.online();
-  }
-
-  /** A frame that nothing answers; false = there is no session that it could go to. */
-  #signal(frame: Uint8Array): boolean {
-    const { link } = this.#connection;
-    if (link?.welcome?.account === undefined || !link.settled) return false;
-    this.#connection.send(link, frame);
-    return true;
-  }
-
-  #onOffline(): void {
-    if (this.#phase === "online") this.#phase = "connecting";
-    this.#cluster.offline();
-    this.#outbox.setReady(false);
-    this.#exchange.offline();
-    this.#changed();
-  }
-
-  #onFrame(link: Link, frame: ServerFrame, first: boolean): void {
-    // Until the last hello is answered, events are those of the subscription before it.
-    const subscription = first && link.settled ? this.#subscribing.current : undefined;
-    if (frame.resync !== undefined) subscription?.resync(frame.resync, this.#clusterId);
-    if (frame.replies.length > 0) this.#exchange.replies(link, frame.replies, first);
-    if (subscription !== undefined) {
-      this.#signals.takeNews(frame);
-      this.#takeEvents(subscription, frame);
-    }
-    if (first) this.#signals.takeState(frame);
-    if (frame.pong !== undefined) this.#hearTime(frame.pong.serverTimeMs, this.cluster);
-  }
-
-  /** A node that is alone can't know that its clock is wrong, so its word counts for no more than this device's. */
-  #hearTime(serverTimeMs: number, cluster: ClusterView | undefined): void {
-    if (cluster?.hasQuorum === false) return;
-    this.#clockOffsetMs = serverTimeMs - this.#clock.wallMs();
-  }
-
-  #takeEvents(subscription: Subscription, { events, cursor }: ServerFrame): void {
-    if (events.length === 0 && cursor === 0) return;
-    this.#observe(events.at(-1)?.revision ?? 0);
-    if (!subscription.wanted) return;
-    subscription.take(events, cursor);
-    // The application is behind: the node is told to stop, and to go on when it has caught up.
-    if (!subscription.wanted) this.#connection.greetAgain();
-  }
-
-  #onCluster(view: ClusterView): void {
-    this.#cluster.hear(view);
-    this.#useCluster(view.clusterId);
-    this.#changed();
-    this.#cluster.follow(this.#nodeId);
-  }
-
-  #useCluster(clusterId: string): void {
-    if (clusterId === "" || clusterId === this.#clusterId) return;
-    const known = this.#clusterId !== "";
-    this.#clusterId = clusterId;
-    // What was seen of another cluster says nothing of this one.
-    if (known) {
-      this.#seen = 0;
-      this.#signals.forget();
-    }
-    this.#outbox.clusterChanged(clusterId);
-  }
-
-  #observe(revision: number): void {
-    if (revision > this.#seen) this.#seen = revision;
-  }
-
-  // ---- Signing in and out ------------------------------------------------------------------------
-
-  #signedIn(response: RegisterResponse | LoginResponse): void {
-    this.#signIn.signedIn(response.token, response.account, response.revision);
-    this.#outbox.signedOut();
-    this.#calls.tokenChanged();
-    this.#connection.greetAgain();
-    this.#changed();
-  }
-
-  #onUnauthenticated(link: Link, token: string): void {
-    // A refusal of an earlier token, or by a node that lags, does not sign anybody out.
-    if (token === "" || token !== this.#signIn.token) return;
-    if (link.welcome !== undefined && this.#signIn.judge(link.welcome, token) === "lagging") return;
-    this.#refused();
-    this.#connection.greetAgain();
-  }
-
-  #refused(): void {
-    this.#forgetToken();
-    const error = new ParleyError("UNAUTHENTICATED", "the sign-in is no longer valid");
-    this.#onSignedOut.tell(error);
-  }
-
-  #forgetToken(): void {
-    this.#outbox.signedOut();
-    const wasSignedIn = this.#signIn.signedOut();
-    this.#calls.tokenChanged();
-    if (wasSignedIn) this.#connection.greetAgain();
-    this.#changed();
-  }
-
-  #changed(): void {
-    if (this.#stateChanged) return;
-    this.#stateChanged = true;
-    queueMicrotask(() => {
-      this.#stateChanged = false;
-      if (this.#onState.size > 0) this.#onState.tell(this.state);
-    });
-  }
-}
-
-// The session's bounds must leave room for both kinds of requests.
-if (CALLS_MAX * 2 > LIMITS.unansweredRequestsPerSessionMax) {
-  throw new Error("callsMax is above what a session may have unanswered");
 }

@@ -1,22 +1,17 @@
-// One process at a time: a lock file that names its owner, and that is taken over when the owner is
-// gone. Node has no flock, and a lock must not outlive a `kill -9`.
+// A lock file that names its owner, and is taken over when the owner is gone. Node has no flock,
+// and a lock must not outlive a `kill -9`.
 import { randomUUID } from "node:crypto";
-import { link, open, readFile, rename, unlink } from "node:fs/promises";
+import { link, readFile, rename, unlink, writeFile } from "node:fs/promises";
 import { ParleyError } from "@parley/protocol";
 
 const ATTEMPTS_MAX = 5;
 
-/** Pids are used again; together with the time of the start they are not. "dead": only a zombie. */
+/** A process's start time, which tells reused pids apart. "dead" for a zombie. */
 async function startOf(pid: number): Promise<string> {
-  try {
-    const stat = await readFile(`/proc/${pid}/stat`, "utf8");
-    // The command's name may hold blanks and brackets: fields count from behind the last one, where
-    // the state is field 3 and the start field 22.
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return fields[0] === "Z" || fields[0] === "X" ? "dead" : (fields[19] ?? "");
-  } catch {
-    return "";
-  }
+  const stat = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
+  // The command's name may contain spaces and brackets. Field 3 is the state, field 22 the start.
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return fields[0] === "Z" || fields[0] === "X" ? "dead" : (fields[19] ?? "");
 }
 
 async function lives(owner: string): Promise<boolean> {
@@ -34,41 +29,29 @@ async function lives(owner: string): Promise<boolean> {
   return start === "" || present === "" || start === present;
 }
 
-async function readOwner(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw cause;
-  }
-}
+/** A rejection handler that turns one expected error into undefined. */
+const ignoring = (code: string) => (cause: NodeJS.ErrnoException) => {
+  if (cause.code !== code) throw cause;
+  return undefined;
+};
 
-/** Creates the lock file whole, or reports that it is there. */
-async function create(path: string, owner: string): Promise<boolean> {
+const readOwner = (path: string) => readFile(path, "utf8").catch(ignoring("ENOENT"));
+
+/** Creates the lock file atomically, unless it exists. */
+async function create(path: string, owner: string): Promise<boolean | undefined> {
   const draft = `${path}.${randomUUID()}`;
-  const handle = await open(draft, "wx", 0o600);
   try {
-    await handle.writeFile(owner);
-    await handle.close();
-    await link(draft, path);
-    return true;
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === "EEXIST") return false;
-    throw cause;
+    await writeFile(draft, owner, { flag: "wx", mode: 0o600 });
+    return await link(draft, path).then(() => true, ignoring("EEXIST"));
   } finally {
-    await unlink(draft);
+    await unlink(draft).catch(ignoring("ENOENT"));
   }
 }
 
-/** Removes the lock of a dead owner; one that changed hands meanwhile is put back. */
+/** Removes a dead owner's lock. If it has just changed hands, it is put back. */
 async function takeAway(path: string, deadOwner: string): Promise<void> {
   const aside = `${path}.${randomUUID()}`;
-  try {
-    await rename(path, aside);
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === "ENOENT") return;
-    throw cause;
-  }
+  if (!(await rename(path, aside).then(() => true, ignoring("ENOENT")))) return;
   if ((await readOwner(aside)) !== deadOwner) await link(aside, path).catch(() => {});
   await unlink(aside);
 }

@@ -1,25 +1,22 @@
-// A durable outbox in one file: a line for every message put and every one removed, each with its
-// checksum. A put resolves after fdatasync; puts that arrive during a sync share the next one. A torn
-// last line, from a crash in the middle of a write, was never acknowledged and is cut off on opening.
+// A durable outbox as an append-only file, with one checksummed line per put or removal. A put
+// resolves after fdatasync. A torn last line was never acknowledged, and is cut off on opening.
 import { constants } from "node:fs";
 import { copyFile, type FileHandle, mkdir, open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import { ParleyError } from "@parley/protocol";
 import { lockFile } from "./file-outbox-lock.ts";
+import { GroupCommit } from "./outbox/group-commit.ts";
 import type { OutboxItem, OutboxStore } from "./ports.ts";
 
-/** More than the core's own bound on messages needs, with every character escaped (P11). */
+/** Enough for a full outbox with every character escaped (P11). */
 export const FILE_BYTES_MAX = 256 * 1024 * 1024;
 /** Below this the file is not worth rewriting. */
 const COMPACT_BYTES_MIN = 1024 * 1024;
 
 type FileRecord = { readonly put: OutboxItem } | { readonly del: string };
 
-interface Waiting {
-  readonly line: string;
-  readonly done: ((error: Error | undefined) => void) | undefined;
-}
+type Write = { readonly line: string; readonly needsSync: boolean };
 
 function lineOf(record: FileRecord): string {
   const json = JSON.stringify(record);
@@ -46,21 +43,20 @@ export class FileOutbox implements OutboxStore {
   #damagedLines = 0;
   #handle: FileHandle | undefined;
   #release: (() => Promise<void>) | undefined;
-  #waiting: Waiting[] = [];
-  #writing: Promise<void> | undefined;
+  readonly #writes = new GroupCommit<Write>((batch) => this.#append(batch));
   /** A failed write or sync is final: what the disk holds is not known any more. */
-  #broken: Error | undefined;
+  #broken: unknown;
 
   constructor(path: string) {
     this.#path = path;
   }
 
-  /** Lines in the middle of the file that could not be read; a copy of it is kept beside it. */
+  /** Unreadable lines in the middle of the file. The original is then kept as `.damaged`. */
   get damagedLines(): number {
     return this.#damagedLines;
   }
 
-  /** Rejects with LIMIT_REACHED while another process uses the file, or when it is far too large. */
+  /** Rejects with LIMIT_REACHED if another process uses the file, or it is far too large. */
   async open(): Promise<readonly OutboxItem[]> {
     await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
     this.#release = await lockFile(`${this.#path}.lock`);
@@ -81,20 +77,18 @@ export class FileOutbox implements OutboxStore {
   put(item: OutboxItem): Promise<void> {
     const line = lineOf({ put: item });
     this.#remember(item, Buffer.byteLength(line));
-    return new Promise((resolve, reject) => {
-      const done = (error: Error | undefined) => (error === undefined ? resolve() : reject(error));
-      this.#write({ line, done });
-    });
+    return this.#writes.add({ line, needsSync: true });
   }
 
   remove(clientMessageId: string): void {
     this.#forget(clientMessageId);
-    this.#write({ line: lineOf({ del: clientMessageId }), done: undefined });
+    // A lost removal means a repeated send, which is stored once (P2).
+    void this.#writes.add({ line: lineOf({ del: clientMessageId }), needsSync: false });
   }
 
   /** Writes what is left and frees the file for the next process. */
   async close(): Promise<void> {
-    await this.#writing;
+    await this.#writes.idle();
     await this.#handle?.close();
     this.#handle = undefined;
     this.#broken ??= new Error("the outbox is closed");
@@ -119,12 +113,10 @@ export class FileOutbox implements OutboxStore {
       throw new ParleyError("LIMIT_REACHED", `${this.#path} has ${size} bytes, more than it may`);
     }
     const content = await handle.readFile();
-    // Only whole lines count: the rest is the torn end of a write that was not acknowledged.
     const whole = content.lastIndexOf(0x0a) + 1;
     const lines = content.toString("utf8", 0, whole).split("\n").slice(0, -1);
-    let lastGood = lines.length;
     const records = lines.map(parseLine);
-    while (lastGood > 0 && records[lastGood - 1] === undefined) lastGood -= 1;
+    const lastGood = records.findLastIndex((record) => record !== undefined) + 1;
     let goodBytes = 0;
     for (const [at, record] of records.slice(0, lastGood).entries()) {
       const bytes = Buffer.byteLength(lines[at] ?? "") + 1;
@@ -144,60 +136,37 @@ export class FileOutbox implements OutboxStore {
     }
   }
 
-  #write(waiting: Waiting): void {
-    if (this.#broken !== undefined || this.#handle === undefined) {
-      waiting.done?.(this.#broken ?? new Error("the outbox is not open"));
-      return;
-    }
-    this.#waiting.push(waiting);
-    this.#writing ??= this.#drain();
-  }
-
-  async #drain(): Promise<void> {
-    while (this.#waiting.length > 0 && this.#broken === undefined) {
-      const batch = this.#waiting;
-      this.#waiting = [];
-      try {
-        await this.#append(batch);
-        for (const { done } of batch) done?.(undefined);
-        if (this.#items.size === 0) await this.#empty();
-        else if (this.#worthCompacting()) await this.#compact();
-      } catch (cause) {
-        const error = cause instanceof Error ? cause : new Error(String(cause));
-        this.#broken = error;
-        for (const { done } of [...batch, ...this.#waiting]) done?.(error);
-        this.#waiting = [];
-      }
-    }
-    // In the same turn as the last look at what waits, so that nothing is left lying.
-    this.#writing = undefined;
-  }
-
-  async #append(batch: readonly Waiting[]): Promise<void> {
+  async #append(batch: readonly Write[]): Promise<void> {
     const handle = this.#handle;
-    if (handle === undefined) throw new Error("the outbox is closed");
-    const bytes = Buffer.from(batch.map(({ line }) => line).join(""));
-    for (let at = 0; at < bytes.length; ) {
-      const { bytesWritten } = await handle.write(bytes, at, bytes.length - at, this.#fileBytes);
-      this.#fileBytes += bytesWritten;
-      at += bytesWritten;
+    if (this.#broken !== undefined) throw this.#broken;
+    if (handle === undefined) throw new Error("the outbox is not open");
+    let isWritten = false;
+    try {
+      const bytes = Buffer.from(batch.map(({ line }) => line).join(""));
+      for (let at = 0; at < bytes.length; ) {
+        const { bytesWritten } = await handle.write(bytes, at, bytes.length - at, this.#fileBytes);
+        this.#fileBytes += bytesWritten;
+        at += bytesWritten;
+      }
+      if (batch.some(({ needsSync }) => needsSync)) await handle.datasync();
+      isWritten = true;
+      await this.#shrink(handle);
+    } catch (cause) {
+      this.#broken = cause;
+      if (!isWritten) throw cause;
     }
-    // A removal that is lost means a repeated send, which is stored once (P2).
-    if (batch.some(({ done }) => done !== undefined)) await handle.datasync();
   }
 
-  /** Nothing waits, so nothing of what was said stays here, which may be deleted one day. */
-  async #empty(): Promise<void> {
-    await this.#handle?.truncate(0);
-    this.#fileBytes = 0;
-  }
-
-  #worthCompacting(): boolean {
+  async #shrink(handle: FileHandle): Promise<void> {
     const garbage = this.#fileBytes - this.#liveBytes;
-    return garbage > COMPACT_BYTES_MIN && garbage > this.#liveBytes;
+    if (this.#items.size === 0) {
+      // Sent texts must not linger here: their author may delete them later.
+      await handle.truncate(0);
+      this.#fileBytes = 0;
+    } else if (garbage > COMPACT_BYTES_MIN && garbage > this.#liveBytes) await this.#compact();
   }
 
-  /** Writes what is left into a new file that takes the old one's place at once. */
+  /** Atomically replaces the file with one that has only the live items. */
   async #compact(): Promise<void> {
     const draft = `${this.#path}.new`;
     const next = await open(draft, "w+", 0o600);
@@ -216,9 +185,5 @@ export class FileOutbox implements OutboxStore {
 /** Makes a created or renamed name durable. */
 async function syncDirectory(path: string): Promise<void> {
   const handle = await open(path, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await handle.sync().finally(() => handle.close());
 }

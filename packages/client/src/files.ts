@@ -1,8 +1,7 @@
-// Files of messages: uploaded in pieces before the message is sent, and read in pieces by whoever may read it. The client does both on
-// whichever node it is connected to, and goes on where it was when that one dies.
+// Attachments are transferred in chunks, so a transfer resumes on another node after a failover.
 import { type Attachment, LIMITS, ParleyError } from "@parley/protocol";
+import { fileNameOf } from "./chat/file-name.ts";
 import type { ParleyClient } from "./client.ts";
-import { fileNameOf } from "./file-name.ts";
 import { platformSha256 } from "./platform.ts";
 import type { OutboxFile } from "./ports.ts";
 import { TIMING } from "./timing.ts";
@@ -16,29 +15,29 @@ export interface FileProgress {
 export interface TransferOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: FileProgress) => void) | undefined;
-  /** SHA-256, 32 bytes. Left out: by the platform, beside everything else; a simulation has no such "beside". */
+  /** SHA-256. The platform's runs on another thread, so a simulation supplies its own. */
   readonly hash?: typeof platformSha256 | undefined;
 }
 
 export interface FileToUpload {
-  /** 1–64 bytes, unique for the account; the same again goes on with an upload that broke off. */
+  /** 1–64 bytes, unique for the account. Reusing it resumes an interrupted upload. */
   readonly clientFileId: string;
   readonly name: string;
   readonly bytes: Uint8Array<ArrayBuffer>;
-  /** A small picture of what it shows; left out where it is larger than servers take. */
+  /** A thumbnail. It is dropped if it exceeds the servers' limit. */
   readonly preview?: Uint8Array | undefined;
 }
 
 const NO_PREVIEW = new Uint8Array(0);
 
-type Calls = Pick<ParleyClient, "call">;
+type Caller = Pick<ParleyClient, "call">;
 
 /**
- * Uploads a file whole; what it resolves with goes into `SendOptions.files`. Rejects with TOO_LARGE, LIMIT_REACHED (the account's files, or
- * all there are, take too much room), INVALID_ARGUMENT (it is empty), as `call` does, or with CANCELLED. Done again it goes on where it was.
+ * Uploads a file for `SendOptions.files`. Rejects with TOO_LARGE, LIMIT_REACHED (a quota is full),
+ * INVALID_ARGUMENT (the file is empty), or as `call` does.
  */
 export async function uploadFile(
-  client: Calls,
+  client: Caller,
   { clientFileId, name, bytes, preview = NO_PREVIEW }: FileToUpload,
   { signal, onProgress, hash = platformSha256 }: TransferOptions = {},
 ): Promise<OutboxFile> {
@@ -46,11 +45,8 @@ export async function uploadFile(
   if (size === 0)
     throw new ParleyError("INVALID_ARGUMENT", "an empty file can't be sent", { subject: "file" });
   if (size > LIMITS.fileBytesMax) {
-    const mebibytes = LIMITS.fileBytesMax / 1024 / 1024;
-    throw new ParleyError("TOO_LARGE", `a file has at most ${mebibytes} MiB`, {
-      subject: "file",
-      limit: LIMITS.fileBytesMax,
-    });
+    const message = `a file has at most ${LIMITS.fileBytesMax / 1024 / 1024} MiB`;
+    throw new ParleyError("TOO_LARGE", message, { subject: "file", limit: LIMITS.fileBytesMax });
   }
   const file = { clientFileId, name: fileNameOf(name), size, sha256: await hash(bytes) };
   const shown = preview.length <= LIMITS.filePreviewBytesMax ? preview : NO_PREVIEW;
@@ -58,7 +54,7 @@ export async function uploadFile(
     const data = bytes.subarray(offset, offset + LIMITS.fileChunkBytesMax);
     const isLast = offset + data.length === size;
     const part = { ...file, offset, data, preview: isLast ? shown : NO_PREVIEW };
-    // Nobody waits for a single piece: it has its time also where a client refuses changes without a majority.
+    // An explicit deadline exempts the chunk from `quorumPatienceMs`.
     const deadlineMs = TIMING.writeDeadlineMs;
     const { received } = await client.call("upload", part, { signal, deadlineMs });
     if (received <= offset) throw new ParleyError("INTERNAL", "the node takes nothing of the file");
@@ -69,11 +65,11 @@ export async function uploadFile(
 }
 
 /**
- * A file's bytes. Rejects with FILE_NOT_FOUND when its message was deleted, CORRUPT when they are not what was promised (whoever sent it
- * lied, as what is stored is checked), or as `call` does.
+ * Downloads a file. Rejects with FILE_NOT_FOUND if its message was deleted, with CORRUPT if it does
+ * not match the sender's hash, or as `call` does.
  */
 export async function downloadFile(
-  client: Calls,
+  client: Caller,
   { fileId, size, sha256: expected }: Pick<Attachment, "fileId" | "size" | "sha256">,
   { signal, onProgress, hash = platformSha256 }: TransferOptions = {},
 ): Promise<Uint8Array<ArrayBuffer>> {
@@ -91,9 +87,9 @@ export async function downloadFile(
   return bytes;
 }
 
-/** The small picture of a file that has one (`previewSize` > 0), as its uploader made it. Rejects as `downloadFile` does. */
+/** Downloads the thumbnail of a file with `previewSize` > 0. Rejects as `downloadFile` does. */
 export async function downloadPreview(
-  client: Calls,
+  client: Caller,
   { fileId, previewSize }: Pick<Attachment, "fileId" | "previewSize">,
   { signal }: Pick<TransferOptions, "signal"> = {},
 ): Promise<Uint8Array<ArrayBuffer>> {

@@ -1,5 +1,4 @@
-// Frames over the gRPC stream `parley.v1.Chat.Session`, with grpc-js. Frames are encoded by the
-// client itself, so the method is defined anew with bytes on both sides.
+// Frames over the gRPC stream `parley.v1.Chat.Session`. They pass through grpc-js as raw bytes.
 import { isIP } from "node:net";
 import { checkServerIdentity } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
@@ -23,21 +22,20 @@ export interface GrpcTransportOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
-/** How every channel to a node is made: to that node itself, on a connection of its own, with no retries but those of who uses it. */
+/** Options for a direct, unshared connection to a node, with no retries by gRPC. */
 export const DIRECT_CHANNEL = {
-  // A proxy is for what lies outside; grpc-js would take it even to this very machine.
+  // grpc-js would use a proxy even for loopback.
   "grpc.enable_http_proxy": 0,
   "grpc.enable_channelz": 0,
   "grpc.enable_retries": 0,
-  // One that was dialled anew is not held up by the backoff that an earlier one ran into.
+  // A new channel must not inherit an earlier one's backoff.
   "grpc.use_local_subchannel_pool": 1,
-  // Names and addresses alike are resolved here and now, without a lookup of service configurations.
+  // Saves a DNS lookup.
   "grpc.service_config_disable_resolution": 1,
-  // What a node may send before it hears that it was read: 20 MB/s at 50 ms, where HTTP/2's own 64 KiB would be 1.3.
+  // Allows 20 MB/s at a 50 ms round trip. HTTP/2's default of 64 KiB allows 1.3.
   "grpc-node.flow_control_window": 1024 * 1024,
 } as const satisfies grpc.ChannelOptions;
 
-/** What a channel to one host needs. */
 export interface ChannelSecurity {
   readonly credentials: grpc.ChannelCredentials;
   readonly options: grpc.ChannelOptions;
@@ -71,9 +69,8 @@ export function hostOf(address: string): string {
 }
 
 /**
- * Closes a client, and its connection. A channel that is closed while it connects leaves its socket open for minutes, and one
- * that is closed while it tells of its state connects again (grpc-js 1.14). So it is closed once it is connected, or can't be,
- * and has said so.
+ * Closes a client once it has stopped connecting. In grpc-js 1.14, closing a connecting channel
+ * leaves its socket open for minutes, and closing inside a state callback makes it reconnect.
  */
 export function closeClient(client: grpc.Client): void {
   const channel = client.getChannel();
@@ -109,61 +106,46 @@ export function grpcTransport(options: GrpcTransportOptions = {}): Transport {
   };
   return {
     addressOf: (node) => (node.address === "" ? undefined : node.address),
-    dial: (address, events) => new GrpcLink(address, securityOf(hostOf(address)), events),
+    dial: (address, events) => dial(address, securityOf(hostOf(address)), events),
   };
 }
 
-class GrpcLink implements TransportLink {
-  readonly #client: grpc.Client;
-  readonly #stream: grpc.ClientDuplexStream<Uint8Array, Uint8Array>;
-  readonly #events: TransportEvents;
-  #ended = false;
-
-  constructor(address: string, security: ChannelSecurity, events: TransportEvents) {
-    this.#events = events;
-    const options = { ...SESSION_OPTIONS, ...security.options };
-    this.#client = new grpc.Client(address, security.credentials, options);
-    this.#stream = this.#client.makeBidiStreamRequest(
-      ChatService.session.path,
-      asIs,
-      (bytes: Buffer): Uint8Array => bytes,
-      new grpc.Metadata(),
-      {},
-    );
-    this.#stream.on("data", (frame: Uint8Array) => {
-      if (!this.#ended) this.#events.onFrame(frame);
-    });
-    // The status comes with the error; a stream that ends well has only `end`.
-    this.#stream.on("error", (error: Partial<grpc.ServiceError>) => {
-      this.#end(endOf(error), detailOf(error));
-    });
-    this.#stream.on("end", () => this.#end("closed", "the node ended the session"));
-    const deadlineNever = Number.POSITIVE_INFINITY;
-    this.#client.waitForReady(deadlineNever, (error) => {
-      if (error === undefined && !this.#ended) this.#events.onOpen();
-    });
-  }
-
-  send(frame: Uint8Array): void {
-    if (!this.#ended) this.#stream.write(frame);
-  }
-
-  close(): void {
-    if (this.#ended) return;
-    this.#ended = true;
-    this.#stream.cancel();
-    closeClient(this.#client);
-  }
-
-  #end(end: LinkEnd, detail: string): void {
-    if (this.#ended) return;
-    this.#ended = true;
-    closeClient(this.#client);
-    this.#events.onEnd(end, detail);
-  }
+function dial(address: string, security: ChannelSecurity, events: TransportEvents): TransportLink {
+  const options = { ...SESSION_OPTIONS, ...security.options };
+  const client = new grpc.Client(address, security.credentials, options);
+  const { path } = ChatService.session;
+  const stream = client.makeBidiStreamRequest(path, asIs, asIs, new grpc.Metadata(), {});
+  let isOpen = true;
+  const end = (kind: LinkEnd, detail: string) => {
+    if (!isOpen) return;
+    isOpen = false;
+    closeClient(client);
+    events.onEnd(kind, detail);
+  };
+  stream.on("data", (frame: Uint8Array) => {
+    if (isOpen) events.onFrame(frame);
+  });
+  stream.on("error", (error: grpc.ServiceError) => {
+    end(LINK_ENDS[error.code] ?? "closed", detailOf(error));
+  });
+  stream.on("end", () => end("closed", "the node ended the session"));
+  client.waitForReady(Number.POSITIVE_INFINITY, (error) => {
+    if (error === undefined && isOpen) events.onOpen();
+  });
+  return {
+    send(frame) {
+      if (isOpen) stream.write(frame);
+    },
+    close() {
+      if (!isOpen) return;
+      isOpen = false;
+      stream.cancel();
+      closeClient(client);
+    },
+  };
 }
 
-/** What Node and OpenSSL say of a certificate, taken out of the transport's own sentence. */
+/** Extracts the certificate error from the message of grpc-js. */
 const DISTRUST = /Last error: (?:Error(?: \[\w+\])?: )?(.*certificate.*)\. Resolution note/;
 
 function detailOf(error: Partial<grpc.ServiceError>): string {
@@ -172,21 +154,13 @@ function detailOf(error: Partial<grpc.ServiceError>): string {
   return why === undefined ? details : `the node's certificate is not trusted: ${why}`;
 }
 
-function endOf(error: Partial<grpc.ServiceError>): LinkEnd {
-  switch (error.code) {
-    case grpc.status.UNAUTHENTICATED:
-      return "unauthenticated";
-    case grpc.status.DEADLINE_EXCEEDED:
-      return "timeout";
-    case grpc.status.UNAVAILABLE:
-      return "refused";
-    case grpc.status.RESOURCE_EXHAUSTED:
-    case grpc.status.INTERNAL:
-      return "malformed";
-    default:
-      return "closed";
-  }
-}
+const LINK_ENDS: Partial<Record<grpc.status, LinkEnd>> = {
+  [grpc.status.UNAUTHENTICATED]: "unauthenticated",
+  [grpc.status.DEADLINE_EXCEEDED]: "timeout",
+  [grpc.status.UNAVAILABLE]: "refused",
+  [grpc.status.RESOURCE_EXHAUSTED]: "malformed",
+  [grpc.status.INTERNAL]: "malformed",
+};
 
 /** The name of `grpcTransport` in 0.1.0. */
 export const grpcCarrier = grpcTransport;

@@ -25,9 +25,29 @@ export {
   type Subject,
   type ThreadSummary,
 } from "@parley/protocol";
-export { parseSeeds } from "./address-book.ts";
-export { bannedFrom } from "./banned.ts";
-export type { CallName, CallOptions, CallResult } from "./calls.ts";
+export { bannedFrom } from "./chat/banned.ts";
+export * from "./chat/completion.ts";
+export * from "./chat/emoji-names.ts";
+export { fileNameOf } from "./chat/file-name.ts";
+export * from "./chat/links.ts";
+export { isToldOf, type Noticed, type Notify } from "./chat/notify.ts";
+export { type SearchFields, type SnippetPart, snippetOf } from "./chat/search.ts";
+export { type ClientOptions, type ClientState, ParleyClient, type Phase } from "./client.ts";
+export { parseSeeds } from "./connection/address-book.ts";
+export type { ConnectionState } from "./connection/connection-machine.ts";
+export { MemoryOutbox } from "./outbox/memory-outbox.ts";
+export type * from "./outbox/sends.ts";
+export type { OutboxNews, OutboxPeerEvents, OutboxPeers } from "./outbox/sharing.ts";
+export { platformClock, platformRandom } from "./platform.ts";
+export type * from "./ports.ts";
+export type { CallName, CallOptions, CallResult } from "./session/calls.ts";
+export type { TypingNews } from "./session/signals.ts";
+export {
+  type SubscribeOptions,
+  Subscription,
+  type SubscriptionItem,
+} from "./session/subscription.ts";
+export { QUORUM_PATIENCE_MS } from "./timing.ts";
 export {
   afterEvent,
   type CacheContents,
@@ -39,64 +59,16 @@ export {
   newCachedRoom,
   roomOf,
   unreadOf,
-} from "./chat-cache.ts";
-export { ChatSync, type ChatSyncOptions, type HistoryResult, type RoomList } from "./chat-sync.ts";
-export { type ClientOptions, type ClientState, ParleyClient, type Phase } from "./client.ts";
+} from "./views/chat-cache.ts";
 export {
-  type Completable,
-  type Completed,
-  candidates,
-  completableAt,
-  completed,
-} from "./completion.ts";
-export type { ConnectionState } from "./connection-machine.ts";
-export { COMMITTED_KEPT_MAX, Deliveries, type Delivery } from "./deliveries.ts";
-export {
-  asTyped,
-  type EmojiRecord,
-  emojiCandidates,
-  isOffered,
-  type NamedEmoji,
-  namedEmoji,
-} from "./emoji-names.ts";
-export { fileNameOf } from "./file-name.ts";
-export { type Health, HealthMonitor } from "./health.ts";
-export { invitePath, inviteSecretIn, newSecret, passwordPath, passwordSecretIn } from "./links.ts";
-export { MemoryOutbox } from "./memory-outbox.ts";
-export { isToldOf, type Noticed, type Notify } from "./notify.ts";
-export type { Observable } from "./observable.ts";
-export type { OutboxNews, OutboxPeerEvents, OutboxPeers } from "./outbox-peers.ts";
-export { platformClock, platformRandom } from "./platform.ts";
-export type {
-  Carrier,
-  CarrierEvents,
-  CarrierLink,
-  Clock,
-  LinkEnd,
-  OutboxFailure,
-  OutboxFile,
-  OutboxItem,
-  OutboxStore,
-  OutboxWithdrawal,
-  Random,
-  Timer,
-  Transport,
-  TransportEvents,
-  TransportLink,
-  Trouble,
-} from "./ports.ts";
-export { type Presence, Presences } from "./presences.ts";
-export { type Reader, RoomReaders } from "./room-readers.ts";
-export { type SearchFields, type SnippetPart, snippetOf } from "./search.ts";
-export type {
-  CancelOutcome,
-  OutboxBounds,
-  OutboxChange,
-  QueuedSend,
-  SendOptions,
-  SendResult,
-} from "./sends.ts";
-export { type SubscribeOptions, Subscription, type SubscriptionItem } from "./subscription.ts";
-export { QUORUM_PATIENCE_MS } from "./timing.ts";
-export type { TypingNews } from "./typing-signals.ts";
-export { type RoomTypist, Typists, typingText } from "./typists.ts";
+  ChatSync,
+  type ChatSyncOptions,
+  type HistoryResult,
+  type RoomList,
+} from "./views/chat-sync.ts";
+export { COMMITTED_KEPT_MAX, Deliveries, type Delivery } from "./views/deliveries.ts";
+export { type Health, HealthMonitor } from "./views/health.ts";
+export type { Observable } from "./views/observable.ts";
+export { type Presence, Presences } from "./views/presences.ts";
+export { type Reader, RoomReaders } from "./views/room-readers.ts";
+export { type RoomTypist, Typists, typingText } from "./views/typists.ts";

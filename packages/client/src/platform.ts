@@ -1,5 +1,4 @@
-// The default ports: the clock, randomness and hashes that Node and browsers share. The only file of the
-// main entry that touches the platform.
+// The default ports for Node and browsers. No other file of the main entry touches the platform.
 import type { Clock, Random } from "./ports.ts";
 
 export const platformClock: Clock = {
@@ -11,7 +10,6 @@ export const platformClock: Clock = {
   },
 };
 
-/** Beyond this a 32-bit sample would favour small numbers noticeably. */
 const SAMPLE_RANGE = 2 ** 32;
 
 export const platformRandom: Random = {
@@ -22,12 +20,12 @@ export const platformRandom: Random = {
   bytes: randomBytes,
 };
 
-/** One call of the generator costs as much as a whole send; its bytes are fetched for many ids at once. */
+/** One call to the generator costs as much as a whole send, so bytes are fetched in bulk. */
 const POOL_BYTES = 4_096;
 let pool = new Uint8Array(0);
 let taken = 0;
 
-/** `length` random bytes that nobody else has or gets: the caller may write to them. */
+/** The bytes are never handed out again, so the caller may modify them. */
 function randomBytes(length: number): Uint8Array {
   if (length > POOL_BYTES) return crypto.getRandomValues(new Uint8Array(length));
   if (taken + length > pool.length) {
@@ -38,10 +36,7 @@ function randomBytes(length: number): Uint8Array {
   return pool.subarray(taken - length, taken);
 }
 
-/**
- * SHA-256, 32 bytes. By what the browser or Node has for it, beside everything else that they do; pages over plain HTTP are not given that, and
- * compute it themselves.
- */
+/** Uses Web Crypto, except on plain HTTP pages, which lack it. */
 export async function platformSha256(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   const subtle: SubtleCrypto | undefined = crypto.subtle;
   if (subtle !== undefined) return new Uint8Array(await subtle.digest("SHA-256", bytes));

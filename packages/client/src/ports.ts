@@ -22,13 +22,10 @@ export interface Random {
   bytes(length: number): Uint8Array;
 }
 
-/**
- * Why a link ended. `refused`: nothing listens there. `unauthenticated`: the node refuses the token.
- * `malformed`: a frame could not be decoded or was over its bound.
- */
+/** Why a link ended. `refused`: nothing listens. `malformed`: an invalid or oversized frame. */
 export type LinkEnd = "closed" | "refused" | "timeout" | "unauthenticated" | "malformed";
 
-/** Why there is no session: how the last link ended, or `behind`, its node has not heard of the sign-in yet. */
+/** Why the client is offline. `behind`: the node has not applied the sign-in yet. */
 export interface Trouble {
   readonly kind: LinkEnd | "behind";
   /** Of the node, as the transport dials it; "" = not known. */
@@ -36,7 +33,7 @@ export interface Trouble {
 }
 
 export interface TransportEvents {
-  /** The connection is up; the node has not spoken yet. A transport that can't tell may leave it out. */
+  /** The connection is up. A transport that can't tell may skip this. */
   onOpen(): void;
   /** An encoded ServerFrame. */
   onFrame(frame: Uint8Array): void;
@@ -59,7 +56,7 @@ export interface Transport {
   addressOf(node: NodeAddress): string | undefined;
 }
 
-/** Why a send failed for good: of its error what people are told. Left out: not said. */
+/** The stored part of the ParleyError that made a send fail for good. */
 export interface OutboxFailure {
   readonly reason: string;
   readonly message: string;
@@ -76,15 +73,15 @@ export interface OutboxFile {
   readonly size: number;
 }
 
-/** A message was taken back when a node might have had it already: it is deleted once it is committed. */
+/** Marks a message cancelled after transmission. It is deleted once it is committed. */
 export interface OutboxWithdrawal {
   /** Its number in the room; 0 = it is not known to be committed. */
   readonly seq: number;
-  /** Of the request that deletes it, which is done once (P2); "" = none was made yet. */
+  /** The id of the delete request (P2); "" = none yet. */
   readonly requestId: string;
 }
 
-/** One message that was written and is not yet known to be committed, or was taken back and is not yet deleted. */
+/** A message that is not yet known to be committed, or was cancelled and is not yet deleted. */
 export interface OutboxItem {
   /** 1–64 bytes, unique for the author; the same over every retry (P2). */
   readonly clientMessageId: string;
@@ -97,35 +94,22 @@ export interface OutboxItem {
   readonly replyToSeq: number;
   /** Left out or 0 = in no thread. */
   readonly threadRootSeq?: number | undefined;
-  /** Files that were uploaded for it, in the order in which it shows them; left out = none. */
+  /** Attachments, in display order. */
   readonly files?: readonly OutboxFile[] | undefined;
   /** Wall clock of this device, for display. */
   readonly queuedAtMs: number;
-  /** Left out: it was not taken back. */
   readonly withdrawal?: OutboxWithdrawal | undefined;
-  /**
-   * Set once it can never succeed; it stays until it is dismissed or retried. Of a message that was taken back it says why it can't be
-   * deleted.
-   */
+  /** Why it can't be sent or, if cancelled, deleted. It stays until dismissed or retried. */
   readonly failure?: OutboxFailure | undefined;
 }
 
-/**
- * Where unsent messages wait. Methods that return nothing have done their work; those that return a
- * promise have done it when it resolves. Calls take effect in their order.
- */
+/** Where unsent messages wait. Calls take effect in order. */
 export interface OutboxStore {
-  /**
-   * Called first: what is left from before, in the order in which it was put. Where clients share
-   * the store, again whenever one becomes the sender: what is there now.
-   */
+  /** The items, oldest first. A client that shares the store calls it again on becoming sender. */
   open(): Promise<readonly OutboxItem[]>;
   /** Adds the item, or replaces the one with its id in place. Durable when done. */
   put(item: OutboxItem): Promise<void> | undefined;
-  /**
-   * Whether what was put outlives this process; a store that makes do without room may keep it in
-   * memory. Left out: it does.
-   */
+  /** Whether the item outlives this process, for stores that fall back to memory. Default: true. */
   lasts?(clientMessageId: string): boolean;
   /** Forgets the item. May become durable later: a repeated send is stored once (P2). */
   remove(clientMessageId: string): void;

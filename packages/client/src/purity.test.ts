@@ -1,5 +1,6 @@
 // One code for Node, browsers and the simulator: the core takes its environment from ports alone.
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 
@@ -11,7 +12,7 @@ const AMBIENT =
   /\b(Date|performance|setTimeout|setInterval|setImmediate|process|crypto|Buffer|console)\b[.(]|Math\.random/;
 const IMPORT = /from "([^"]+)"/g;
 
-const sources = readdirSync(FOLDER).filter((name) => /(?<!\.test)\.ts$/.test(name));
+const sources = globSync("**/*.ts", { cwd: FOLDER, exclude: ["browser", "**/*.test.ts"] });
 
 /** Without comments, which may name anything. */
 function codeOf(name: string): string {
@@ -44,7 +45,7 @@ test("the main entry reaches nothing that is specific to Node", () => {
     if (seen.has(name)) continue;
     seen.add(name);
     for (const from of importsOf(name)) {
-      if (from.startsWith("./")) queue.push(from.slice(2));
+      if (from.startsWith(".")) queue.push(join(dirname(name), from));
       else expect(from, `imported by ${name}`).toBe("@parley/protocol");
     }
   }

@@ -13,16 +13,16 @@ export const TIMING = {
   probeMs: 500,
   /** A request unanswered for this long makes the client dial a second node. */
   unansweredMs: 700,
-  /** After a second node was dialled in vain, the next one waits; doubling up to the bound. */
+  /** The pause after a useless hedge. It doubles up to the maximum … */
   hedgePauseMsMin: 1_000,
   hedgePauseMsMax: 8_000,
-  /** … until there was no need of one for this long. */
+  /** … and is reset when no hedge was needed for this long. */
   hedgeForgetMs: 30_000,
   /** How long a node may be without a quorum before the client looks for a better one. */
   quorumGraceMs: 1_000,
   /** Between two searches for a better node. */
   seekPauseMs: 2_000,
-  /** A node that could not be dialled is told of after this, if the cluster still hears of it then. */
+  /** A failed dial is reported after this, if the cluster still hears from the node. */
   unreachedShownMs: 4_000,
   /** What a node gets to answer one attempt; the request itself may live longer. */
   attemptMs: 10_000,
@@ -31,22 +31,22 @@ export const TIMING = {
   /** Between attempts after a refusal that a retry can help, doubling. */
   retryMsMin: 50,
   retryMsMax: 2_000,
-  /** A longer pause that a node asks for (after wrong passwords) is told to the caller instead. */
+  /** A longer pause, as after wrong passwords, fails the call instead of delaying it. */
   pauseShownMs: 3_000,
-  /** A read that is older than what was seen is not shown before this, while others may be newer. */
+  /** How long a read looks for a node that is up to date before it accepts stale data. */
   behindMs: 3_000,
-  /** Once every node was found to be behind, further reads take what there is for so long. */
+  /** Once every node was found to be behind, further reads accept stale data for this long. */
   relaxedMs: 5_000,
   /** No node had the cursor's revision: how long reads go on without events before another try. */
   resubscribeMs: 5_000,
   /** A sender of a shared outbox that makes no progress for this long is replaced. */
   takeOverMs: 2_000,
-  /** A gap in the service that lasts no longer is not shown: it is a failover. */
+  /** Shorter outages are failovers, and are not shown. */
   gapShownMs: 1_000,
-  /** Whoever goes on typing says so this often, and nobody shows it for longer than that after the last word of it. */
+  /** How often continued typing is announced. */
   typingRepeatMs: 3_000,
   typingShownMs: LIMITS.typingEndsMs,
-  /** So long after a session began, its subscription follows the newest events, and tells of all who read on. */
+  /** By then a new session's subscription has caught up, and carries all read receipts. */
   receiptsSettleMs: 5_000,
   /** Between attempts to load the rooms anew. */
   reloadPauseMs: 1_000,
@@ -54,5 +54,5 @@ export const TIMING = {
   writeDeadlineMs: 30_000,
 } as const;
 
-/** `quorumPatienceMs` of clients that people look at: a failover is over by then, also where another node has to be found. */
+/** A `quorumPatienceMs` for interactive clients. A failover is over by then. */
 export const QUORUM_PATIENCE_MS = 3_000;

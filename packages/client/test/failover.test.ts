@@ -229,7 +229,7 @@ test("P6: a second node that has no quorum either does not end the search (simul
   node(1).mode = "stopped";
   node(3).kill();
   const sent = watch(client.send(1, "hello"));
-  // The send is slow, so a second node gets it too. Neither answers: both are cut off from the rest.
+  // The send is slow, so a second node gets it too. Both are cut off, and neither answers.
   await clock.advance(1_000);
   expect(sends(node(2).session.requests)).toHaveLength(1);
   node(1).mode = "up";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MemoryOutbox, type OutboxChange, ParleyClient } from "../src/index.ts";
-import { ROOM_WINDOW } from "../src/send-window.ts";
+import { ROOM_WINDOW } from "../src/outbox/send-window.ts";
 import { newWorld, sends, startedWorld, watch } from "./client-world.ts";
 import { type FakeNode, SeededRandom, type SentRequest } from "./virtual-world.ts";
 
@@ -227,7 +227,7 @@ test("what is cancelled while it is being written, and written anew under its id
   expect(sends(node(1).session.requests).map(({ body }) => body)).toEqual(["two"]);
 });
 
-/** Stores sends as `Keeper` does, and keeps what is asked to be deleted: `reason` = why it is refused; "" = nobody answers. */
+/** Like `Keeper`, and records deletions. `reason` refuses one; "" leaves it unanswered. */
 function deleting(node: FakeNode, reason: () => string | undefined) {
   const asked: { readonly seqs: readonly number[]; readonly requestId: string }[] = [];
   new Keeper().attach(node);

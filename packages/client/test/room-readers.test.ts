@@ -1,4 +1,4 @@
-// How far the others have read: loaded when somebody looks, kept current, loaded anew where something may have been missed.
+// Read positions are loaded on demand, kept current, and reloaded after a possible gap.
 import { type Event, LIMITS, ListMembersResponse, messageOf, RoomMember } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { RoomReaders } from "../src/index.ts";

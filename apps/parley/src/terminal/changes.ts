@@ -1,14 +1,13 @@
-// What has become of a message, as a person would say it. Pure.
+// Describes how a message has changed.
 import type { Message, Reaction } from "@parley/protocol";
 import { bodyText, printable, reactionsText } from "../cli/format.ts";
 
 export interface Names {
   readonly ownId: number;
-  /** Undefined = it is not known here. */
   readonly nameOf: (accountId: number) => string | undefined;
 }
 
-/** `before`: as it was last seen; undefined = it never was, so that nobody can say what is new of it. */
+/** Without `before`, the message was never shown, so only its current state can be described. */
 export function changeLines(
   before: Message | undefined,
   after: Message,
@@ -17,7 +16,7 @@ export function changeLines(
   const { seq, authorId, author } = after;
   if (before !== undefined && (before.deleted || before.revision >= after.revision)) return [];
   if (after.deleted) {
-    // Who deleted it is not told; whose it was tells at least that somebody else may have.
+    // Servers do not say who deleted it, so name the author.
     const whose = authorId === names.ownId ? "your" : `${printable(author)}'s`;
     return [`${whose} #${seq} was deleted`];
   }
@@ -34,11 +33,7 @@ export function changeLines(
     lines.push(`#${seq} ${after.pinned ? "was" : "is no longer"} pinned`);
   }
   const emoji = new Set([...before.reactions, ...after.reactions].map((one) => one.emoji));
-  for (const one of emoji) {
-    const line = reactionLine(one, before, after, names);
-    if (line !== undefined) lines.push(line);
-  }
-  return lines;
+  return lines.concat([...emoji].flatMap((one) => reactionLine(one, before, after, names) ?? []));
 }
 
 function reactionLine(
@@ -57,7 +52,7 @@ function reactionLine(
     .filter((id) => !few.accountIds.includes(id))
     .flatMap((id) => (id === ownId ? "you" : (nameOf(id) ?? [])));
   const sign = printable(emoji);
-  // Of very many only the first are told.
+  // A popular reaction lists only its first accounts.
   if (who.length !== many.count - few.count) return `#${after.seq} ${sign} ${is.count}`;
   const people = printable(who.join(", "));
   return isMore

@@ -53,7 +53,7 @@ it(
     expect(first.output()).toMatch(/1 message is unsent: kept/);
 
     await run.control("restart", 1);
-    // A chat that is just starting gives a dead address up after some seconds, as a person would want.
+    // A chat that is starting gives up on a dead address after a few seconds.
     await eventually("it serves", async () => (await leaderSeenBy(run.node(1).grpc)) === 1);
     const second = chat();
     await says(second, /#2 fay: kept/);
@@ -103,7 +103,7 @@ it("P6: without a majority a change is refused soon, and not made later", SLOW, 
   talk.type("hello");
   await says(talk, /#1 fay: hello\n/);
   for (const node of [2, 3]) await run.control("kill", node);
-  // What was on its way to a node that died may have been done: nobody can say soon that it was not.
+  // A request in flight to a dying node may have been executed, so it can't be refused quickly.
   await says(talk, /-- read-only/);
   talk.type("/react 1 🎉");
   await says(talk, /no majority is in touch; nothing was sent/);

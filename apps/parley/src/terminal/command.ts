@@ -2,7 +2,7 @@
 import { ExitCode } from "../cli/exit-codes.ts";
 import { Chat, type ChatEnd } from "./chat.ts";
 import { saveDraft, takeDraft } from "./kept.ts";
-import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen.ts";
+import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 import { type ChatFlags, signInToChat } from "./sign-in.ts";
 
 const EXIT_CODES: Readonly<Record<ChatEnd, number>> = {
@@ -20,7 +20,7 @@ export async function runChat(flags: ChatFlags): Promise<number> {
     onLine: (line) => chat?.enter(line),
     onEnd: () => (isPlain ? chat?.finish() : chat?.quit()),
     onTyping: (line) => chat?.typing(line),
-    complete: (text) => chat?.complete(text) ?? [],
+    complete: (text) => chat?.names.complete(text) ?? [],
   };
   const screen = isPlain
     ? new PlainScreen(process.stdin, process.stdout, events)

@@ -1,15 +1,11 @@
-// What the Tab key makes of what is typed. Pure.
+// Tab completion.
 import { completableAt, emojiCandidates, type NamedEmoji } from "@parley/client";
 import { CHAT_COMMANDS } from "./input.ts";
 
 export interface CompletionSources {
-  /** Titles of the rooms that one is in or can join. */
   readonly rooms: readonly string[];
-  /** Names of people that were seen. */
   readonly people: readonly string[];
-  /** Empty until they were read. */
   readonly emoji: readonly NamedEmoji[];
-  /** What a path that is begun could become. */
   readonly files: (begun: string) => readonly string[];
 }
 
@@ -22,7 +18,7 @@ export function completions(text: string, sources: CompletionSources): readonly 
   return argumentsOf(text, sources) ?? inText(text, sources);
 }
 
-/** Undefined: it is no command, or one that is followed by a text. */
+/** Undefined if the cursor is in free text. */
 function argumentsOf(text: string, sources: CompletionSources): readonly string[] | undefined {
   if (!text.startsWith("/") || text.startsWith("//")) return undefined;
   const [command = "", ...rest] = text.split(" ");
@@ -35,26 +31,18 @@ function argumentsOf(text: string, sources: CompletionSources): readonly string[
       .filter((one) => startsWith(one, beginning))
       .sort()
       .map((one) => `${command} ${one}`);
-  switch (command.toLowerCase()) {
-    case "/join":
-      return among(sources.rooms, typed);
-    case "/attach":
-      // Behind the path there is a text.
-      if (rest.length > 1 && !/^"[^"]*$/.test(typed)) return undefined;
-      return sources.files(typed).map((path) => `${command} ${path}`);
-    case "/dm":
-    case "/invite":
-    case "/kick":
-    case "/block":
-    case "/mute-member":
-    case "/role":
-      return rest.length === 1 ? among(sources.people, typed.replace(/^@/, "")) : undefined;
-    default:
-      return undefined;
+  const name = command.slice(1).toLowerCase();
+  if (name === "join") return among(sources.rooms, typed);
+  // Only the first argument is a path or a username. Text follows it.
+  if (name === "attach" && (rest.length === 1 || /^"[^"]*$/.test(typed))) {
+    return sources.files(typed).map((path) => `${command} ${path}`);
   }
+  const takesUser = CHAT_COMMANDS.find((one) => one.name === name)?.usage.includes("ACCOUNT");
+  if (!takesUser || rest.length > 1) return undefined;
+  return among(sources.people, typed.replace(/^@/, ""));
 }
 
-/** `@na` to somebody's name; `:ta` to an emoji or, while there are several, to their names. */
+/** Completes `@na` to a username, and `:ta` to an emoji or to the names that match. */
 function inText(text: string, { people, emoji }: CompletionSources): readonly string[] {
   const found = completableAt(text, text.length);
   if (found === undefined) return [];
@@ -74,14 +62,9 @@ function inText(text: string, { people, emoji }: CompletionSources): readonly st
   return named.map(({ name }) => `${before}:${name}:`);
 }
 
-/** The longest beginning that all have; "" for none. */
 export function commonBeginning(texts: readonly string[]): string {
   const [first = "", ...others] = texts;
-  let length = first.length;
-  for (const other of others) {
-    let same = 0;
-    while (same < length && other[same] === first[same]) same += 1;
-    length = same;
-  }
+  let length = 0;
+  while (length < first.length && others.every((one) => one[length] === first[length])) length += 1;
   return first.slice(0, length);
 }

@@ -1,13 +1,13 @@
-// Emoji by their names at the terminal, where few keyboards have them: `:tada:` is sent as what it is called.
+// Emoji shortcodes such as `:tada:`.
 import { asTyped, isOffered, type NamedEmoji, namedEmoji } from "@parley/client";
 import { ParleyError } from "@parley/protocol";
 
-/** Code, or a name between colons that is no part of a time or a word. */
+/** Matches inline code, or a shortcode that is not part of a time or a word. */
 const CODE_OR_NAME = /`[^`]*`|(?<![\p{L}\p{N}:]):([\p{L}\p{N}_+-]{2,32}):/gu;
 
 let table: Promise<readonly NamedEmoji[]> | undefined;
 
-/** Read when it is first needed. Never rejects: a text is worth more than its emoji. */
+/** Loaded on first use. Never rejects: the message matters more than its emoji. */
 export function emojiNames(): Promise<readonly NamedEmoji[]> {
   table ??= load().catch(() => []);
   return table;
@@ -22,10 +22,10 @@ async function load(): Promise<readonly NamedEmoji[]> {
   return all.filter(isOffered).map((one) => namedEmoji(one, shortcodes));
 }
 
-/** One sign, also one that is newer than the table. */
+/** Any single emoji, even one newer than the table. */
 const SIGN = /^(?:\p{RGI_Emoji}|\p{Extended_Pictographic}\ufe0f?)$/v;
 
-/** The emoji that somebody means by its sign, its name or `:name:`, written as everybody's is; undefined = there is none. */
+/** The normalized emoji for a character, a name or a `:name:`. */
 export async function emojiOf(text: string): Promise<string | undefined> {
   const name = text.replace(/^:(.+):$/, "$1").toLowerCase();
   const plain = (sign: string) => sign.replaceAll("\ufe0f", "");
@@ -39,7 +39,7 @@ export function noSuchEmoji(text: string): ParleyError {
   return new ParleyError("INVALID_ARGUMENT", `There is no such emoji: ${text}`);
 }
 
-/** What stands in code stays, and so does what no emoji is called. */
+/** Replaces known shortcodes, except in inline code. */
 export async function withEmoji(text: string): Promise<string> {
   if (text.search(CODE_OR_NAME) < 0) return text;
   const named = await emojiNames();

@@ -1,11 +1,10 @@
-// Files of this machine, for the Tab key.
+// Completes local paths.
 import { readdirSync } from "node:fs";
 import { printable } from "../cli/format.ts";
 
-/** Nobody looks through more. */
 const OFFERED_MAX = 200;
 
-/** What `typed` may become, as `/attach` takes it: in quotes where there are spaces. Folders end with a slash. */
+/** Paths with spaces are quoted, as `/attach` expects. Folders end with a slash. */
 export function filesFrom(typed: string): readonly string[] {
   const path = typed.replace(/^"/, "");
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
@@ -26,7 +25,6 @@ function entriesOf(folder: string) {
   try {
     return readdirSync(folder || ".", { withFileTypes: true });
   } catch {
-    // Then there is nothing to offer.
     return [];
   }
 }

@@ -1,4 +1,4 @@
-// What the terminal chat keeps on this machine beside unsent messages. Where nothing can be written, it lives as long as the chat.
+// The bell setting and drafts, saved on this machine where possible.
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Notify } from "@parley/client";
@@ -7,7 +7,6 @@ import { keepState, stateFolder } from "../cli/state-folder.ts";
 
 export const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
 
-/** Undefined: nothing that can be read. */
 function load(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, "utf8"));
@@ -18,7 +17,6 @@ function load(path: string): unknown {
 
 const notifyPath = () => join(stateFolder(), "notify.json");
 
-/** What the bell rings for on this machine. */
 export function notifyChoice(): Notify {
   const saved = load(notifyPath());
   return NOTIFY.find((one) => one === saved) ?? "mentions";
@@ -31,7 +29,7 @@ export function saveNotifyChoice(choice: Notify): void {
 /** `key` names the cluster and the account. */
 const draftPath = (key: string) => join(stateFolder(), "drafts", `${encodeURIComponent(key)}.json`);
 
-/** What was typed and not sent when a chat of this account ended. One chat gets it: two might both send it. */
+/** Taking the draft removes it, so that two chats can't both send it. */
 export function takeDraft(key: string): string {
   const saved = load(draftPath(key));
   try {

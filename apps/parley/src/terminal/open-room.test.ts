@@ -223,7 +223,7 @@ describe("the open room (P5)", () => {
     replyWith({ ...message(3), deleted: true });
     await vi.waitFor(() => expect(printed.at(-1)).toContain("text 12"));
     expect(printed.at(-2)).toContain("#11 ann (to #3 ann: (deleted)): text 11");
-    room.changed({ ...message(9), body: "better", version: 1 });
+    room.quotes.changed({ ...message(9), body: "better", version: 1 });
     room.show({ ...message(13), replyToSeq: 9 }, "");
     room.stop();
     expect(printed.at(-1)).toContain("(to #9 ann: better)");

@@ -1,4 +1,4 @@
-// The room that is open: its history, what is shown of it, and how far it is read.
+// The open room: its history, which messages are shown, and the read marker.
 import { type ParleyClient, ParleyError } from "@parley/client";
 import type { HistoryRequest, Message, Room } from "@parley/protocol";
 import { clockTime, dayName, formatAge, messageLine, printable } from "../cli/format.ts";
@@ -11,7 +11,7 @@ const HIDDEN = "what was said before you came in is not shown to you";
 const MARKED = "── marked unread ──";
 const MARK_READ_DELAY_MS = 500;
 const HISTORY_ON_OPEN = 15;
-/** What is unread is shown when a room opens, and a little before it, but no more than this. */
+/** A room opens with its unread messages and a few before them, up to this limit. */
 const HISTORY_ON_OPEN_MAX = 50;
 const NEWS_PAGE = 50;
 const READ_BEFORE_UNREAD = 5;
@@ -20,20 +20,16 @@ export interface OpenRoomParts {
   readonly client: ParleyClient;
   readonly book: RoomBook;
   readonly print: (text: string) => void;
-  /** Which room is open, or how far it is read, has changed. */
+  /** The open room or its read marker has changed. */
   readonly onChange: () => void;
-  /** What such an account has written is folded. */
   readonly isBlocked: (accountId: number) => boolean;
 }
 
-/** Where replies are new: they stand in their threads alone, and what those are about may be far above. */
+/** Points to unread replies. They appear only in their threads, whose roots may be far up. */
 export function threadNews({ threads }: Room): readonly string[] {
   return threads
     .filter(({ unreadCount }) => unreadCount > 0)
-    .map(
-      ({ threadRootSeq, unreadCount }) =>
-        `${unreadCount} new in a thread: /thread ${threadRootSeq}`,
-    );
+    .map((one) => `${one.unreadCount} new in a thread: /thread ${one.threadRootSeq}`);
 }
 
 interface Early {
@@ -47,18 +43,18 @@ export class OpenRoom {
   /** Sequence numbers of the first and last message that is shown; 0 = none yet. */
   #oldestShown = 0;
   #newestShown = 0;
-  /** New messages that stand above what the room opened with: they begin after `from`, and are shown up to `shownTo`. */
+  /** Unread messages above the first page. They start after `from`; shown up to `shownTo`. */
   #newsAbove: { readonly from: number; readonly shownTo: number } | undefined;
   /** The day of the message that was shown last. */
   #day = "";
-  /** Messages that came while the history, or what one of them answers, was on its way. */
+  /** Messages held back while history or a quote is loading. */
   #early: Early[] | undefined;
-  readonly #quotes: Quotes;
+  readonly quotes: Quotes;
   #markTimer: NodeJS.Timeout | undefined;
 
   constructor(parts: OpenRoomParts) {
     this.#parts = parts;
-    this.#quotes = new Quotes(parts.client);
+    this.quotes = new Quotes(parts.client);
   }
 
   /** 0 = none is open. */
@@ -66,13 +62,17 @@ export class OpenRoom {
     return this.#room?.id ?? 0;
   }
 
-  /** As it is by now; undefined = none is open. */
   get #current(): Room | undefined {
     return this.#parts.book.get(this.id) ?? this.#room;
   }
 
   get title(): string {
     return this.#current === undefined ? "" : printable(roomTitle(this.#current));
+  }
+
+  get heading(): string {
+    const { topic } = this.require();
+    return topic === "" ? this.title : `${this.title}: ${printable(topic)}`;
   }
 
   /** Throws a ParleyError that says what to do when none is open. */
@@ -93,18 +93,14 @@ export class OpenRoom {
     this.#day = dayName(Date.now());
     const early: Early[] = [];
     this.#early = early;
-    this.#quotes.reset(room.id);
+    this.quotes.reset(room.id);
     this.#parts.onChange();
-    print(pc.bold(`${this.title}${room.topic === "" ? "" : `: ${printable(room.topic)}`}`));
-    try {
-      await this.#showNewest();
-    } finally {
-      this.#showEarly(early);
-    }
+    print(pc.bold(this.heading));
+    await this.#showNewest().finally(() => this.#showEarly(early));
     this.#markReadSoon();
   }
 
-  /** What has waited in `early`, unless another room was opened meanwhile. */
+  /** Does nothing if another room has been opened since. */
   #showEarly(early: readonly Early[]): void {
     if (this.#early !== early) return;
     this.#early = undefined;
@@ -116,12 +112,11 @@ export class OpenRoom {
     this.#parts.onChange();
   }
 
-  /** Nothing is marked as read any more. */
   stop(): void {
     clearTimeout(this.#markTimer);
   }
 
-  /** A new message of this room. One that the history has shown already is not shown again. */
+  /** Shows a new message, unless the history already has. */
   show(message: Message, suffix: string): void {
     if (message.roomId !== this.id || message.seq <= this.#newestShown) return;
     if (message.threadRootSeq > 0) return;
@@ -129,10 +124,10 @@ export class OpenRoom {
       this.#early.push({ message, suffix });
       return;
     }
-    if (this.#quotes.lacks(message)) {
+    if (this.quotes.lacks(message)) {
       const early = [{ message, suffix }];
       this.#early = early;
-      void this.#quotes.lookUp([message]).then(() => this.#showEarly(early));
+      void this.quotes.lookUp([message]).then(() => this.#showEarly(early));
       return;
     }
     if (this.#oldestShown === 0) this.#oldestShown = message.seq;
@@ -141,22 +136,12 @@ export class OpenRoom {
     this.#markReadSoon();
   }
 
-  /** A message of this room is other than it was shown, which is returned. */
-  changed(message: Message): Message | undefined {
-    return this.#quotes.changed(message);
-  }
-
-  /** It is shown elsewhere, as replies in threads are. */
-  keep(message: Message): void {
-    this.#quotes.keep(message);
-  }
-
   #print(message: Message, suffix = ""): void {
-    this.#quotes.keep(message);
+    this.quotes.keep(message);
     const day = dayName(message.sentAtMs);
     if (day !== this.#day) this.#rule(day);
     this.#day = day;
-    const quoted = this.#quotes.of(message);
+    const quoted = this.quotes.of(message);
     const isBlocked = this.#parts.isBlocked(message.authorId) && !message.deleted;
     const shown = isBlocked ? { ...message, body: `(blocked; /show ${message.seq})` } : message;
     const line = messageLine(shown, clockTime(message.sentAtMs), quoted);
@@ -169,10 +154,7 @@ export class OpenRoom {
 
   async #showNewest(): Promise<void> {
     const { client, book, print } = this.#parts;
-    // Who opens a room comes back to what was marked in it.
-    const { id, lastSeq, markedSeq: marked } = this.require();
-    const readSeq = book.get(id)?.readSeq ?? 0;
-    const unread = book.get(id)?.unreadCount ?? 0;
+    const { id, lastSeq, markedSeq: marked, readSeq, unreadCount: unread } = this.require();
     const news = Math.max(unread, marked === 0 ? 0 : lastSeq - marked + 1);
     const wanted = news === 0 ? 0 : news + READ_BEFORE_UNREAD;
     const count = Math.min(HISTORY_ON_OPEN_MAX, Math.max(HISTORY_ON_OPEN, wanted));
@@ -200,12 +182,12 @@ export class OpenRoom {
       }
       this.#print(message);
     }
-    // Without a quorum it stays for the next time.
+    // If this fails, the mark stays for next time.
     if (marked > 0) client.call("setRoomPreference", { roomId: id, markedSeq: 0 }).catch(() => {});
     for (const line of threadNews(this.require())) print(pc.yellow(line));
   }
 
-  /** By itself: too much was said since to show all of it. */
+  /** Shows the marked message alone, because too many have come since. */
   async #showMarked(roomId: number, seq: number): Promise<void> {
     const message = await messageOf(this.#parts.client, roomId, seq);
     if (message === undefined) return;
@@ -227,7 +209,7 @@ export class OpenRoom {
     this.#showEarlier(messages, "back to now", isWhereNewsBegin ? from : undefined);
   }
 
-  /** On from the first new message that was not shown when the room opened. */
+  /** Shows the next page of the unread messages that did not fit when the room opened. */
   async showNews(): Promise<void> {
     let messages: readonly Message[] = [];
     while (messages.length === 0 && this.#newsAbove !== undefined) {
@@ -246,12 +228,8 @@ export class OpenRoom {
     else this.#showEarlier(messages, isMore ? "there are more: /history new" : "back to now");
   }
 
-  /** Earlier messages stand below later ones: it is said where they begin and end, and where those after `newFrom` do. */
-  #showEarlier(
-    messages: readonly Message[],
-    end: string,
-    newFrom = Number.POSITIVE_INFINITY,
-  ): void {
+  /** Older messages are printed below newer ones, so rules mark where they start and end. */
+  #showEarlier(messages: readonly Message[], end: string, newFrom = Infinity): void {
     const [first] = messages;
     if (first === undefined) return;
     const day = this.#day;
@@ -271,32 +249,24 @@ export class OpenRoom {
     return (this.#parts.book.get(this.id)?.hiddenUpToSeq ?? 0) > 0;
   }
 
-  /** The same without what stands in threads: goes on until there are some, or no more. */
+  /** Pages back until it finds messages outside threads. They then count as shown. */
   async #fetchInRoom(count: number): Promise<readonly Message[]> {
     for (;;) {
-      const messages = await this.#fetch(count);
+      const messages = await this.#page({ limit: count, beforeSeq: this.#oldestShown });
+      this.#oldestShown = messages[0]?.seq ?? this.#oldestShown;
+      this.#newestShown = Math.max(this.#newestShown, messages.at(-1)?.seq ?? 0);
       const inRoom = messages.filter(({ threadRootSeq }) => threadRootSeq === 0);
       if (inRoom.length > 0 || messages.length === 0) return inRoom;
     }
   }
 
-  /** `count` messages before those that have been shown; from then on they count as shown. */
-  async #fetch(count: number): Promise<readonly Message[]> {
-    const messages = await this.#page({ limit: count, beforeSeq: this.#oldestShown });
-    this.#oldestShown = messages[0]?.seq ?? this.#oldestShown;
-    this.#newestShown = Math.max(this.#newestShown, messages.at(-1)?.seq ?? 0);
-    return messages;
-  }
-
-  /** With what they answer at hand. */
-  async #page(
-    range: Partial<Pick<HistoryRequest, "limit" | "beforeSeq" | "afterSeq">>,
-  ): Promise<readonly Message[]> {
+  /** Also loads the messages that the page quotes. */
+  async #page(range: Partial<HistoryRequest>): Promise<readonly Message[]> {
     const { client, print } = this.#parts;
     const reply = await client.call("history", { roomId: this.require().id, ...range });
     if (reply.staleMs > 0) print(pc.yellow(`(as of ${formatAge(reply.staleMs)} ago)`));
-    for (const message of reply.messages) this.#quotes.keep(message);
-    await this.#quotes.lookUp(reply.messages);
+    for (const message of reply.messages) this.quotes.keep(message);
+    await this.quotes.lookUp(reply.messages);
     return reply.messages;
   }
 
@@ -311,10 +281,8 @@ export class OpenRoom {
     this.#markTimer ??= setTimeout(() => {
       this.#markTimer = undefined;
       const room = this.#parts.book.get(this.id);
-      // Not read for certain is read again: the next message marks both.
-      if (room !== undefined && room.lastSeq > room.readSeq) {
-        this.markRead(room).catch(() => {});
-      }
+      // A failure is harmless: the next message marks both.
+      if (room !== undefined && room.lastSeq > room.readSeq) this.markRead(room).catch(() => {});
     }, MARK_READ_DELAY_MS);
   }
 }

@@ -1,16 +1,15 @@
-// What a reply answers, for showing a few words of it: from what was shown before, else from a node.
+// The messages that replies quote: remembered from the screen, or fetched from a node.
 import type { ParleyClient } from "@parley/client";
 import type { Message } from "@parley/protocol";
 
-/** Messages of the open room that are kept to be quoted. */
 const KEPT_MAX = 500;
-/** Looked up for one page of history, or one reply, at the most: the others go without a quote. */
+/** Per page of history. Further replies go without a quote. */
 const LOOKED_UP_MAX = 10;
 const DEADLINE_MS = 2_000;
 
 export class Quotes {
   readonly #client: ParleyClient;
-  /** Undefined = it was looked up and is not to be had. */
+  /** Undefined marks a failed lookup. */
   readonly #messages = new Map<number, Message | undefined>();
   #roomId = 0;
 
@@ -18,18 +17,16 @@ export class Quotes {
     this.#client = client;
   }
 
-  /** Another room: what was kept is of no use. */
   reset(roomId: number): void {
     this.#roomId = roomId;
     this.#messages.clear();
   }
 
-  /** A message that was shown, or has changed. */
   keep(message: Message): void {
     if (message.roomId === this.#roomId) this.#put(message.seq, message);
   }
 
-  /** Changed since it was kept, as it is returned; what was never kept is not wanted. */
+  /** Updates the message if it is kept, and returns its previous state. */
   changed(message: Message): Message | undefined {
     if (message.roomId !== this.#roomId) return undefined;
     const before = this.#messages.get(message.seq);
@@ -46,17 +43,15 @@ export class Quotes {
     if (this.#messages.size > KEPT_MAX && oldest !== undefined) this.#messages.delete(oldest);
   }
 
-  /** What the message answers; undefined = nothing, or it is not known. */
   of(message: Message): Message | undefined {
     return this.#messages.get(message.replyToSeq);
   }
 
-  /** Whether it has to be looked up first. */
   lacks(message: Message): boolean {
     return message.replyToSeq > 0 && !this.#messages.has(message.replyToSeq);
   }
 
-  /** Looks up what the messages answer. Never rejects. */
+  /** Never rejects. */
   async lookUp(messages: readonly Message[]): Promise<void> {
     const roomId = this.#roomId;
     const lacking = messages.filter((message) => this.lacks(message));
@@ -70,12 +65,8 @@ export class Quotes {
   }
 
   async #fetch(roomId: number, seq: number): Promise<Message | undefined> {
-    try {
-      const request = { roomId, afterSeq: seq - 1, beforeSeq: seq + 1, limit: 1 };
-      const { messages } = await this.#client.call("history", request, { deadlineMs: DEADLINE_MS });
-      return messages[0];
-    } catch {
-      return undefined;
-    }
+    const request = { roomId, afterSeq: seq - 1, beforeSeq: seq + 1, limit: 1 };
+    const page = this.#client.call("history", request, { deadlineMs: DEADLINE_MS });
+    return (await page.catch(() => undefined))?.messages[0];
   }
 }

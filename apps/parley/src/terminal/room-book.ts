@@ -1,9 +1,10 @@
-// What the chat knows of its rooms, kept current by events as the SDK does it. Pure.
+// The account's rooms, kept current by events.
 import { afterEvent, type CachedRoom, newCachedRoom, roomOf, unreadOf } from "@parley/client";
 import type { Event, Room } from "@parley/protocol";
-import { findRoom } from "../cli/rooms.ts";
+import { printable } from "../cli/format.ts";
+import { findRoom, roomTitle } from "../cli/rooms.ts";
 
-/** What was marked to come back to counts as one where nothing else does. */
+/** A room marked as unread counts as one message. */
 function markedIn({ markedSeq }: Room): number {
   return markedSeq > 0 ? 1 : 0;
 }
@@ -19,11 +20,17 @@ export class RoomBook {
     return this.#rows.get(roomId)?.room;
   }
 
+  /** Safe to print. */
+  title(roomId: number): string {
+    const room = this.get(roomId);
+    return room === undefined ? `room ${roomId}` : printable(roomTitle(room));
+  }
+
   find(reference: string): Room | undefined {
     return findRoom(this.rooms, reference);
   }
 
-  /** Replaces all; a room that events have moved further stays as it is. */
+  /** Replaces all rooms, except those that events have already advanced further. */
   load(rooms: readonly Room[]): void {
     const before = new Map(this.#rows);
     this.#rows.clear();
@@ -36,17 +43,17 @@ export class RoomBook {
   }
 
   put(room: Room): void {
-    // What was loaded is older than any event that comes from now on.
+    // Revision 0 lets every later event apply.
     this.#rows.set(room.id, newCachedRoom(room, 0));
   }
 
-  /** In the room and in the threads of it that the account follows. */
+  /** Includes followed threads. */
   unread(roomId: number): number {
     const room = this.get(roomId);
     return room === undefined ? 0 : unreadOf(room).unread || markedIn(room);
   }
 
-  /** Of what is unread, what calls for attention: in a muted room only what mentions the account. */
+  /** Unread messages that call for attention. In a muted room, only mentions do. */
   waiting(roomId: number): number {
     const room = this.get(roomId);
     if (room === undefined) return 0;
@@ -60,20 +67,16 @@ export class RoomBook {
     return count;
   }
 
-  /** The room itself was read; the marker that follows says what is unread now. */
+  /** Estimates the counts until the server's read marker arrives. */
   markRead(roomId: number, seq: number): void {
     const room = this.get(roomId);
     if (room === undefined || seq <= room.readSeq) return;
     const left = Math.max(0, room.lastSeq - seq);
-    this.put({
-      ...room,
-      readSeq: seq,
-      unreadCount: Math.min(room.unreadCount, left),
-      mentionCount: Math.min(room.mentionCount, left),
-    });
+    const unreadCount = Math.min(room.unreadCount, left);
+    const mentionCount = Math.min(room.mentionCount, left);
+    this.put({ ...room, readSeq: seq, unreadCount, mentionCount });
   }
 
-  /** Follows an event; `ownId` is the account that looks. */
   apply(event: Event, ownId: number): void {
     const roomId = roomOf(event);
     const row = afterEvent(this.#rows.get(roomId), event, ownId);

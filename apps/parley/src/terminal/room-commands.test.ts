@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually, type RunningServer, startServer } from "../../test/support/running-server.ts";
 import { Chat } from "./chat.ts";
 import { notifyChoice } from "./kept.ts";
-import type { ChatScreen } from "./screen.ts";
+import type { ChatScreen } from "./screen/screen.ts";
 
 let server: RunningServer;
 let state: string;
@@ -236,7 +236,7 @@ it("the bell rings for direct messages and mentions, or as one has chosen", asyn
 
 it("the Tab key knows who is in the open room, also who has said nothing yet", async () => {
   const { chat } = await annAndBob();
-  await eventually("bob", () => chat.complete("and you, @b").includes("and you, @bob"));
+  await eventually("bob", () => chat.names.complete("and you, @b").includes("and you, @bob"));
 });
 
 it("the Tab key knows public rooms that one could join", async () => {
@@ -244,7 +244,7 @@ it("the Tab key knows public rooms that one could join", async () => {
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   await bob.call("createRoom", { name: "garden", visibility });
   chat.typing("/join g");
-  await eventually("garden", () => chat.complete("/join g").includes("/join garden"));
+  await eventually("garden", () => chat.names.complete("/join g").includes("/join garden"));
 });
 
 it("how far others have read is shown, until one turns it off", async () => {

@@ -1,6 +1,6 @@
-// Who sits at the terminal: a saved sign-in, a login, or a new account.
+// Signs in to the chat: with a saved token, a password, or a new account.
 import { createHash } from "node:crypto";
-import { QUORUM_PATIENCE_MS } from "@parley/client";
+import { type CallOptions, type ParleyClient, QUORUM_PATIENCE_MS } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import {
   type LoginResponse,
@@ -30,9 +30,9 @@ export interface ChatSignIn {
   readonly clusterId: string;
   readonly seenRevision: number;
   readonly servers: readonly string[];
-  /** Names the cluster and the account, for what is kept between runs. */
+  /** Names the cluster and account in the files for drafts and unsent messages. */
   readonly key: string;
-  /** Made here, so it ends with the chat; a saved one stays. */
+  /** This chat signed in, so it signs out when it ends. */
   readonly isOwn: boolean;
   /** Undefined: plain text. */
   readonly tls: TlsOptions | undefined;
@@ -45,18 +45,13 @@ export interface ChatFlags extends CommonFlags {
   readonly typing: boolean;
 }
 
-/** How often a person may try before the chat gives up. */
 const ATTEMPTS_MAX = 5;
-
-async function yes(question: string): Promise<boolean> {
-  return /^y(es)?$/i.test(await ask(question));
-}
 
 function tell(sentence: string): void {
   process.stderr.write(`${sentence}\n`);
 }
 
-/** A saved sign-in is used without a question: one that asks for the name alone would get a password as the first message. */
+/** Never asks about a saved sign-in: people would go on to type a password, into the chat. */
 async function chooseUsername(flags: ChatFlags, saved: string | undefined): Promise<string> {
   const known = flags.username ?? saved;
   if (known !== undefined) return known;
@@ -68,64 +63,51 @@ async function chooseUsername(flags: ChatFlags, saved: string | undefined): Prom
   return typed;
 }
 
-/** Whoever sits there would rather wait for a majority than type it all again. */
+/** Waits for a quorum rather than make the user type everything again. */
 async function patiently<T>(action: () => Promise<T>): Promise<T> {
   const notice = "Too few servers are in touch to sign in. Trying on; Ctrl-C gives up.";
   const timer = setTimeout(() => tell(notice), QUORUM_PATIENCE_MS);
-  try {
-    for (;;) {
-      try {
-        return await action();
-      } catch (cause) {
-        if (ParleyError.from(cause).reason !== "DEADLINE_EXCEEDED") throw cause;
-      }
-    }
-  } finally {
-    clearTimeout(timer);
-  }
+  const retry = (cause: unknown): Promise<T> => {
+    if (ParleyError.from(cause).reason !== "DEADLINE_EXCEEDED") throw cause;
+    return action().catch(retry);
+  };
+  const result = action().catch(retry);
+  return await result.finally(() => clearTimeout(timer));
 }
 
 type Reply = LoginResponse | RegisterResponse;
 
-interface Door {
-  /** Who may register. */
-  mode(): Promise<RegistrationMode>;
-  /** There is an invite to show. */
-  readonly isInvited: boolean;
-  logIn(username: string, password: string): Promise<Reply>;
-  register(username: string, password: string): Promise<Reply>;
+function authAt(client: ParleyClient, flags: ChatFlags, options: CallOptions) {
+  const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
+  const setupToken = process.env.PARLEY_SETUP_TOKEN ?? "";
+  return {
+    isInvited: inviteSecret !== "",
+    mode: async () => (await client.call("getRegistration", {}, options)).mode,
+    logIn(username: string, password: string): Promise<Reply> {
+      const logIn = () => client.login({ username, password, device: deviceName() }, options);
+      return isInteractive() ? patiently(logIn) : logIn();
+    },
+    register(username: string, password: string): Promise<Reply> {
+      const fields = { username, password, displayName: username, setupToken, inviteSecret };
+      return client.register(fields, options);
+    },
+  };
 }
 
-/** Signs in with the password, or makes the account where there is none and that is wanted. */
+type Auth = ReturnType<typeof authAt>;
+
 async function enter(flags: ChatFlags, username: string): Promise<ChatSignIn> {
   return await withGuest(flags, async ({ client, deadlineMs }, servers) => {
-    const options = { deadlineMs };
-    const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
-    const door: Door = {
-      isInvited: inviteSecret !== "",
-      mode: async () => (await client.call("getRegistration", {}, options)).mode,
-      logIn: async (name, password) => {
-        const logIn = () =>
-          client.login({ username: name, password, device: deviceName() }, options);
-        return isInteractive() ? await patiently(logIn) : await logIn();
-      },
-      register: async (name, password) => {
-        const setupToken = process.env.PARLEY_SETUP_TOKEN ?? "";
-        const fields = { username: name, password, displayName: name, setupToken, inviteSecret };
-        return await client.register(fields, options);
-      },
-    };
+    const auth = authAt(client, flags, { deadlineMs });
     const isDialog = isInteractive() && flags.password === undefined;
-    const reply = isDialog
-      ? await enterByDialog(flags, username, door)
-      : await enterAtOnce(flags, username, door);
+    const reply = await (isDialog ? enterByDialog : enterAtOnce)(flags, username, auth);
     const { clusterId, revision, nodes } = client.state;
     return {
       token: reply.token,
       tokenRevision: reply.revision,
       clusterId,
       seenRevision: revision,
-      servers: nodes.length > 0 ? nodes : servers,
+      servers: nodes,
       key: `${clusterId}-${(reply.account?.username ?? username).toLowerCase()}`,
       isOwn: true,
       tls: resolveTrust(flags, servers)?.tls,
@@ -133,74 +115,63 @@ async function enter(flags: ChatFlags, username: string): Promise<ChatSignIn> {
   });
 }
 
-async function enterAtOnce(flags: ChatFlags, username: string, door: Door): Promise<Reply> {
-  if (!flags.register) return await door.logIn(username, await passwordFor(flags));
+async function enterAtOnce(flags: ChatFlags, username: string, auth: Auth): Promise<Reply> {
+  if (!flags.register) return await auth.logIn(username, await passwordFor(flags));
   const given = flags.password ?? process.env.PARLEY_PASSWORD;
-  return await door.register(username, await newPassword(given, "--password"));
+  return await auth.register(username, await newPassword(given, "--password"));
 }
 
-/** A mistyped password or a name that is taken is told, and asked for again. */
-async function enterByDialog(flags: ChatFlags, suggested: string, door: Door): Promise<Reply> {
+/** Asks again after a wrong password or a taken username. */
+async function enterByDialog(flags: ChatFlags, suggested: string, auth: Auth): Promise<Reply> {
   let username = suggested;
   for (let attempt = 1; ; attempt += 1) {
     try {
       const password = await passwordFor(flags);
       const reply = flags.register
-        ? await registerTwiceTyped(username, password, door)
-        : await logInOrRegister(username, password, door);
+        ? await registerTwiceTyped(username, password, auth)
+        : await logInOrRegister(username, password, auth);
       if (reply !== undefined) return reply;
     } catch (cause) {
-      const error = ParleyError.from(cause);
-      const isCorrigible =
-        cause instanceof ParleyError &&
-        (error.code === StatusCode.INVALID_ARGUMENT || error.code === StatusCode.ALREADY_EXISTS);
-      if (!isCorrigible || attempt >= ATTEMPTS_MAX) throw cause;
-      tell(error.message);
+      const { code, message } = ParleyError.from(cause);
+      const isFixable = code === StatusCode.INVALID_ARGUMENT || code === StatusCode.ALREADY_EXISTS;
+      if (!(cause instanceof ParleyError) || !isFixable || attempt >= ATTEMPTS_MAX) throw cause;
+      tell(message);
     }
     if (attempt >= ATTEMPTS_MAX) throw new UsageError("Nobody was signed in.");
-    if (flags.username !== undefined) continue;
-    const typed = await ask(`Username [${username}]: `);
-    if (typed !== "") username = typed;
+    username = flags.username ?? ((await ask(`Username [${username}]: `)) || username);
   }
 }
 
-/** `undefined`: neither; something else may be tried. */
-async function logInOrRegister(
-  username: string,
-  password: string,
-  door: Door,
-): Promise<Reply | undefined> {
+/** Undefined if it failed and the user may try again. */
+type Attempt = Promise<Reply | undefined>;
+
+async function logInOrRegister(username: string, password: string, auth: Auth): Attempt {
   try {
-    return await door.logIn(username, password);
+    return await auth.logIn(username, password);
   } catch (cause) {
     const wrong = cause instanceof ParleyError && cause.reason === "WRONG_CREDENTIALS";
     if (!wrong) throw cause;
   }
   tell("The password is wrong, or there is no account of that name.");
-  const mode = await door.mode();
+  const mode = await auth.mode();
   const { REGISTRATION_MODE_OPEN, REGISTRATION_MODE_INVITE_ONLY } = RegistrationMode;
   const mayRegister =
-    mode === REGISTRATION_MODE_OPEN || (mode === REGISTRATION_MODE_INVITE_ONLY && door.isInvited);
+    mode === REGISTRATION_MODE_OPEN || (mode === REGISTRATION_MODE_INVITE_ONLY && auth.isInvited);
   if (!mayRegister) {
     tell(registrationText(mode));
     return undefined;
   }
-  if (!(await yes(`Make a new account "${username}"? [y/N] `))) return undefined;
-  return await registerTwiceTyped(username, password, door);
+  if (!/^y(es)?$/i.test(await ask(`Make a new account "${username}"? [y/N] `))) return undefined;
+  return await registerTwiceTyped(username, password, auth);
 }
 
-/** Nobody sees what they type, so a new password is typed twice. */
-async function registerTwiceTyped(
-  username: string,
-  password: string,
-  door: Door,
-): Promise<Reply | undefined> {
+async function registerTwiceTyped(username: string, password: string, auth: Auth): Attempt {
   const isFromTheEnvironment = process.env.PARLEY_PASSWORD !== undefined;
   if (!isFromTheEnvironment && (await askHidden("Password once more: ")) !== password) {
     tell("The two passwords differ.");
     return undefined;
   }
-  const reply = await door.register(username, password);
+  const reply = await auth.register(username, password);
   if (reply.account?.owner === true) tell("You are the first here, so you own this instance.");
   return reply;
 }
@@ -218,12 +189,8 @@ export async function signInToChat(given: ChatFlags): Promise<ChatSignIn> {
   }
   const saved = savedSignIns().find(servers);
   const username = await chooseUsername(flags, saved?.username);
-  const useSaved =
-    saved !== undefined &&
-    saved.username === username &&
-    flags.password === undefined &&
-    !flags.register;
-  if (!useSaved) return await enter(flags, username);
+  const wantsNewSignIn = flags.register || flags.password !== undefined;
+  if (wantsNewSignIn || saved?.username !== username) return await enter(flags, username);
   return {
     token: saved.token,
     tokenRevision: saved.token_revision,

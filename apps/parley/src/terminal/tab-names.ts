@@ -1,87 +1,57 @@
-// What the Tab key knows: rooms, people, files, and emoji once one is begun.
-import type { NamedEmoji, ParleyClient } from "@parley/client";
+// Collects the names for Tab completion.
+import type { NamedEmoji } from "@parley/client";
 import { printable } from "../cli/format.ts";
 import { listRooms, roomTitle } from "../cli/rooms.ts";
+import type { Chat } from "./chat.ts";
 import { completions } from "./completion.ts";
 import { emojiNames } from "./emoji.ts";
 import { filesFrom } from "./file-names.ts";
-import type { RoomBook } from "./room-book.ts";
 
 const PEOPLE_MAX = 1_000;
-const MEMBERS_MAX = 200;
 
 export class TabNames {
-  readonly #client: ParleyClient;
-  readonly #book: RoomBook;
+  readonly #chat: Chat;
   /** Usernames by account. */
-  readonly #people = new Map<number, string>();
-  /** The room whose members are among them already. */
+  readonly people = new Map<number, string>();
+  /** The room whose members were loaded last. */
   #roomId = 0;
   #emoji: readonly NamedEmoji[] = [];
-  /** Titles of the public rooms that one is not in, as of when one began to type `/join`. */
+  /** Public rooms, loaded when the user starts typing `/join`. */
   #joinable: readonly string[] = [];
   #isJoining = false;
 
-  constructor(client: ParleyClient, book: RoomBook) {
-    this.#client = client;
-    this.#book = book;
+  constructor(chat: Chat) {
+    this.#chat = chat;
   }
 
-  see(accountId: number, username: string): void {
-    if (accountId !== this.#client.account?.id && this.#people.size < PEOPLE_MAX) {
-      this.#people.set(accountId, username);
+  see(id: number, username: string): void {
+    if (id !== this.#chat.ownId && this.people.size < PEOPLE_MAX) this.people.set(id, username);
+  }
+
+  /** Members can be mentioned before they have said anything. A failure only costs names. */
+  async seeMembers(): Promise<void> {
+    if (this.#roomId === this.#chat.open.id) return;
+    this.#roomId = this.#chat.open.id;
+    for (const { account } of this.#roomId === 0 ? [] : await this.#chat.members()) {
+      if (account !== undefined) this.see(account.id, account.username);
     }
   }
 
-  /** Undefined = nothing was seen of them. */
-  nameOf(accountId: number): string | undefined {
-    return this.#people.get(accountId);
-  }
-
-  /** Whoever is in the open room may be called there, also who has said nothing since this chat began. */
-  seeMembers(roomId: number): void {
-    if (roomId === this.#roomId) return;
-    this.#roomId = roomId;
-    if (roomId === 0) return;
-    this.#client.call("listMembers", { roomId, pageSize: MEMBERS_MAX }).then(
-      ({ members }) => {
-        for (const { account } of members) {
-          if (account !== undefined) this.see(account.id, account.username);
-        }
-      },
-      // Then it knows fewer names.
-      () => {},
-    );
-  }
-
-  /** The input is this now. */
-  typing(line: string): void {
+  /** Loads the names that the line is about to need. */
+  async typing(line: string): Promise<void> {
     const wasJoining = this.#isJoining;
     this.#isJoining = /^\/j/i.test(line);
-    if (this.#isJoining && !wasJoining) this.#seeJoinable();
-    if (this.#emoji.length > 0 || !line.includes(":")) return;
-    void emojiNames().then((names) => {
-      this.#emoji = names;
-    });
+    if (this.#isJoining && !wasJoining) {
+      this.#joinable = (await listRooms(this.#chat.client, { public: true })).rooms.map(roomTitle);
+    } else if (line.includes(":")) this.#emoji = await emojiNames();
   }
 
-  #seeJoinable(): void {
-    listRooms(this.#client, { public: true }).then(
-      ({ rooms }) => {
-        this.#joinable = rooms.map(roomTitle);
-      },
-      // Then it knows those of before.
-      () => {},
-    );
-  }
-
-  /** Whole lines that `text` could become. */
   complete(text: string): readonly string[] {
-    const { rooms } = this.#book;
+    const { rooms } = this.#chat.book;
     const peers = rooms.flatMap(({ peer }) => (peer === undefined ? [] : [peer.username]));
     return completions(text, {
       rooms: [...new Set([...rooms.map(roomTitle), ...this.#joinable])].map(printable),
-      people: [...new Set([...peers, ...this.#people.values()])].map(printable),
+      people: [...new Set([...peers, ...this.people.values()])].map(printable),
       emoji: this.#emoji,
       files: filesFrom,
     });

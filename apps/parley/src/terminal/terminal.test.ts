@@ -3,13 +3,13 @@ import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../test/support/running-server.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
-import { helpLines } from "./chat-commands.ts";
-import { CHAT_COMMANDS, parseInput, splitFirst } from "./input.ts";
+import { splitFirst } from "./commands/args.ts";
+import { CHAT_COMMANDS, helpLines, parseInput } from "./input.ts";
 import { RoomBook } from "./room-book.ts";
-import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen.ts";
-import { plainStatusText, statusText } from "./status-text.ts";
+import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
+import { plainStatusText, statusText } from "./screen/status-text.ts";
+import { wrap } from "./screen/wrap.ts";
 import { textWidth, truncate } from "./width.ts";
-import { wrap } from "./wrap.ts";
 
 describe("a line of input", () => {
   it("is a text, a command, or nothing", () => {
@@ -17,6 +17,7 @@ describe("a line of input", () => {
     expect(parseInput("   ")).toEqual({ kind: "nothing" });
     expect(parseInput("//etc/passwd")).toEqual({ kind: "text", text: "/etc/passwd" });
     expect(parseInput("/JOIN  lobby two ")).toEqual({
+      ...CHAT_COMMANDS.find(({ name }) => name === "join"),
       kind: "command",
       name: "join",
       rest: "lobby two",

@@ -1,4 +1,4 @@
-// Who types, at the terminal: shown in the status line, told with every key of a text, and of nothing else.
+// Typing indicators: shown in the status line, and sent for messages but not for commands.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { eventually, type RunningServer, startServer } from "../../test/support/running-server.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
 import { Chat } from "./chat.ts";
-import { type ScreenEvents, TerminalScreen } from "./screen.ts";
+import { type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 
 let server: RunningServer;
 let state: string;

@@ -1,51 +1,34 @@
-// One's own messages between Enter and their commit. Most are committed before a person would
-// notice; what takes longer is shown as waiting, what fails is told.
+// Reports the user's own messages that are slow to commit, or fail.
 import type { OutboxChange, OutboxItem } from "@parley/client";
+import { printable } from "../cli/format.ts";
+import { pc } from "../platform/colours.ts";
+import type { Chat } from "./chat.ts";
 
 const SHOWN_AFTER_MS = 700;
 
-export interface WaitingSendsEvents {
-  onWaiting(item: OutboxItem): void;
-  onFailed(item: OutboxItem, why: string): void;
-}
-
 export class WaitingSends {
-  readonly #events: WaitingSendsEvents;
+  readonly #chat: Chat;
   readonly #timers = new Map<string, NodeJS.Timeout>();
   readonly #shown = new Set<string>();
 
-  constructor(events: WaitingSendsEvents) {
-    this.#events = events;
+  constructor(chat: Chat) {
+    this.#chat = chat;
   }
 
   take(change: OutboxChange): void {
-    const { item } = change;
-    this.#cancel(item.clientMessageId);
-    switch (change.kind) {
-      case "queued":
-        this.#timers.set(
-          item.clientMessageId,
-          setTimeout(() => {
-            this.#timers.delete(item.clientMessageId);
-            this.#shown.add(item.clientMessageId);
-            this.#events.onWaiting(item);
-          }, SHOWN_AFTER_MS),
-        );
-        return;
-      case "failed":
-        this.#shown.delete(item.clientMessageId);
-        this.#events.onFailed(item, change.error.message);
-        return;
-      case "removed":
-        this.#shown.delete(item.clientMessageId);
-        return;
-      case "committed":
-        // The message itself comes as an event.
-        return;
-    }
+    const { clientMessageId: id, withdrawal, body } = change.item;
+    this.#cancel(id);
+    if (change.kind === "queued") {
+      const timer = setTimeout(() => this.#show(change.item), SHOWN_AFTER_MS);
+      this.#timers.set(id, timer);
+    } else if (change.kind === "failed") {
+      this.#shown.delete(id);
+      const what = withdrawal === undefined ? "Not sent" : "Not deleted";
+      this.#chat.warn(`${what}: ${change.error.message}`, `  (${printable(body)})`);
+    } else if (change.kind === "removed") this.#shown.delete(id);
   }
 
-  /** The message is there; true when it had been shown as waiting. */
+  /** Returns whether the message had been shown as waiting. */
   arrived(clientMessageId: string): boolean {
     this.#cancel(clientMessageId);
     return this.#shown.delete(clientMessageId);
@@ -54,6 +37,15 @@ export class WaitingSends {
   stop(): void {
     for (const timer of this.#timers.values()) clearTimeout(timer);
     this.#timers.clear();
+  }
+
+  #show({ clientMessageId, roomId, body }: OutboxItem): void {
+    const { book, open, client } = this.#chat;
+    this.#shown.add(clientMessageId);
+    const where = book.get(roomId) && roomId !== open.id ? ` to ${book.title(roomId)}` : "";
+    const refusal = client.whyUnsent(clientMessageId);
+    const why = refusal === undefined ? "" : ` (${refusal.message})`;
+    this.#chat.print(pc.dim(`      waits to be sent${where}${why}: ${printable(body)}`));
   }
 
   #cancel(clientMessageId: string): void {

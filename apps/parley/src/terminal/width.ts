@@ -6,10 +6,9 @@ const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|\p{Emoji_Presentation}|[\u{20000}-\u{3fffd}]/u;
 const ZERO = /^(?:\p{Mark}|[\u200b\u200c\u200d])/u;
 
-/** Made when it is needed for the first time: that takes longer than many a command. */
+/** Created lazily, because that takes longer than many commands do. */
 let segmenter: Intl.Segmenter | undefined;
 
-/** What a reader takes for one character each. */
 export function* graphemes(text: string): Generator<string> {
   segmenter ??= new Intl.Segmenter(undefined, { granularity: "grapheme" });
   for (const { segment } of segmenter.segment(text)) yield segment;
@@ -20,7 +19,7 @@ export function graphemeWidth(grapheme: string): number {
   return WIDE.test(grapheme) ? 2 : 1;
 }
 
-/** Colours count nothing. */
+/** Ignores colour codes. */
 export function textWidth(text: string): number {
   let width = 0;
   for (const one of graphemes(stripVTControlCharacters(text))) width += graphemeWidth(one);

@@ -1,14 +1,13 @@
-// Storage that is full or forbidden must not stop anybody from writing: what can't be made durable
-// is kept in memory and sent all the same, and the person is told that it lives no longer than the
-// page. It becomes durable as soon as the storage takes it.
+// Full or forbidden storage must not stop anyone from writing. Messages are then kept in memory and
+// still sent. They are saved as soon as the storage accepts them.
 import type { ParleyError } from "@parley/protocol";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
 import { storageError } from "./storage-error.ts";
 
-/** Called when it changes: why messages are not durable, undefined = they are. */
+/** Called with the reason when messages stop being durable, and without one when they are again. */
 export type DurabilityListener = (problem: ParleyError | undefined) => void;
 
-/** Over another store; never rejects. */
+/** Wraps another store, and never rejects. */
 export class FallbackOutbox implements OutboxStore {
   readonly #durable: OutboxStore;
   readonly #onDurability: DurabilityListener;
@@ -16,7 +15,7 @@ export class FallbackOutbox implements OutboxStore {
   readonly #unsaved = new Map<string, OutboxItem>();
   #saving: Promise<void> | undefined;
   #problem: ParleyError | undefined;
-  /** What it held before is not known, so nothing is put ahead of it: memory only, until reopened. */
+  /** The store's contents are unknown. To keep the order, use only memory until it opens. */
   #unopened = false;
 
   constructor(durable: OutboxStore, onDurability: DurabilityListener) {
@@ -24,7 +23,7 @@ export class FallbackOutbox implements OutboxStore {
     this.#onDurability = onDurability;
   }
 
-  /** Why messages live no longer than the page; undefined = they are durable. */
+  /** Why messages would be lost with the page. Undefined if they are durable. */
   get problem(): ParleyError | undefined {
     return this.#problem;
   }
@@ -74,7 +73,7 @@ export class FallbackOutbox implements OutboxStore {
     return attempt;
   }
 
-  /** Everything at once, oldest first, so that nothing becomes durable ahead of its elders. */
+  /** Saves all at once and in order, so that no message is durable before an older one. */
   async #attempt(): Promise<void> {
     const batch = [...this.#unsaved.values()];
     if (batch.length === 0) return;
@@ -85,7 +84,7 @@ export class FallbackOutbox implements OutboxStore {
       return;
     }
     for (const item of batch) {
-      // Replaced meanwhile, it is saved by the next attempt.
+      // An item that was replaced meanwhile is left for the next attempt.
       if (this.#unsaved.get(item.clientMessageId) === item) {
         this.#unsaved.delete(item.clientMessageId);
       }

@@ -2,13 +2,7 @@
 export * from "../index.ts";
 export { type DurabilityListener, FallbackOutbox } from "./fallback-outbox.ts";
 export { IndexedDbCache, type IndexedDbCacheOptions } from "./indexed-db-cache.ts";
-export {
-  deleteOutbox,
-  IndexedDbOutbox,
-  type Leftover,
-  leftovers,
-  outboxName,
-} from "./indexed-db-outbox.ts";
+export * from "./indexed-db-outbox.ts";
 export { type TabPeersOptions, tabPeers } from "./tab-peers.ts";
 export { probeOnWake } from "./wake.ts";
 export {

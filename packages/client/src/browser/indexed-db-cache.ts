@@ -1,29 +1,25 @@
-// The cache of the chat in IndexedDB. Its durability is relaxed: what is lost with the power is
-// loaded again, from the cursor that was lost with it.
-import type { Account, Message } from "@parley/protocol";
+// The chat cache in IndexedDB. Relaxed durability is enough: a power cut loses rows and cursor
+// together, so the rows are loaded again.
+import type { Account, Event, Message } from "@parley/protocol";
 import { type DBSchema, deleteDB, type IDBPDatabase, type IDBPTransaction, openDB } from "idb";
 import {
-  accountOf,
   afterEvent,
   type CacheContents,
   type CachedRoom,
   type ChatCacheStore,
   type EventBatch,
-  forgetsMessages,
   type HistoryPage,
-  messageOf,
   roomOf,
   withAccount,
-} from "../chat-cache.ts";
-import { rangeAt, withRange } from "../seq-ranges.ts";
-import { storageError } from "./storage-error.ts";
+} from "../views/chat-cache.ts";
+import { rangeAt, withRange } from "../views/seq-ranges.ts";
+import { atomically, guarded } from "./storage-error.ts";
 
 interface CacheSchema extends DBSchema {
   /** By room id. */
   rooms: { key: number; value: CachedRoom };
   /** By room id and sequence number. */
   messages: { key: [number, number]; value: Message };
-  /** One row: the cursor. */
   cursor: { key: string; value: number };
 }
 
@@ -34,7 +30,6 @@ const STORES = ["rooms", "messages", "cursor"] as const;
 const CURSOR = "cursor";
 /** Raised when messages or rooms gain fields. */
 const SCHEMA_VERSION = 4;
-/** What a message takes beside its text, roughly. */
 const MESSAGE_OVERHEAD_BYTES = 300;
 
 export interface IndexedDbCacheOptions {
@@ -45,11 +40,10 @@ export interface IndexedDbCacheOptions {
   readonly nowMs?: (() => number) | undefined;
 }
 
-function sizeOf(message: Message): number {
-  return MESSAGE_OVERHEAD_BYTES + 2 * message.body.length;
+function sizeOf(message: Message | undefined): number {
+  return message === undefined ? 0 : MESSAGE_OVERHEAD_BYTES + 2 * message.body.length;
 }
 
-/** All messages of a room. */
 function allOf(roomId: number): IDBKeyRange {
   return IDBKeyRange.bound([roomId, 0], [roomId, Number.MAX_SAFE_INTEGER]);
 }
@@ -70,10 +64,10 @@ export class IndexedDbCache implements ChatCacheStore {
   }
 
   open(): Promise<CacheContents> {
-    return this.#guard(async () => {
+    return guarded(async () => {
       this.#database = await openDB<CacheSchema>(this.#name, SCHEMA_VERSION, {
         upgrade(database) {
-          // Rows of an earlier program lack fields of theirs; they are loaded anew.
+          // Rows from an earlier version lack fields, so they are reloaded.
           for (const store of database.objectStoreNames) database.deleteObjectStore(store);
           for (const store of STORES) database.createObjectStore(store);
         },
@@ -87,41 +81,46 @@ export class IndexedDbCache implements ChatCacheStore {
   }
 
   apply(batch: EventBatch): Promise<void> {
-    return this.#change(async (change) => {
-      const have = (await change.objectStore("cursor").get(CURSOR)) ?? 0;
-      // Another tab was quicker, or the storage was cleared under this one.
+    return this.#change(async (change, have) => {
+      // Another tab was quicker, or the storage was cleared.
       if (batch.cursor <= have || batch.after > have) return;
-      const rooms = new RowsAtHand(change);
-      for (const event of batch.events) {
-        if (event.revision <= have) continue;
-        const account = accountOf(event);
-        if (account !== undefined) {
-          await rooms.write();
-          await putAccount(change, account);
-          rooms.forget();
-          continue;
-        }
+      const rooms = change.objectStore("rooms");
+      // Each affected row is read once and written once.
+      const rows = new Map<number, CachedRoom | undefined>();
+      const flush = async () => {
+        for (const [id, row] of rows) await (row ? rooms.put(row, id) : rooms.delete(id));
+        rows.clear();
+      };
+      for (const event of batch.events.filter(({ revision }) => revision > have)) {
         const roomId = roomOf(event);
-        if (roomId === 0) continue;
-        const row = await rooms.get(roomId);
-        if (forgetsMessages(row, event)) {
-          await change.objectStore("messages").delete(allOf(roomId));
+        if (event.event?.$case === "accountChanged") {
+          await flush();
+          await putAccount(change, event.event.value);
+        } else if (roomId !== 0) {
+          const row = rows.has(roomId) ? rows.get(roomId) : await rooms.get(roomId);
+          rows.set(roomId, await this.#applyToRoom(change, row, event));
         }
-        const next = afterEvent(row, event, this.#accountId);
-        const message = messageOf(event);
-        const isNew = event.event?.$case === "message";
-        if (next === undefined || message === undefined) rooms.set(roomId, next);
-        else rooms.set(roomId, await putMessage(change, next, message, isNew));
       }
-      await rooms.write();
+      await flush();
       await change.objectStore("cursor").put(batch.cursor, CURSOR);
     });
   }
 
+  async #applyToRoom(change: Change, row: CachedRoom | undefined, event: Event) {
+    const what = event.event;
+    const isReset = what?.$case === "roomReset" || what?.$case === "roomRemoved";
+    if (isReset && event.revision > (row?.revision ?? 0)) {
+      await change.objectStore("messages").delete(allOf(roomOf(event)));
+    }
+    const next = afterEvent(row, event, this.#accountId);
+    if (what?.$case !== "message" && what?.$case !== "messageChanged") return next;
+    return next && putMessages(change, next, [what.value], what.$case === "message");
+  }
+
   replace({ cursor, rooms }: CacheContents): Promise<void> {
-    return this.#change(async (change) => {
-      // Another tab is ahead; what it has is right for this one, too.
-      if (cursor < ((await change.objectStore("cursor").get(CURSOR)) ?? 0)) return;
+    return this.#change(async (change, have) => {
+      // Another tab has stored newer data.
+      if (cursor < have) return;
       for (const store of STORES) await change.objectStore(store).clear();
       for (const row of rooms) await change.objectStore("rooms").put(row, row.room.id);
       await change.objectStore("cursor").put(cursor, CURSOR);
@@ -131,12 +130,12 @@ export class IndexedDbCache implements ChatCacheStore {
   keep({ roomId, messages, revision }: HistoryPage): Promise<void> {
     const [first, last] = [messages[0], messages.at(-1)];
     if (first === undefined || last === undefined) return Promise.resolve();
-    return this.#change(async (change) => {
-      // A change after this page may have been applied, and found nothing to change.
-      if (revision < ((await change.objectStore("cursor").get(CURSOR)) ?? 0)) return;
+    return this.#change(async (change, have) => {
+      // The page may lack a later change that the cache has already skipped.
+      if (revision < have) return;
       const row = await change.objectStore("rooms").get(roomId);
       if (row === undefined) return;
-      const bytes = row.bytes + (await putPage(change, roomId, messages));
+      const { bytes } = await putMessages(change, row, messages, true);
       const ranges = withRange(row.ranges, { from: first.seq, to: last.seq });
       const next = { ...row, ranges, bytes, usedAtMs: this.#nowMs() };
       await change.objectStore("rooms").put(next, roomId);
@@ -145,7 +144,7 @@ export class IndexedDbCache implements ChatCacheStore {
   }
 
   messages(roomId: number, beforeSeq: number, limit: number): Promise<readonly Message[]> {
-    return this.#guard(async () => {
+    return guarded(async () => {
       const transaction = this.#connected().transaction(["rooms", "messages"]);
       const row = await transaction.objectStore("rooms").get(roomId);
       const to = beforeSeq - 1;
@@ -158,9 +157,8 @@ export class IndexedDbCache implements ChatCacheStore {
   }
 
   async wipe(): Promise<void> {
-    this.#database?.close();
-    this.#database = undefined;
-    await this.#guard(() => deleteDB(this.#name));
+    void this.close();
+    await guarded(() => deleteDB(this.#name));
   }
 
   async close(): Promise<void> {
@@ -173,32 +171,15 @@ export class IndexedDbCache implements ChatCacheStore {
     return this.#database;
   }
 
-  #change(action: (change: Change) => Promise<void>): Promise<void> {
-    return this.#guard(async () => {
-      const change: Change = this.#connected().transaction([...STORES], "readwrite", {
-        durability: "relaxed",
-      });
-      change.done.catch(() => {});
-      try {
-        await action(change);
-      } catch (cause) {
-        try {
-          change.abort();
-        } catch {
-          // It is aborted already.
-        }
-        throw cause;
-      }
-      await change.done;
+  /** Runs `action` in one transaction, and hands it the stored cursor. */
+  #change(action: (change: Change, cursor: number) => Promise<void>): Promise<void> {
+    return guarded(() => {
+      const durability = "relaxed";
+      const change = this.#connected().transaction([...STORES], "readwrite", { durability });
+      const cursor = change.objectStore("cursor").get(CURSOR);
+      const steps = cursor.then((have = 0) => action(change, have));
+      return atomically(change, steps);
     });
-  }
-
-  async #guard<T>(action: () => Promise<T>): Promise<T> {
-    try {
-      return await action();
-    } catch (cause) {
-      throw storageError(cause);
-    }
   }
 
   /** Drops the messages of the least recently used rooms until the rest fits (P11). */
@@ -217,87 +198,35 @@ export class IndexedDbCache implements ChatCacheStore {
   }
 }
 
-/** The newest state of a message stays; a change of one that is not at hand is of no use. */
-async function putMessage(
+/** Keeps the newest revision of each message. Unknown ones are stored only if `mayAdd`. */
+async function putMessages(
   change: Change,
   row: CachedRoom,
-  message: Message,
-  isNew: boolean,
+  page: readonly Message[],
+  mayAdd: boolean,
 ): Promise<CachedRoom> {
+  const { id } = row.room;
   const messages = change.objectStore("messages");
-  const key: [number, number] = [message.roomId, message.seq];
-  const known = await messages.get(key);
-  if (known === undefined && !isNew) return row;
-  if (known !== undefined && known.revision >= message.revision) return row;
-  await messages.put(message, key);
-  const bytes = row.bytes + sizeOf(message) - (known === undefined ? 0 : sizeOf(known));
-  return { ...row, bytes };
-}
-
-/**
- * The same for messages of one room in their order: one look at what is there, and no wait between them, because each wait takes longer than the writing.
- * Resolves with how many bytes more there are.
- */
-async function putPage(change: Change, roomId: number, page: readonly Message[]): Promise<number> {
-  const messages = change.objectStore("messages");
-  const keys = IDBKeyRange.bound([roomId, page[0]?.seq ?? 0], [roomId, page.at(-1)?.seq ?? 0]);
+  // One read, then all writes at once: each wait takes longer than a write.
+  const keys = IDBKeyRange.bound([id, page[0]?.seq ?? 0], [id, page.at(-1)?.seq ?? 0]);
   const known = new Map((await messages.getAll(keys)).map((message) => [message.seq, message]));
   const isNewer = ({ seq, revision }: Message) => revision > (known.get(seq)?.revision ?? -1);
-  const newer = page.filter(isNewer);
-  await Promise.all(newer.map((message) => messages.put(message, [roomId, message.seq])));
-  const sizeOfKnown = (seq: number) => {
-    const message = known.get(seq);
-    return message === undefined ? 0 : sizeOf(message);
-  };
-  return newer.reduce((sum, message) => sum + sizeOf(message) - sizeOfKnown(message.seq), 0);
+  const newer = page.filter((message) => (mayAdd || known.has(message.seq)) && isNewer(message));
+  await Promise.all(newer.map((message) => messages.put(message, [id, message.seq])));
+  const growth = newer.reduce((sum, one) => sum + sizeOf(one) - sizeOf(known.get(one.seq)), 0);
+  return { ...row, bytes: row.bytes + growth };
 }
 
-/** Names are kept beside messages, and a deleted account's must not stay there. Rare, so all are looked at. */
+/** A deleted account's name must not stay in its messages. This is rare, so a full scan is fine. */
 async function putAccount(change: Change, account: Account): Promise<void> {
   for (const row of await change.objectStore("rooms").getAll()) {
     const next = withAccount(row, account);
     if (next !== row) await change.objectStore("rooms").put(next, row.room.id);
   }
-  let at = await change.objectStore("messages").openCursor();
-  while (at !== null) {
+  for await (const at of change.objectStore("messages")) {
     const message = at.value;
     if (message.authorId === account.id && message.author !== account.username) {
       await at.update({ ...message, author: account.username });
-    }
-    at = await at.continue();
-  }
-}
-
-/** The rooms that a transaction is about: each is read once and written once. */
-class RowsAtHand {
-  readonly #change: Change;
-  readonly #rows = new Map<number, CachedRoom | undefined>();
-
-  constructor(change: Change) {
-    this.#change = change;
-  }
-
-  async get(roomId: number): Promise<CachedRoom | undefined> {
-    if (!this.#rows.has(roomId)) {
-      this.#rows.set(roomId, await this.#change.objectStore("rooms").get(roomId));
-    }
-    return this.#rows.get(roomId);
-  }
-
-  set(roomId: number, row: CachedRoom | undefined): void {
-    this.#rows.set(roomId, row);
-  }
-
-  /** Whatever was written is read anew. */
-  forget(): void {
-    this.#rows.clear();
-  }
-
-  async write(): Promise<void> {
-    const rooms = this.#change.objectStore("rooms");
-    for (const [roomId, row] of this.#rows) {
-      if (row === undefined) await rooms.delete(roomId);
-      else await rooms.put(row, roomId);
     }
   }
 }

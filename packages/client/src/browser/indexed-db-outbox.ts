@@ -1,9 +1,9 @@
-// A durable outbox in IndexedDB, shared by the tabs of one origin. A put resolves when a transaction
-// with strict durability has completed: it survives a closed tab, a killed browser and a power cut
-// (Chrome's default, relaxed, only the first two). Writes that arrive during one share the next.
+// A durable outbox in IndexedDB, shared by the tabs of one origin. It asks for strict durability,
+// because Chrome's default does not survive a power cut.
 import { type DBSchema, deleteDB, type IDBPDatabase, openDB } from "idb";
+import { GroupCommit } from "../outbox/group-commit.ts";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
-import { storageError } from "./storage-error.ts";
+import { atomically, guarded, storageError } from "./storage-error.ts";
 
 interface OutboxSchema extends DBSchema {
   messages: { key: number; value: OutboxItem; indexes: { id: string } };
@@ -11,23 +11,17 @@ interface OutboxSchema extends DBSchema {
 
 type Database = IDBPDatabase<OutboxSchema>;
 
-interface Write {
-  readonly change: { readonly put: OutboxItem } | { readonly remove: string };
-  readonly done: ((cause: unknown) => void) | undefined;
-}
+/** Without an item, a removal. */
+type Write = { readonly id: string; readonly item?: OutboxItem };
 
-/**
- * Keys rise with every put, so that the order is that of the first writing, whichever tab it was.
- * Rejects with STORAGE_FULL or STORAGE_UNAVAILABLE.
- */
+/** Keeps the order of writing across tabs. Rejects with STORAGE_FULL or STORAGE_UNAVAILABLE. */
 export class IndexedDbOutbox implements OutboxStore {
   readonly #name: string;
   #database: Promise<Database> | undefined;
-  #waiting: Write[] = [];
-  #writing: Promise<void> | undefined;
+  readonly #writes = new GroupCommit<Write>((batch) => this.#use((db) => commit(db, batch)));
   #closed = false;
 
-  /** `name`: of the database, see `outboxName`. */
+  /** Takes the database's name from `outboxName`. */
   constructor(name: string) {
     this.#name = name;
   }
@@ -38,39 +32,34 @@ export class IndexedDbOutbox implements OutboxStore {
   }
 
   /** What the database holds now, other tabs' messages too. */
-  async items(): Promise<readonly OutboxItem[]> {
-    try {
-      const database = await this.#connect();
-      return await database.getAll("messages");
-    } catch (cause) {
-      this.#disconnect();
-      throw storageError(cause);
-    }
+  items(): Promise<readonly OutboxItem[]> {
+    return this.#use((database) => database.getAll("messages"));
   }
 
   put(item: OutboxItem): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const done = (cause: unknown) =>
-        cause === undefined ? resolve() : reject(storageError(cause));
-      this.#write({ change: { put: item }, done });
-    });
+    if (this.#closed) return Promise.reject(storageError("the outbox is closed"));
+    return this.#writes.add({ id: item.clientMessageId, item });
   }
 
   remove(clientMessageId: string): void {
-    // One that is lost means a repeated send, which is stored once (P2).
-    this.#write({ change: { remove: clientMessageId }, done: undefined });
+    if (!this.#closed) void this.#writes.add({ id: clientMessageId });
   }
 
-  /** Writes what is left. */
+  /** Finishes pending writes. */
   async close(): Promise<void> {
     this.#closed = true;
-    await this.#writing;
+    await this.#writes.idle();
     this.#disconnect();
   }
 
-  #connect(): Promise<Database> {
-    this.#database ??= this.#openDatabase();
-    return this.#database;
+  async #use<T>(action: (database: Database) => Promise<T>): Promise<T> {
+    try {
+      this.#database ??= this.#openDatabase();
+      return await action(await this.#database);
+    } catch (cause) {
+      this.#disconnect();
+      throw storageError(cause ?? "the transaction was aborted");
+    }
   }
 
   #openDatabase(): Promise<Database> {
@@ -79,7 +68,7 @@ export class IndexedDbOutbox implements OutboxStore {
         const messages = database.createObjectStore("messages", { autoIncrement: true });
         messages.createIndex("id", "clientMessageId", { unique: true });
       },
-      // A newer version of the page wants it, or the browser took it away: the next use opens anew.
+      // A newer page wants the database, or the browser closed it. The next use reopens it.
       blocking: () => forget(),
       terminated: () => forget(),
     });
@@ -90,72 +79,21 @@ export class IndexedDbOutbox implements OutboxStore {
   }
 
   #disconnect(): void {
-    // One that could not be opened need not be closed.
     this.#database?.then((database) => database.close()).catch(() => {});
     this.#database = undefined;
   }
-
-  #write(write: Write): void {
-    if (this.#closed) {
-      write.done?.(new Error("the outbox is closed"));
-      return;
-    }
-    this.#waiting.push(write);
-    this.#writing ??= this.#drain();
-  }
-
-  async #drain(): Promise<void> {
-    while (this.#waiting.length > 0) {
-      // Whatever else is written in this turn goes into the same transaction.
-      await undefined;
-      const batch = this.#waiting;
-      this.#waiting = [];
-      try {
-        await this.#commit(batch);
-        for (const { done } of batch) done?.(undefined);
-      } catch (cause) {
-        this.#disconnect();
-        for (const { done } of batch) done?.(cause ?? new Error("the transaction was aborted"));
-      }
-    }
-    this.#writing = undefined;
-  }
-
-  async #commit(batch: readonly Write[]): Promise<void> {
-    const database = await this.#connect();
-    const transaction = database.transaction("messages", "readwrite", { durability: "strict" });
-    // Its end is awaited below, whatever a step says.
-    transaction.done.catch(() => {});
-    const messages = transaction.store;
-    const ids = messages.index("id");
-    try {
-      for (const { change } of batch) {
-        const id = "put" in change ? change.put.clientMessageId : change.remove;
-        const key = await ids.getKey(id);
-        if ("put" in change) {
-          if (key === undefined) await messages.add(change.put);
-          else await messages.put(change.put, key);
-        } else if (key !== undefined) await messages.delete(key);
-      }
-    } catch (cause) {
-      throw await whyAborted(transaction, cause);
-    }
-    await transaction.done;
-  }
 }
 
-/** Ends the transaction without a trace. A full disk is the transaction's error, not the step's. */
-async function whyAborted(
-  transaction: { abort(): void; readonly done: Promise<void> },
-  cause: unknown,
-): Promise<unknown> {
-  try {
-    transaction.abort();
-  } catch {
-    // It is aborted already.
-  }
-  const end: unknown = await transaction.done.catch((reason: unknown) => reason);
-  return end instanceof Error && end.name !== "AbortError" ? end : cause;
+function commit(database: Database, batch: readonly Write[]): Promise<void> {
+  const transaction = database.transaction("messages", "readwrite", { durability: "strict" });
+  const write = async ({ store }: typeof transaction) => {
+    for (const { id, item } of batch) {
+      const key = await store.index("id").getKey(id);
+      if (item !== undefined) await (key === undefined ? store.add(item) : store.put(item, key));
+      else if (key !== undefined) await store.delete(key);
+    }
+  };
+  return atomically(transaction, write(transaction));
 }
 
 const DATABASE_PREFIX = "parley-outbox:";
@@ -173,34 +111,23 @@ export interface Leftover {
   readonly items: readonly OutboxItem[];
 }
 
-/**
- * Unsent messages that were written for other clusters (`--fresh`, a restored one) or as other
- * accounts: they can't be sent from here, but their author can copy them.
- */
+/** Unsent messages of other clusters or accounts. They can't be sent here, but can be copied. */
 export async function leftovers(currentName: string): Promise<readonly Leftover[]> {
   const found: Leftover[] = [];
-  try {
-    for (const { name = "" } of await indexedDB.databases()) {
-      if (!name.startsWith(DATABASE_PREFIX) || name === currentName) continue;
-      const colon = name.lastIndexOf(":");
-      const outbox = new IndexedDbOutbox(name);
-      const items = await outbox.open();
-      await outbox.close();
-      const clusterId = name.slice(DATABASE_PREFIX.length, colon);
-      if (items.length > 0)
-        found.push({ name, clusterId, accountId: Number(name.slice(colon + 1)), items });
-    }
-  } catch (cause) {
-    throw storageError(cause);
+  for (const { name = "" } of await guarded(() => indexedDB.databases())) {
+    if (!name.startsWith(DATABASE_PREFIX) || name === currentName) continue;
+    const colon = name.lastIndexOf(":");
+    const outbox = new IndexedDbOutbox(name);
+    const items = await outbox.open();
+    await outbox.close();
+    const clusterId = name.slice(DATABASE_PREFIX.length, colon);
+    if (items.length > 0)
+      found.push({ name, clusterId, accountId: Number(name.slice(colon + 1)), items });
   }
   return found;
 }
 
-/** Forgets a whole outbox: its texts were copied, or its author signed out and gave them up. */
+/** Deletes an outbox with all its messages. */
 export async function deleteOutbox(name: string): Promise<void> {
-  try {
-    await deleteDB(name);
-  } catch (cause) {
-    throw storageError(cause);
-  }
+  await guarded(() => deleteDB(name));
 }

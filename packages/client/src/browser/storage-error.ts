@@ -1,4 +1,4 @@
-// What a browser's storage refuses, in words that can be shown.
+// Failures of the browser's storage.
 import { ParleyError } from "@parley/protocol";
 
 /** STORAGE_FULL when there is no room, otherwise STORAGE_UNAVAILABLE; a ParleyError as it is. */
@@ -11,4 +11,32 @@ export function storageError(cause: unknown): ParleyError {
   }
   const message = `this browser does not let the page keep data: ${detail}`;
   return new ParleyError("STORAGE_UNAVAILABLE", message);
+}
+
+/** Runs `action`, and turns any failure into a `storageError`. */
+export async function guarded<T>(action: () => Promise<T>): Promise<T> {
+  try {
+    return await action();
+  } catch (cause) {
+    throw storageError(cause);
+  }
+}
+
+type Transaction = { abort(): void; readonly done: Promise<void> };
+
+/** Commits all of the steps or none. A full disk is the transaction's error, not the step's. */
+export async function atomically(transaction: Transaction, steps: Promise<void>): Promise<void> {
+  const ended = transaction.done.catch((reason: unknown) => reason);
+  try {
+    await steps;
+  } catch (cause) {
+    try {
+      transaction.abort();
+    } catch {
+      // It has already aborted.
+    }
+    const end = await ended;
+    throw end instanceof Error && end.name !== "AbortError" ? end : cause;
+  }
+  await transaction.done;
 }

@@ -1,17 +1,15 @@
-// One sender for all tabs of one account: the tab that holds the Web Lock. The browser passes the lock on
-// when that tab is closed or crashes; a tab that is frozen keeps it, so a visible one may steal it. News
-// of the shared outbox travels by BroadcastChannel.
-import type { OutboxNews, OutboxPeerEvents, OutboxPeers } from "../outbox-peers.ts";
+// The tab that holds a Web Lock sends for all tabs of an account. The browser passes the lock on
+// when that tab closes or crashes. A frozen tab keeps it, so a visible one may steal it.
+import type { OutboxNews, OutboxPeerEvents, OutboxPeers } from "../outbox/sharing.ts";
 
 export interface TabPeersOptions {
-  /** Only a tab that somebody looks at takes the lock from another; by default by the page's visibility. */
+  /** Only a visible tab steals the lock. Defaults to the page's visibility. */
   readonly visible?: (() => boolean) | undefined;
 }
 
 /**
- * `name`: that of the outbox (`outboxName`). Undefined where the browser has no Web Locks (plain
- * `http://` beyond loopback): then every tab sends for itself, which P2 makes harmless. So it does
- * where there are locks that the browser's settings forbid, which only a request finds out.
+ * `name` comes from `outboxName`. Undefined without Web Locks, as on plain HTTP. Every tab then
+ * sends for itself, which is harmless (P2). The same happens if the browser's settings deny locks.
  */
 export function tabPeers(name: string, options: TabPeersOptions = {}): OutboxPeers | undefined {
   const locks = globalThis.navigator?.locks;

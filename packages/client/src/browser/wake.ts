@@ -1,12 +1,6 @@
-// A page learns from its browser that the network or the person came back; timers may have slept
-// meanwhile, and a WebSocket over a dead network stays open and silent.
+// Timers may have slept with the page, and a WebSocket on a dead network stays open and silent.
+import type { ParleyClient } from "../client.ts";
 
-/** What is probed; a ParleyClient. */
-export interface Probed {
-  probe(): void;
-}
-
-/** The page's own events; `globalThis.window` and `document` unless a test has others. */
 export interface WakeSources {
   readonly window: EventTarget;
   readonly document: EventTarget & { readonly visibilityState: DocumentVisibilityState };
@@ -14,7 +8,7 @@ export interface WakeSources {
 
 /** Tests the link whenever the page wakes up. Returns how to stop it. */
 export function probeOnWake(
-  client: Probed,
+  client: Pick<ParleyClient, "probe">,
   sources: WakeSources = { window: globalThis.window, document: globalThis.document },
 ): () => void {
   const listening = new AbortController();
@@ -22,12 +16,7 @@ export function probeOnWake(
   const probe = () => client.probe();
   sources.window.addEventListener("online", probe, { signal });
   sources.window.addEventListener("pageshow", probe, { signal });
-  sources.document.addEventListener(
-    "visibilitychange",
-    () => {
-      if (sources.document.visibilityState === "visible") probe();
-    },
-    { signal },
-  );
+  const probeIfVisible = () => sources.document.visibilityState === "visible" && probe();
+  sources.document.addEventListener("visibilitychange", probeIfVisible, { signal });
   return () => listening.abort();
 }

@@ -148,7 +148,7 @@ describe.skipIf(executablePath === undefined)("in Chromium", () => {
     });
     const texts = Array.from({ length: 5 }, (_, at) => `${at} ${"x".repeat(16_000)}`);
     await enqueue(page, texts);
-    // A message that is stored and, sent meanwhile, removed in one transaction takes no room: the storage may take that, once or more.
+    // A message that is put and removed in one transaction takes no space, so that may succeed.
     const [first, ...later] = await seen(page, "problems");
     expect(first).toBe("STORAGE_FULL");
     expect(later.filter((problem) => !["STORAGE_FULL", "durable"].includes(problem))).toEqual([]);

@@ -11,7 +11,7 @@ export interface ServedNode {
   kill(): void;
 }
 
-/** Sessions at `/session`, other requests to `onRequest`; on a port of its own unless one is given. */
+/** Serves sessions at `/session`, and passes other requests to `onRequest`. */
 export async function serveNode(
   onSession: (socket: ServerSocket) => void,
   options: { onRequest?: RequestListener; port?: number } = {},

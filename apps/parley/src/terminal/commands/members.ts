@@ -1,0 +1,79 @@
+// Commands about a room's members.
+import { bannedFrom } from "@parley/client";
+import { LIMITS } from "@parley/protocol";
+import { durationMs } from "../../cli/arguments.ts";
+import { printable } from "../../cli/format.ts";
+import { ROLE_NAMES, roleOf } from "../../cli/governing-commands.ts";
+import {
+  INVITE_DAYS_DEFAULT,
+  INVITE_DAYS_MAX,
+  inviteLines,
+  inviteTable,
+  makeInvite,
+} from "../../cli/invite-commands.ts";
+import { memberLine } from "../../cli/room-commands.ts";
+import { command, splitFirst } from "./args.ts";
+
+export const MEMBER_COMMANDS = [
+  command("/who", "who is in this room", async (chat) =>
+    chat.list((await chat.members()).map((member) => memberLine(member))),
+  ),
+  command("/invite ACCOUNT", "bring somebody into this room", (chat, { username }) =>
+    chat.inRoom("inviteMember", { username }),
+  ),
+  command(
+    "/invite-link [DAYS] [USES]",
+    "a link by which others come into this room; 0 = for ever, for any number",
+    async (chat, args) => {
+      const days = args.first ? args.number(args.first, INVITE_DAYS_MAX, 0) : INVITE_DAYS_DEFAULT;
+      const uses = args.number(splitFirst(args.rest)[0] || "0", LIMITS.inviteUsesMax, 0);
+      const { path } = await makeInvite(chat.client, chat.roomId, { days, uses });
+      chat.print(...inviteLines(chat.client, path, chat.signIn.tls !== undefined));
+    },
+  ),
+  command(
+    "/invite-links [revoke ID]",
+    "the links into this room; with revoke, end one",
+    async (chat, args) => {
+      if (args.choice(["revoke"])) {
+        await chat.client.call("revokeInvite", { inviteId: args.number(args.rest) });
+        chat.note("it admits nobody any more");
+      } else chat.print(...inviteTable((await chat.inRoom("listInvites")).invites));
+    },
+  ),
+  command("/kick ACCOUNT [ban]", "remove somebody; with ban, for good", (chat, args) =>
+    chat.inRoom("removeMember", { username: args.username, ban: args.is("ban", args.rest) }),
+  ),
+  command(
+    "/banned",
+    "for admins: who is banned from this room; /invite lets somebody in again",
+    async (chat) => {
+      const lines = (await bannedFrom(chat.client, chat.roomId)).map((member) =>
+        memberLine(member),
+      );
+      chat.list(lines, "nobody is banned here");
+    },
+  ),
+  command(
+    "/mute-member ACCOUNT [TIME|off]",
+    "for admins: forbid somebody to write here, for 90m, 2h, 7d or until off",
+    async (chat, args) => {
+      const { username, rest: time } = args;
+      const muted = time !== "off";
+      const forMs = muted && time !== "" ? (durationMs(time, LIMITS.muteMsMax) ?? args.fail()) : 0;
+      await chat.inRoom("muteMember", { username, muted, durationMs: forMs });
+      chat.note(`${username} ${muted ? "can't" : "can"} write here`);
+    },
+  ),
+  command(
+    "/role ACCOUNT member|admin|owner",
+    "for owners: what somebody is in this room",
+    async (chat, args) => {
+      const { username } = args;
+      const name = ROLE_NAMES.find((one) => args.is(one, args.rest));
+      if (name === undefined) return chat.warn(`A role is one of ${ROLE_NAMES.join(", ")}.`);
+      await chat.inRoom("setRole", { username, role: roleOf(name) });
+      chat.note(`${printable(username)} is ${name} here`);
+    },
+  ),
+];

@@ -1,0 +1,111 @@
+// Commands that send and change messages.
+import type { OutboxItem } from "@parley/client";
+import type { ParleyError, Reaction } from "@parley/protocol";
+import { filesOf, saveFile, uploadPath } from "../../cli/files.ts";
+import { messageLine, printable } from "../../cli/format.ts";
+import { versionOf } from "../../cli/message-commands.ts";
+import { messageOf } from "../../cli/rooms.ts";
+import { pc } from "../../platform/colours.ts";
+import type { Chat } from "../chat.ts";
+import { emojiOf, noSuchEmoji } from "../emoji.ts";
+import { command, splitQuoted } from "./args.ts";
+
+export const MESSAGE_COMMANDS = [
+  command("/reply N TEXT", "answer message N", (chat, args) =>
+    chat.send(args.rest || args.fail(), { replyToSeq: args.seq }),
+  ),
+  command(
+    "/attach FILE [TEXT]",
+    "send a file of this machine; quotes around a name with spaces",
+    async (chat, args) => {
+      const [path, text] = splitQuoted(args.all || args.fail());
+      const { roomId } = chat;
+      chat.send(text, { files: [await uploadPath(chat.client, path)] }, roomId);
+    },
+  ),
+  command(
+    "/save N [FOLDER]",
+    "save the files of message N, here or in a folder",
+    async (chat, { seq, rest }) => {
+      for (const file of await filesOf(chat.client, chat.roomId, seq)) {
+        chat.note(`saved as ${printable(await saveFile(chat.client, file, rest || "."))}`);
+      }
+    },
+  ),
+  command(
+    "/thread N [TEXT]",
+    "the replies in the thread of message N; with a text, one more",
+    async (chat, args) => {
+      const threadRootSeq = args.seq;
+      if (args.rest !== "") return chat.send(args.rest, { threadRootSeq });
+      const { root, messages, followed } = await chat.inRoom("thread", { threadRootSeq });
+      for (const message of [root, ...messages]) if (message) chat.print(messageLine(message));
+      const seq = messages.at(-1)?.seq ?? 0;
+      if (followed === undefined) chat.note(`/follow ${threadRootSeq} tells you of what comes`);
+      else if (seq > followed.readSeq) await chat.inRoom("markRead", { threadRootSeq, seq });
+    },
+  ),
+  command("/follow N [off]", "be told of the replies in a thread, or not", (chat, args) =>
+    chat.inRoom("followThread", { seq: args.seq, follow: !args.is("off", args.rest) }),
+  ),
+  command("/edit N TEXT", "change what message N says", async (chat, args) => {
+    const edit = { seq: args.seq, body: args.rest || args.fail() };
+    const expectedVersion = await versionOf(chat.client, chat.roomId, edit.seq);
+    await chat.inRoom("edit", { ...edit, expectedVersion });
+  }),
+  command(
+    "/react N [EMOJI]",
+    "give message N an emoji; again takes it back; alone, who gave which",
+    async (chat, { seq, rest }) => {
+      const { reactions = [] } = (await messageOf(chat.client, chat.roomId, seq)) ?? {};
+      if (rest === "") return showReactions(chat, seq, reactions);
+      const known = await emojiOf(rest);
+      const emoji = known ?? rest;
+      const add = !reactions.find((one) => one.emoji === emoji)?.accountIds.includes(chat.ownId);
+      // Any reaction can be removed, because other clients allow words.
+      if (add && known === undefined) throw noSuchEmoji(rest);
+      await chat.inRoom("react", { seq, emoji, add });
+    },
+  ),
+  command("/pin N [off]", "pin message N for everybody to find; with off, unpin it", (chat, args) =>
+    chat.inRoom("pin", { seq: args.seq, pinned: !args.is("off", args.rest) }),
+  ),
+  command("/delete N …", "delete messages", (chat, args) =>
+    chat.inRoom("delete", { seqs: args.all.split(/[\s,]+/).map((word) => args.number(word)) }),
+  ),
+  command(
+    "/unsent [cancel|drop]",
+    "messages on their way; with cancel, take them back; with drop, forget the failed ones",
+    (chat, args) => {
+      const { client, book } = chat;
+      for (const { clientMessageId } of client.outbox()) {
+        if (args.is("drop")) client.dismissFailed(clientMessageId);
+        else if (args.is("cancel")) client.cancelSend(clientMessageId);
+      }
+      const lines = client.outbox().map((item) => {
+        const where = book.get(item.roomId) ? pc.dim(`[${book.title(item.roomId)}] `) : "";
+        const state = unsentState(item, client.whyUnsent(item.clientMessageId));
+        return `${where}${printable(item.body)}  ${state}`;
+      });
+      chat.list(lines, "nothing waits");
+    },
+  ),
+];
+
+async function showReactions(chat: Chat, seq: number, reactions: Reaction[]): Promise<void> {
+  if (reactions.length === 0) return chat.note(`nobody has reacted to #${seq}`);
+  const members = await chat.members();
+  const names = new Map(members.map(({ account }) => [account?.id, account?.username ?? ""]));
+  for (const { emoji, count, accountIds } of reactions) {
+    const known = accountIds.flatMap((id) => names.get(id) ?? []);
+    const more = known.length < count ? " …" : "";
+    chat.print(`  ${printable(emoji)} ${count}  ${printable(known.join(", "))}${more}`);
+  }
+}
+
+function unsentState({ failure, withdrawal }: OutboxItem, refusal?: ParleyError): string {
+  const waits = refusal === undefined ? "waits" : `waits: ${refusal.message}`;
+  if (withdrawal === undefined) return failure === undefined ? waits : pc.red(failure.message);
+  if (failure === undefined) return "will be deleted, once it is committed";
+  return pc.red(`can't be deleted: ${failure.message}`);
+}

@@ -1,0 +1,98 @@
+// Commands that find messages and keep track of what was read.
+import {
+  BODY_INDENT,
+  mentionsText,
+  messageLine,
+  searchLine,
+  unreadText,
+} from "../../cli/format.ts";
+import { seenLines } from "../../cli/room-commands.ts";
+import { messageOf, roomTitle } from "../../cli/rooms.ts";
+import { pc } from "../../platform/colours.ts";
+import type { Chat } from "../chat.ts";
+import { threadNews } from "../open-room.ts";
+import { command } from "./args.ts";
+
+const HISTORY_DEFAULT = 20;
+const HISTORY_MAX = 200;
+const SEARCH_PAGE = 10;
+
+export const READING_COMMANDS = [
+  command(
+    "/history [N|new]",
+    "N earlier messages; again for those before; new: unread ones further up",
+    ({ open }, args) => {
+      if (args.is("new")) return open.showNews();
+      return open.showHistory(
+        args.all === "" ? HISTORY_DEFAULT : args.number(args.all, HISTORY_MAX),
+      );
+    },
+  ),
+  command(
+    "/search WORDS",
+    "find messages, also by from:@name in:#room before: after: has:link; alone, earlier ones",
+    async (chat, args) => {
+      const page = args.all === "" ? (chat.nextSearch ?? args.fail()) : { query: args.all };
+      const { hits, nextPageToken } = await chat.client.search({ ...page, pageSize: SEARCH_PAGE });
+      chat.nextSearch = nextPageToken === "" ? undefined : { ...page, pageToken: nextPageToken };
+      if (hits.length === 0) chat.note("nothing is found");
+      // The newest hit comes last, next to the input.
+      for (const hit of hits.toReversed()) {
+        const room = chat.book.get(hit.message?.roomId ?? 0);
+        chat.print(searchLine(hit, room === undefined ? "" : roomTitle(room)));
+      }
+      if (nextPageToken !== "") chat.note("there are more: /search");
+    },
+  ),
+  command("/show N", "message N, whoever it is from", async (chat, { seq }) => {
+    const message = await messageOf(chat.client, chat.roomId, seq);
+    if (message !== undefined) chat.print(messageLine(message));
+  }),
+  command("/pins", "what is pinned in this room", async (chat) => {
+    const { messages } = await chat.inRoom("listPins");
+    if (messages.length === 0) chat.note("nothing is pinned here");
+    for (const message of messages) chat.print(messageLine(message));
+  }),
+  command(
+    "/unread [N]",
+    "what waits where; with N, come back to message N when this room is opened again",
+    async (chat, args) => {
+      if (args.all === "") return showUnread(chat);
+      const markedSeq = args.number(args.all);
+      await chat.inRoom("setRoomPreference", { markedSeq });
+      chat.note(`the room opens at #${markedSeq} the next time, on all your devices`);
+    },
+  ),
+  command("/read", "mark this room as read; /read all marks every room", async (chat, args) => {
+    const { client, book, open } = chat;
+    for (const { id: roomId, markedSeq } of args.is("all") ? book.rooms : [open.require()]) {
+      if (markedSeq > 0) await client.call("setRoomPreference", { roomId, markedSeq: 0 });
+      const room = book.get(roomId);
+      if (room === undefined || book.unread(roomId) === 0) continue;
+      await open.markRead(room);
+      for (const { threadRootSeq } of room.threads.filter((one) => one.unreadCount > 0)) {
+        await client.call("markRead", { roomId, threadRootSeq, seq: room.lastSeq });
+      }
+    }
+    chat.note("read");
+  }),
+  command("/seen", "how far the others in this room have read", async (chat) => {
+    const lines = seenLines(await chat.members(), chat.ownId);
+    chat.list(lines, "nobody shows how far they have read here");
+  }),
+];
+
+async function showUnread(chat: Chat): Promise<void> {
+  const reply = await chat.client.call("unread");
+  chat.print(unreadText(reply));
+  for (const { roomId, unreadCount, mentionCount } of reply.rooms) {
+    const room = chat.book.get(roomId);
+    if (unreadCount === 0 || room === undefined) continue;
+    const count = String(unreadCount).padStart(5);
+    chat.print(`  ${count}  ${chat.book.title(roomId)}${mentionsText(mentionCount)}`);
+    for (const line of threadNews(room)) chat.print(pc.dim(" ".repeat(BODY_INDENT + 1) + line));
+  }
+  for (const { id, markedSeq } of chat.book.rooms) {
+    if (markedSeq > 0) chat.note(`marked: ${chat.book.title(id)}, from #${markedSeq} on`);
+  }
+}

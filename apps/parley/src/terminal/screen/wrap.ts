@@ -1,0 +1,64 @@
+// Word wrapping with a hanging indent.
+import { graphemes, graphemeWidth } from "../width.ts";
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one
+const SGR = /(\u001b\[[0-9;]*m)/;
+
+const COLUMNS_FOR_INDENT_MIN = 24;
+
+/** Graphemes and colour codes, each with its width. */
+function* cells(text: string): Generator<[string, number]> {
+  for (const [at, piece] of text.split(SGR).entries()) {
+    if (at % 2 === 1) yield [piece, 0];
+    else for (const one of graphemes(piece)) yield [one, graphemeWidth(one)];
+  }
+}
+
+function wrapLine(line: string, columns: number, indent: number): string {
+  let [out, column] = ["", 0];
+  let [word, wordWidth] = ["", 0];
+  const endWord = () => {
+    if (column + wordWidth > columns && column > indent) {
+      out = `${out.replace(/ +$/, "")}\n${" ".repeat(indent)}`;
+      column = indent;
+    }
+    out += word;
+    column += wordWidth;
+    [word, wordWidth] = ["", 0];
+  };
+  for (const [cell, width] of cells(line)) {
+    // A word that fits on no line is broken anywhere.
+    if (cell === " " || wordWidth + width > columns - indent) endWord();
+    // A space at the end of a line is the break itself.
+    if (cell === " " && column >= columns) continue;
+    word += cell;
+    wordWidth += width;
+    // East Asian text has no spaces, and may break after any character.
+    if (cell === " " || width > 1) endWord();
+  }
+  endWord();
+  return out;
+}
+
+export function wrap(text: string, columns: number, indent: number): string {
+  const room = Math.max(1, columns);
+  const margin = room < COLUMNS_FOR_INDENT_MIN ? 0 : indent;
+  const lines = text.split("\n").map((line) => wrapLine(line, room, margin));
+  return lines.join("\n");
+}
+
+/** Breaks `text` as a terminal does, filling each row. */
+export function rowsOf(text: string, columns: number): readonly string[] {
+  const rows: string[] = [];
+  let row = "";
+  let rowWidth = 0;
+  for (const [cell, width] of cells(text)) {
+    if (rowWidth + width > columns) {
+      rows.push(row);
+      [row, rowWidth] = ["", 0];
+    }
+    row += cell;
+    rowWidth += width;
+  }
+  return [...rows, row];
+}

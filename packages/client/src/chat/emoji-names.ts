@@ -1,0 +1,61 @@
+// Emoji shortcodes.
+
+export interface NamedEmoji {
+  readonly emoji: string;
+  /** Shortcodes such as `tada`. The first is the one to display. */
+  readonly names: readonly string[];
+  /** Other words for it, lower case. */
+  readonly words: readonly string[];
+}
+
+/** The fields used from emojibase's table. */
+export interface EmojiRecord {
+  readonly emoji: string;
+  readonly hexcode: string;
+  readonly label: string;
+  readonly tags?: readonly string[];
+  readonly group?: number;
+  readonly version: number;
+}
+
+/** Newer ones are boxes on many of today's devices. */
+const VERSION_MAX = 15;
+const NAMES_OFFERED_MAX = 8;
+
+/** Excludes very new emoji, and components such as the letters of flags. */
+export function isOffered({ group, version }: EmojiRecord): boolean {
+  return group !== undefined && version <= VERSION_MAX;
+}
+
+/** Drops redundant variation selectors, as keyboards do. They would make it another reaction. */
+export function asTyped(emoji: string): string {
+  return emoji.replaceAll(/(\p{Emoji_Presentation})\uFE0F/gu, "$1");
+}
+
+/** `shortcodes` is keyed by `hexcode`. An emoji without one is named after its label. */
+export function namedEmoji(
+  { emoji, hexcode, label, tags = [] }: EmojiRecord,
+  shortcodes: Readonly<Record<string, string | readonly string[]>>,
+): NamedEmoji {
+  const codes = shortcodes[hexcode] ?? label.replaceAll(/[^\p{L}\p{N}]+/gu, "_");
+  return { emoji: asTyped(emoji), names: [codes].flat(), words: tags };
+}
+
+/** Ranked: exact name, prefix of a name, part of a name, prefix of a keyword. */
+export function emojiCandidates(
+  named: readonly NamedEmoji[],
+  begun: string,
+): readonly NamedEmoji[] {
+  const starts: NamedEmoji[] = [];
+  const inside: NamedEmoji[] = [];
+  const words: NamedEmoji[] = [];
+  for (const one of named) {
+    const name = one.names.find((each) => each.startsWith(begun));
+    if (name !== undefined) {
+      if (name === begun) starts.unshift(one);
+      else starts.push(one);
+    } else if (one.names.some((each) => each.includes(begun))) inside.push(one);
+    else if (one.words.some((word) => word.startsWith(begun))) words.push(one);
+  }
+  return [...starts, ...inside, ...words].slice(0, NAMES_OFFERED_MAX);
+}

@@ -1,0 +1,148 @@
+// The hedge: a second link beside the primary. It is dialled when the primary is slow, or to find a
+// node that meets a goal. Nodes are tried one by one, and then the search pauses.
+import type { Welcome } from "@parley/protocol";
+import { Part } from "../session/part.ts";
+import { TIMING } from "../timing.ts";
+import { Alarm } from "../waiting.ts";
+import { Link } from "./link.ts";
+
+interface Goal {
+  readonly kind: "quorum" | "revision" | "leader";
+  readonly accepts: (welcome: Welcome) => boolean;
+}
+
+export class Hedging extends Part {
+  link: Link | undefined;
+  /** Without a goal, any node that answers before the primary will do. */
+  #goal: Goal | undefined;
+  readonly #tried = new Set<string>();
+  readonly #dialAlarm = new Alarm(this.clock);
+  readonly #searchAlarm = new Alarm(this.clock);
+  /** Until this time, slowness alone does not start a hedge. */
+  #notBeforeMs = 0;
+  #pauseMs: number = TIMING.hedgePauseMsMin;
+
+  /** Looks for a better node while the session continues. Any other goal outranks `leader`. */
+  seek(kind: Goal["kind"], accepts: Goal["accepts"]): void {
+    if (this.#goal !== undefined && (kind === this.#goal.kind || kind === "leader")) return;
+    this.dropGoal();
+    this.#goal = { kind, accepts };
+    if (this.link?.welcome !== undefined) this.judge(this.link, this.link.welcome);
+    else this.session.connection.dispatch("unanswered");
+  }
+
+  unseek(kind: Goal["kind"]): void {
+    if (this.#goal?.kind !== kind) return;
+    this.dropGoal();
+    if (this.session.connection.state === "hedging") this.session.connection.dispatch("settled");
+  }
+
+  dropGoal(): void {
+    this.#goal = undefined;
+    this.#tried.clear();
+    this.#searchAlarm.cancel();
+  }
+
+  /** A request has been unanswered for too long. */
+  overdue(): void {
+    const sinceMs = this.clock.monotonicMs() - this.#notBeforeMs;
+    if (sinceMs > TIMING.hedgeForgetMs) this.#pauseMs = TIMING.hedgePauseMsMin;
+    if (sinceMs >= 0) this.session.connection.dispatch("unanswered");
+  }
+
+  /** The primary answered after all. A hedge that was dialled for a goal stays. */
+  settled(): void {
+    if (this.#goal !== undefined) return;
+    if (this.link !== undefined) {
+      this.#tried.add(this.link.address);
+      this.#pause();
+    }
+    this.session.connection.dispatch("settled");
+  }
+
+  /** The hedge answered first. */
+  won(): void {
+    const primary = this.session.connection.link;
+    const nowMs = this.clock.monotonicMs();
+    // A node that sends nothing at all is worse than slow.
+    if (primary !== undefined && nowMs - primary.heardAtMs >= TIMING.unansweredMs) {
+      this.session.book.failed(primary.address, nowMs);
+    }
+    this.#tried.clear();
+    this.#pauseMs = TIMING.hedgePauseMsMin;
+    this.session.connection.dispatch("hedge-won");
+  }
+
+  dial(primary: string): void {
+    const { book, connection } = this.session;
+    const except = new Set([primary, ...this.#tried]);
+    const candidate = book.choose(this.clock.monotonicMs(), { avoid: primary, except });
+    if (candidate === undefined) {
+      if (this.#goal === undefined) this.#tried.clear();
+      this.#pause();
+      connection.dispatch("hedge-lost");
+    } else if (candidate.waitMs > 0) {
+      // It has just failed. The next search will try it again.
+      this.#ruleOut(candidate.address);
+      this.dial(primary);
+    } else {
+      const link = new Link(this.session, candidate.address, false);
+      this.link = link;
+      this.#dialAlarm.set(2 * connection.dialMs(link.address), () => this.failed(link));
+    }
+  }
+
+  /** A welcomed hedge races the primary, replaces it, or makes room for the next candidate. */
+  judge(link: Link, welcome: Welcome): void {
+    const { book, connection } = this.session;
+    this.#dialAlarm.cancel();
+    if (this.#goal === undefined) connection.dispatch("hedge-welcome");
+    else if (this.#goal.accepts(welcome)) {
+      this.dropGoal();
+      connection.dispatch("hedge-welcome");
+      connection.dispatch("hedge-won");
+    } else {
+      book.quorum(link.address, welcome.cluster?.hasQuorum ?? false);
+      this.#tryNext(link);
+    }
+  }
+
+  offer(): void {
+    if (this.link !== undefined) this.session.exchange.offer(this.link);
+  }
+
+  failed(link: Link): void {
+    this.session.connection.backOff(link.address);
+    this.#tryNext(link);
+  }
+
+  /** Hands the link over, to be promoted or closed. */
+  release(): Link | undefined {
+    const { link } = this;
+    this.link = undefined;
+    this.#dialAlarm.cancel();
+    return link;
+  }
+
+  #tryNext({ address }: Link): void {
+    this.#ruleOut(address);
+    this.session.connection.dispatch("hedge-lost");
+    this.session.connection.dispatch("unanswered");
+  }
+
+  #ruleOut(address: string): void {
+    this.#tried.add(address);
+    this.session.onUnfit(address);
+  }
+
+  #pause(): void {
+    const { random, connection } = this.session;
+    this.#notBeforeMs = this.clock.monotonicMs() + this.#pauseMs / 2 + random.int(this.#pauseMs);
+    this.#pauseMs = Math.min(TIMING.hedgePauseMsMax, this.#pauseMs * 2);
+    if (this.#goal === undefined || this.#searchAlarm.isSet) return;
+    this.#searchAlarm.set(TIMING.seekPauseMs / 2 + random.int(TIMING.seekPauseMs), () => {
+      this.#tried.clear();
+      connection.dispatch("unanswered");
+    });
+  }
+}

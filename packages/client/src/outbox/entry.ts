@@ -1,0 +1,83 @@
+// One message in the outbox.
+import { LIMITS, ParleyError } from "@parley/protocol";
+import type { OutboxFailure, OutboxItem } from "../ports.ts";
+import type { Deferred } from "../waiting.ts";
+import type { SendResult } from "./sends.ts";
+
+const encoder = new TextEncoder();
+const scratch = new Uint8Array(LIMITS.bodyBytesMax);
+
+function utf8Length(text: string): number {
+  const { read, written } = encoder.encodeInto(text, scratch);
+  return read === text.length ? written : encoder.encode(text).length;
+}
+
+export class Entry {
+  item: OutboxItem;
+  readonly bytes: number;
+  /** `deleting`: committed after its author cancelled it. */
+  state: "storing" | "ready" | "sent" | "failed" | "deleting" = "storing";
+  /** It is in the shared store. If it goes missing there, another client has dealt with it. */
+  lasts = false;
+  /** A node may have it. */
+  transmitted = false;
+  /** The sending client was asked to cancel it. */
+  isCancelled = false;
+  exchangeId = 0;
+  attempts = 0;
+  refusal: ParleyError | undefined;
+  notBeforeMs = 0;
+  /** The send window's transmission counter when it was last sent, and last refused as early. */
+  sentSerial = 0;
+  refusedSerial = 0;
+  token = "";
+  previous: Entry | undefined;
+  next: Entry | undefined;
+  /** Only messages enqueued by this client have someone waiting. */
+  result: Deferred<SendResult> | undefined;
+
+  constructor(item: OutboxItem) {
+    this.item = item;
+    this.bytes = utf8Length(item.body);
+  }
+}
+
+/** Why the message could never be sent (P11). */
+export function flawOf({ item, bytes }: Entry): ParleyError | undefined {
+  const idBytes = utf8Length(item.clientMessageId);
+  const { files = [] } = item;
+  if (files.length > LIMITS.filesPerMessageMax) {
+    const { filesPerMessageMax: limit } = LIMITS;
+    const message = `a message has at most ${limit} files`;
+    return new ParleyError("TOO_LARGE", message, { subject: "files", limit });
+  }
+  const subject = "message";
+  if (bytes === 0 && files.length === 0)
+    return new ParleyError("INVALID_ARGUMENT", "a message can't be empty", { subject });
+  if (!item.body.isWellFormed()) {
+    return new ParleyError("INVALID_ARGUMENT", "the text is not valid Unicode", { subject });
+  }
+  if (bytes > LIMITS.bodyBytesMax) {
+    const message = `a message has at most ${LIMITS.bodyBytesMax} bytes, this one has ${bytes}`;
+    return new ParleyError("TOO_LARGE", message, { subject, limit: LIMITS.bodyBytesMax });
+  }
+  if (idBytes === 0 || idBytes > LIMITS.clientMessageIdBytesMax) {
+    return new ParleyError("INVALID_ARGUMENT", "a client message id has 1 to 64 bytes");
+  }
+  if (![item.replyToSeq, item.threadRootSeq ?? 0].every(isSeqOrNone)) {
+    return new ParleyError("INVALID_ARGUMENT", "a message answers another one by its number");
+  }
+  return undefined;
+}
+
+const isSeqOrNone = (seq: number) => Number.isSafeInteger(seq) && seq >= 0;
+
+export const cancelled = () => new ParleyError("CANCELLED", "the message was cancelled");
+
+export function awaitsDeletion({ withdrawal, failure }: OutboxItem): boolean {
+  return withdrawal !== undefined && withdrawal.seq > 0 && failure === undefined;
+}
+
+export function asFailure({ reason, message, subject, limit, named }: ParleyError): OutboxFailure {
+  return { reason, message, subject, limit, named };
+}

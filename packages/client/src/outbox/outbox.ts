@@ -1,0 +1,315 @@
+// Messages from writing to commit. Each is stored first, then sent by this client or by another one
+// that shares the store (P1, P2).
+import { ParleyError } from "@parley/protocol";
+import type { OutboxItem, OutboxStore } from "../ports.ts";
+import { Part } from "../session/part.ts";
+import { Uuid7Source } from "../session/uuid7.ts";
+import { deferred, Listeners } from "../waiting.ts";
+import { Cancellations } from "./cancellations.ts";
+import { asFailure, awaitsDeletion, cancelled, Entry, flawOf } from "./entry.ts";
+import { MemoryOutbox } from "./memory-outbox.ts";
+import { SendWindow } from "./send-window.ts";
+import type { OutboxBounds, OutboxChange, QueuedSend, SendOptions, SendResult } from "./sends.ts";
+import { newsOf, Sharing } from "./sharing.ts";
+
+const BOUNDS: OutboxBounds = { itemsMax: 10_000, bytesMax: 32 * 1024 * 1024 };
+
+/** Callers may await either promise of a send, or neither and watch `onOutbox`. */
+function optional<T>(promise: Promise<T>): Promise<T> {
+  promise.catch(() => {});
+  return promise;
+}
+
+export function refusedSend(clientMessageId: string, error: ParleyError): QueuedSend {
+  const rejected = optional(Promise.reject<never>(error));
+  return { clientMessageId, stored: rejected, committed: rejected };
+}
+
+export class Outbox extends Part {
+  readonly onChange = new Listeners<OutboxChange>();
+  readonly store: OutboxStore = this.session.options.outbox ?? new MemoryOutbox();
+  /** By client message id, in the order of writing. */
+  readonly entries = new Map<string, Entry>();
+  readonly window = new SendWindow(this.session);
+  readonly sharing = new Sharing(this.session);
+  readonly cancellations = new Cancellations(this.session);
+  /** Online and signed in. The client connects only once the store is open. */
+  isReady = false;
+  readonly #bounds = { ...BOUNDS, ...this.session.options.outboxBounds };
+  readonly #ids = new Uuid7Source(this.clock, this.session.random);
+  readonly #opening = Promise.withResolvers<void>();
+  #isOpen = false;
+  #bytes = 0;
+  readonly #failed = new Set<Entry>();
+
+  get pending(): number {
+    return this.entries.size - this.#failed.size;
+  }
+
+  get maySend(): boolean {
+    return this.sharing.leads && this.isReady;
+  }
+
+  /** A message waits for its author. One written before any sign-in goes to the first account. */
+  isMine({ item }: Entry): boolean {
+    return item.accountId === 0 || item.accountId === this.session.signIn.account?.id;
+  }
+
+  isForThisCluster({ item }: Entry): boolean {
+    return item.clusterId === "" || item.clusterId === this.session.clusterId;
+  }
+
+  has(entry: Entry): boolean {
+    return this.entries.get(entry.item.clientMessageId) === entry;
+  }
+
+  async open(): Promise<void> {
+    try {
+      this.load(await this.store.open());
+    } catch (cause) {
+      void optional(this.#opening.promise);
+      this.#opening.reject(cause);
+      throw cause;
+    }
+    this.#isOpen = true;
+    this.#opening.resolve();
+    this.sharing.join();
+  }
+
+  /** Rebuilds the queues from the store. Entries that it does not hold yet come last. */
+  load(items: readonly OutboxItem[]): void {
+    const known = new Map(this.entries);
+    const progress = ({ withdrawal }: OutboxItem) => withdrawal?.seq ?? -1;
+    this.entries.clear();
+    this.window.clear();
+    this.#failed.clear();
+    this.#bytes = 0;
+    for (const item of items) {
+      const mine = known.get(item.clientMessageId);
+      known.delete(item.clientMessageId);
+      const entry = mine ?? new Entry(item);
+      entry.lasts = this.store.lasts?.(item.clientMessageId) ?? true;
+      // An earlier sender may have sent it.
+      entry.transmitted = true;
+      if (mine?.state !== "storing") {
+        entry.state = "ready";
+        if (progress(item) >= progress(entry.item)) entry.item = item;
+      }
+      this.insert(entry);
+    }
+    for (const entry of known.values()) this.insert(entry);
+  }
+
+  setReady(isReady: boolean): void {
+    this.isReady = isReady;
+    if (!isReady) return;
+    this.sharing.watchSender();
+    for (const entry of this.entries.values()) if (!this.isMine(entry)) this.window.recall(entry);
+    this.resume();
+  }
+
+  /** Messages in flight must not be resent as someone else. */
+  signedOut(): void {
+    this.isReady = false;
+    this.pause();
+  }
+
+  resume(): void {
+    this.cancellations.wake();
+    this.window.wakeAll();
+  }
+
+  pause(): void {
+    this.cancellations.stop();
+    for (const entry of this.entries.values()) this.window.recall(entry);
+  }
+
+  async close(): Promise<void> {
+    const error = new ParleyError("CANCELLED", "the client was closed; the message stays queued");
+    this.signedOut();
+    this.sharing.leave();
+    this.window.clear();
+    for (const entry of this.entries.values()) entry.result?.settle(error);
+    await this.store.close();
+  }
+
+  enqueue(roomId: number, body: string, options: SendOptions = {}): QueuedSend {
+    const clientMessageId = options.clientMessageId ?? this.#ids.next();
+    const entry = new Entry({
+      clientMessageId,
+      clusterId: this.session.clusterId,
+      accountId: this.session.signIn.account?.id ?? 0,
+      roomId,
+      body,
+      replyToSeq: options.replyToSeq ?? 0,
+      threadRootSeq: options.threadRootSeq ?? 0,
+      files: options.files,
+      queuedAtMs: this.clock.wallMs(),
+    });
+    const refusal = options.signal?.aborted ? cancelled() : this.#refusal(entry);
+    if (refusal !== undefined) return refusedSend(clientMessageId, refusal);
+    entry.result = deferred(options.signal, () => this.cancellations.abort(entry));
+    const committed = optional(entry.result.promise);
+    this.insert(entry);
+    return { clientMessageId, stored: optional(this.#store(entry)), committed };
+  }
+
+  dismiss(clientMessageId: string): boolean {
+    const entry = this.entries.get(clientMessageId);
+    if (entry?.state !== "failed") return false;
+    this.remove(entry);
+    return true;
+  }
+
+  async retry(clientMessageId: string): Promise<boolean> {
+    const entry = this.entries.get(clientMessageId);
+    if (entry?.state !== "failed") return false;
+    const { failure: _, ...item } = entry.item;
+    if (item.withdrawal === undefined) {
+      const { clusterId, signIn } = this.session;
+      this.replace(entry, { ...item, clusterId, accountId: signIn.account?.id ?? 0 });
+      entry.state = "storing";
+      await this.#store(entry);
+    } else {
+      this.replace(entry, { ...item, withdrawal: { ...item.withdrawal, requestId: "" } });
+      this.publish({ kind: "withdrawn", item: entry.item }, entry);
+      await this.store.put(entry.item);
+      this.cancellations.wake();
+    }
+    return true;
+  }
+
+  clusterChanged(): void {
+    const error = new ParleyError("WRONG_CLUSTER", "the message was written for another cluster");
+    for (const entry of [...this.entries.values()]) {
+      if (entry.state !== "failed" && !this.isForThisCluster(entry)) this.fail(entry, error);
+    }
+  }
+
+  committed(entry: Entry, result: SendResult): void {
+    const { seq, revision } = result.message;
+    this.session.observe(revision);
+    if (entry.item.withdrawal === undefined) this.#drop(entry);
+    else {
+      this.replace(entry, { ...entry.item, withdrawal: { seq, requestId: "" } });
+      void this.save(entry);
+    }
+    this.publish({ kind: "committed", item: entry.item, result }, entry);
+    if (entry.state === "deleting") this.cancellations.wake();
+  }
+
+  /** The message can never be sent. Unless it was cancelled, it stays for its author to see. */
+  fail(entry: Entry, error: ParleyError): void {
+    if (entry.item.withdrawal === undefined) this.keepFailed(entry, error);
+    else this.remove(entry);
+  }
+
+  keepFailed(entry: Entry, error: ParleyError): void {
+    this.replace(entry, { ...entry.item, failure: asFailure(error) });
+    void this.save(entry);
+    this.publish({ kind: "failed", item: entry.item, error }, entry);
+  }
+
+  remove(entry: Entry): void {
+    this.#drop(entry);
+    this.publish({ kind: "removed", item: entry.item }, entry);
+  }
+
+  /** Best effort. If the update is lost, the request is repeated and has the same outcome (P2). */
+  async save({ item }: Entry): Promise<void> {
+    await this.store.put(item)?.catch(() => {});
+  }
+
+  /** Reports a change made here, to the other clients and to the application. */
+  publish(change: OutboxChange, entry: Entry): void {
+    this.sharing.peers?.announce(newsOf(change, entry));
+    this.report(change, entry);
+  }
+
+  report(change: OutboxChange, entry: Entry | undefined): void {
+    if (change.kind === "committed") entry?.result?.settle(change.result);
+    else if (change.kind === "failed") entry?.result?.settle(change.error);
+    else if (change.kind === "removed") entry?.result?.settle(cancelled());
+    this.onChange.emit(change);
+    this.session.changed();
+  }
+
+  insert(entry: Entry): void {
+    this.entries.set(entry.item.clientMessageId, entry);
+    this.#bytes += entry.bytes;
+    this.#file(entry);
+  }
+
+  /** Starts the entry afresh with `item`. If it is to be sent, it goes last in its room. */
+  replace(entry: Entry, item: OutboxItem): void {
+    this.#unfile(entry);
+    entry.item = item;
+    entry.state = "ready";
+    entry.attempts = 0;
+    entry.notBeforeMs = 0;
+    this.#file(entry);
+  }
+
+  forget(entry: Entry): void {
+    this.#unfile(entry);
+    this.entries.delete(entry.item.clientMessageId);
+    this.#bytes -= entry.bytes;
+  }
+
+  /** The item decides whether the entry is to be deleted, is to be sent, or has failed. */
+  #file(entry: Entry): void {
+    if (awaitsDeletion(entry.item)) entry.state = "deleting";
+    else if (entry.item.failure === undefined) this.window.append(entry);
+    else {
+      entry.state = "failed";
+      this.#failed.add(entry);
+    }
+  }
+
+  #unfile(entry: Entry): void {
+    if (entry.state === "failed") this.#failed.delete(entry);
+    else this.window.remove(entry);
+  }
+
+  #drop(entry: Entry): void {
+    this.forget(entry);
+    this.store.remove(entry.item.clientMessageId);
+  }
+
+  #refusal(entry: Entry): ParleyError | undefined {
+    if (this.entries.has(entry.item.clientMessageId)) {
+      return new ParleyError("ID_REUSED", "a message with this id is in the outbox already");
+    }
+    const { itemsMax, bytesMax } = this.#bounds;
+    const isFull = this.entries.size >= itemsMax || this.#bytes + entry.bytes > bytesMax;
+    const flaw = flawOf(entry);
+    if (flaw !== undefined || !isFull) return flaw;
+    const message = `the outbox is full (${this.entries.size} messages, ${this.#bytes} bytes)`;
+    return new ParleyError("LIMIT_REACHED", message, { subject: "outbox", limit: itemsMax });
+  }
+
+  /** The message may be cancelled during either wait. */
+  async #store(entry: Entry): Promise<void> {
+    try {
+      if (!this.#isOpen) await this.#opening.promise;
+      if (!this.has(entry)) return;
+      const writing = this.store.put(entry.item);
+      // A synchronous store costs no extra turn.
+      if (writing !== undefined) await writing;
+    } catch (cause) {
+      const { reason, message } = ParleyError.from(cause);
+      const error = new ParleyError(reason, `the outbox can't be written: ${message}`);
+      if (this.has(entry)) this.#drop(entry);
+      entry.result?.settle(error);
+      throw error;
+    }
+    if (entry.state !== "storing" || !this.has(entry)) return;
+    const { clientMessageId, roomId } = entry.item;
+    entry.state = "ready";
+    entry.lasts = this.store.lasts?.(clientMessageId) ?? true;
+    this.publish({ kind: "queued", item: entry.item }, entry);
+    if (entry.isCancelled) this.cancellations.cancel(clientMessageId);
+    this.window.wake(roomId);
+    this.sharing.watchSender();
+  }
+}

@@ -1,0 +1,78 @@
+// Ways to wait: for a time, for events, for one result.
+import { ParleyError } from "@parley/protocol";
+import type { Clock, Timer } from "./ports.ts";
+
+/** A timer that can be set again and again, and is pending at most once. */
+export class Alarm {
+  readonly #clock: Clock;
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get isSet(): boolean {
+    return this.#timer !== undefined;
+  }
+
+  set(delayMs: number, action: () => void): void {
+    this.#timer?.cancel();
+    this.#timer = this.#clock.after(delayMs, () => {
+      this.#timer = undefined;
+      action();
+    });
+  }
+
+  setIfIdle(delayMs: number, action: () => void): void {
+    if (!this.isSet) this.set(delayMs, action);
+  }
+
+  cancel(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+}
+
+/** Returns a trigger. All its calls in one turn run `action` once, in a microtask. */
+export function coalesced(action: () => void): () => void {
+  let isQueued = false;
+  const run = () => {
+    isQueued = false;
+    action();
+  };
+  return () => {
+    if (!isQueued) queueMicrotask(run);
+    isQueued = true;
+  };
+}
+
+export type Listener<T> = (value: T) => void;
+
+export class Listeners<T> extends Set<Listener<T>> {
+  /** Returns a function that removes the listener. */
+  listen(listener: Listener<T>): () => void {
+    this.add(listener);
+    return () => void this.delete(listener);
+  }
+
+  emit(value: T): void {
+    for (const listener of this) listener(value);
+  }
+}
+
+export interface Deferred<T> {
+  readonly promise: Promise<T>;
+  settle(outcome: T | ParleyError): void;
+}
+
+/** A promise that listens to `signal` until it is settled. */
+export function deferred<T>(signal: AbortSignal | undefined, onAbort: () => void): Deferred<T> {
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  signal?.addEventListener("abort", onAbort, { once: true });
+  const settle = (outcome: T | ParleyError) => {
+    signal?.removeEventListener("abort", onAbort);
+    if (outcome instanceof ParleyError) reject(outcome);
+    else resolve(outcome);
+  };
+  return { promise, settle };
+}
