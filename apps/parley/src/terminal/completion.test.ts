@@ -16,12 +16,12 @@ const sources = {
 describe("the Tab key", () => {
   it("knows commands, rooms and people, each where it belongs", () => {
     expect(completions("/re", sources)).toEqual([
+      "/react",
       "/read",
       "/receipts",
-      "/reply",
-      "/react",
-      "/rename",
       "/registration",
+      "/rename",
+      "/reply",
     ]);
     expect(completions("/join l", sources)).toEqual(["/join Lounge", "/join lobby"]);
     expect(completions("/dm ", sources)).toEqual(["/dm ann", "/dm bob"]);

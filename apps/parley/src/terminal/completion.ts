@@ -23,7 +23,8 @@ function argumentsOf(text: string, sources: CompletionSources): readonly string[
   if (!text.startsWith("/") || text.startsWith("//")) return undefined;
   const [command = "", ...rest] = text.split(" ");
   if (rest.length === 0) {
-    return CHAT_COMMANDS.map(({ name }) => `/${name}`).filter((one) => startsWith(one, text));
+    const names = CHAT_COMMANDS.map(({ name }) => `/${name}`);
+    return names.filter((one) => startsWith(one, text)).sort();
   }
   const typed = rest.join(" ");
   const among = (names: readonly string[], beginning: string) =>
