@@ -11,7 +11,7 @@ const LAYERS = {
   "packages/raft": [],
   "packages/protocol": ["@bufbuild/protobuf", "@grpc/grpc-js"],
   "packages/chat": ["@parley/protocol", "node:sqlite"],
-  "packages/cluster": ["@parley/raft", "@parley/chat", "@parley/protocol"],
+  "packages/cluster": ["@parley/raft", "@parley/protocol"],
   "packages/store": [
     "@parley/raft",
     "@parley/chat",
@@ -46,8 +46,9 @@ const LAYERS = {
   ],
 };
 
-/** Files of the client that adapt it to one platform. */
-const CLIENT_ADAPTERS = {
+/** Files that may import more: the chat's server, and the client's adapters to a platform. */
+const EXTRA_IMPORTS = {
+  "packages/chat/src/server/": ["@parley/cluster"],
   "packages/client/src/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],
@@ -67,6 +68,9 @@ const BANNED_IN_RAFT = [
   [/\bPromise\b/, "Promise"],
   [/\bawait\b/, "await"],
 ];
+
+/** The cluster knows nothing of the chat. `chatBytes` is a released field of the protocol. */
+const CHAT_WORDS = /chat(?!Bytes)|account|presence|typing/i;
 
 /** Static imports and re-exports, bare imports, and import(). */
 const IMPORT =
@@ -92,7 +96,7 @@ for (const [folder, allowed] of Object.entries(LAYERS)) {
   for (const file of globSync(`${folder}/src/**/*.{ts,tsx}`, { cwd: root })) {
     if (file.includes(".test.") || file.includes(`${sep}generated${sep}`)) continue;
     const code = withoutComments(readFileSync(join(root, file), "utf8"));
-    const adapter = Object.entries(CLIENT_ADAPTERS).find(([prefix]) => file.startsWith(prefix));
+    const adapter = Object.entries(EXTRA_IMPORTS).find(([prefix]) => file.startsWith(prefix));
     const rules = [...allowed, ...(adapter?.[1] ?? [])];
     for (const match of code.matchAll(IMPORT)) {
       const specifier = match[1] ?? match[2];
@@ -108,6 +112,8 @@ for (const [folder, allowed] of Object.entries(LAYERS)) {
     }
     if (!DETERMINISTIC.includes(folder)) continue;
     const bare = withoutStrings(code);
+    const word = folder === "packages/cluster" ? CHAT_WORDS.exec(bare) : null;
+    if (word !== null) problems.push(`${file}: "${word[0]}" belongs in packages/chat`);
     const banned = folder === "packages/raft" ? [...BANNED, ...BANNED_IN_RAFT] : BANNED;
     for (const [pattern, name] of banned) {
       if (pattern.test(bare)) problems.push(`${file}: uses ${name}; take it through a port`);

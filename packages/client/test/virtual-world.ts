@@ -13,57 +13,10 @@ import {
   ServerFrame,
   Error as WireError,
 } from "@parley/protocol";
-import type { Clock, LinkEnd, Random, Transport, TransportEvents } from "../src/ports.ts";
+import type { VirtualClock } from "@parley/sim";
+import type { LinkEnd, Random, Transport, TransportEvents } from "../src/ports.ts";
 
-/** Lets every promise that can settle do so. */
-export function settle(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}
-
-export class VirtualClock implements Clock {
-  #nowMs = 1_000;
-  #serial = 0;
-  #timers: { atMs: number; serial: number; action: () => void }[] = [];
-
-  monotonicMs(): number {
-    return this.#nowMs;
-  }
-
-  wallMs(): number {
-    return 1_700_000_000_000 + this.#nowMs;
-  }
-
-  after(delayMs: number, action: () => void) {
-    const timer = { atMs: this.#nowMs + Math.max(0, delayMs), serial: this.#serial++, action };
-    this.#timers.push(timer);
-    return {
-      cancel: () => {
-        this.#timers = this.#timers.filter((other) => other !== timer);
-      },
-    };
-  }
-
-  get armed(): number {
-    return this.#timers.length;
-  }
-
-  /** Runs all that is due within the next `ms`, in order. */
-  async advance(ms: number): Promise<void> {
-    const endMs = this.#nowMs + ms;
-    await settle();
-    for (;;) {
-      const due = this.#timers
-        .filter((timer) => timer.atMs <= endMs)
-        .sort((one, other) => one.atMs - other.atMs || one.serial - other.serial)[0];
-      if (due === undefined) break;
-      this.#timers = this.#timers.filter((timer) => timer !== due);
-      this.#nowMs = Math.max(this.#nowMs, due.atMs);
-      due.action();
-      await settle();
-    }
-    this.#nowMs = endMs;
-  }
-}
+export { drain as settle, VirtualClock } from "@parley/sim";
 
 /** Mulberry32: enough for tests. */
 export class SeededRandom implements Random {

@@ -1,27 +1,13 @@
-// Ids out of the node's random source (RFC 9562).
 import type { Random } from "./ports.ts";
 
 export function hex(bytes: Uint8Array): string {
-  let text = "";
-  for (const byte of bytes) text += byte.toString(16).padStart(2, "0");
-  return text;
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-function formatUuid(bytes: Uint8Array, version: number): string {
-  const set = bytes.slice();
-  set[6] = ((set[6] ?? 0) & 0x0f) | (version << 4);
-  set[8] = ((set[8] ?? 0) & 0x3f) | 0x80;
-  const text = hex(set);
-  return [
-    text.slice(0, 8),
-    text.slice(8, 12),
-    text.slice(12, 16),
-    text.slice(16, 20),
-    text.slice(20),
-  ].join("-");
-}
-
-/** A random UUID (version 4). */
+/** RFC 9562. */
 export function uuidV4(random: Random): string {
-  return formatUuid(random.bytes(16), 4);
+  const bytes = random.bytes(16).slice();
+  bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40;
+  bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
+  return hex(bytes).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }

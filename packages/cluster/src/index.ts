@@ -1,15 +1,12 @@
-// A node of the cluster: the replicated log and the chat service on top of it.
-
-export type { ChatService } from "../../chat/src/server/chat-service.ts";
-export type { ClusterService } from "../../chat/src/server/cluster-service.ts";
-export type { CallContext } from "../../chat/src/server/context.ts";
-export type { Operator } from "../../chat/src/server/operators.ts";
-export type { SessionHandler } from "../../chat/src/server/session.ts";
+// A replicated log of bytes. Read state-machine.ts first, then node/node.ts.
 export * from "./config.ts";
+export { StartupError } from "./errors.ts";
 export { founderOf } from "./membership/founding.ts";
-export type { MemberMetrics, NodeMetrics } from "./metrics.ts";
-export { Node, type NodeServices } from "./node.ts";
-export * from "./ports.ts";
-export { RareWarnings } from "./rare-warnings.ts";
-export type { AppliedListener, ProposeOptions, Replica } from "./replica.ts";
-export { StartupError } from "./startup-error.ts";
+export type { Operation } from "./membership/leader-requests.ts";
+export { ClusterNode } from "./node/node.ts";
+export type { ReplicatedLog } from "./node/state.ts";
+export type * from "./ports.ts";
+export type { ClusterMetrics } from "./status/metrics.ts";
+export { DIFFERS_MS, spanText } from "./time/cluster-clock.ts";
+export { RareWarnings } from "./time/rare-warnings.ts";
+export { Interval, sleep } from "./time/timers.ts";

@@ -1,93 +1,52 @@
-// Backup: a consistent copy of the chat state, streamed to an operator while the node goes on.
+// Streams a snapshot of the chat to an operator while the node goes on.
+import { type ReplicatedLog, sleep } from "@parley/cluster";
 import { BackupResponse, messageOf, ParleyError } from "@parley/protocol";
-import type { CopyHead, CopyStore } from "../../../cluster/src/snapshots/snapshot-ports.ts";
-import type { Clock, FrameSink, Timer } from "./ports.ts";
+import type { Clock, CopyHead, FrameSink } from "./ports.ts";
 
-/** Layout of backups, and of the chat file in them: a reader of an older one refuses it. */
-export const BACKUP_FORMAT_VERSION = 1;
-
-/** Where copies come from. */
-export interface SnapshotSource {
-  /** A copy as of `minRevision` at least. Rejects with why there is none. */
-  take(minRevision: number): Promise<CopyHead>;
-  hold(head: CopyHead): void;
-  release(head: CopyHead): void;
-  readonly copies: Pick<CopyStore, "read">;
-}
-
+/** The layout of a backup and of the chat file in it. Older readers refuse a newer one. */
+const FORMAT_VERSION = 1;
 const PIECE_BYTES = 256 * 1024;
-/** An operator's connection that takes no more than this is waited for. */
+/** Above this backlog the backup waits for its reader, for STALL_MS_MAX at most. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
-const POLL_MS = 5;
-/** One that takes nothing for so long is given up. */
 const STALL_MS_MAX = 60_000;
+const POLL_MS = 5;
 
-export class Backup {
-  readonly #source: SnapshotSource;
-  readonly #clock: Clock;
-  readonly #sink: FrameSink;
-  #timer: Timer | undefined;
-  #isCancelled = false;
+export type SnapshotSource = ReplicatedLog["snapshotCache"];
 
-  constructor(source: SnapshotSource, clock: Clock, sink: FrameSink) {
-    this.#source = source;
-    this.#clock = clock;
-    this.#sink = sink;
-  }
-
-  /** Streams everything up to `revision` at least. Rejects with why it can't. */
-  async run(clusterId: string, revision: number): Promise<CopyHead> {
-    const head = await this.#source.take(revision);
-    this.#source.hold(head);
-    try {
-      await this.#stream(head, clusterId);
-    } finally {
-      this.#source.release(head);
-    }
-    return head;
-  }
-
-  cancel(): void {
-    this.#isCancelled = true;
-    this.#timer?.cancel();
-  }
-
-  async #stream(copy: CopyHead, clusterId: string): Promise<void> {
-    const head = {
-      formatVersion: BACKUP_FORMAT_VERSION,
-      clusterId,
-      revision: copy.index,
-      term: copy.term,
-      bytes: copy.bytes,
-      sha256: copy.sha256,
-      stateHash: copy.stateHash,
-      madeAtMs: Math.floor(this.#clock.wallMs()),
-    };
-    this.#send({ head });
-    for (let offset = 0; offset < copy.bytes && !this.#isCancelled; ) {
-      await this.#taken();
+export async function streamBackup(
+  source: SnapshotSource,
+  copy: CopyHead,
+  clusterId: string,
+  clock: Clock,
+  sink: FrameSink,
+  signal: AbortSignal,
+): Promise<void> {
+  const send = (response: Partial<BackupResponse>) => {
+    if (signal.aborted) return;
+    sink.send(BackupResponse.encode(messageOf(BackupResponse, response)).finish());
+  };
+  source.hold(copy);
+  try {
+    const origin = { clusterId, revision: copy.index, madeAtMs: Math.floor(clock.wallMs()) };
+    send({ head: { ...copy, ...origin, formatVersion: FORMAT_VERSION } });
+    for (let offset = 0; offset < copy.bytes && !signal.aborted; ) {
+      await roomIn(sink, clock, signal);
       const length = Math.min(PIECE_BYTES, copy.bytes - offset);
-      const { bytes: data, crc32 } = await this.#source.copies.read(copy.copyId, offset, length);
-      this.#send({ data, crc32 });
+      const { bytes: data, crc32 } = await source.copies.read(copy.copyId, offset, length);
+      send({ data, crc32 });
       offset += data.length;
     }
+  } finally {
+    source.release(copy);
   }
+}
 
-  #send(response: Partial<BackupResponse>): void {
-    if (!this.#isCancelled) {
-      this.#sink.send(BackupResponse.encode(messageOf(BackupResponse, response)).finish());
+async function roomIn(sink: FrameSink, clock: Clock, signal: AbortSignal): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + STALL_MS_MAX;
+  while (!signal.aborted && sink.backlogBytes() > BACKLOG_BYTES_MAX) {
+    if (clock.monotonicMs() > deadlineMs) {
+      throw new ParleyError("DEADLINE_EXCEEDED", "the backup is not taken fast enough");
     }
-  }
-
-  async #taken(): Promise<void> {
-    const startedMs = this.#clock.monotonicMs();
-    while (!this.#isCancelled && this.#sink.backlogBytes() > BACKLOG_BYTES_MAX) {
-      if (this.#clock.monotonicMs() - startedMs > STALL_MS_MAX) {
-        throw new ParleyError("DEADLINE_EXCEEDED", "the backup is not taken fast enough");
-      }
-      await new Promise<void>((resolve) => {
-        this.#timer = this.#clock.after(POLL_MS, resolve);
-      });
-    }
+    await sleep(clock, POLL_MS);
   }
 }

@@ -1,3 +1,4 @@
+import type { Operation } from "@parley/cluster";
 import {
   AddServerRequest,
   DemoteServerRequest,
@@ -12,7 +13,6 @@ import {
 } from "@parley/protocol";
 import type { ClusterService as ClusterRpcs } from "@parley/protocol/services";
 import { describe, expect, it, test } from "vitest";
-import type { Operation } from "../../../cluster/src/leader-requests.ts";
 import { quietLogger, TestSink, World } from "../../test/support/server-world.ts";
 import { ClusterService } from "./cluster-service.ts";
 import type { CallContext } from "./context.ts";

@@ -1,4 +1,6 @@
-// The operators' view of one node: status, a stream of it, and the state hash.
+// What operators ask of a node: status, state hash, backups and membership changes.
+
+import type { Operation, ReplicatedLog } from "@parley/cluster";
 import {
   AddServerRequest,
   AddServerResponse,
@@ -24,9 +26,7 @@ import {
   TransferLeadershipResponse,
   WatchRequest,
 } from "@parley/protocol";
-import type { Operation } from "../../../cluster/src/leader-requests.ts";
-import type { MembershipChanges } from "../../../cluster/src/membership/membership-changes.ts";
-import { Backup, type SnapshotSource } from "./backup.ts";
+import { type SnapshotSource, streamBackup } from "./backup.ts";
 import type { CallContext } from "./context.ts";
 import { becomeCurrent } from "./freshness.ts";
 import type { Operators } from "./operators.ts";
@@ -52,21 +52,17 @@ export interface ClusterServiceParts {
   readonly clock: Clock;
   readonly operators: Operators;
   readonly snapshots: SnapshotSource;
-  readonly changes: Pick<MembershipChanges, "carryOut">;
+  readonly changes: ReplicatedLog["requests"];
   /** Only a loopback-only server answers without a login (P10). */
   readonly requiresLogin: boolean;
   /** There is no chat here to be saved or compared. */
   readonly isWitness?: boolean;
 }
 
-interface Watcher {
-  readonly sink: FrameSink;
-}
-
 export class ClusterService {
   readonly #parts: ClusterServiceParts;
-  readonly #watchers = new Set<Watcher>();
-  readonly #backups = new Set<Backup>();
+  readonly #watchers = new Set<FrameSink>();
+  readonly #backups = new Set<AbortController>();
   #timer: Timer | undefined;
   #soon: Timer | undefined;
 
@@ -82,12 +78,8 @@ export class ClusterService {
     return this.#status();
   }
 
-  /**
-   * Watch: `sink` takes encoded StatusResponses: one at once, one when something changed, at least
-   * one a second. Failures end the sink. `cancel` when the reader is gone.
-   */
+  /** Streams the status: at once, on each change, and every second. A failure ends the sink. */
   watch(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
-    const watcher: Watcher = { sink };
     let cancelled = false;
     const open = async () => {
       decode(WatchRequest, requestBytes);
@@ -96,7 +88,7 @@ export class ClusterService {
       if (this.#watchers.size >= WATCHERS_MAX) {
         throw new ParleyError("OVERLOADED", "too many watchers", { retryAfterMs: RETRY_AFTER_MS });
       }
-      this.#watchers.add(watcher);
+      this.#watchers.add(sink);
       sink.send(this.#status());
       this.#timer ??= this.#parts.clock.after(WATCH_INTERVAL_MS, () => this.#interval());
     };
@@ -106,19 +98,15 @@ export class ClusterService {
     return {
       cancel: () => {
         cancelled = true;
-        this.#watchers.delete(watcher);
+        this.#watchers.delete(sink);
       },
     };
   }
 
-  /**
-   * Backup: `sink` takes encoded BackupResponses: what it is, then its bytes. Consistent, while the node goes on, with all that was
-   * acknowledged before.
-   * Failures end the sink. `cancel` when the reader is gone.
-   */
+  /** Streams a consistent copy with all that was acknowledged before. A failure ends the sink. */
   backup(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
     const { replica, clock, snapshots, operators } = this.#parts;
-    const backup = new Backup(snapshots, clock, sink);
+    const backup = new AbortController();
     const make = async () => {
       if (this.#parts.isWitness === true) throw witnessError();
       if (this.#backups.size >= BACKUPS_MAX) {
@@ -127,7 +115,9 @@ export class ClusterService {
         });
       }
       this.#backups.add(backup);
-      await backup.run(replica.view().clusterId, await this.#acknowledged(context));
+      const { clusterId } = replica.view();
+      const copy = await snapshots.take(await this.#acknowledged(context));
+      await streamBackup(snapshots, copy, clusterId, clock, sink, backup.signal);
     };
     const run = async () => {
       decode(BackupRequest, requestBytes);
@@ -138,13 +128,10 @@ export class ClusterService {
     run()
       .catch((cause: unknown) => sink.end(ParleyError.from(cause)))
       .finally(() => this.#backups.delete(backup));
-    return { cancel: () => backup.cancel() };
+    return { cancel: () => backup.abort() };
   }
 
-  /**
-   * How far a backup goes at least. Without a majority nobody can tell what was acknowledged, and what this node has is the most that can be
-   * saved.
-   */
+  /** Without a majority, what this node has is the most that can be saved. */
   async #acknowledged(context: CallContext): Promise<number> {
     const { replica, clock } = this.#parts;
     if (replica.view().hasQuorum) await becomeCurrent(replica, clock, context, "whole");
@@ -184,7 +171,7 @@ export class ClusterService {
     }).finish();
   }
 
-  // ---- Changes of the membership (P8); each is answered when it is complete, or by its deadline --------
+  // Membership changes (P8). Each is answered when it is complete, or at its deadline.
 
   async addServer(requestBytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
     const request = decode(AddServerRequest, requestBytes);
@@ -247,9 +234,9 @@ export class ClusterService {
     const error = new ParleyError("SHUTTING_DOWN", "the node is shutting down", {
       retryAfterMs: RETRY_AFTER_MS,
     });
-    for (const { sink } of this.#watchers) sink.end(error);
+    for (const sink of this.#watchers) sink.end(error);
     this.#watchers.clear();
-    for (const backup of this.#backups) backup.cancel();
+    for (const backup of this.#backups) backup.abort();
   }
 
   /** Looking is free on loopback; whatever changes something goes through `operators.perform`. */
@@ -279,7 +266,7 @@ export class ClusterService {
 
   #tell(): void {
     const status = this.#status();
-    for (const { sink } of this.#watchers) {
+    for (const sink of this.#watchers) {
       if (sink.backlogBytes() <= WATCH_BACKLOG_BYTES_MAX) sink.send(status);
     }
   }

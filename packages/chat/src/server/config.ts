@@ -1,1 +1,32 @@
-export { DEFAULT_TUNING, type NodeConfig, type NodeTuning } from "@parley/cluster/config";
+// What a chat server is configured with, beyond the cluster's settings.
+import { CLUSTER_TUNING, type ClusterConfig } from "@parley/cluster/config";
+
+export const DEFAULT_TUNING = {
+  ...CLUSTER_TUNING,
+  /** More writes than this may not wait on one node (P11). */
+  pendingWritesMax: 16_384,
+  /** For one account. */
+  sendsPerSecond: 5_000,
+  sendsBurst: 10_000,
+  /** Failed logins of one account or address before a pause. */
+  loginFailuresMax: 10,
+  loginPauseMs: 30_000,
+  sessionsMax: 20_000,
+  tokenTtlMs: 30 * 24 * 60 * 60 * 1000,
+};
+
+export type NodeTuning = Readonly<typeof DEFAULT_TUNING>;
+
+export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "recordFields"> {
+  readonly tuning: NodeTuning;
+  /** `STATE_VERSION` by default. */
+  readonly stateVersion?: number;
+  /** Other machines can reach this server, so Status and StateHash need a login (P10). */
+  readonly statusRequiresLogin: boolean;
+  /** Registering takes an invite until the owner decides otherwise (P10). */
+  readonly inviteOnlyByDefault?: boolean;
+  /** SHA-256 of the token that the first account needs (P10). Only the founder's counts. */
+  readonly setupTokenHash?: Uint8Array | undefined;
+  /** SHA-256 of the token that identifies an operator on the node's own machine. */
+  readonly operatorTokenHash?: Uint8Array | undefined;
+}

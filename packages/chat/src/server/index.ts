@@ -1,19 +1,10 @@
-// A chat server: the replicated log, and the chat that people meet on top of it.
-export type {
-  ApplyRequest,
-  CallerCertificate,
-  ChatReads,
-  ChatStore,
-  ChatStoreState,
-  FrameSink,
-  InstalledCopy,
-  NodeMetrics,
-  NodePorts,
-  NodeServices,
-  PasswordHasher,
-  Replica,
-  Sha256,
-} from "@parley/cluster";
-export { Node } from "@parley/cluster";
+// A chat server: the replicated log, and the chat on top of it.
 export type { ChatService } from "./chat-service.ts";
+export type { ClusterService } from "./cluster-service.ts";
 export * from "./config.ts";
+export type { CallContext } from "./context.ts";
+export type { NodeServices } from "./node/chat-replica.ts";
+export { Node, type NodeMetrics } from "./node/node.ts";
+export type * from "./ports.ts";
+export type { Replica } from "./replica.ts";
+export type { SessionHandler } from "./session.ts";

@@ -1,11 +1,10 @@
-// Who may change the cluster (P10): an operator's certificate, the login of the instance's owner, or,
-// from this machine alone, the token in the node's data directory. The decision needs no I/O and
-// stands in one function; what is done is logged with who did it.
-import type { AccessCache } from "@parley/chat";
+// Who may change the cluster (P10): an operator's certificate, the owner's login, or the token in
+// the node's data directory, shown from its own machine. Every attempt is logged.
+
 import { ParleyError } from "@parley/protocol";
+import type { AccessCache } from "../index.ts";
 import { type Authentication, unauthenticated } from "./authentication.ts";
 import type { CallContext } from "./context.ts";
-import { equalBytes } from "./encoding.ts";
 import type { CallerCertificate, Logger } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
@@ -130,8 +129,7 @@ export class Operators {
     const { certificate = { kind: "none" }, isLocal = false, token } = context;
     const shown = { certificate, isLocal, hasOperatorToken: this.#isOperatorToken(token) };
     const isCertified = certificate.kind === "trusted" && certificate.role === "operator";
-    // A login is looked up in the replicated state, which may have to be waited for: an operator must get
-    // through without it, because a cluster that has lost its majority is what operators are for.
+    // Looking up a login may need a majority. Operators must get through without one.
     if (token === "" || shown.hasOperatorToken || isCertified) {
       return { ...shown, account: undefined };
     }
@@ -152,6 +150,9 @@ export class Operators {
   #isOperatorToken(token: string): boolean {
     const { tokenHash, authentication } = this.#parts;
     if (tokenHash === undefined || token === "") return false;
-    return equalBytes(authentication.hashOf(token), tokenHash);
+    const shown = authentication.hashOf(token);
+    // Takes the same time wherever the digests differ.
+    const difference = shown.reduce((bits, byte, at) => bits | (byte ^ (tokenHash[at] ?? 0)), 0);
+    return shown.length === tokenHash.length && difference === 0;
   }
 }

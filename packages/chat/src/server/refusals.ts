@@ -1,7 +1,8 @@
 // What clients were refused, by reason: as many counters as there are reasons, and none of them names
 // anybody (P11). Where it was a limit of this node, its log says so.
+
+import { RareWarnings } from "@parley/cluster";
 import type { ParleyError, Reason } from "@parley/protocol";
-import { RareWarnings } from "../../../cluster/src/rare-warnings.ts";
 import type { Clock, Logger } from "./ports.ts";
 
 /** Operators can raise these limits, or have to look who runs into them. */

@@ -16,11 +16,11 @@ import {
   type ResponseOf,
   ServerFrame,
 } from "@parley/protocol";
-import { DEFAULT_TUNING, type NodeTuning } from "../../../cluster/src/config.ts";
-import type { FrameSink, Logger, PasswordHasher, Random } from "../../../cluster/src/ports.ts";
 import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
 import { ChatService } from "../../src/server/chat-service.ts";
+import { DEFAULT_TUNING, type NodeTuning } from "../../src/server/config.ts";
 import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../../src/server/fan-out.ts";
+import type { FrameSink, Logger, PasswordHasher, Random } from "../../src/server/ports.ts";
 import type { SessionHandler } from "../../src/server/session.ts";
 import { SingleLog } from "./single-log.ts";
 

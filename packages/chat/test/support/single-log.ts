@@ -21,7 +21,8 @@ import {
   type Positions,
   type StatusResponse,
 } from "@parley/protocol";
-import type { ChatReads } from "../../../cluster/src/ports.ts";
+import type { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import type { ChatReads } from "../../src/server/ports.ts";
 import type {
   AppliedListener,
   PresenceListener,
@@ -29,8 +30,7 @@ import type {
   Proposer,
   Replica,
   TypingListener,
-} from "../../../cluster/src/replica.ts";
-import type { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+} from "../../src/server/replica.ts";
 
 interface Waiting {
   readonly revision: number;

@@ -10,8 +10,8 @@ import {
   type ServerRecord,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { DEFAULT_TUNING, type NodeConfig } from "../config.ts";
-import type { LinkEnd, NodePorts, OutgoingLinkEvents } from "../ports.ts";
+import { CLUSTER_TUNING, type ClusterConfig } from "../config.ts";
+import type { ClusterPorts, LinkEnd, OutgoingLinkEvents } from "../ports.ts";
 import { type Adoption, Bootstrap } from "./bootstrap.ts";
 import { LISTENING_MS } from "./founding.ts";
 
@@ -51,7 +51,7 @@ const MEMBER: PeerHello = {
   toServerUuid: UUID,
 };
 
-type Configured = Pick<NodeConfig, "nodes" | "join">;
+type Configured = Pick<ClusterConfig, "nodes" | "join">;
 
 /**
  * A server without a disk, and the member that it asks: `say` sends it a frame of that member's; `wait` lets time go by, and `standStill`
@@ -116,14 +116,14 @@ function emptyServer(config: Configured, listen: (address: string) => Promise<st
       },
     },
     listen,
-  } as unknown as NodePorts;
+  } as unknown as ClusterPorts;
   const settled = Promise.withResolvers<Adoption>();
   const bootstrap = new Bootstrap(
     {
       nodeId: 7,
       ...config,
-      tuning: DEFAULT_TUNING,
-      statusRequiresLogin: false,
+      tuning: CLUSTER_TUNING,
+      stateVersion: 1,
     },
     { serverUuid: UUID, bootstrap: undefined },
     { index: 0, term: 0 },

@@ -1,5 +1,5 @@
-// What a wish of an operator, or of a server that was wiped, means for the membership as it is: a configuration
-// change, nothing to do, or a refusal that says what to do next (P8). Pure; the leader carries it out.
+// Turns a request into a configuration change (P8). Pure. A refusal is thrown as a ParleyError that
+// says what to do next.
 import {
   type DemoteServerRequest,
   MemberRole,
@@ -18,54 +18,49 @@ import {
   isWitness,
   majorityOf,
   serverOfNode,
+  votingRole,
 } from "./membership.ts";
 
 /** What the leader knows of the servers, beside the membership. */
 export interface Situation {
   readonly membership: Membership;
-  /** The leader itself. */
   readonly leaderRaftId: number;
   isLive(raftId: number): boolean;
-  /** Entries that a learner may lack and still count as caught up. */
   readonly caughtUpEntries: number;
   /** Entries that it lacks; infinite when not known. */
   lag(raftId: number): number;
-  /** Whether it may need entries that the others have let go: then it must not vote yet (see `witness.ts` of the core). */
+  /** It may need entries that others have dropped, so it must not vote yet (docs/witnesses.md). */
   lacksEntries(raftId: number): boolean;
 }
 
-export type Plan =
-  | {
-      readonly kind: "change";
-      readonly changes: readonly ConfChangeSingle[];
-      /** Added to the table, or changed in it. */
-      readonly servers: readonly ServerRecord[];
-      /** For the log. */
-      readonly what: string;
-    }
-  /** Somebody else has to lead first. */
-  | { readonly kind: "hand-over"; readonly why: string }
-  /** Asked again: it is as was wished. */
-  | { readonly kind: "done" }
-  | { readonly kind: "refused"; readonly error: ParleyError };
+export interface Change {
+  readonly kind: "change";
+  readonly changes: readonly ConfChangeSingle[];
+  /** Added to the table, or changed in it. */
+  readonly servers: readonly ServerRecord[];
+  /** For the operator's log. */
+  readonly what: string;
+}
 
+/** "hand-over": another server has to lead first. */
+export type Plan = Change | { kind: "hand-over"; why: string } | { kind: "done" };
+
+type Current = Pick<Situation, "membership">;
 type Identified = Omit<ServerRecord, "raftId">;
 
 /** Why witnesses never may be a majority of the voters (P1). */
 const WITNESS_MAJORITY =
   "They keep no messages: the chat could be lost although a majority of the disks is left.";
 
-/** A server that has introduced itself joins as a learner; its role says what it is meant to be. */
-export function planAdd({ membership }: Situation, server: Identified): Plan {
+/** A server joins as a learner. Its role says what it is meant to become. */
+export function planAdd({ membership }: Current, server: Identified): Change {
   const raftId = membership.nextRaftId;
   const { voters } = membership;
   const witnesses = voters.length - dataMembers(membership, voters).length;
   if (isWitness(server) && witnesses + 1 >= majorityOf([...voters, raftId])) {
-    return refused(
-      new ParleyError(
-        "INVALID_ARGUMENT",
-        `With server ${server.nodeId}, ${witnesses + 1} of ${voters.length + 1} voters would be witnesses. ${WITNESS_MAJORITY} Add a server that is none first.`,
-      ),
+    throw new ParleyError(
+      "INVALID_ARGUMENT",
+      `With server ${server.nodeId}, ${witnesses + 1} of ${voters.length + 1} voters would be witnesses. ${WITNESS_MAJORITY} Add a server that is none first.`,
     );
   }
   return {
@@ -77,7 +72,7 @@ export function planAdd({ membership }: Situation, server: Identified): Plan {
 }
 
 /** A server that lost its disk takes the place of its old self, in one change (P9). */
-export function planRejoin({ membership }: Situation, old: ServerRecord, server: Identified): Plan {
+export function planRejoin({ membership }: Current, old: ServerRecord, server: Identified): Change {
   const raftId = membership.nextRaftId;
   return {
     kind: "change",
@@ -92,41 +87,39 @@ export function planRejoin({ membership }: Situation, old: ServerRecord, server:
 
 export function planPromote(situation: Situation, { id }: PromoteServerRequest): Plan {
   const found = findServer(situation, id);
-  if (found instanceof ParleyError) return refused(found);
   const { raftId } = found;
   if (isVoter(situation.membership, raftId)) {
-    return refused(new ParleyError("ID_EXISTS", `Server ${id} is a voter already.`));
+    throw new ParleyError("ID_EXISTS", `Server ${id} is a voter already.`);
   }
-  const behind = notCaughtUp(situation, found);
-  if (behind !== undefined) return refused(behind);
+  requireCaughtUp(situation, found);
+  return promotion(found);
+}
+
+export function promotion(server: ServerRecord): Change {
   return {
     kind: "change",
-    changes: [{ kind: "add-voter", nodeId: raftId }],
-    servers: [{ ...found, role: votingRole(found) }],
-    what: `server ${id} becomes ${isWitness(found) ? "a voting witness" : "a voter"}`,
+    changes: [{ kind: "add-voter", nodeId: server.raftId }],
+    servers: [{ ...server, role: votingRole(server) }],
+    what: `server ${server.nodeId} becomes ${isWitness(server) ? "a voting witness" : "a voter"}`,
   };
 }
 
 export function planDemote(situation: Situation, { id, force }: DemoteServerRequest): Plan {
   const found = findServer(situation, id);
-  if (found instanceof ParleyError) return refused(found);
   const { raftId } = found;
   if (isWitness(found)) {
-    return refused(
-      new ParleyError(
-        "INVALID_ARGUMENT",
-        `Server ${id} is a witness, and without its vote it would be nothing: \`parley remove-server ${id}\` takes it out.`,
-      ),
+    throw new ParleyError(
+      "INVALID_ARGUMENT",
+      `Server ${id} is a witness, and without its vote it would be nothing: \`parley remove-server ${id}\` takes it out.`,
     );
   }
   const isLearner = !isVoter(situation.membership, raftId);
   const isMeantToVote = found.role !== MemberRole.MEMBER_ROLE_LEARNER;
   if (isLearner && !isMeantToVote) {
-    return refused(new ParleyError("INVALID_ARGUMENT", `Server ${id} is a learner already.`));
+    throw new ParleyError("INVALID_ARGUMENT", `Server ${id} is a learner already.`);
   }
   if (!isLearner) {
-    const problem = withoutVoter(situation, raftId, [], id, force);
-    if (problem !== undefined) return refused(problem);
+    requireDispensable(situation, raftId, [], id, force);
     if (raftId === situation.leaderRaftId) return handOver(`server ${id} is to be demoted`);
   }
   return {
@@ -139,11 +132,9 @@ export function planDemote(situation: Situation, { id, force }: DemoteServerRequ
 
 export function planRemove(situation: Situation, { id, force }: RemoveServerRequest): Plan {
   const found = findServer(situation, id);
-  if (found instanceof ParleyError) return refused(found);
   const { raftId } = found;
   if (isVoter(situation.membership, raftId)) {
-    const problem = withoutVoter(situation, raftId, [], id, force);
-    if (problem !== undefined) return refused(problem);
+    requireDispensable(situation, raftId, [], id, force);
     if (raftId === situation.leaderRaftId) return handOver(`server ${id} is to be removed`);
   }
   return {
@@ -160,24 +151,18 @@ export function planReplace(
 ): Plan {
   if (isReplaced(situation.membership, { oldId, newId })) return { kind: "done" };
   const old = findServer(situation, oldId);
-  if (old instanceof ParleyError) return refused(old);
   const next = findServer(situation, newId);
-  if (next instanceof ParleyError) return refused(next);
   const { membership, leaderRaftId } = situation;
   if (old.raftId === next.raftId || isVoter(membership, next.raftId)) {
-    return refused(
-      new ParleyError(
-        "INVALID_ARGUMENT",
-        `Server ${newId} is a voter already: a learner takes the place of another server. ` +
-          `To take ${oldId} out, use \`parley remove-server ${oldId}\`.`,
-      ),
+    throw new ParleyError(
+      "INVALID_ARGUMENT",
+      `Server ${newId} is a voter already: a learner takes the place of another server. ` +
+        `To take ${oldId} out, use \`parley remove-server ${oldId}\`.`,
     );
   }
-  const behind = notCaughtUp(situation, next);
-  if (behind !== undefined) return refused(behind);
+  requireCaughtUp(situation, next);
   if (isVoter(membership, old.raftId)) {
-    const problem = withoutVoter(situation, old.raftId, [next.raftId], oldId, force);
-    if (problem !== undefined) return refused(problem);
+    requireDispensable(situation, old.raftId, [next.raftId], oldId, force);
     if (old.raftId === leaderRaftId) return handOver(`server ${oldId} is to be replaced`);
   }
   return {
@@ -191,7 +176,6 @@ export function planReplace(
   };
 }
 
-/** Whether the old server is gone and the new one votes: whoever asks again, perhaps because an answer was lost, has what they wished. */
 export function isReplaced(
   membership: Membership,
   { oldId, newId }: Pick<ReplaceServerRequest, "oldId" | "newId">,
@@ -204,61 +188,56 @@ export function isReplaced(
   );
 }
 
-/** What a server that votes is in the table. */
-function votingRole(server: ServerRecord): MemberRole {
-  return isWitness(server) ? MemberRole.MEMBER_ROLE_WITNESS : MemberRole.MEMBER_ROLE_VOTER;
-}
-
-function findServer({ membership }: Situation, id: number): ServerRecord | ParleyError {
+function findServer({ membership }: Situation, id: number): ServerRecord {
   const server = serverOfNode(membership, id);
   if (server !== undefined) return server;
   const ids = membership.servers.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
-  return new ParleyError(
+  throw new ParleyError(
     "SERVER_NOT_FOUND",
     `There is no server ${id} in the cluster; its servers are ${ids.join(", ")}.`,
   );
 }
 
-function notCaughtUp(situation: Situation, { nodeId, raftId }: ServerRecord) {
+function requireCaughtUp(situation: Situation, { nodeId, raftId }: ServerRecord): void {
   if (!situation.isLive(raftId)) {
-    return new ParleyError(
+    throw new ParleyError(
       "NOT_CAUGHT_UP",
       `Server ${nodeId} is not in contact with the leader: start it, and try again when it has caught up.`,
     );
   }
   const lag = situation.lag(raftId);
-  if (lag <= situation.caughtUpEntries && !situation.lacksEntries(raftId)) return undefined;
-  return new ParleyError(
+  if (lag <= situation.caughtUpEntries && !situation.lacksEntries(raftId)) return;
+  throw new ParleyError(
     "NOT_CAUGHT_UP",
     `Server ${nodeId} lacks ${Number.isFinite(lag) ? lag : "many"} entries: try again when it has caught up (\`parley status\`).`,
     { retryAfterMs: 1_000 },
   );
 }
 
-/** Why the cluster can't do without this voter, with these in its place; undefined = it can. */
-function withoutVoter(
+/** Throws if the cluster cannot do without this voter, even with those that come `instead`. */
+function requireDispensable(
   { membership, isLive }: Situation,
   raftId: number,
   instead: readonly number[],
   id: number,
   force: boolean,
-): ParleyError | undefined {
+): void {
   const left = [...membership.voters.filter((voter) => voter !== raftId), ...instead];
   if (left.length === 0) {
-    return new ParleyError(
+    throw new ParleyError(
       "LAST_VOTER",
       `Server ${id} is the last voter: a cluster can't be without one. Add another server first, or stop this one.`,
     );
   }
   const data = dataMembers(membership, left);
   if (data.length === 0) {
-    return new ParleyError(
+    throw new ParleyError(
       "LAST_VOTER",
       `Server ${id} is the last voter that is no witness: without it nobody could serve the chat. Add another server first.`,
     );
   }
   if (!force && !data.some(isLive)) {
-    return new ParleyError(
+    throw new ParleyError(
       "WOULD_LOSE_QUORUM",
       `Without server ${id}, no voter that has the chat would be alive, only witnesses. Bring one of servers ` +
         `${nodeIds(membership, data)} back first; --force does it all the same.`,
@@ -267,15 +246,15 @@ function withoutVoter(
   const witnesses = left.length - data.length;
   const isData = dataMembers(membership, [raftId]).length > 0;
   if (!force && isData && witnesses >= majorityOf(left)) {
-    return new ParleyError(
+    throw new ParleyError(
       "WOULD_LOSE_QUORUM",
       `Without server ${id}, ${witnesses} of ${left.length} voters would be witnesses. ${WITNESS_MAJORITY} Add another server or remove a witness first; ` +
         "--force does it all the same.",
     );
   }
-  if (force || hasLiveMajority(left, isLive)) return undefined;
+  if (force || hasLiveMajority(left, isLive)) return;
   const live = left.filter(isLive).length;
-  return new ParleyError(
+  throw new ParleyError(
     "WOULD_LOSE_QUORUM",
     `Without server ${id}, ${live} of ${left.length} voters would be alive, and ${majorityOf(left)} are needed: ` +
       "the cluster would stop. Bring the others back or remove those that are dead first; --force does it all the same.",
@@ -285,10 +264,6 @@ function withoutVoter(
 function nodeIds({ servers }: Membership, raftIds: readonly number[]): string {
   const ids = servers.filter(({ raftId }) => raftIds.includes(raftId)).map(({ nodeId }) => nodeId);
   return ids.sort((a, b) => a - b).join(", ");
-}
-
-function refused(error: ParleyError): Plan {
-  return { kind: "refused", error };
 }
 
 function handOver(why: string): Plan {

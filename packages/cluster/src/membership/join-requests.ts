@@ -1,115 +1,144 @@
-// Servers that belong to no cluster yet and ask this node: members are handed the record at once, all others
-// wait for what the leader says.
+// Answers servers with empty disks that ask to join. Those in the membership get the bootstrap
+// record at once. The leader decides on the rest, and takes back members that lost their disks.
 import {
   type AdmissionAnswer,
   type AdmissionRequest,
   type BootstrapRecord,
   ParleyError,
-  type PeerHello,
+  type ServerRecord,
 } from "@parley/protocol";
-import type { JoinOperation, LeaderRequests } from "../leader-requests.ts";
-import type { PeerMesh } from "../peers/peer-mesh.ts";
-import type { Clock, Logger } from "../ports.ts";
-import { type ConfigChanges, notAdmitted } from "./config-changes.ts";
-import type { Members } from "./members.ts";
-import { majorityOf, serverOfNode } from "./membership.ts";
+import { settingsOf } from "../config.ts";
+import type { NodeState } from "../node/state.ts";
+import type { Membership } from "../ports.ts";
+import { Interval } from "../time/timers.ts";
+import { planRejoin } from "./change-plan.ts";
+import { isWitness, majorityOf, serverOfNode } from "./membership.ts";
 
-const INTERVAL_MS = 200;
+/** How long a server must be silent before another disk takes its place. */
+const GONE_MS = 2_000;
 
 export class JoinRequests {
+  readonly #node: NodeState;
   readonly #record: BootstrapRecord;
-  readonly #members: Members;
-  readonly #mesh: PeerMesh;
-  readonly #configChanges: ConfigChanges;
-  readonly #requests: LeaderRequests;
-  readonly #ports: { readonly clock: Clock; readonly logger: Logger };
-  #lastMs = Number.NEGATIVE_INFINITY;
+  readonly #rounds = new Interval(200);
   #lastWarning = "";
 
-  constructor(
-    record: BootstrapRecord,
-    members: Members,
-    mesh: PeerMesh,
-    configChanges: ConfigChanges,
-    requests: LeaderRequests,
-    ports: { readonly clock: Clock; readonly logger: Logger },
-  ) {
-    this.#record = record;
-    this.#members = members;
-    this.#mesh = mesh;
-    this.#configChanges = configChanges;
-    this.#requests = requests;
-    this.#ports = ports;
+  constructor(node: NodeState) {
+    this.#node = node;
+    this.#record = { ...node.members.record, settings: settingsOf(node.tuning) };
   }
 
-  /** To be called now and then; `hurry` when the membership has changed. */
-  tick(isLeader: boolean, leaderId: number, hurry = false): void {
-    const now = this.#ports.clock.monotonicMs();
-    if (!hurry && now - this.#lastMs < INTERVAL_MS) return;
-    this.#lastMs = now;
-    for (const hello of [...this.#mesh.joiners()]) this.#consider(hello, isLeader, leaderId);
-  }
-
-  #consider(hello: PeerHello, isLeader: boolean, leaderId: number): void {
-    const { nodeId, serverUuid, address, httpAddress, witness, stateVersion } = hello;
-    const tell = (answer: AdmissionAnswer) => this.#mesh.tellJoiner(serverUuid, answer);
-    const { servers } = this.#members.membership;
-    const self = servers.find((server) => server.serverUuid === serverUuid);
-    if (self !== undefined) {
-      tell({ record: { ...this.#record, self }, address: "", refusal: undefined });
-      return;
-    }
-    const request: AdmissionRequest = {
-      nodeId,
-      serverUuid,
-      address,
-      httpAddress,
-      witness,
-      stateVersion,
-    };
-    if (isLeader) {
-      tell(this.#configChanges.admit(request));
-      return;
-    }
-    const operation: JoinOperation = { $case: "admission", value: request };
-    const isAsked = this.#requests.relay(operation, ({ admission }) => {
+  answerAll(isUrgent: boolean): void {
+    const { mesh, members, requests, raft, clock, isLeader } = this.#node;
+    if (!this.#rounds.isDue(clock, isUrgent)) return;
+    for (const hello of mesh.joiners()) {
+      const tell = (answer?: AdmissionAnswer) => {
+        if (answer !== undefined) mesh.tellJoiner(hello.serverUuid, answer);
+      };
+      const admission = admissionOf(this.#record, members.membership, hello.serverUuid);
       if (admission !== undefined) tell(admission);
-    });
-    if (!isAsked && leaderId === 0) tell(notAdmitted(this.#noLeader()));
+      else if (isLeader) tell(this.admit(hello));
+      else if (raft.lead === 0) tell(this.#noLeader());
+      else requests.send({ $case: "admission", value: hello }, "", (to) => tell(to.admission));
+    }
   }
 
-  /** Nobody can admit anyone now: say so, and whether that can pass. */
-  #noLeader(): ParleyError {
-    const { membership } = this.#members;
-    const wiped = this.#wiped();
-    const left = membership.voters.length - wiped.length;
-    const needed = majorityOf(membership.voters);
-    if (left >= needed) {
-      return new ParleyError(
-        "NO_QUORUM",
-        `cluster ${this.#record.clusterId} has no leader now: ${needed} of its ${membership.voters.length} voters must be alive`,
+  /** The leader's answer. */
+  admit(request: AdmissionRequest): AdmissionAnswer {
+    const { members, invitations } = this.#node;
+    const { nodeId, serverUuid, address } = request;
+    const admission = admissionOf(this.#record, members.membership, serverUuid);
+    if (admission !== undefined) return admission;
+    const old = serverOfNode(members.membership, nodeId);
+    if (old !== undefined) return this.#readmit(old, request);
+    const invitedAt = invitations.addressOf(nodeId);
+    if (invitedAt === undefined) {
+      return refusal(
+        "NOT_ADMITTED",
+        `cluster ${this.#record.clusterId} has no server ${nodeId} yet; add it with ` +
+          `\`parley add-server ${members.self.address} ${nodeId} ${address || "<its host:port>"}\``,
       );
     }
+    if (address === "") return listenAt(invitedAt);
+    return refusal("NOT_READY", `server ${nodeId} is being added`);
+  }
+
+  /** An empty disk asks for an id that the cluster knows (P9). */
+  #readmit(old: ServerRecord, request: AdmissionRequest): AdmissionAnswer {
+    const { members, configChanges, versions } = this.#node;
+    const { nodeId, serverUuid, address, httpAddress } = request;
+    if (isWitness(old) !== request.witness) {
+      return refusal(
+        "INVALID_ARGUMENT",
+        isWitness(old)
+          ? `Server ${nodeId} is a witness of this cluster: start it as one (\`role: witness\`, or --witness).`
+          : `Server ${nodeId} of this cluster is no witness: start it without \`role: witness\` (or --witness).`,
+      );
+    }
+    if (old.raftId === members.raftId || configChanges.silentMs(old.raftId) < GONE_MS) {
+      return refusal(
+        "ID_IN_USE",
+        `Server ${nodeId} is alive with its data (or was a moment ago), and another one with an empty disk asks for its id: ` +
+          "check --id and db_path. If its disk is gone, this passes by itself.",
+        { retryAfterMs: GONE_MS },
+      );
+    }
+    const tooOld = versions.refusal(request);
+    if (tooOld !== undefined) return refusal(tooOld.reason, tooOld.message);
+    if (address === "") return listenAt(old.address);
+    const server = { nodeId, serverUuid, address, httpAddress, role: old.role };
+    if (configChanges.isIdle()) configChanges.propose(planRejoin(members, old, server));
+    return refusal("NOT_READY", `server ${nodeId} lost its disk and is being taken back`);
+  }
+
+  /** Says whether waiting for a leader can help. */
+  #noLeader(): AdmissionAnswer {
+    const { voters } = this.#node.members.membership;
+    const { clusterId } = this.#record;
+    const wiped = this.#wiped();
+    const left = voters.length - wiped.length;
+    const needed = majorityOf(voters);
+    if (left >= needed) {
+      const message = `cluster ${clusterId} has no leader now: ${needed} of its ${voters.length} voters must be alive`;
+      return refusal("NO_QUORUM", message);
+    }
     const message =
-      `Servers ${wiped.join(", ")} of cluster ${this.#record.clusterId} came back with empty disks. That leaves ${left} of ` +
-      `${membership.voters.length} voters, and ${needed} are needed, so nobody can tell what was acknowledged: no new cluster ` +
+      `Servers ${wiped.join(", ")} of cluster ${clusterId} came back with empty disks. That leaves ${left} of ` +
+      `${voters.length} voters, and ${needed} are needed, so nobody can tell what was acknowledged: no new cluster ` +
       "is made out of this. Bring an old disk back, if there is one; else make a new cluster from a survivor's disk (`parley recover`) or a backup.";
     if (message !== this.#lastWarning) {
       this.#lastWarning = message;
-      this.#ports.logger.error({ event: "majority-wiped", wiped, left, needed }, message);
+      this.#node.logger.error({ event: "majority-wiped", wiped, left, needed }, message);
     }
-    return new ParleyError("WIPED_DISK", message);
+    return refusal("WIPED_DISK", message);
   }
 
-  /** Ids of the voters whose place somebody with another disk asks for. */
+  /** Node ids of the voters whose place another disk asks for. */
   #wiped(): readonly number[] {
-    const { membership } = this.#members;
-    const ids = new Set<number>();
-    for (const { nodeId, serverUuid } of this.#mesh.joiners()) {
-      const known = serverOfNode(membership, nodeId);
-      if (known === undefined || known.serverUuid === serverUuid) continue;
-      if (membership.voters.includes(known.raftId)) ids.add(nodeId);
-    }
-    return [...ids].sort((a, b) => a - b);
+    const { members, mesh } = this.#node;
+    const isClaimed = ({ nodeId, serverUuid }: ServerRecord) =>
+      mesh.joiners().some((one) => one.nodeId === nodeId && one.serverUuid !== serverUuid);
+    return members
+      .servers()
+      .filter((server) => members.membership.voters.includes(server.raftId) && isClaimed(server))
+      .map(({ nodeId }) => nodeId);
   }
+}
+
+/** Undefined unless that disk is a member. */
+export function admissionOf(
+  record: BootstrapRecord,
+  { servers }: Membership,
+  serverUuid: string,
+): AdmissionAnswer | undefined {
+  const self = servers.find((server) => server.serverUuid === serverUuid);
+  return self && { record: { ...record, self }, address: "", refusal: undefined };
+}
+
+function listenAt(address: string): AdmissionAnswer {
+  return { record: undefined, address, refusal: undefined };
+}
+
+function refusal(...error: ConstructorParameters<typeof ParleyError>): AdmissionAnswer {
+  return { record: undefined, address: "", refusal: new ParleyError(...error).toWire() };
 }

@@ -4,15 +4,7 @@ import type { ConfChange, ConfState } from "@parley/raft";
 import { describe, expect, test } from "vitest";
 import type { Membership } from "../ports.ts";
 import { planOfAutopilot } from "./autopilot.ts";
-import {
-  planAdd,
-  planDemote,
-  planPromote,
-  planRejoin,
-  planRemove,
-  planReplace,
-  type Situation,
-} from "./change-plan.ts";
+import * as plans from "./change-plan.ts";
 import {
   afterChange,
   currentServers,
@@ -99,8 +91,28 @@ describe("the membership", () => {
   });
 });
 
+/** Returns a refusal instead of throwing it. */
+function caught<Request>(plan: (situation: plans.Situation, request: Request) => plans.Plan) {
+  return (situation: plans.Situation, request: Request) => {
+    try {
+      return plan(situation, request);
+    } catch (error) {
+      return { error };
+    }
+  };
+}
+
+const planAdd = caught(plans.planAdd);
+const planDemote = caught(plans.planDemote);
+const planPromote = caught(plans.planPromote);
+const planRemove = caught(plans.planRemove);
+const planReplace = caught(plans.planReplace);
+
 describe("a plan", () => {
-  function situation(dead: readonly number[] = [], membership: Membership = GENESIS): Situation {
+  function situation(
+    dead: readonly number[] = [],
+    membership: Membership = GENESIS,
+  ): plans.Situation {
     return {
       membership,
       leaderRaftId: 1,
@@ -122,7 +134,7 @@ describe("a plan", () => {
 
   test("P9: takes back in one change: out with the old raft id, in with a learner under a fresh one", () => {
     const { raftId: _, ...identified } = server(3);
-    expect(planRejoin(situation([3]), server(3), identified)).toMatchObject({
+    expect(plans.planRejoin(situation([3]), server(3), identified)).toMatchObject({
       changes: [
         { kind: "remove", nodeId: 3 },
         { kind: "add-learner", nodeId: 4 },
@@ -165,7 +177,7 @@ describe("a plan", () => {
   describe("of the autopilot", () => {
     const spare = server(4, 4, MemberRole.MEMBER_ROLE_LEARNER);
     const withSpare = afterChange(GENESIS, change("a", [spare]), conf({ learners: [4] }));
-    const settings = { deadMs: 60_000, votersMin: 3 };
+    const settings = { autopilotDeadMs: 60_000, autopilotVotersMin: 3 };
     const silentFor = (ms: number) => (raftId: number) => (raftId === 3 ? ms : 0);
     const plan = (dead: readonly number[], membership = withSpare, silentMs = 60_000) =>
       planOfAutopilot(situation(dead, membership), settings, silentFor(silentMs));
@@ -195,9 +207,9 @@ describe("a plan", () => {
         conf({ learners: [9] }),
       );
       expect(plan([3], behind)).toBeUndefined();
-      const off = { ...settings, deadMs: 0 };
+      const off = { ...settings, autopilotDeadMs: 0 };
       expect(planOfAutopilot(situation([3], withSpare), off, silentFor(1e9))).toBeUndefined();
-      const five = { ...settings, votersMin: 5 };
+      const five = { ...settings, autopilotVotersMin: 5 };
       expect(planOfAutopilot(situation([3], withSpare), five, silentFor(1e9))).toBeUndefined();
     });
 

@@ -1,9 +1,6 @@
-// The membership as a value: the configuration of the consensus group and the table of its servers, which
-// change together, entry by entry, the same on every node (thesis 4). Pure arithmetic.
-//
-// A server has two ids. Its *node id* is the operator's, and names a place in the cluster. Its *raft id* names
-// one disk: a server that lost its disk comes back to its place under another raft id, and no raft id is
-// ever given twice, so what the lost disk had promised can't be taken for the new one's word (P9).
+// The membership as a value: Raft's configuration and the table of servers, which change together
+// (thesis 4). A node id names a place in the cluster. A raft id names one disk and is never reused,
+// so a lost disk's promises are not taken for those of its replacement (P9).
 import {
   type BootstrapRecord,
   MemberRole,
@@ -28,7 +25,7 @@ export function genesisMembership({ members }: BootstrapRecord): Membership {
   };
 }
 
-/** The membership after a configuration change that led to `confState`. Total: no context makes it throw. */
+/** Never throws, whatever the change's context holds. */
 export function afterChange(
   before: Membership,
   change: ConfChange,
@@ -55,7 +52,7 @@ function decodeContext(context: Uint8Array): MembershipChange {
   try {
     return MembershipChange.decode(context);
   } catch {
-    // No correct leader proposes that; the configuration alone decides then, as on every other node.
+    // No correct leader proposes this. Every node then goes by the configuration alone.
     return { changeId: "", servers: [] };
   }
 }
@@ -70,10 +67,8 @@ export function memberIds(state: ConfState): ReadonlySet<number> {
   ]);
 }
 
-/** Whether everyone of `membership` is in `state`. */
-export function holdsAll(state: ConfState, membership: ConfState): boolean {
-  const held = memberIds(state);
-  return [...memberIds(membership)].every((raftId) => held.has(raftId));
+export function voterIds(state: ConfState): readonly number[] {
+  return [...new Set([...state.voters, ...state.votersOutgoing])];
 }
 
 export function isJoint(state: ConfState): boolean {
@@ -100,38 +95,39 @@ export function currentServers({ servers }: Membership): readonly ServerRecord[]
   return [...byNode.values()].sort((a, b) => a.nodeId - b.nodeId);
 }
 
-/** It votes and keeps the log, and has no chat state. */
 export function isWitness({ role }: Pick<ServerRecord, "role">): boolean {
   return role === MemberRole.MEMBER_ROLE_WITNESS;
 }
 
-/** Those of these members that have a chat state. */
+export function votingRole(server: ServerRecord): MemberRole {
+  return isWitness(server) ? MemberRole.MEMBER_ROLE_WITNESS : MemberRole.MEMBER_ROLE_VOTER;
+}
+
+/** What a server is now. Its record says what it is meant to become. */
+export function roleOf(state: ConfState, server: ServerRecord): MemberRole {
+  return isVoter(state, server.raftId) ? votingRole(server) : MemberRole.MEMBER_ROLE_LEARNER;
+}
+
 export function dataMembers(
-  { servers }: Pick<Membership, "servers">,
+  { servers }: Membership,
   raftIds: readonly number[],
 ): readonly number[] {
   const witnesses = new Set(servers.filter(isWitness).map(({ raftId }) => raftId));
   return raftIds.filter((raftId) => !witnesses.has(raftId));
 }
 
-export type Standing =
-  | "member"
-  /** Not in it yet: whoever looks may be behind. */
-  | "expected"
-  /** It was in it and never will be again. */
-  | "removed";
+/** "expected": this node may be behind. "removed" is for ever. */
+export type Standing = "member" | "expected" | "removed";
 
 export function standingOf(membership: Membership, raftId: number): Standing {
   if (memberIds(membership).has(raftId)) return "member";
   return raftId < membership.nextRaftId ? "removed" : "expected";
 }
 
-/** More than half. */
 export function majorityOf(voters: readonly number[]): number {
   return Math.floor(voters.length / 2) + 1;
 }
 
-/** Whether a majority of these voters is alive. */
 export function hasLiveMajority(
   voters: readonly number[],
   isLive: (raftId: number) => boolean,

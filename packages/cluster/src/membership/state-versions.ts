@@ -1,121 +1,76 @@
-// Rolling upgrades, the leader's part: the version of the replicated state rises when every member knows the next one
-// (@parley/chat's state-version.ts). Members say what they know in their reports and hellos.
-import {
-  type AccessCache,
-  DATES_SINCE,
-  raiseStateVersionCommand,
-  STATE_VERSION_FIRST,
-  stampCommand,
-} from "@parley/chat";
-import { Command, encode, ParleyError } from "@parley/protocol";
-import type { PeerLiveness } from "../peers/peer-liveness.ts";
-import type { NodePorts } from "../ports.ts";
-import type { Driver } from "../replication/driver.ts";
-import type { Members } from "./members.ts";
+// Rolling upgrades. Members report the newest state version that they know, and the leader raises
+// the state's version once all of them know a newer one.
+import { type AdmissionRequest, ParleyError } from "@parley/protocol";
+import type { NodeState } from "../node/state.ts";
 import { isWitness } from "./membership.ts";
 
-/** 0 is how a program from before there were versions says 1. */
+/** How far the state's date may drift from the time while the cluster runs. */
+const DRIFT_MS_MAX = 60 * 60 * 1000;
+const STAMP_AGAIN_MS = 10_000;
+
+/** A program from before state versions says 0, and means the first. */
 export function knownVersion(said: number): number {
-  return Math.max(said, STATE_VERSION_FIRST);
+  return Math.max(said, 1);
 }
 
-/** The chat's date is never further from the time while it runs. */
-const NOTE_MS = 60 * 60 * 1000;
-const NOTE_AGAIN_MS = 10_000;
-
 export class StateVersions {
-  /** What this node's own program knows. */
-  readonly known: number;
-  readonly #accessCache: AccessCache;
-  readonly #members: Members;
-  readonly #liveness: PeerLiveness;
-  readonly #driver: Driver;
-  readonly #ports: Pick<NodePorts, "clock" | "logger" | "logStore">;
-  /** The version that stands in the log as this leader's proposal. */
+  readonly #node: NodeState;
   #proposed = { term: 0, version: 0 };
-  #notedMs = Number.NEGATIVE_INFINITY;
-  /** What the log store was told. */
-  #noted = 0;
+  #stampedMs = Number.NEGATIVE_INFINITY;
+  #notedInLog = 0;
 
-  constructor(
-    known: number,
-    accessCache: AccessCache,
-    members: Members,
-    liveness: PeerLiveness,
-    driver: Driver,
-    ports: Pick<NodePorts, "clock" | "logger" | "logStore">,
-  ) {
-    this.known = known;
-    this.#accessCache = accessCache;
-    this.#members = members;
-    this.#liveness = liveness;
-    this.#driver = driver;
-    this.#ports = ports;
+  constructor(node: NodeState) {
+    this.#node = node;
   }
 
-  /** To be called now and then while this node leads and changes no membership. */
+  /** On the leader, while no membership change is under way. */
   tick(): void {
-    this.#noteTime();
+    const { raft, ports, logger } = this.#node;
+    this.#keepTime();
     const version = this.#knownToAll();
     if (version <= this.#underWay()) return;
     if (!this.#propose(version)) return;
-    this.#proposed = { term: this.#driver.raft.term, version };
-    const from = this.#accessCache.stateVersion;
-    this.#ports.logger.info(
-      { event: "state-version", from, to: version },
-      "the state's version rises",
-    );
+    this.#proposed = { term: raft.term, version };
+    const from = ports.machine.version;
+    logger.info({ event: "state-version", from, to: version }, "the state's version rises");
   }
 
-  /** Where nobody writes no time would pass, and nothing end: so the version that the state has is told again. */
-  #noteTime(): void {
-    const { clock } = this.#ports;
-    const { stateVersion, time } = this.#accessCache;
-    const now = clock.monotonicMs();
-    if (stateVersion < DATES_SINCE || now - this.#notedMs < NOTE_AGAIN_MS) return;
-    if (Math.abs(clock.wallMs() - time.dateMs) < NOTE_MS) return;
-    if (this.#propose(stateVersion)) this.#notedMs = now;
+  /** Without writes no time would pass and nothing would expire, so a no-op carries a stamp. */
+  #keepTime(): void {
+    const { time, ports } = this.#node;
+    const now = time.monotonicMs();
+    if (!ports.machine.keepsTime || now - this.#stampedMs < STAMP_AGAIN_MS) return;
+    if (Math.abs(time.wallMs() - ports.machine.dateMs) < DRIFT_MS_MAX) return;
+    if (this.#propose(ports.machine.version)) this.#stampedMs = now;
   }
 
+  /** Never forwarded, because another leader may have newer reports. */
   #propose(version: number): boolean {
-    const command = encode(Command, raiseStateVersionCommand(version));
-    const stamped = stampCommand(command, Math.floor(this.#ports.clock.wallMs()));
-    let isAppended = false;
-    this.#driver.guard(() => {
-      // Never forwarded to another leader, who may have heard otherwise since.
-      const result = this.#driver.raft.propose([stamped]);
-      isAppended = result.ok && result.kind === "appended";
-    });
-    this.#driver.schedulePump();
-    return isAppended;
+    const { raft, driver, time, ports } = this.#node;
+    const command = ports.machine.stamp(ports.machine.versionCommand(version), time.wallMs());
+    const result = driver.run(() => raft.propose([command]));
+    return result?.ok === true && result.kind === "appended";
   }
 
   /**
-   * To be called now and then, by every node: servers can't go back to an older program any more once the version has risen, and what they store
-   * may change. A witness has no state: it goes by what all others know.
+   * Once the version has risen, no server can go back to an older program, so the log's format may
+   * change. A witness has no state, and goes by what the others know.
    */
   noteInLog(): void {
-    const isWitness = this.#members.isWitness(this.#members.raftId);
-    const version = isWitness ? this.#knownToAll() : this.#accessCache.stateVersion;
-    if (version === this.#noted) return;
-    this.#noted = version;
-    this.#ports.logStore.noteStateVersion(version).catch((error: unknown) => {
-      this.#ports.logger.warn({ error: String(error) }, "the log stays as it is stored");
+    const { ports, logger } = this.#node;
+    const version = this.#node.isWitness ? this.#knownToAll() : ports.machine.version;
+    if (version === this.#notedInLog) return;
+    this.#notedInLog = version;
+    ports.logStore.noteStateVersion(version).catch((error: unknown) => {
+      logger.warn({ error: String(error) }, "the log stays as it is stored");
     });
   }
 
-  /** What the state has, or will have when this leader's proposal is applied. */
-  #underWay(): number {
-    const { term, version } = this.#proposed;
-    const { stateVersion } = this.#accessCache;
-    return term === this.#driver.raft.term ? Math.max(version, stateVersion) : stateVersion;
-  }
-
-  /** Why a server whose program knows `said` can't become a member; undefined = it can. */
-  refusal(nodeId: number, said: number): ParleyError | undefined {
+  /** Why a server's program is too old to join. A witness applies nothing, so any will do. */
+  refusal({ nodeId, witness, stateVersion }: AdmissionRequest): ParleyError | undefined {
     const needed = this.#underWay();
-    const known = knownVersion(said);
-    if (known >= needed) return undefined;
+    const known = knownVersion(stateVersion);
+    if (witness || known >= needed) return undefined;
     return new ParleyError(
       "TOO_OLD",
       `Server ${nodeId} runs a program that knows state versions up to ${known}, and this cluster's state has version ${needed}: ` +
@@ -123,15 +78,19 @@ export class StateVersions {
     );
   }
 
-  /** The newest version that all members with a chat state know; one that is not heard of may know none but the first. */
+  /** The state's version once this leader's proposal is applied. */
+  #underWay(): number {
+    const { term, version } = this.#proposed;
+    return Math.max(term === this.#node.raft.term ? version : 0, this.#node.ports.machine.version);
+  }
+
+  /** A data node that is silent may know only the first version. */
   #knownToAll(): number {
-    let version = this.known;
-    for (const server of this.#members.membership.servers) {
-      const { raftId } = server;
-      if (isWitness(server) || raftId === this.#members.raftId) continue;
-      const report = this.#liveness.isLive(raftId) ? this.#liveness.reportOf(raftId) : undefined;
-      version = Math.min(version, knownVersion(report?.stateVersion ?? 0));
-    }
-    return version;
+    const { members, liveness, config } = this.#node;
+    const known = members.membership.servers
+      .filter((server) => !isWitness(server) && server.raftId !== members.raftId)
+      .map(({ raftId }) => (liveness.isLive(raftId) ? liveness.reportOf(raftId) : undefined))
+      .map((report) => knownVersion(report?.stateVersion ?? 0));
+    return Math.min(config.stateVersion, ...known);
   }
 }

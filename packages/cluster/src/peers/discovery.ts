@@ -1,121 +1,124 @@
-// How a node without a cluster looks for one: it asks the addresses that it was given, and whoever calls it, and goes
-// on asking until it is told that it is a member. It promises nothing meanwhile (P9).
-import type { AdmissionAnswer, ParleyError, PeerHello } from "@parley/protocol";
-import type { Clock, LinkEnd, Logger, PeerTransport, Random, Timer } from "../ports.ts";
-import { PeerLink } from "./peer-link.ts";
+// Contact between a cluster and a server outside it. The server asks its configured addresses, and
+// whoever calls it, until it is admitted. It promises nothing meanwhile (P9).
+import { type AdmissionAnswer, ParleyError, PeerFrame, type PeerHello } from "@parley/protocol";
+import type { LinkEnd, OutgoingLinkEvents, Timer } from "../ports.ts";
+import type { OwnHello } from "./handshake.ts";
+import { encodeFrame, GREETING_MS_MAX, type LinkPorts, PeerLink } from "./peer-link.ts";
 
-/** Somebody to ask. */
-export interface Informant {
-  readonly address: string;
-  /** 0 = whoever it is. */
-  readonly nodeId: number;
+interface DiscoveryOwner {
+  hello(): OwnHello;
+  /** Returns why the server that answered is to be ignored. */
+  onHello(hello: PeerHello): ParleyError | undefined;
+  onAnswer(answer: AdmissionAnswer): void;
+  /** Either side refused the other. */
+  onRefused(error: ParleyError, address: string): void;
 }
 
-export interface DiscoveryOwner {
-  hello(): Omit<PeerHello, "toNodeId" | "toServerUuid">;
-  /** Somebody answered; an error = do not listen to them. */
-  onHello(hello: PeerHello, from: Informant): ParleyError | undefined;
-  onAnswer(answer: AdmissionAnswer, from: Informant): void;
-  onRefused(error: ParleyError, from: Informant): void;
-}
-
-interface DiscoveryPorts {
-  readonly transport: PeerTransport;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-}
-
-/** More than any cluster has members; who calls after that is not asked (P11). */
-const INFORMANTS_MAX = 64;
-/** Whoever has not answered by then is named: a start that waits must not look like one that hangs. */
+/** More than any cluster has members (P11). */
+const LINKS_MAX = 64;
+/** Silent addresses are logged after this long, so a waiting start does not seem to hang. */
 const SILENCE_MS = 5_000;
 
 export class Discovery {
-  readonly #informants: Informant[] = [];
-  readonly #links: PeerLink[] = [];
-  readonly #ports: DiscoveryPorts;
+  readonly #ports: LinkPorts;
   readonly #owner: DiscoveryOwner;
-  /** Why there is no answer yet, by link. */
-  readonly #silent = new Map<number, string>();
-  #toldOfSilence = "";
+  readonly #links = new Map<string, PeerLink>();
+  /** Why an address has not answered yet. */
+  readonly #silent = new Map<string, string>();
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(ports: DiscoveryPorts, owner: DiscoveryOwner) {
+  constructor(ports: LinkPorts, owner: DiscoveryOwner) {
     this.#ports = ports;
     this.#owner = owner;
   }
 
-  /** Asks there too, from now on. Nothing happens when it is asked already, or when that many are. */
-  ask(informant: Informant): void {
-    const { address } = informant;
-    if (this.#isClosed || this.#informants.length >= INFORMANTS_MAX) return;
-    if (this.#informants.some((one) => one.address === address)) return;
-    const at = this.#informants.length;
-    const link = new PeerLink(at, address, this.#ports, this.#linkOwner);
-    this.#informants.push(informant);
-    this.#links.push(link);
-    this.#silent.set(at, "no answer");
-    if (this.#timer === undefined) this.#listenForSilence();
+  /** Keeps asking there from now on. `toNodeId` 0 = whoever listens. */
+  ask(address: string, toNodeId: number): void {
+    if (this.#isClosed || this.#links.size >= LINKS_MAX || this.#links.has(address)) return;
+    const answered = (error: ParleyError | undefined) => {
+      this.#silent.delete(address);
+      if (error !== undefined) this.#owner.onRefused(error, address);
+      return error;
+    };
+    const link = new PeerLink(this.#links.size, address, this.#ports, {
+      hello: () => ({ ...this.#owner.hello(), toNodeId, toServerUuid: "" }),
+      checkHello: (hello) => answered(this.#owner.onHello(hello)),
+      onRejected: answered,
+      onEnd: (end, detail) => {
+        if (this.#silent.has(address)) this.#silent.set(address, whySilent(end, detail));
+      },
+      onAdmission: (answer) => this.#owner.onAnswer(answer),
+    });
+    this.#links.set(address, link);
+    this.#silent.set(address, "no answer");
+    if (this.#timer === undefined) this.#reportSilence("");
     link.dial();
   }
 
-  /** Introduces itself anew: there is more to say. */
+  /** This node's hello has changed. */
   again(): void {
-    for (const link of this.#links) link.again();
+    for (const link of this.#links.values()) link.again();
   }
 
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
-    for (const link of this.#links) link.close();
+    for (const link of this.#links.values()) link.close();
   }
 
-  #listenForSilence(): void {
-    this.#timer = this.#ports.clock.after(SILENCE_MS, () => {
-      const silent = [...this.#silent].map(([at, why]) => `${this.#of(at).address} (${why})`);
-      const text = silent.join(", ");
-      if (text !== "" && text !== this.#toldOfSilence) {
-        this.#ports.logger.info({ event: "waiting" }, `waiting for ${text}`);
-      }
-      this.#toldOfSilence = text;
-      this.#listenForSilence();
+  #reportSilence(last: string): void {
+    const { clock, logger } = this.#ports;
+    this.#timer = clock.after(SILENCE_MS, () => {
+      const text = [...this.#silent].map(([address, why]) => `${address} (${why})`).join(", ");
+      if (text !== "" && text !== last) logger.info({ event: "waiting" }, `waiting for ${text}`);
+      this.#reportSilence(text);
     });
   }
-
-  #of(at: number): Informant {
-    return this.#informants[at] ?? { address: "", nodeId: 0 };
-  }
-
-  readonly #linkOwner = {
-    hello: (at: number): PeerHello => ({
-      ...this.#owner.hello(),
-      toNodeId: this.#of(at).nodeId,
-      toServerUuid: "",
-    }),
-    checkHello: (at: number, hello: PeerHello) => {
-      this.#silent.delete(at);
-      return this.#owner.onHello(hello, this.#of(at))?.message;
-    },
-    onUp: () => {},
-    onDown: () => {},
-    onRefused: () => {},
-    onRejected: (at: number, error: ParleyError) => {
-      this.#silent.delete(at);
-      this.#owner.onRefused(error, this.#of(at));
-    },
-    onUnanswered: (at: number, end: LinkEnd, detail: string) => {
-      if (this.#silent.has(at)) this.#silent.set(at, whyNot(end, detail));
-    },
-    onDrain: () => {},
-    onAnswer: (at: number, frame: { readonly admission?: AdmissionAnswer | undefined }) => {
-      if (frame.admission !== undefined) this.#owner.onAnswer(frame.admission, this.#of(at));
-    },
-  };
 }
 
-function whyNot(end: LinkEnd, detail: string): string {
+function whySilent(end: LinkEnd, detail: string): string {
   if (end === "refused") return "nothing listens there";
   return end === "rejected" ? detail : "no answer";
+}
+
+/** Asks once. Resolves with that server's hello, its refusal, or SERVER_UNREACHABLE. */
+export function whoListensAt(
+  address: string,
+  hello: PeerHello,
+  { clock, transport }: LinkPorts,
+): Promise<PeerHello | ParleyError> {
+  return new Promise<PeerHello | ParleyError>((resolve) => {
+    let isFinished = false;
+    const finish = (found: PeerHello | ParleyError) => {
+      if (isFinished) return;
+      isFinished = true;
+      timer.cancel();
+      link.close();
+      resolve(found);
+    };
+    const unreachable = (detail: string) =>
+      finish(new ParleyError("SERVER_UNREACHABLE", `no server answers at ${address} (${detail})`));
+    const events: OutgoingLinkEvents = {
+      onOpen() {
+        if (!isFinished) link.send(encodeFrame({ hello }));
+      },
+      onFrame(bytes) {
+        try {
+          const frame = PeerFrame.decode(bytes);
+          if (frame.error !== undefined) finish(ParleyError.fromWire(frame.error));
+          else if (frame.hello !== undefined) finish(frame.hello);
+        } catch {
+          unreachable("what listens there does not speak Parley's peer protocol");
+        }
+      },
+      onEnd(end, detail) {
+        if (end === "refused") unreachable("nothing listens there");
+        else unreachable(detail === "" ? end : `${end}: ${detail}`);
+      },
+      onDrain() {},
+    };
+    const link = transport.dial(address, events, hello.toNodeId);
+    const timer = clock.after(GREETING_MS_MAX, () => unreachable("no answer in time"));
+  }).catch((error: unknown) => ParleyError.from(error));
 }

@@ -1,37 +1,20 @@
-// What a node makes of a hello: the identities on a link are checked before anything else is said on it,
-// and what a disk was lost from never passes for its old self (P9).
+// Identities are checked first on every link. A new disk never passes for the lost one (P9).
 import { BootstrapState, ParleyError, type PeerHello, PROTOCOL_VERSION } from "@parley/protocol";
 import { serverOfRaftId, standingOf } from "../membership/membership.ts";
-import type { Membership } from "../ports.ts";
+import type { IncomingLink, Membership } from "../ports.ts";
 
-/** Who this node is on its links, at a time. */
-export interface Self {
-  readonly nodeId: number;
-  readonly serverUuid: string;
-  /** Empty = it belongs to no cluster yet. */
-  readonly clusterId: string;
-}
+/** A hello without its addressee. */
+export type OwnHello = Omit<PeerHello, "toNodeId" | "toServerUuid">;
 
-/** How a caller is received. */
-export type Reception =
-  /** A member of this cluster. */
-  | { readonly kind: "peer" }
-  /** It belongs to no cluster yet, and is told how it may get into this one. */
-  | { readonly kind: "joiner" }
-  /** It is answered with this node's own hello, and no more. */
-  | { readonly kind: "visitor" }
-  | { readonly kind: "refused"; readonly error: ParleyError };
+/** A peer is a member. A joiner has no cluster yet. A visitor only gets this node's hello. */
+export type Reception = "peer" | "joiner" | "visitor" | ParleyError;
 
-export function refusedFor(error: ParleyError): Reception {
-  return { kind: "refused", error };
-}
-
-export function isFresh(hello: PeerHello): boolean {
+export function isFresh(hello: OwnHello): boolean {
   return hello.bootstrapState === BootstrapState.BOOTSTRAP_STATE_FRESH;
 }
 
 /** Whether it speaks the protocol, and means this node. */
-export function checkAddressee(hello: PeerHello, self: Self): ParleyError | undefined {
+export function checkAddressee(hello: PeerHello, self: OwnHello): ParleyError | undefined {
   if (hello.protocolVersion !== PROTOCOL_VERSION) {
     return new ParleyError(
       "PROTOCOL_VERSION",
@@ -49,7 +32,7 @@ export function checkAddressee(hello: PeerHello, self: Self): ParleyError | unde
   }
   if (hello.toServerUuid !== "" && hello.toServerUuid !== self.serverUuid) {
     return new ParleyError(
-      // Whoever lost its disk hears that from all the others, until they have taken it back.
+      // This is normal for a server that lost its disk, until it has been taken back.
       self.clusterId === "" ? "NOT_READY" : "WRONG_CLUSTER",
       `node ${hello.nodeId} expects server ${hello.toServerUuid} here, but this is another one`,
     );
@@ -64,34 +47,36 @@ function otherCluster({ nodeId, clusterId }: PeerHello, ours: string): ParleyErr
   );
 }
 
-/** For a member of a cluster. */
 export function receiveAsMember(
   hello: PeerHello,
   clusterId: string,
   membership: Membership,
 ): Reception {
-  if (isFresh(hello)) return { kind: "joiner" };
-  if (hello.clusterId !== clusterId) return refusedFor(otherCluster(hello, clusterId));
+  if (isFresh(hello)) return "joiner";
+  if (hello.clusterId !== clusterId) return otherCluster(hello, clusterId);
   const known = serverOfRaftId(membership, hello.raftId);
   if (known === undefined) {
-    // Who is expected was added by an entry that this node has not applied yet; only its links bring that entry.
-    if (standingOf(membership, hello.raftId) === "expected") return { kind: "peer" };
-    return refusedFor(
-      new ParleyError(
-        "REMOVED",
-        `Server ${hello.nodeId} (raft id ${hello.raftId}) was removed from cluster ${clusterId}. To use the machine again, ` +
-          "empty its data directory, start it with --join and add it with `parley add-server`.",
-      ),
+    // This node has not applied the entry that added the caller, and may need this link to get it.
+    if (standingOf(membership, hello.raftId) === "expected") return "peer";
+    return new ParleyError(
+      "REMOVED",
+      `Server ${hello.nodeId} (raft id ${hello.raftId}) was removed from cluster ${clusterId}. To use the machine again, ` +
+        "empty its data directory, start it with --join and add it with `parley add-server`.",
     );
   }
   if (known.serverUuid !== hello.serverUuid || known.nodeId !== hello.nodeId) {
-    return refusedFor(
-      new ParleyError(
-        "WRONG_CLUSTER",
-        `node ${hello.nodeId} comes as server ${hello.serverUuid}, but cluster ${clusterId} knows raft id ` +
-          `${hello.raftId} as server ${known.serverUuid} of node ${known.nodeId}`,
-      ),
+    return new ParleyError(
+      "WRONG_CLUSTER",
+      `node ${hello.nodeId} comes as server ${hello.serverUuid}, but cluster ${clusterId} knows raft id ` +
+        `${hello.raftId} as server ${known.serverUuid} of node ${known.nodeId}`,
     );
   }
-  return { kind: "peer" };
+  return "peer";
+}
+
+/** A node's certificate admits that node, and no other that it may claim to be (P10). */
+export function certificateMismatch(hello: PeerHello, link: IncomingLink): ParleyError | undefined {
+  if (link.certifiedId === undefined || link.certifiedId === hello.nodeId) return undefined;
+  const message = `the certificate is node ${link.certifiedId}'s, but node ${hello.nodeId} says that it speaks`;
+  return new ParleyError("CERTIFICATE_REFUSED", message);
 }

@@ -1,76 +1,80 @@
-// What peers say, brought to whom it concerns; and what the core says to them: messages over the mesh, copies on streams of their own.
-import type { PeerFrame } from "@parley/protocol";
-import { type Message, makeMessage, type Snapshot, type Unavailable } from "@parley/raft";
-import type { LeaderRequests } from "../leader-requests.ts";
-import type { Members } from "../membership/members.ts";
-import { headOfWitnessSnapshot, witnessSnapshot } from "../membership/witness-snapshot.ts";
-import type { Clock, Logger } from "../ports.ts";
-import type { Driver } from "../replication/driver.ts";
-import type { LogCache } from "../replication/log-cache.ts";
-import type { Proposals } from "../replication/proposals.ts";
-import type { SnapshotExchange } from "../snapshots/snapshot-exchange.ts";
-import { Throttle } from "../throttle.ts";
-import type { Gossip } from "./gossip.ts";
-import type { PeerLiveness } from "./peer-liveness.ts";
-import type { PeerMesh } from "./peer-mesh.ts";
-import { judgePeerMessage } from "./peer-messages.ts";
-import { encodeMessage } from "./raft-codec.ts";
+// The contents of peer frames: routes what arrives, and queues the core's messages and the gossip.
+import { encode, MemberState, NodeReport, type PeerFrame } from "@parley/protocol";
+import type { Message } from "@parley/raft";
+import type { NodeState } from "../node/state.ts";
+import { Interval, Throttle } from "../time/timers.ts";
+import { PEER_FIELD } from "./peer-link.ts";
+import { encodeMessage, judgePeerMessage } from "./raft-codec.ts";
 
-/** Those whom the frames of peers concern. */
-export interface PeerFrameParts {
-  readonly members: Members;
-  readonly mesh: PeerMesh;
-  readonly driver: Driver;
-  readonly cache: LogCache;
-  readonly liveness: PeerLiveness;
-  readonly clock: Clock;
-  readonly proposals: Proposals;
-  readonly snapshots: SnapshotExchange;
-  readonly requests: LeaderRequests;
-  readonly gossip: Gossip;
-  readonly logger: Logger;
-}
+/** A peer with another program or other settings may be less patient than this node. */
+const REPEAT_MS_MAX = 175;
+const REPORTED_MEMBERS_MAX = 1_024;
 
 export class PeerFrames {
-  readonly #parts: PeerFrameParts;
-  readonly #isWitness: boolean;
-  #isInstalling = false;
+  readonly #node: NodeState;
+  readonly #throttle: Throttle;
+  readonly #reports: Interval;
   /** The last MsgApp or MsgAppResp to each peer. */
   readonly #said = new Map<number, Pick<Message, "term" | "index" | "commit">>();
-  readonly #throttle: Throttle;
   /** A follower has yet to hear of a commit. */
   #hasNews = false;
+  #lastReport: Uint8Array = new Uint8Array(0);
 
-  constructor(parts: PeerFrameParts) {
-    this.#parts = parts;
-    this.#isWitness = parts.members.isWitness(parts.members.raftId);
-    this.#throttle = new Throttle(parts.clock, () => parts.driver.pump());
+  constructor(node: NodeState) {
+    this.#node = node;
+    this.#throttle = new Throttle(node.clock, () => node.driver.pump());
+    this.#reports = new Interval(Math.min(node.liveness.freshMs / 3, REPEAT_MS_MAX));
   }
 
-  receive(peerId: number, frame: PeerFrame): void {
-    const { liveness, proposals, requests, gossip } = this.#parts;
+  readonly receive = (peerId: number, frame: PeerFrame): void => {
+    const { liveness, proposals, requests, snapshots, status, service, isHalted } = this.#node;
+    if (isHalted) return;
     liveness.heard(peerId, frame.clockMs);
     this.#takeMessages(peerId, frame);
     for (const forward of frame.forwards) proposals.onForward(peerId, forward);
     for (const reply of frame.forwardReplies) proposals.onForwardReply(peerId, reply);
-    if (frame.copyRequest !== undefined) this.#copyWanted(peerId, frame.copyRequest.minIndex);
-    for (const request of frame.leaderRequests) requests.receive(peerId, request);
-    for (const reply of frame.leaderReplies) requests.replied(reply);
-    gossip.receive(peerId, frame);
+    if (frame.copyRequest !== undefined) snapshots.requested(peerId, frame.copyRequest.minIndex);
+    for (const request of frame.leaderRequests) requests.onRequest(peerId, request);
+    for (const reply of frame.leaderReplies) requests.onReply(reply);
+    if (frame.report?.raftId === peerId && isSane(frame.report)) {
+      liveness.report(frame.report);
+      status.invalidate();
+    }
+    service.gossip.receive(peerId, frame);
+  };
+
+  #takeMessages(peerId: number, { messages }: PeerFrame): void {
+    const { raft, driver, snapshots, liveness, logger, isWitness } = this.#node;
+    let refused = 0;
+    let problem = "";
+    for (const wire of messages) {
+      const judged = judgePeerMessage(wire, peerId, raft.id, raft, isWitness);
+      if (judged.kind === "refused") {
+        refused += 1;
+        problem = judged.problem;
+      }
+      if (judged.kind !== "message") continue;
+      const { type, term } = judged.message;
+      if (type === "MsgSnap") snapshots.installAsWitness(judged.message);
+      else driver.step(judged.message);
+      const isFromLeader = peerId === raft.lead && term === raft.term;
+      if (isFromLeader && (type === "MsgApp" || type === "MsgHeartbeat")) liveness.heardLeader();
+    }
+    if (refused === 0) return;
+    logger.warn({ peer: peerId, refused, problem }, "dropped messages that no correct peer sends");
   }
 
-  /** What the core says to one of them. */
   send(message: Message): void {
-    const { members, snapshots, mesh, driver } = this.#parts;
+    const { members, snapshots, mesh, raft } = this.#node;
     const { type, to } = message;
-    const isSnapshot = type === "MsgSnap";
-    if (isSnapshot && !members.isWitness(to)) {
+    if (type === "MsgSnap" && !members.isWitness(to)) {
       snapshots.send(message);
       return;
     }
-    const isQueued = mesh.queue(to, "messages", encodeMessage(message), this.#isUrgent(message));
-    if (isSnapshot) driver.raft.reportSnapshot(to, isQueued);
-    else if (!isQueued) driver.raft.reportUnreachable(to);
+    const isUrgent = this.#isUrgent(message);
+    const isQueued = mesh.queue(to, PEER_FIELD.messages, encodeMessage(message), isUrgent);
+    if (type === "MsgSnap") raft.reportSnapshot(to, isQueued);
+    else if (!isQueued) raft.reportUnreachable(to);
   }
 
   /**
@@ -83,92 +87,36 @@ export class PeerFrames {
     this.#said.set(to, { term, index, commit });
     if (before?.term !== term || entries.length > 0) return true;
     if (type === "MsgAppResp") return index !== before.index;
-    if (this.#parts.proposals.awaitedBy(to) > before.commit) return true;
+    if (this.#node.proposals.awaitedBy(to) > before.commit) return true;
     this.#hasNews = true;
     return false;
   }
 
-  /** What was queued goes out. */
   flush(): void {
     const tellsNews = this.#hasNews && this.#throttle.allows();
     if (tellsNews) this.#hasNews = false;
-    this.#parts.mesh.flush(this.#onDropped, tellsNews);
+    this.#node.mesh.flush(this.#onDropped, tellsNews);
   }
 
   readonly #onDropped = (peerId: number): void => {
-    this.#parts.driver.raft.reportUnreachable(peerId);
-    this.#parts.proposals.onLinkLost(peerId);
+    this.#node.raft.reportUnreachable(peerId);
+    this.#node.proposals.onLinkLost(peerId);
   };
 
-  /** For the core: what the follower `to` gets that the log can't catch up; no further than `indexMax`. */
-  snapshotFor(to: number, indexMax: number): Snapshot | Unavailable {
-    const { members, snapshots, cache, driver } = this.#parts;
-    if (!members.isWitness(to)) return snapshots.cache.snapshot();
-    const { compactedIndex } = cache;
-    const log = {
-      compactedIndex,
-      applied: driver.raft.applied,
-      term: (index: number) => cache.term(index),
-    };
-    return witnessSnapshot(log, members.membership, members.asOf, indexMax);
+  /** Queues this node's report if it has changed, or is due as a sign of life. */
+  gossip(): void {
+    const { status, mesh, clock } = this.#node;
+    const report = encode(NodeReport, status.report());
+    const last = this.#lastReport;
+    const isNew = report.length !== last.length || report.some((byte, at) => byte !== last[at]);
+    if (!this.#reports.isDue(clock, isNew)) return;
+    this.#lastReport = report;
+    for (const peerId of mesh.peerIds) mesh.queue(peerId, PEER_FIELD.report, report);
   }
+}
 
-  #takeMessages(peerId: number, { messages }: PeerFrame): void {
-    const { driver, members, logger } = this.#parts;
-    let refused = 0;
-    let problem = "";
-    for (const wire of messages) {
-      const judged = judgePeerMessage(wire, peerId, members.raftId, driver.raft, this.#isWitness);
-      if (judged.kind === "refused") {
-        refused += 1;
-        problem = judged.problem;
-      }
-      if (judged.kind !== "message") continue;
-      if (judged.message.type === "MsgSnap") this.#takeSnapshot(judged.message);
-      else driver.step(judged.message);
-      this.#noteLeaderContact(judged.message);
-    }
-    if (refused === 0) return;
-    // Once for a frame, however many there are in it.
-    logger.warn({ peer: peerId, refused, problem }, "dropped messages that no correct peer sends");
-  }
-
-  #copyWanted(peerId: number, minIndex: number): void {
-    const { members, snapshots, driver } = this.#parts;
-    if (!members.isWitness(peerId)) {
-      snapshots.requested(peerId, minIndex);
-      return;
-    }
-    const { raft } = driver;
-    const snapshot = this.snapshotFor(peerId, raft.applied);
-    // From anybody else than the leader it would pass for the word of one.
-    if (raft.state !== "StateLeader" || snapshot === "unavailable") return;
-    const from = members.raftId;
-    this.send(makeMessage({ type: "MsgSnap", from, to: peerId, term: raft.term, snapshot }));
-  }
-
-  /** As a witness. What comes while another one is being installed comes again. */
-  #takeSnapshot(message: Message): void {
-    const { driver } = this.#parts;
-    const { snapshot } = message;
-    if (snapshot === null || this.#isInstalling) return;
-    if (driver.acknowledgeSnapshot(message)) return;
-    const head = headOfWitnessSnapshot(snapshot);
-    if (head === undefined) return;
-    this.#isInstalling = true;
-    driver.stepSnapshot(message, head).then(
-      () => {
-        this.#isInstalling = false;
-      },
-      () => {
-        // Whatever failed has stopped the node.
-      },
-    );
-  }
-
-  #noteLeaderContact({ type, from, term }: Message): void {
-    const { lead, term: ours } = this.#parts.driver.raft;
-    if (from !== lead || term !== ours) return;
-    if (type === "MsgApp" || type === "MsgHeartbeat") this.#parts.liveness.heardLeader();
-  }
+/** Reports are kept and shown to operators, so they are bounded (P11). */
+function isSane({ state, matches, heardRaftIds }: NodeReport): boolean {
+  const members = Math.max(matches.length, heardRaftIds.length);
+  return members <= REPORTED_MEMBERS_MAX && state <= MemberState.MEMBER_STATE_LEADER;
 }

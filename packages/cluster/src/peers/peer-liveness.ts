@@ -1,12 +1,11 @@
-// Who was heard of when: the age of this node's data, the health of members, what clients are told
-// of the quorum. All times are on the monotonic clock.
+// When each peer, and a quorum, was last heard. All times are on the monotonic clock.
 import type { NodeReport } from "@parley/protocol";
 import type { ConfState } from "@parley/raft";
-import type { Clock } from "../ports.ts";
+import type { MonotonicClock } from "../ports.ts";
 
 export class PeerLiveness {
-  readonly #clock: Clock;
-  readonly #freshMs: number;
+  readonly #clock: MonotonicClock;
+  readonly freshMs: number;
   readonly #heardMs = new Map<number, number>();
   readonly #reports = new Map<number, NodeReport>();
   /** What a peer's own clock said, less this machine's monotonic one at that moment. */
@@ -16,9 +15,9 @@ export class PeerLiveness {
   readonly #startedMs: number;
 
   /** Contacts younger than `freshMs` count as live. */
-  constructor(clock: Clock, freshMs: number) {
+  constructor(clock: MonotonicClock, freshMs: number) {
     this.#clock = clock;
-    this.#freshMs = freshMs;
+    this.freshMs = freshMs;
     this.#startedMs = clock.monotonicMs();
     this.#quorumMs = this.#startedMs - freshMs;
   }
@@ -49,10 +48,7 @@ export class PeerLiveness {
     this.#quorumMs = this.#clock.monotonicMs();
   }
 
-  /**
-   * For a leader: its contact with a quorum is as old as the last word of the voter that completes one, in both
-   * halves of a joint configuration.
-   */
+  /** A leader's contact is as old as that of the voter that completes a quorum, in both halves. */
   leading(self: number, { voters, votersOutgoing }: ConfState): void {
     const quorumMs = Math.min(this.#quorumOf(self, voters), this.#quorumOf(self, votersOutgoing));
     this.#quorumMs = Math.max(this.#quorumMs, quorumMs);
@@ -69,20 +65,20 @@ export class PeerLiveness {
     return newestFirst[Math.floor(newestFirst.length / 2)] ?? now;
   }
 
-  /** Nobody but these is a member any more. */
+  /** Forgets all other peers. */
   keep(raftIds: ReadonlySet<number>): void {
     for (const map of [this.#heardMs, this.#reports, this.#clocks]) {
       for (const raftId of map.keys()) if (!raftIds.has(raftId)) map.delete(raftId);
     }
   }
 
-  /** How long ago this peer was heard of; for one that never was, how long this node has been listening. */
+  /** For a peer that was never heard, the time since this node started. */
   lastContactMs(peerId: number): number {
     return this.#clock.monotonicMs() - (this.#heardMs.get(peerId) ?? this.#startedMs);
   }
 
   isLive(peerId: number): boolean {
-    return this.#heardMs.has(peerId) && this.lastContactMs(peerId) < this.#freshMs;
+    return this.#heardMs.has(peerId) && this.lastContactMs(peerId) < this.freshMs;
   }
 
   /** How long ago this node was last in touch with its leader, or as the leader with a quorum. */
@@ -91,12 +87,12 @@ export class PeerLiveness {
   }
 
   hasQuorum(): boolean {
-    return this.quorumAgeMs < this.#freshMs;
+    return this.quorumAgeMs < this.freshMs;
   }
 
   /** 0 while in touch with a quorum-backed leader, else how long ago that was. */
   staleMs(): number {
     const age = this.quorumAgeMs;
-    return age < this.#freshMs ? 0 : Math.round(age);
+    return age < this.freshMs ? 0 : Math.round(age);
   }
 }

@@ -1,45 +1,23 @@
-// The links to and from all peers. Frames flow from the dialler; the answering direction carries
-// only the greeting, a refusal, and what a server that asks for admission is told. Every link is greeted with
-// cluster id, identities of both ends and protocol version, and refused on a mismatch.
-//
-// A peer is named by its raft id, which stands for one disk: a message for the server that a disk was lost
-// from never reaches the one that replaces it (P9).
+// The links to and from all peers. Frames flow from the dialler. The other direction carries only
+// a hello, a refusal, or the answer to a join request. Peers are named by raft id, so a message for
+// a lost disk never reaches its replacement (P9).
 import {
   type AdmissionAnswer,
   decodeUntrusted,
   LIMITS,
-  messageOf,
   ParleyError,
   PeerFrame,
   type PeerHello,
+  type ServerRecord,
 } from "@parley/protocol";
-import type {
-  Attempt,
-  Clock,
-  IncomingLink,
-  IncomingLinkEvents,
-  Logger,
-  PeerTransport,
-  Random,
-  Timer,
-} from "../ports.ts";
-import { certificateMismatch } from "./certified-peer.ts";
-import type { Reception } from "./handshake.ts";
-import { GREETING_MS_MAX, type PEER_FIELD, PeerLink } from "./peer-link.ts";
+import type { Attempt, IncomingLink, IncomingLinkEvents, Timer } from "../ports.ts";
+import { Interval } from "../time/timers.ts";
+import { certificateMismatch, type OwnHello, type Reception } from "./handshake.ts";
+import { encodeFrame, GREETING_MS_MAX, type LinkPorts, PeerLink } from "./peer-link.ts";
 
-/** A member to have a link to. */
-export interface Peer {
-  readonly raftId: number;
-  readonly nodeId: number;
-  readonly serverUuid: string;
-  readonly address: string;
-}
-
-/** Who this node says it is, and what it makes of others. */
-export interface MeshIdentity {
-  /** The hello without its `to…` fields; 0 = for nobody. */
-  hello(toRaftId: number): Omit<PeerHello, "toNodeId" | "toServerUuid">;
-  /** Looks at a hello, of a caller or of one who answers. */
+interface MeshIdentity {
+  hello(toRaftId: number): OwnHello;
+  /** Judges the hello of a caller, or of a peer that answers. */
   receive(hello: PeerHello): Reception;
 }
 
@@ -52,7 +30,6 @@ export interface MeshEvents {
   onPeerDead(peerId: number): void;
   /** A member of this cluster introduced itself. */
   onIntroduced(hello: PeerHello): void;
-  /** A frame from a greeted peer. */
   onFrame(peerId: number, frame: PeerFrame): void;
   /** A peer refused this node. */
   onRejected(peerId: number, error: ParleyError): void;
@@ -64,55 +41,35 @@ interface Incoming {
   readonly link: IncomingLink;
   /** 0 = it has not greeted yet, or is no peer. */
   peerId: number;
-  /** Of one that asks for admission. */
+  /** Set if it asks to join. */
   joinHello: PeerHello | undefined;
   /** What it was told last. */
   told: string;
-  /** Until it has greeted. */
+  /** The deadline for its hello. */
   readonly timer: Timer;
 }
 
-/**
- * Incoming links at the most; a peer needs one. Those that don't greet in time are closed, and when there are
- * too many the oldest of them at once: strangers can't keep a peer out, which greets as soon as it may.
- */
+/** Beyond this, the oldest link that is no peer's is closed: strangers cannot keep peers out. */
 const INCOMING_MAX = 256;
-/** At most one line about refused links in this time; the rest is for debugging. */
-const WARN_INTERVAL_MS = 1_000;
-/** A hello takes a few hundred bytes; who hasn't greeted doesn't get more of this node's time. */
+/** A hello takes a few hundred bytes. A stranger gets no more decoding time than that needs. */
 const HELLO_BOUNDS = { bytesMax: 16 * 1024, partsMax: 1024 } as const;
-/** What a frame of a peer may cost to decode. */
 const FRAME_BOUNDS = {
   bytesMax: LIMITS.peerFrameBytesMax,
   partsMax: LIMITS.peerFramePartsMax,
 } as const;
 
 export class PeerMesh {
-  readonly #links = new Map<number, { readonly peer: Peer; readonly link: PeerLink }>();
+  readonly #links = new Map<number, { readonly peer: ServerRecord; readonly link: PeerLink }>();
   readonly #incoming = new Set<Incoming>();
   readonly #identity: MeshIdentity;
-  readonly #events: MeshEvents;
-  readonly #ports: {
-    readonly transport: PeerTransport;
-    readonly clock: Clock;
-    readonly random: Random;
-    readonly logger: Logger;
-  };
+  readonly #ports: LinkPorts;
+  readonly #warnings = new Interval(1_000);
   #closed = false;
-  #warnedMs = Number.NEGATIVE_INFINITY;
+  /** Nobody listens until the node is a member. */
+  events: Partial<MeshEvents> = {};
 
-  constructor(
-    ports: {
-      readonly transport: PeerTransport;
-      readonly clock: Clock;
-      readonly random: Random;
-      readonly logger: Logger;
-    },
-    identity: MeshIdentity,
-    events: MeshEvents,
-  ) {
+  constructor(ports: LinkPorts, identity: MeshIdentity) {
     this.#identity = identity;
-    this.#events = events;
     this.#ports = ports;
     ports.transport.listen((link) => this.#accept(link));
   }
@@ -126,10 +83,13 @@ export class PeerMesh {
   }
 
   /**
-   * Has links to exactly these from now on. Links from others, once greeted, are closed for the reason given; those
-   * without one stay: whoever is not known yet may be a member that this node has yet to learn of.
+   * Keeps outgoing links to exactly these peers. Another caller is dropped only if `farewell` gives
+   * a reason: it may be a member that this node has yet to learn of.
    */
-  connect(peers: readonly Peer[], farewell: (raftId: number) => ParleyError | undefined): void {
+  connect(
+    peers: readonly ServerRecord[],
+    farewell: (raftId: number) => ParleyError | undefined,
+  ): void {
     if (this.#closed) return;
     const wanted = new Map(peers.map((peer) => [peer.raftId, peer]));
     for (const [raftId, { peer, link }] of this.#links) {
@@ -137,7 +97,7 @@ export class PeerMesh {
       this.#links.delete(raftId);
       const wasUp = link.isUp;
       link.close();
-      if (wasUp) this.#events.onPeerDown(raftId);
+      if (wasUp) this.events.onPeerDown?.(raftId);
     }
     for (const incoming of this.#incoming) {
       if (incoming.peerId === 0 || wanted.has(incoming.peerId)) continue;
@@ -146,10 +106,24 @@ export class PeerMesh {
     }
     for (const peer of peers) {
       if (this.#links.has(peer.raftId)) continue;
-      const link = new PeerLink(peer.raftId, peer.address, this.#ports, this.#owner);
+      const link = this.#linkTo(peer);
       this.#links.set(peer.raftId, { peer, link });
       link.dial();
     }
+  }
+
+  #linkTo({ raftId, address }: ServerRecord): PeerLink {
+    return new PeerLink(raftId, address, this.#ports, {
+      hello: () => this.helloTo(raftId),
+      checkHello: (hello) => this.checkHello(raftId, hello),
+      onUp: () => this.events.onPeerUp?.(raftId),
+      onRejected: (error) => this.events.onRejected?.(raftId, error),
+      onDrain: () => this.events.onDrain?.(raftId),
+      onEnd: (end, _detail, wasUp) => {
+        if (wasUp) this.events.onPeerDown?.(raftId);
+        if (end === "refused") this.events.onPeerDead?.(raftId);
+      },
+    });
   }
 
   /** This node's own raft id; 0 while it has none. */
@@ -161,25 +135,28 @@ export class PeerMesh {
     return this.#links.get(peerId)?.peer.address;
   }
 
-  /** The hello to a peer, on a stream of its own as well. */
-  helloTo(peerId: number): PeerHello {
-    return this.#owner.hello(peerId);
+  helloTo(raftId: number): PeerHello {
+    return this.#answerTo(this.#links.get(raftId)?.peer ?? { raftId, nodeId: 0, serverUuid: "" });
   }
 
-  /** Checks the hello of the peer that was dialled, on a stream of its own; a sentence = refused for that reason. */
-  checkHello(peerId: number, hello: PeerHello): string | undefined {
-    return this.#owner.checkHello(peerId, hello);
+  /** Refuses an answer from anybody but the peer that was dialled. */
+  checkHello(peerId: number, hello: PeerHello): ParleyError | undefined {
+    const reception = this.#identity.receive(hello);
+    if (reception === "peer" && hello.raftId === peerId) return undefined;
+    const why = `node ${hello.nodeId} answers as raft id ${hello.raftId}, where ${peerId} is expected`;
+    return this.#notAPeer(reception, peerId, why);
   }
 
-  /** Receives a caller on a stream of its own: the hello for a member of this cluster, or why it is refused. */
+  /** Answers the hello on a snapshot's stream. */
   greet(hello: PeerHello): PeerHello | ParleyError {
     const reception = this.#identity.receive(hello);
-    if (reception.kind === "peer") return this.#answerTo(hello);
-    const error =
-      reception.kind === "refused"
-        ? reception.error
-        : new ParleyError("NOT_READY", "only members of this cluster bring copies");
-    this.#logRefusal(error, { peer: hello.nodeId });
+    if (reception === "peer") return this.#answerTo(hello);
+    return this.#notAPeer(reception, hello.nodeId, "only members of this cluster bring copies");
+  }
+
+  #notAPeer(reception: Reception, peer: number, why: string): ParleyError {
+    const error = reception instanceof ParleyError ? reception : new ParleyError("NOT_READY", why);
+    this.#logRefusal(error, { peer });
     return error;
   }
 
@@ -189,28 +166,23 @@ export class PeerMesh {
   }
 
   /** Queues an encoded field of PeerFrame; false when there is no link to that peer. */
-  queue(
-    peerId: number,
-    field: keyof typeof PEER_FIELD,
-    encoded: Uint8Array,
-    isUrgent = true,
-  ): boolean {
+  queue(peerId: number, field: number, encoded: Uint8Array, isUrgent = true): boolean {
     return this.#links.get(peerId)?.link.queue(field, encoded, isUrgent) ?? false;
   }
 
   /** Sends on all links with something urgent. Calls `dropped` for each that lost some. */
-  flush(dropped: (peerId: number) => void, isAllUrgent = false): void {
-    for (const [peerId, { link }] of this.#links) if (!link.flush(isAllUrgent)) dropped(peerId);
+  flush(dropped?: (peerId: number) => void, isAllUrgent = false): void {
+    for (const [peerId, { link }] of this.#links) if (!link.flush(isAllUrgent)) dropped?.(peerId);
   }
 
   /** The hellos of all that ask for admission now. */
-  *joiners(): IterableIterator<PeerHello> {
-    for (const { joinHello } of this.#incoming) if (joinHello !== undefined) yield joinHello;
+  joiners(): PeerHello[] {
+    return [...this.#incoming].flatMap(({ joinHello }) => joinHello ?? []);
   }
 
   /** Tells a server that asks for admission, unless it was told the same before. */
   tellJoiner(serverUuid: string, answer: AdmissionAnswer): void {
-    const frame = PeerFrame.encode(messageOf(PeerFrame, { admission: answer })).finish();
+    const frame = encodeFrame({ admission: answer });
     const key = frame.join();
     for (const incoming of this.#incoming) {
       if (incoming.joinHello?.serverUuid !== serverUuid || incoming.told === key) continue;
@@ -228,44 +200,10 @@ export class PeerMesh {
     this.#incoming.clear();
   }
 
-  readonly #owner = {
-    hello: (peerId: number): PeerHello => {
-      const peer = this.#links.get(peerId)?.peer;
-      return {
-        ...this.#identity.hello(peerId),
-        toNodeId: peer?.nodeId ?? 0,
-        toServerUuid: peer?.serverUuid ?? "",
-      };
-    },
-    checkHello: (peerId: number, hello: PeerHello): string | undefined => {
-      const error = this.#checkAnswer(peerId, hello);
-      if (error !== undefined) this.#logRefusal(error, { peer: peerId });
-      return error?.message;
-    },
-    onUp: (peerId: number) => this.#events.onPeerUp(peerId),
-    onDown: (peerId: number) => this.#events.onPeerDown(peerId),
-    onRefused: (peerId: number) => this.#events.onPeerDead(peerId),
-    onRejected: (peerId: number, error: ParleyError) => this.#events.onRejected(peerId, error),
-    onDrain: (peerId: number) => this.#events.onDrain(peerId),
-  };
-
-  /** "Not ready" is how every start begins, and passes by itself. Strangers can't fill the log (P11). */
+  /** NOT_READY is normal during a start. Strangers must not be able to fill the log (P11). */
   #logRefusal(error: ParleyError, fields: object): void {
-    const now = this.#ports.clock.monotonicMs();
-    const isQuiet = error.reason === "NOT_READY" || now - this.#warnedMs < WARN_INTERVAL_MS;
-    if (!isQuiet) this.#warnedMs = now;
+    const isQuiet = error.reason === "NOT_READY" || !this.#warnings.isDue(this.#ports.clock);
     this.#ports.logger[isQuiet ? "debug" : "warn"](fields, `peer refused: ${error.message}`);
-  }
-
-  /** Whether the one who answers is the one who was dialled. */
-  #checkAnswer(peerId: number, hello: PeerHello): ParleyError | undefined {
-    const reception = this.#identity.receive(hello);
-    if (reception.kind === "refused") return reception.error;
-    if (reception.kind === "peer" && hello.raftId === peerId) return undefined;
-    return new ParleyError(
-      "NOT_READY",
-      `node ${hello.nodeId} answers as raft id ${hello.raftId}, where ${peerId} is expected`,
-    );
   }
 
   #accept(link: IncomingLink): IncomingLinkEvents {
@@ -305,7 +243,7 @@ export class PeerMesh {
   #ended(incoming: Incoming): void {
     incoming.timer.cancel();
     if (!this.#incoming.delete(incoming)) return;
-    if (incoming.peerId !== 0) this.#events.onPeerSilent(incoming.peerId);
+    if (incoming.peerId !== 0) this.events.onPeerSilent?.(incoming.peerId);
   }
 
   #receive(incoming: Incoming, bytes: Uint8Array): void {
@@ -322,7 +260,7 @@ export class PeerMesh {
       return;
     }
     if (isGreeting) this.#greet(incoming, frame);
-    else this.#events.onFrame(incoming.peerId, frame);
+    else this.events.onFrame?.(incoming.peerId, frame);
   }
 
   #greet(incoming: Incoming, frame: PeerFrame): void {
@@ -331,43 +269,40 @@ export class PeerMesh {
       this.#refuse(incoming, new ParleyError("MALFORMED", "the first frame must be a hello"));
       return;
     }
-    const mismatch = certificateMismatch(hello, incoming.link);
-    const reception: Reception =
-      mismatch === undefined ? this.#identity.receive(hello) : { kind: "refused", error: mismatch };
-    // A refused peer is told who answers all the same: bootstrap decides on it.
-    if (reception.kind === "refused") {
-      this.#logRefusal(reception.error, { peer: hello.nodeId, remote: incoming.link.remote });
-      this.#refuse(incoming, reception.error);
+    const reception = certificateMismatch(hello, incoming.link) ?? this.#identity.receive(hello);
+    if (reception instanceof ParleyError) {
+      this.#logRefusal(reception, { peer: hello.nodeId, remote: incoming.link.remote });
+      this.#refuse(incoming, reception);
       return;
     }
     incoming.timer.cancel();
-    incoming.joinHello = reception.kind === "joiner" ? hello : undefined;
-    // A server has one link to this node. An older one is half-open, or what is left on it is out of date.
+    incoming.joinHello = reception === "joiner" ? hello : undefined;
+    // A server has one link to this node. An older one is half-open or out of date.
     for (const other of this.#incoming) {
       const isSame =
-        reception.kind === "peer"
+        reception === "peer"
           ? other.peerId === hello.raftId
           : other !== incoming && other.joinHello?.serverUuid === hello.serverUuid;
       if (!isSame) continue;
       this.#ended(other);
       other.link.close();
     }
-    if (reception.kind === "peer") incoming.peerId = hello.raftId;
+    if (reception === "peer") incoming.peerId = hello.raftId;
     const answer = this.#answerTo(hello);
-    incoming.link.send(PeerFrame.encode(messageOf(PeerFrame, { hello: answer })).finish());
-    if (reception.kind !== "peer") return;
-    this.#events.onIntroduced(hello);
+    incoming.link.send(encodeFrame({ hello: answer }));
+    if (reception !== "peer") return;
+    this.events.onIntroduced?.(hello);
     // The peer is alive: no need to wait for the pause before the next dial.
     this.#links.get(hello.raftId)?.link.dial();
   }
 
-  #answerTo({ nodeId, raftId, serverUuid }: PeerHello): PeerHello {
-    return { ...this.#identity.hello(raftId), toNodeId: nodeId, toServerUuid: serverUuid };
+  #answerTo(to: Pick<PeerHello, "nodeId" | "raftId" | "serverUuid">): PeerHello {
+    return { ...this.#identity.hello(to.raftId), toNodeId: to.nodeId, toServerUuid: to.serverUuid };
   }
 
   #refuse(incoming: Incoming, error: ParleyError): void {
     this.#ended(incoming);
-    incoming.link.send(PeerFrame.encode(messageOf(PeerFrame, { error: error.toWire() })).finish());
+    incoming.link.send(encodeFrame({ error: error.toWire() }));
     incoming.link.close();
   }
 }

@@ -1,6 +1,6 @@
 // Messages of the core to and from the wire.
 import { encode, type RaftConfState, type RaftEntry, RaftMessage } from "@parley/protocol";
-import type { ConfState, Entry, EntryType, Message, MessageType } from "@parley/raft";
+import type { ConfState, Entry, EntryType, Message, MessageType, RawNode } from "@parley/raft";
 import { makeMessage } from "@parley/raft";
 
 /** Numbers of the message types on the wire: stable, never reused. */
@@ -22,6 +22,8 @@ const MESSAGE_TYPES: readonly MessageType[] = [
 ];
 const TYPE_NUMBERS = new Map(MESSAGE_TYPES.map((type, number) => [type, number]));
 const ENTRY_TYPES: readonly EntryType[] = ["EntryNormal", "EntryConfChange", "EntryConfChangeV2"];
+/** Even at one election or entry every few microseconds, getting this far ahead takes hours. */
+const LEAP_MAX = 2 ** 32;
 
 function entryToWire({ term, index, type, data }: Entry): RaftEntry {
   return { term, index, type: ENTRY_TYPES.indexOf(type), data };
@@ -41,6 +43,7 @@ export function confStateToWire(state: ConfState): RaftConfState {
 export function encodeMessage(message: Message): Uint8Array {
   const type = TYPE_NUMBERS.get(message.type);
   if (type === undefined) throw new Error(`${message.type} is local and can't be sent`);
+  const { snapshot } = message;
   return encode(RaftMessage, {
     type,
     to: message.to,
@@ -54,22 +57,13 @@ export function encodeMessage(message: Message): Uint8Array {
     rejectHint: message.rejectHint,
     context: message.context,
     vote: message.vote,
-    snapshot:
-      message.snapshot === null
-        ? undefined
-        : {
-            index: message.snapshot.index,
-            term: message.snapshot.term,
-            confState: confStateToWire(message.snapshot.confState),
-            data: message.snapshot.data,
-          },
+    snapshot: snapshot
+      ? { ...snapshot, confState: confStateToWire(snapshot.confState) }
+      : undefined,
   });
 }
 
-/**
- * The core's message, or undefined for one that no version of this protocol sends: an unknown type, a shape
- * that the core's senders never give it and that its invariants rule out. Never throws.
- */
+/** Undefined for an unknown type, or a shape that the core's invariants rule out. Never throws. */
 export function messageFromWire(wire: RaftMessage): Message | undefined {
   const type = MESSAGE_TYPES[wire.type];
   if (type === undefined) return undefined;
@@ -101,13 +95,11 @@ export function messageFromWire(wire: RaftMessage): Message | undefined {
     rejectHint: wire.rejectHint,
     context: wire.context,
     vote: wire.vote,
-    snapshot: isWhole
-      ? { index: snapshot.index, term: snapshot.term, data: snapshot.data, confState }
-      : null,
+    snapshot: isWhole ? { ...snapshot, confState } : null,
   });
 }
 
-/** Whether the entries follow one another, from the one after (index, logTerm), in terms up to the sender's. */
+/** Whether the entries are contiguous after (index, logTerm), in terms up to the sender's. */
 function isRun(entries: readonly Entry[], { index, logTerm, term }: RaftMessage): boolean {
   let before = { index, term: logTerm };
   for (const entry of entries) {
@@ -115,4 +107,47 @@ function isRun(entries: readonly Entry[], { index, logTerm, term }: RaftMessage)
     before = entry;
   }
   return before.term <= term;
+}
+
+export type PeerMessage =
+  | { readonly kind: "message"; readonly message: Message }
+  /** A correct peer sends it, and it is of no use here. */
+  | { readonly kind: "ignored" }
+  | { readonly kind: "refused"; readonly problem: string };
+
+/**
+ * Raft tolerates crashes, not lies, so a greeted peer is believed. But what no correct member sends
+ * is refused, before it can move a term or an index beyond repair. Never throws.
+ */
+export function judgePeerMessage(
+  wire: RaftMessage,
+  peerId: number,
+  self: number,
+  raft: Pick<RawNode, "term" | "state" | "lastIndex">,
+  takesSnapshots = false,
+): PeerMessage {
+  const message = messageFromWire(wire);
+  if (message === undefined) return refused(`it is malformed (type ${wire.type})`);
+  const { type, from, to, term } = message;
+  if (from !== peerId || to !== self) return refused(`${type} from ${from} to ${to}`);
+  // Only a witness gets its snapshots in a frame. Others come on streams of their own.
+  if (type === "MsgSnap" && !takesSnapshots) return refused("a snapshot");
+  // Requests go to the leader's node as such; the core's own forwarding is off.
+  if (type === "MsgProp") return refused("a proposal that went around the checks of commands");
+  if (term - raft.term > LEAP_MAX) return refused(`${type} of term ${term}`);
+  // The core would pass the read on, for ever if two nodes take each other for the leader.
+  if (type === "MsgReadIndex" && raft.state !== "StateLeader") return { kind: "ignored" };
+  if (message.commit - raft.lastIndex > LEAP_MAX) {
+    return refused(`${type} with commit index ${message.commit}`);
+  }
+  const isAck = type === "MsgAppResp" && !message.reject && term === raft.term;
+  if (isAck && raft.state === "StateLeader" && message.index > raft.lastIndex) {
+    // Leader Append-Only: what this leader has is all that there can be in its term.
+    return refused(`${type} for ${message.index}, after the leader's last ${raft.lastIndex}`);
+  }
+  return { kind: "message", message };
+}
+
+function refused(problem: string): PeerMessage {
+  return { kind: "refused", problem };
 }

@@ -1,8 +1,9 @@
 import { type Message, makeMessage } from "@parley/raft";
 import { expect, test } from "vitest";
-import { DEFAULT_TUNING } from "../config.ts";
+import { fakeNode } from "../../test/support/fake-node.ts";
+import { CLUSTER_TUNING } from "../config.ts";
 import type { LogStore } from "../ports.ts";
-import { Driver, type DriverEvents, type DriverPorts } from "./driver.ts";
+import { Driver } from "./driver.ts";
 import { LogCache } from "./log-cache.ts";
 
 const TICK_MS = 10;
@@ -46,25 +47,12 @@ async function running(isUnproven = false) {
     1_000,
     { onLoaded() {}, onFailed() {}, onDamaged() {}, snapshot: () => "unavailable" },
   );
-  const tuning = { ...DEFAULT_TUNING, tickMs: TICK_MS, electionTicks: ELECTION_MS / TICK_MS };
-  const ports = { clock, random: { int: () => 0 }, logStore, chatStore: undefined, logger };
-  const events = {
-    send: (message: Message) => sent.push(message),
-    flush() {},
-    propose() {},
-    look() {},
-    isAwaited: () => true,
-    onLeadershipChanged() {},
-    onFatal: (error: unknown) => fatal.push(error),
-  };
-  const driver = new Driver({
-    raftId: 1,
-    applied: 0,
-    cache,
-    tuning,
-    ports: ports as unknown as DriverPorts,
-    events: events as unknown as DriverEvents,
-  });
+  const tuning = { ...CLUSTER_TUNING, tickMs: TICK_MS, electionTicks: ELECTION_MS / TICK_MS };
+  const onFatal = (error: unknown) => fatal.push(error);
+  const ports = { clock, random: { int: () => 0 }, logStore, logger, onFatal };
+  const members = { raftId: 1, isWitness: () => false };
+  const node = fakeNode({ members, applied: 0, cache, tuning, ports });
+  const driver = new Driver(node, { send: (message) => sent.push(message), flush() {} });
   driver.start();
   return {
     driver,
@@ -86,14 +74,14 @@ async function running(isUnproven = false) {
 test("what a process was held up for is no time that it listened, neither before its next tick nor after it", async () => {
   const { driver, holdUp, run } = await running();
   run(3_000);
-  expect(driver.listeningMs).toBe(3_000);
+  expect(driver.ticker.listeningMs).toBe(3_000);
   holdUp(4_000);
-  expect(driver.listeningMs).toBe(0);
+  expect(driver.ticker.listeningMs).toBe(0);
   run(TICK_MS);
-  expect(driver.listeningMs).toBeLessThanOrEqual(TICK_MS);
+  expect(driver.ticker.listeningMs).toBeLessThanOrEqual(TICK_MS);
   run(2_000);
-  expect(driver.listeningMs).toBeGreaterThanOrEqual(2_000);
-  expect(driver.listeningMs).toBeLessThanOrEqual(2_000 + TICK_MS);
+  expect(driver.ticker.listeningMs).toBeGreaterThanOrEqual(2_000);
+  expect(driver.ticker.listeningMs).toBeLessThanOrEqual(2_000 + TICK_MS);
   driver.stop();
 });
 

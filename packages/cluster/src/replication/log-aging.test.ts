@@ -1,9 +1,10 @@
-// What people delete leaves the disks within a day, however long or short the log is: hours pass here at once.
+// Deleted data leaves the disks within a day, however long the log is.
+import { NO_LIMIT } from "@parley/raft";
 import { expect, test } from "vitest";
-import { DEFAULT_TUNING } from "../config.ts";
+import { fakeNode } from "../../test/support/fake-node.ts";
+import { CLUSTER_TUNING } from "../config.ts";
 import type { LogAge, Logger } from "../ports.ts";
-import type { LogCache } from "./log-cache.ts";
-import { type CompactionPorts, LogCompaction } from "./log-compaction.ts";
+import { LogCompaction } from "./log-compaction.ts";
 
 const HOUR_MS = 60 * 60 * 1000;
 const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} };
@@ -12,7 +13,7 @@ const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 class AgingNode {
   lastIndex = 0;
   compactedIndex = 0;
-  /** What had been deleted by then has left the chat file's disk. */
+  /** What had been deleted by then has left the disk. */
   erasedAtMs = Number.NEGATIVE_INFINITY;
   dataFloor = Number.POSITIVE_INFINITY;
   neededFrom = Number.POSITIVE_INFINITY;
@@ -40,7 +41,7 @@ class AgingNode {
     const node = this;
     const cache = {
       damagedIndex: 0,
-      age: this.#age,
+      opened: { age: this.#age },
       get compactedIndex() {
         return node.compactedIndex;
       },
@@ -49,7 +50,7 @@ class AgingNode {
         node.compactedIndex = index;
         return true;
       },
-    } as unknown as LogCache;
+    };
     const ports = {
       clock: { monotonicMs: () => this.#nowMs },
       logger: SILENT,
@@ -60,7 +61,7 @@ class AgingNode {
           this.notes += 1;
         },
       },
-      chatStore: {
+      store: {
         get durableApplied() {
           return node.lastIndex;
         },
@@ -69,15 +70,18 @@ class AgingNode {
           return this.isRead ? "busy" : "done";
         },
       },
-    } as unknown as CompactionPorts;
-    const followers = () => ({
-      neededFrom: this.neededFrom,
-      copyBytes: 0,
-      dataFloor: this.dataFloor,
-    });
-    return new LogCompaction(cache, DEFAULT_TUNING, ports, followers, (error) => {
-      throw error;
-    });
+    };
+    const raft = {
+      get dataFloor() {
+        return Math.min(node.dataFloor, NO_LIMIT);
+      },
+      status: () => ({ progress: new Map([[2, { match: this.neededFrom - 1 }]]) }),
+    };
+    const liveness = { isLive: () => true };
+    const snapshotCache = { neededFrom: Number.POSITIVE_INFINITY, largestBytes: 0 };
+    return new LogCompaction(
+      fakeNode({ cache, tuning: CLUSTER_TUNING, ports, raft, liveness, snapshotCache }),
+    );
   }
 }
 

@@ -1,8 +1,9 @@
+import { NO_LIMIT } from "@parley/raft";
 import { expect, test } from "vitest";
-import { DEFAULT_TUNING } from "../config.ts";
+import { fakeNode } from "../../test/support/fake-node.ts";
+import { CLUSTER_TUNING } from "../config.ts";
 import type { Logger } from "../ports.ts";
-import type { LogCache } from "./log-cache.ts";
-import { type CompactionPorts, LogCompaction } from "./log-compaction.ts";
+import { LogCompaction } from "./log-compaction.ts";
 
 const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 const LAST = 1_000;
@@ -18,11 +19,11 @@ interface Needs {
 /** Where a log of so many entries begins after a look at it, all of them applied. */
 async function compactedTo(logEntriesMax: number, needs: Needs): Promise<number> {
   const { damagedIndex = 0, neededFrom = Number.POSITIVE_INFINITY } = needs;
-  const { dataFloor = Number.POSITIVE_INFINITY, durableApplied = LAST } = needs;
+  const { dataFloor = NO_LIMIT, durableApplied = LAST } = needs;
   let compactedIndex = 0;
   const cache = {
     damagedIndex,
-    age: { index: 0, ageMs: 0 },
+    opened: { age: { index: 0, ageMs: 0 } },
     get compactedIndex() {
       return compactedIndex;
     },
@@ -31,22 +32,17 @@ async function compactedTo(logEntriesMax: number, needs: Needs): Promise<number>
       compactedIndex = index;
       return true;
     },
-  } as unknown as LogCache;
+  };
   const ports = {
     clock: { monotonicMs: () => 0 },
     logger: SILENT,
     logStore: { sizeBytes: async () => 100 * LAST, noteAge: async () => {} },
-    chatStore: { durableApplied, checkpoint: async () => durableApplied },
-  } as unknown as CompactionPorts;
-  const compaction = new LogCompaction(
-    cache,
-    { ...DEFAULT_TUNING, logEntriesMax, logTailEntries: 100 },
-    ports,
-    () => ({ neededFrom, copyBytes: 0, dataFloor }),
-    (error) => {
-      throw error;
-    },
-  );
+    store: { durableApplied, checkpoint: async () => durableApplied },
+  };
+  const tuning = { ...CLUSTER_TUNING, logEntriesMax, logTailEntries: 100 };
+  const raft = { dataFloor, status: () => ({ progress: new Map() }) };
+  const snapshotCache = { neededFrom, largestBytes: 0 };
+  const compaction = new LogCompaction(fakeNode({ cache, tuning, ports, raft, snapshotCache }));
   compaction.check(LAST);
   await new Promise((resolve) => setImmediate(resolve));
   return compactedIndex;

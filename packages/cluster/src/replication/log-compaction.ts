@@ -1,153 +1,151 @@
-// Keeps the log short: entries that are durably applied go once the log is long or large, but a tail
-// stays for followers that are a little behind. Old ones go in any case (log-aging.ts). With witnesses everything stays that a
-// data node may still need (section 7).
-import type { NodeTuning } from "../config.ts";
-import type { ChatStore, Clock, Logger, LogStore } from "../ports.ts";
-import { LogAging } from "./log-aging.ts";
-import type { LogCache } from "./log-cache.ts";
+// Keeps the log short. Durably applied entries go when the log is too long, except for a tail.
+//
+// Old entries go in any case, because they hold data that has since been deleted. The machine's
+// date may be wrong, so age is running time since a mark at the log's end. When the mark is old
+// enough, entries up to it go, and the next mark is set.
+import { NO_LIMIT } from "@parley/raft";
+import type { NodeState } from "../node/state.ts";
+import { Interval } from "../time/timers.ts";
 
-/** How often the size on disk is asked for, and how soon an attempt that forgot nothing is repeated. */
+/** How often the size is measured, and how soon a fruitless attempt is repeated. */
 const LOOK_MS = 1_000;
-/** The tail may take this share of the log's bound in bytes. */
+/** The tail takes at most a quarter of `logBytesMax`. */
 const TAIL_SHARE = 4;
-/**
- * For a follower that is on its way the log is kept up to so many times its bound in bytes, or as large as a copy
- * of the chat file, which would have to be sent instead.
- */
+/** For a follower that is catching up, the log may grow to this multiple, or a snapshot's size. */
 const PATIENCE = 4;
-
-export interface CompactionPorts {
-  readonly clock: Clock;
-  readonly logStore: LogStore;
-  readonly chatStore: ChatStore;
-  readonly logger: Logger;
-  /** Has a command applied that changes nothing. */
-  readonly sweep: () => Promise<unknown>;
-}
-
-export type FollowersNeed = () => {
-  /** The lowest entry that somebody on its way still needs; infinity = nobody. */
-  readonly neededFrom: number;
-  /** What a copy takes; 0 = there is none to compare with. */
-  readonly copyBytes: number;
-  /** With witnesses: no entry above it may go, whatever that costs (see `witness.ts` of the core). Infinity without. */
-  readonly dataFloor: number;
-};
+/** Followers get a third of `logAgeMs` on top. An entry just after a mark waits for two marks. */
+const OVERDUE = 4 / 3;
+/** How often per `logAgeMs` the mark is saved for the next start. */
+const NOTES = 10;
+/** Without a majority, a command would wait for ever. */
+const SWEEP_MS_MAX = 5_000;
 
 export class LogCompaction {
-  readonly #cache: LogCache;
-  readonly #tuning: NodeTuning;
-  readonly #ports: CompactionPorts;
-  readonly #followers: FollowersNeed;
-  readonly #onFailed: (error: unknown) => void;
-  readonly #aging: LogAging;
-  #sizeBytes = 0;
-  #lookedMs = Number.NEGATIVE_INFINITY;
-  #idleUntilMs = Number.NEGATIVE_INFINITY;
-  #isUnderWay = false;
-  /** How often entries were forgotten. */
+  /** As last measured. */
+  sizeBytes = 0;
   truncations = 0;
+  readonly #node: NodeState;
+  readonly #measuring = new Interval(LOOK_MS);
+  #mark: { readonly index: number; readonly sinceMs: number };
+  #notedUntilMs = Number.NEGATIVE_INFINITY;
+  /** Infinite while an attempt is under way. */
+  #idleUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    cache: LogCache,
-    tuning: NodeTuning,
-    ports: CompactionPorts,
-    followers: FollowersNeed,
-    onFailed: (error: unknown) => void,
-  ) {
-    this.#cache = cache;
-    this.#tuning = tuning;
-    this.#ports = ports;
-    this.#followers = followers;
-    this.#onFailed = onFailed;
-    this.#aging = new LogAging(cache.age, tuning.logAgeMs, ports, onFailed);
+  constructor(node: NodeState) {
+    this.#node = node;
+    const { index, ageMs } = node.cache.opened.age;
+    this.#mark = { index, sinceMs: node.clock.monotonicMs() - ageMs };
   }
 
-  /** Bytes that the log takes on disk, as of the last look. */
-  get sizeBytes(): number {
-    return this.#sizeBytes;
+  /** Only with witnesses: a data node may need every entry above it (witness.ts in the core). */
+  get dataFloor(): number | undefined {
+    const { dataFloor } = this.#node.raft;
+    return dataFloor === NO_LIMIT ? undefined : dataFloor;
   }
 
-  /**
-   * The log is as long as it may be, and is kept for a data node that is away: nothing may be added to it until that one has
-   * come back or is removed.
-   */
+  /** The log is kept for an absent data node, and may not grow until that is back or removed. */
   get isFull(): boolean {
-    const { witnessLogBytesMax } = this.#tuning;
-    return this.#sizeBytes > witnessLogBytesMax && Number.isFinite(this.#followers().dataFloor);
+    return this.sizeBytes > this.#node.tuning.witnessLogBytesMax && this.dataFloor !== undefined;
   }
 
-  /** To be called now and then. */
   check(applied: number): void {
-    const now = this.#ports.clock.monotonicMs();
-    if (now - this.#lookedMs >= LOOK_MS) {
-      this.#lookedMs = now;
-      this.#ports.logStore.sizeBytes().then((bytes) => {
-        this.#sizeBytes = bytes;
-      }, this.#onFailed);
+    const { clock, ports, cache } = this.#node;
+    const now = clock.monotonicMs();
+    if (this.#measuring.isDue(clock)) {
+      ports.logStore.sizeBytes().then((bytes) => {
+        this.sizeBytes = bytes;
+      }, ports.onFatal);
     }
-    this.#aging.check();
-    if (this.#isUnderWay || now < this.#idleUntilMs) return;
-    const { compactedIndex } = this.#cache;
+    if (now >= this.#notedUntilMs) this.#noteAge();
+    if (now < this.#idleUntilMs) return;
     const target = this.#target(applied);
-    const { dueIndex = Number.POSITIVE_INFINITY } = this.#aging;
-    if (target > compactedIndex) this.#run(now, this.#compact(target));
-    else if (dueIndex <= compactedIndex) this.#run(now, this.#erase(applied));
-  }
-
-  #run(now: number, work: Promise<boolean>): void {
-    this.#isUnderWay = true;
-    work.then((isDone) => {
-      this.#isUnderWay = false;
+    const compacts = target > cache.compactedIndex;
+    const erases = this.#isMarkDue && this.#mark.index <= cache.compactedIndex;
+    if (!compacts && !erases) return;
+    this.#idleUntilMs = Number.POSITIVE_INFINITY;
+    (compacts ? this.#compact(target) : this.#erase(applied)).then((isDone) => {
       this.#idleUntilMs = isDone ? now : now + LOOK_MS;
-    }, this.#onFailed);
+    }, ports.onFatal);
   }
 
-  /** The old entries are gone. What they deleted is to leave the chat file's disk as well, and the log's. */
-  async #erase(applied: number): Promise<boolean> {
-    const { chatStore, sweep } = this.#ports;
-    const erasure = await chatStore.eraseDeleted();
-    if (erasure === "done") this.#aging.restart(applied);
-    if (erasure !== "files") return erasure === "done";
-    // Where nobody writes any more nothing else takes them along.
-    return await sweep().then(
-      () => true,
-      () => false,
-    );
+  releaseMemory(): void {
+    this.#node.cache.release(Math.min(this.#node.raft.applied, this.#neededByFollowers()));
+  }
+
+  /** The first entry that a live follower lacks. Infinite unless this node leads. */
+  #neededByFollowers(): number {
+    const { raft, liveness } = this.#node;
+    const live = [...raft.status().progress].filter(([id]) => liveness.isLive(id));
+    return Math.min(...live.map(([, { match }]) => match + 1));
+  }
+
+  /** The index up to which entries may go now. */
+  #target(applied: number): number {
+    const { tuning, cache, snapshotCache } = this.#node;
+    const { logEntriesMax, logBytesMax, logTailEntries, logAgeMs } = tuning;
+    // A damaged entry always goes, even above the data floor. Whoever needs an earlier entry needs
+    // that one too, and gets a snapshot instead (docs/witnesses.md, rule 1).
+    const { compactedIndex, damagedIndex } = cache;
+    const entries = cache.lastIndex() - compactedIndex;
+    const isLong = entries > logEntriesMax || this.sizeBytes > logBytesMax;
+    const dueIndex = this.#isMarkDue ? this.#mark.index : 0;
+    if (!isLong && dueIndex <= compactedIndex) return damagedIndex;
+    const entryBytes = Math.max(1, this.sizeBytes / Math.max(1, entries));
+    const tail = Math.min(logTailEntries, Math.floor(logBytesMax / TAIL_SHARE / entryBytes));
+    const surplus = isLong ? Math.min(applied, cache.lastIndex() - tail) : 0;
+    const target = Math.max(surplus, dueIndex);
+    const neededFrom = Math.min(snapshotCache.neededFrom, this.#neededByFollowers());
+    const bytesMax = Math.max(PATIENCE * logBytesMax, snapshotCache.largestBytes);
+    const isPatient = this.#ageMs < OVERDUE * logAgeMs && this.sizeBytes <= bytesMax;
+    const allowed = Math.min(target, isPatient ? neededFrom - 1 : target, this.dataFloor ?? target);
+    return Math.max(allowed, damagedIndex);
   }
 
   async #compact(target: number): Promise<boolean> {
-    const { chatStore, logger } = this.#ports;
-    const from = this.#cache.compactedIndex;
-    let durable = chatStore.durableApplied;
-    if (durable < target) durable = await chatStore.checkpoint();
+    const { ports, cache, logger } = this.#node;
+    const from = cache.compactedIndex;
+    let durable = ports.store.durableApplied;
+    if (durable < target) durable = await ports.store.checkpoint();
     const index = Math.min(target, durable);
-    const { dataFloor } = this.#followers();
-    const floor = Number.isFinite(dataFloor) ? dataFloor : 0;
-    if (index <= from || !(await this.#cache.compact(index, floor))) return false;
+    if (index <= from || !(await cache.compact(index, this.dataFloor ?? 0))) return false;
     this.truncations += 1;
-    logger.info({ from, to: this.#cache.compactedIndex }, "the log was compacted");
+    logger.info({ from, to: cache.compactedIndex }, "the log was compacted");
     return true;
   }
 
-  /** Up to where the log may go now; 0 = it is short enough. */
-  #target(applied: number): number {
-    const { logEntriesMax, logBytesMax, logTailEntries } = this.#tuning;
-    const { compactedIndex, damagedIndex } = this.#cache;
-    const entries = this.#cache.lastIndex() - compactedIndex;
-    const fill = Math.max(entries / logEntriesMax, this.#sizeBytes / logBytesMax);
-    // Without what is damaged: followers then get a copy instead of it. Also above the data floor, where nothing else may go: whoever
-    // needs an entry below the damaged one needs that one too, so for nobody is anything lost with them (docs/witnesses.md, rule 1).
-    const damaged = damagedIndex > compactedIndex ? damagedIndex : 0;
-    const { dueIndex = 0, isOverdue } = this.#aging;
-    if (fill <= 1 && dueIndex <= compactedIndex) return damaged;
-    const entryBytes = Math.max(1, this.#sizeBytes / Math.max(1, entries));
-    const tail = Math.min(logTailEntries, Math.floor(logBytesMax / TAIL_SHARE / entryBytes));
-    const surplus = fill <= 1 ? 0 : Math.min(applied, this.#cache.lastIndex() - tail);
-    const target = Math.max(surplus, dueIndex);
-    const { neededFrom, copyBytes, dataFloor } = this.#followers();
-    const isPatient = !isOverdue && this.#sizeBytes <= Math.max(PATIENCE * logBytesMax, copyBytes);
-    const kept = Math.min(isPatient ? Math.min(target, neededFrom - 1) : target, dataFloor);
-    return Math.max(kept, damaged);
+  /** The old entries are gone. What they deleted must leave the disk as well. */
+  async #erase(applied: number): Promise<boolean> {
+    const { ports, clock, proposals } = this.#node;
+    const erasure = await ports.store.eraseDeleted();
+    if (erasure === "done") {
+      this.#mark = { index: applied, sinceMs: clock.monotonicMs() };
+      this.#noteAge();
+    }
+    if (erasure !== "files") return erasure === "done";
+    // Each command removes a few files. If nobody writes, a no-op has to do it.
+    return await new Promise((resolve) => {
+      proposals.propose(ports.machine.versionCommand(ports.machine.version), {
+        deadlineMs: clock.monotonicMs() + SWEEP_MS_MAX,
+        onApplied: () => resolve(true),
+        onFailed: () => resolve(false),
+      });
+    });
+  }
+
+  get #ageMs(): number {
+    return this.#node.clock.monotonicMs() - this.#mark.sinceMs;
+  }
+
+  get #isMarkDue(): boolean {
+    return this.#ageMs >= this.#node.tuning.logAgeMs;
+  }
+
+  /** Saves the age as of the next note, so a restart makes entries older and never younger. */
+  #noteAge(): void {
+    const { ports, clock, tuning } = this.#node;
+    const stepMs = tuning.logAgeMs / NOTES;
+    this.#notedUntilMs = clock.monotonicMs() + stepMs;
+    const ageMs = Math.round(this.#ageMs + stepMs);
+    ports.logStore.noteAge({ index: this.#mark.index, ageMs }).catch(ports.onFatal);
   }
 }

@@ -1,30 +1,31 @@
 import { ForwardRequest, ParleyError } from "@parley/protocol";
-import type { RawNode } from "@parley/raft";
+import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../test/support/virtual-clock.ts";
+import { fakeNode } from "../../test/support/fake-node.ts";
 import { Proposals } from "./proposals.ts";
 
 /** A follower of node 2 in term 4. */
 class Follower {
   readonly clock = new VirtualClock();
   readonly raft = { state: "StateFollower", lead: 2, term: 4 };
-  readonly accessCache = { stateVersion: 1, appliedIndex: 0 };
   /** The index of each write that was answered, or the reason why it failed. */
   readonly outcomes: (number | string)[] = [];
   readonly #forwarded: number[] = [];
   isLinkUp = true;
-  readonly proposals = new Proposals({
-    driver: { raft: this.raft as RawNode, schedulePump() {} },
+  readonly node = fakeNode({
+    raft: this.raft,
+    driver: { schedulePump() {} },
     mesh: {
-      queue: (_peer, _field, bytes) => {
+      queue: (_peer: number, _field: number, bytes: Uint8Array) => {
         if (this.isLinkUp) this.#forwarded.push(ForwardRequest.decode(bytes).id);
         return this.isLinkUp;
       },
     },
     clock: this.clock,
-    accessCache: this.accessCache,
-    refusal: () => undefined,
+    applied: 0,
+    backpressure: { forClients: () => undefined },
   });
+  readonly proposals = new Proposals(this.node);
 
   propose(signal?: AbortSignal): number[] {
     this.proposals.propose(new Uint8Array(1), {
@@ -53,14 +54,8 @@ class Follower {
   }
 
   apply(index: number, term: number): void {
-    this.accessCache.appliedIndex = index;
-    this.proposals.onApplied({
-      index,
-      term,
-      outcome: { kind: "empty" },
-      changes: [],
-      deliveries: [],
-    });
+    this.node.applied = index;
+    this.proposals.onApplied({ index, term });
   }
 }
 

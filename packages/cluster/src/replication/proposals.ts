@@ -3,25 +3,19 @@
 //
 // A write that may have been lost on the way is queued again. That is harmless, because its command
 // carries an id (P2). The core's own forwarding is off: it loses proposals silently.
-import {
-  type AccessCache,
-  type AppliedEntry,
-  checkCommand,
-  stampCommand,
-  versionNeeded,
-} from "@parley/chat";
 import { encode, ForwardReply, ForwardRequest, ParleyError } from "@parley/protocol";
-import type { PeerMesh } from "../peers/peer-mesh.ts";
-import type { Clock } from "../ports.ts";
-import type { Proposer } from "../replica.ts";
-import type { Driver } from "./driver.ts";
+import { cancelled, shuttingDown } from "../errors.ts";
+import type { NodeState } from "../node/state.ts";
+import { PEER_FIELD } from "../peers/peer-link.ts";
+import type { LogPosition } from "../ports.ts";
+import type { Proposer } from "../state-machine.ts";
 
 /** A leader answers at once, so after this long the request or its answer is lost. */
 const FORWARD_MS_MAX = 2_000;
 /** About the most bytes of one proposal to the core, so that it fits into a message. */
 const PROPOSAL_BYTES_MAX = 256 * 1024;
 
-/** Of one of this node's clients. */
+/** A write of one of this node's clients. */
 interface Write extends ForwardRequest {
   readonly proposer: Proposer;
   stage: "queued" | "forwarded" | "appended";
@@ -33,22 +27,13 @@ interface Write extends ForwardRequest {
   isInDoubt: boolean;
 }
 
-/** Of a follower's client. */
+/** A write of a follower's client. */
 interface Forward extends ForwardRequest {
   readonly peerId: number;
 }
 
-export interface ProposalParts {
-  readonly driver: Pick<Driver, "raft" | "schedulePump">;
-  readonly mesh: Pick<PeerMesh, "queue">;
-  readonly clock: Clock;
-  readonly accessCache: Pick<AccessCache, "stateVersion" | "appliedIndex">;
-  /** Why this leader takes no write of a follower now. */
-  readonly refusal: () => ParleyError | undefined;
-}
-
 export class Proposals {
-  readonly #parts: ProposalParts;
+  readonly #node: NodeState;
   /** By id, which is the order in which they came. */
   readonly #writes = new Map<number, Write>();
   readonly #byIndex = new Map<number, Write>();
@@ -65,8 +50,8 @@ export class Proposals {
   /** For metrics: writes sent to a leader, taken from followers, and queued again. */
   readonly counts = { forwarded: 0, forwardsAnswered: 0, replaced: 0 };
 
-  constructor(parts: ProposalParts) {
-    this.#parts = parts;
+  constructor(node: NodeState) {
+    this.#node = node;
   }
 
   get pending(): number {
@@ -88,8 +73,9 @@ export class Proposals {
 
   /** `command` is encoded and checked, and has no stamp yet. */
   propose(command: Uint8Array, proposer: Proposer): void {
-    if (this.#isClosed || proposer.signal?.aborted === true) {
-      proposer.onFailed(this.#isClosed ? shuttingDown() : cancelled());
+    const refusal = this.#node.backpressure.forClients();
+    if (refusal !== undefined || this.#isClosed || proposer.signal?.aborted === true) {
+      proposer.onFailed(refusal ?? (this.#isClosed ? shuttingDown() : cancelled()));
       return;
     }
     const write: Write = {
@@ -104,14 +90,14 @@ export class Proposals {
     };
     this.#writes.set(write.id, write);
     this.#queue.push(write);
-    this.#parts.driver.schedulePump();
+    this.#node.driver.schedulePump();
   }
 
   onForward(peerId: number, { id, command }: ForwardRequest): void {
-    const { driver, refusal } = this.#parts;
+    const { driver, ports, backpressure } = this.#node;
     this.counts.forwardsAnswered += 1;
     const forward = { id, command, peerId };
-    const error = checkCommand(command) ?? refusal();
+    const error = ports.machine.check(command) ?? backpressure.forPeers();
     if (error === undefined) this.#forwards.push(forward);
     else this.#refuse(forward, error);
     driver.schedulePump();
@@ -119,7 +105,7 @@ export class Proposals {
 
   /** Sends on what has come in this turn. */
   flush(): void {
-    const { raft } = this.#parts.driver;
+    const { raft } = this.#node;
     if (raft.lead !== 0 && raft.term !== this.#leader.term) this.#follow(raft.lead, raft.term);
     if (this.#queue.length === 0 && this.#forwards.length === 0) return;
     this.#isPaused ||= raft.lead === 0 && this.#queue.length > 0;
@@ -133,10 +119,10 @@ export class Proposals {
   }
 
   #forward(writes: readonly Write[]): void {
-    const { mesh, clock } = this.#parts;
+    const { mesh, clock } = this.#node;
     const now = clock.monotonicMs();
     for (const write of writes) {
-      if (mesh.queue(this.#leader.id, "forwards", encode(ForwardRequest, write))) {
+      if (mesh.queue(this.#leader.id, PEER_FIELD.forwards, encode(ForwardRequest, write))) {
         write.stage = "forwarded";
         write.forwardedMs = now;
         this.counts.forwarded += 1;
@@ -145,10 +131,11 @@ export class Proposals {
   }
 
   #append(all: readonly (Write | Forward)[]): void {
-    const { raft } = this.#parts.driver;
-    const stampMs = Math.floor(this.#parts.clock.wallMs());
+    const { raft, time } = this.#node;
+    const { machine } = this.#node.ports;
+    const stampMs = time.wallMs();
     for (const batch of batchesOf(all.filter((one) => this.#isKnownToAll(one)))) {
-      const result = raft.propose(batch.map(({ command }) => stampCommand(command, stampMs)));
+      const result = raft.propose(batch.map(({ command }) => machine.stamp(command, stampMs)));
       if (result.ok && result.kind === "appended") {
         let index = result.first;
         for (const one of batch) this.#appended(one, result.term, index++);
@@ -162,11 +149,11 @@ export class Proposals {
 
   /** Refuses a command that some member's program may not know: it would have to stop there. */
   #isKnownToAll(one: Write | Forward): boolean {
-    const { accessCache, driver } = this.#parts;
-    if (versionNeeded(one.command) <= accessCache.stateVersion) return true;
+    const { ports, raft, applied } = this.#node;
+    if (ports.machine.versionNeeded(one.command) <= ports.machine.version) return true;
     // Until all that is committed is applied here, the version may have risen already.
-    const isSure = driver.raft.hasCommittedInTerm && accessCache.appliedIndex >= driver.raft.commit;
-    this.#refuse(one, isSure ? notYetSupported() : notLeader(driver.raft.lead));
+    const isSure = raft.hasCommittedInTerm && applied >= raft.commit;
+    this.#refuse(one, isSure ? notYetSupported() : notLeader(raft.lead));
     return false;
   }
 
@@ -191,10 +178,10 @@ export class Proposals {
     one.index = index;
     this.#byIndex.set(index, one);
     // Applied before this node heard where: the same id gives the same result again.
-    if (index <= this.#parts.accessCache.appliedIndex) this.#lost(one);
+    if (index <= this.#node.applied) this.#lost(one);
   }
 
-  onApplied(entry: AppliedEntry): void {
+  onApplied(entry: LogPosition): void {
     const write = this.#byIndex.get(entry.index);
     if (write === undefined) return;
     if (write.term === entry.term) this.#finish(write).onApplied(entry);
@@ -208,7 +195,7 @@ export class Proposals {
   }
 
   #reply(peerId: number, reply: ForwardReply): void {
-    this.#parts.mesh.queue(peerId, "forwardReplies", encode(ForwardReply, reply));
+    this.#node.mesh.queue(peerId, PEER_FIELD.forwardReplies, encode(ForwardReply, reply));
   }
 
   // ---- Detours ---------------------------------------------------------------------------------
@@ -236,7 +223,7 @@ export class Proposals {
     for (const write of this.#writes.values()) if (write.stage === "forwarded") this.#lost(write);
   }
 
-  /** A copy of the chat file has brought the state to `index`, without the entries before it. */
+  /** A snapshot has brought the state to `index`, skipping the entries before it. */
   onJump(index: number): void {
     for (const write of this.#byIndex.values()) if (write.index <= index) this.#lost(write);
     this.retry();
@@ -262,12 +249,12 @@ export class Proposals {
     this.#isPaused = false;
     this.#dropAbandoned();
     this.#queue.sort((a, b) => a.id - b.id);
-    this.#parts.driver.schedulePump();
+    this.#node.driver.schedulePump();
   }
 
   /** With each heartbeat: ends what nobody waits for any more, and tries the rest again. */
   tick(): void {
-    const now = this.#parts.clock.monotonicMs();
+    const now = this.#node.clock.monotonicMs();
     for (const { stage, forwardedMs } of this.#writes.values()) {
       const isUnanswered = stage === "forwarded" && now - forwardedMs >= FORWARD_MS_MAX;
       if (isUnanswered) this.onLinkLost(this.#leader.id);
@@ -277,7 +264,7 @@ export class Proposals {
   }
 
   #dropAbandoned(): void {
-    const now = this.#parts.clock.monotonicMs();
+    const now = this.#node.clock.monotonicMs();
     this.#fail((write) => {
       if (write.proposer.signal?.aborted === true) return cancelled();
       return write.proposer.deadlineMs <= now ? overdue(write) : undefined;
@@ -340,12 +327,4 @@ function notYetSupported(): ParleyError {
 function tooMuchUncommitted(): ParleyError {
   const message = "the leader has too much uncommitted data";
   return new ParleyError("OVERLOADED", message, { retryAfterMs: 100 });
-}
-
-function cancelled(): ParleyError {
-  return new ParleyError("CANCELLED", "the caller gave up");
-}
-
-function shuttingDown(): ParleyError {
-  return new ParleyError("SHUTTING_DOWN", "this node is stopping", { retryAfterMs: 20 });
 }

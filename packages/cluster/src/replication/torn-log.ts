@@ -1,29 +1,23 @@
-// A disk whose newest writes were torn when the power went, and may have been acknowledged before (P9). Until it is known what they
-// can have been, this node helps nobody to lead who may lack them: it gives no vote, and asks for none. Others tell it by their hellos how far their logs
-// reach.
+// A power cut tore the newest writes, and they may have been acknowledged (P9). This node must not
+// help elect anybody who lacks them, so at first it neither votes nor campaigns.
 //
-// It is known once a leader has brought this log up to date, or once voters that are a majority without this one have spoken: what was
-// acknowledged stands in one of their logs, so whoever has no shorter log than they all may win. All this takes PROOF_MS at the most: the only
-// server that has the longest log may never come back, and the cluster must go on without it (P6).
+// The doubt ends when a leader has updated this log. Or a majority without this node says in its
+// hellos where its logs end: one of them has all that was committed, so a candidate that is behind
+// none may win. The wait is bounded, since the longest log may never come back (P6).
 import type { LogReach } from "@parley/protocol";
 import type { ConfState, RawNode } from "@parley/raft";
-import type { NodePorts } from "../ports.ts";
+import type { ClusterPorts, LogPosition } from "../ports.ts";
 
 const PROOF_MS = 5_000;
 
-interface LogEnd {
-  readonly term: number;
-  readonly index: number;
-}
-
 export class TornLog {
-  readonly #ports: Pick<NodePorts, "clock" | "logger" | "logStore">;
+  readonly #ports: ClusterPorts;
   readonly #untilMs: number;
   /** Where the logs of others end, by raft id. */
-  readonly #ends = new Map<number, LogEnd>();
+  readonly #ends = new Map<number, LogPosition>();
   #isOver = false;
 
-  constructor(ports: Pick<NodePorts, "clock" | "logger" | "logStore">) {
+  constructor(ports: ClusterPorts) {
     this.#ports = ports;
     this.#untilMs = ports.clock.monotonicMs() + PROOF_MS;
     ports.logger.warn(
@@ -36,15 +30,14 @@ export class TornLog {
     this.#ends.set(raftId, { term: lastTerm, index: lastIndex });
   }
 
-  /** To be called now and then; `lastTerm`: of this log. */
   look({ lead, term, id }: Pick<RawNode, "lead" | "term" | "id">, lastTerm: number): void {
-    // Whoever leads has all that was decided. So has a log with an entry of its leader's term; and what it had acknowledged in this term, the
-    // leader's hello has told.
+    // A leader has every committed entry, and so has a log with an entry of the leader's term. The
+    // leader's hello said what this node had acknowledged in that term.
     if (lead === id || (this.#ends.has(lead) && lastTerm === term)) this.#end();
   }
 
   /** Whether a server whose log ends there may be helped to lead, this one included. */
-  allows(candidate: LogEnd, self: number, { voters, votersOutgoing }: ConfState): boolean {
+  allows(candidate: LogPosition, self: number, { voters, votersOutgoing }: ConfState): boolean {
     if (this.#isOver) return true;
     const halves = [voters, votersOutgoing].filter((half) => half.length > 0);
     const isKnown =
@@ -71,6 +64,6 @@ export class TornLog {
   }
 }
 
-function isBefore(one: LogEnd, other: LogEnd): boolean {
+function isBefore(one: LogPosition, other: LogPosition): boolean {
   return one.term < other.term || (one.term === other.term && one.index < other.index);
 }

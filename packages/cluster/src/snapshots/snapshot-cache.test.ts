@@ -1,14 +1,15 @@
 // The copies that a node has at hand (P11): few, none for long, none beyond the room that there is, and each only for
 // whom it is of use.
+
+import { VirtualClock } from "@parley/sim";
 import { beforeEach, describe, expect, test } from "vitest";
-import { VirtualClock } from "../../test/support/virtual-clock.ts";
-import { DEFAULT_TUNING } from "../config.ts";
-import type { ChatStore, LogStore } from "../ports.ts";
+import { fakeNode } from "../../test/support/fake-node.ts";
+import { CLUSTER_TUNING } from "../config.ts";
+import type { CopyHead } from "../state-machine.ts";
 import { SnapshotCache } from "./snapshot-cache.ts";
-import type { CopyHead } from "./snapshot-ports.ts";
 
 const BYTES = 1_000_000;
-const TUNING = { ...DEFAULT_TUNING, copyIdleMs: 10_000, diskReserveBytes: 5_000_000 };
+const TUNING = { ...CLUSTER_TUNING, copyIdleMs: 10_000, diskReserveBytes: 5_000_000 };
 const MEMBERS = {
   voters: [1, 2, 3],
   votersOutgoing: [],
@@ -59,28 +60,21 @@ beforeEach(() => {
     ids += 1;
     return new Uint8Array(length).fill(ids);
   };
-  cache = new SnapshotCache(
-    {
-      clock,
-      random: { int: () => 0, bytes },
-      logStore: { freeBytes: async () => freeBytes } as Partial<LogStore> as LogStore,
-      chatStore: { copies, sizeBytes: async () => BYTES } as Partial<ChatStore> as ChatStore,
-      logger: {
-        debug() {},
-        info() {},
-        warn() {},
-        error: (fields, message) => said.push(`${message} ${JSON.stringify(fields)}`),
-      },
+  const ports = {
+    clock,
+    random: { int: () => 0, bytes },
+    logStore: { freeBytes: async () => freeBytes },
+    store: { copies, sizeBytes: async () => BYTES },
+    logger: {
+      debug() {},
+      info() {},
+      warn() {},
+      error: (fields: object, message: string) => said.push(`${message} ${JSON.stringify(fields)}`),
     },
-    TUNING,
-    log,
-    {
-      onReady: () => {
-        ready += 1;
-      },
-      onDamaged: () => {},
-    },
-  );
+  };
+  const driver = { retryAppends: () => ready++ };
+  const node = fakeNode({ ports, tuning: TUNING, cache: log, raft: log, members: log, driver });
+  cache = new SnapshotCache(node, () => {});
 });
 
 /** A copy as of a later index than all before it. */

@@ -1,4 +1,4 @@
-// Copies' heads to and from the wire. Whatever comes from outside is checked here (P11).
+// The frames of a snapshot's stream. What comes from outside is checked here (P11).
 import {
   CopyBegin,
   CopyFrame,
@@ -9,13 +9,14 @@ import {
 } from "@parley/protocol";
 import type { ConfState, Message } from "@parley/raft";
 import { confStateToWire, encodeMessage, messageFromWire } from "../peers/raft-codec.ts";
-import type { CopyHead } from "./snapshot-ports.ts";
+import type { CopyHead } from "../state-machine.ts";
 
-/** Bytes of one chunk at the most. */
 export const COPY_CHUNK_BYTES_MAX = 256 * 1024;
-/** What a frame with a chunk has beside it, at the most. */
-const CHUNK_SLACK_BYTES = 64 * 1024;
-export const COPY_FRAME_BYTES_MAX: number = COPY_CHUNK_BYTES_MAX + CHUNK_SLACK_BYTES;
+export const COPY_FRAME_BYTES_MAX = COPY_CHUNK_BYTES_MAX + 64 * 1024;
+/** Chunks that may be sent but not yet written. Over a long distance this sets the speed. */
+export const WINDOW_CHUNKS = 8;
+/** Either end gives up when the other is silent for this long. */
+export const SILENCE_MS_MAX = 15_000;
 const COPY_ID_CHARS_MAX = 64;
 const SHA256_BYTES = 32;
 const STATE_HASH_CHARS_MAX = 64;
@@ -26,7 +27,7 @@ const NO_BYTES = new Uint8Array(0);
 export interface SnapshotOffer {
   readonly head: CopyHead;
   /** Undefined: the receiver has asked for it, and its core knows nothing of it. */
-  readonly message: Message | undefined;
+  readonly message?: Message | undefined;
 }
 
 export function encodeHelloFrame(hello: PeerHello): Uint8Array {
@@ -34,17 +35,10 @@ export function encodeHelloFrame(hello: PeerHello): Uint8Array {
 }
 
 export function encodeBeginFrame({ head, message }: SnapshotOffer): Uint8Array {
+  const { index, term, confState, ...file } = head;
   const begin = messageOf(CopyBegin, {
-    copyId: head.copyId,
-    snapshot: {
-      index: head.index,
-      term: head.term,
-      confState: confStateToWire(head.confState),
-      data: NO_BYTES,
-    },
-    bytes: head.bytes,
-    sha256: head.sha256,
-    stateHash: head.stateHash,
+    ...file,
+    snapshot: { index, term, confState: confStateToWire(confState), data: NO_BYTES },
     message: message === undefined ? undefined : RaftMessage.decode(encodeMessage(message)),
   });
   return CopyFrame.encode({ hello: undefined, begin, chunk: undefined }).finish();
@@ -65,7 +59,7 @@ export function offerFromWire(
   const isHashed = sha256.length === SHA256_BYTES && stateHash.length <= STATE_HASH_CHARS_MAX;
   if (!isNamed || !isSized || !isHashed) return undefined;
   const { index, term } = snapshot;
-  // Bytes of their own: the frame that they came in is larger.
+  // Copied, so that the frame can be freed.
   const own = new Uint8Array(sha256);
   const head: CopyHead = { copyId, index, term, confState, bytes, sha256: own, stateHash };
   if (begin.message === undefined) return { head, message: undefined };

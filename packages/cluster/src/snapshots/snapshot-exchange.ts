@@ -1,191 +1,151 @@
-// Copies of the chat file between this node and its peers: what the core sends as MsgSnap leaves as a copy
-// on a stream of its own, and what arrives so is told to the core when all of it is here, verified.
+// Snapshots between this node and its peers. The core's MsgSnap leaves as a copy of the state, on a
+// stream of its own. The receiving core hears of it once the whole copy is there and verified.
 import { ParleyError } from "@parley/protocol";
-import type { Message } from "@parley/raft";
-import type { NodeTuning } from "../config.ts";
-import type { Members } from "../membership/members.ts";
-import { isVoter } from "../membership/membership.ts";
-import type { PeerMesh } from "../peers/peer-mesh.ts";
-import type { NodePorts } from "../ports.ts";
-import type { Driver } from "../replication/driver.ts";
-import type { LogCache } from "../replication/log-cache.ts";
-import { SnapshotCache } from "./snapshot-cache.ts";
+import { type Message, makeMessage, type Snapshot, type Unavailable } from "@parley/raft";
+import type { NodeBase, NodeState } from "../node/state.ts";
 import type { SnapshotOffer } from "./snapshot-codec.ts";
-import type { ChatFileDamaged, CopyHead, CopyStore } from "./snapshot-ports.ts";
 import type { SnapshotConsumer } from "./snapshot-receiver.ts";
-import { SnapshotSender } from "./snapshot-sender.ts";
+import { chunkBytesOf, SnapshotSender } from "./snapshot-sender.ts";
+import { TokenBucket } from "./token-bucket.ts";
+import { headOfWitnessSnapshot, witnessSnapshot } from "./witness-snapshot.ts";
 
-/** After a transfer that failed the core is told so this much later, and begins again. */
+/** The core hears of a failed transfer this much later, and then begins again. */
 const RETRY_MS = 500;
 
-export interface SnapshotExchangeParts {
-  readonly driver: Driver;
-  readonly mesh: PeerMesh;
-  readonly members: Members;
-  readonly logCache: LogCache;
-  readonly tuning: NodeTuning;
-  readonly ports: NodePorts;
-  readonly onDamaged: (error: ChatFileDamaged) => void;
-}
-
 export class SnapshotExchange implements SnapshotConsumer {
-  readonly cache: SnapshotCache;
-  readonly sender: SnapshotSender;
-  readonly #driver: Driver;
-  readonly #tuning: NodeTuning;
-  readonly #ports: NodePorts;
-  /** Peers whose request for a copy is being served. */
+  readonly counts = { copiesSent: 0, copiesInstalled: 0 };
+  readonly #node: NodeState;
+  /** Shared by all transfers, so that heartbeats and writes keep their latency. */
+  readonly #bucket: TokenBucket;
+  readonly #senders = new Map<number, SnapshotSender>();
+  /** Peers whose own request is being served. */
   readonly #serving = new Set<number>();
-  /** By peer, the core's newest MsgSnap while its copy is under way. */
+  /** The core's newest MsgSnap to each peer, while it is under way. */
   readonly #newest = new Map<number, Message>();
-  readonly #isWitness: boolean;
-  #closed = false;
-  /** For metrics and coverage. */
-  installed = 0;
 
-  constructor(parts: SnapshotExchangeParts) {
-    const { driver, mesh, members, logCache, tuning, ports, onDamaged } = parts;
-    this.#driver = driver;
-    this.#tuning = tuning;
-    this.#ports = ports;
-    this.#isWitness = members.isWitness(members.raftId);
-    this.cache = new SnapshotCache(
-      ports,
-      tuning,
-      {
-        get compactedIndex() {
-          return logCache.compactedIndex;
-        },
-        get applied() {
-          return driver.raft.applied;
-        },
-        get membership() {
-          return members.membership;
-        },
-      },
-      { onReady: () => driver.entriesLoaded(), onDamaged },
-    );
-    this.sender = new SnapshotSender(ports, mesh, this.cache, tuning, (peerId) =>
-      isVoter(members.membership, peerId),
-    );
+  constructor(node: NodeState) {
+    const { clock, tuning } = node;
+    this.#node = node;
+    this.#bucket = new TokenBucket(clock, tuning.copyBytesPerSecond, chunkBytesOf(tuning));
   }
 
-  /** For operators. */
-  take(minRevision: number): Promise<CopyHead> {
-    return this.cache.take(minRevision);
+  /** For the core: what a follower gets when the log cannot catch it up. */
+  for(to: number, indexMax: number): Snapshot | Unavailable {
+    const { members, snapshotCache } = this.#node;
+    return members.isWitness(to) ? witnessSnapshot(this.#node, indexMax) : snapshotCache.snapshot();
   }
 
-  hold(head: CopyHead): void {
-    this.cache.hold(head);
-  }
-
-  release(head: CopyHead): void {
-    this.cache.release(head);
-  }
-
-  get copies(): CopyStore {
-    return this.#ports.chatStore.copies;
-  }
-
-  get neededFrom(): number {
-    return this.cache.neededFrom;
-  }
-
-  tidy(): void {
-    this.cache.tidy();
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.sender.close();
-  }
-
-  /** The core's MsgSnap: the copy that it is about goes to that peer. */
+  /** Sends the copy behind a MsgSnap. */
   send(message: Message): void {
+    const { snapshotCache, driver, raft, clock } = this.#node;
     const { snapshot, to } = message;
-    const head = snapshot === null ? undefined : this.cache.headOf(snapshot);
+    const head = snapshot === null ? undefined : snapshotCache.headOf(snapshot);
     if (head === undefined) {
-      this.#report(to, false);
+      driver.run(() => raft.reportSnapshot(to, false));
       return;
     }
     this.#newest.set(to, message);
-    this.sender.send(to, { head, message }).then(({ kind }) => {
-      if (kind === "done") this.#ended(message, true);
-      else this.#ports.clock.after(RETRY_MS, () => this.#ended(message, false));
+    const report = (isSent: boolean) => {
+      // The core would take the end of a replaced transfer for the end of its successor.
+      if (this.#newest.get(to) !== message) return;
+      this.#newest.delete(to);
+      driver.run(() => raft.reportSnapshot(to, isSent));
+    };
+    void this.#transfer(to, { head, message }).then((isSent) => {
+      if (isSent) report(true);
+      else clock.after(RETRY_MS, () => report(false));
     });
   }
 
-  /** The core would take the end of an earlier copy for that of the one that took its place, and begin yet another one. */
-  #ended(message: Message, ok: boolean): void {
-    if (this.#newest.get(message.to) !== message) return;
-    this.#newest.delete(message.to);
-    this.#report(message.to, ok);
+  /** A recovering peer asks for a snapshot. If none comes, it asks again or elsewhere. */
+  requested(to: number, minIndex: number): void {
+    const node = this.#node;
+    const { id: from, term, applied } = node.raft;
+    if (node.members.isWitness(to)) {
+      const snapshot = witnessSnapshot(node, applied);
+      // A MsgSnap from anybody else would pass for a leader's.
+      if (!node.isLeader || snapshot === "unavailable") return;
+      node.frames.send(makeMessage({ type: "MsgSnap", from, to, term, snapshot }));
+    } else if (!node.isWitness && !this.#serving.has(to) && applied >= minIndex) {
+      this.#serving.add(to);
+      node.snapshotCache
+        .take(minIndex)
+        .then((head) => head.index >= minIndex && !node.isHalted && this.#transfer(to, { head }))
+        // The cache has logged why there is none.
+        .catch(() => {})
+        .finally(() => this.#serving.delete(to));
+    }
   }
 
-  /** A peer whose chat file is lost asks for a copy. */
-  requested(peerId: number, minIndex: number): void {
-    // Behind the one that asks, or a witness: another one will do.
-    if (this.#isWitness || this.#serving.has(peerId) || this.#driver.raft.applied < minIndex)
-      return;
-    this.#serving.add(peerId);
-    this.cache
-      .take(minIndex)
-      .then((head) => {
-        if (head.index < minIndex || this.#closed) return undefined;
-        return this.sender.send(peerId, { head, message: undefined });
-      })
-      .catch(() => {
-        // The cache has said why there is none; the peer asks again, or somebody else.
-      })
-      .finally(() => this.#serving.delete(peerId));
+  async #transfer(peer: number, offer: SnapshotOffer): Promise<boolean> {
+    const { mesh, snapshotCache, logger } = this.#node;
+    const { head } = offer;
+    const address = mesh.addressOf(peer);
+    if (address === undefined) return false;
+    // The earlier transfer may hang.
+    this.#senders.get(peer)?.fail("another copy takes its place");
+    const sender = new SnapshotSender(this.#node, peer, offer, this.#bucket);
+    this.#senders.set(peer, sender);
+    snapshotCache.hold(head);
+    const failure = await sender.run(address);
+    snapshotCache.release(head);
+    if (this.#senders.get(peer) === sender) this.#senders.delete(peer);
+    const fields = { peer, index: head.index, bytes: head.bytes, from: sender.resumedFrom };
+    if (failure === undefined) {
+      this.counts.copiesSent += 1;
+      logger.info(fields, "a copy was sent");
+      return true;
+    }
+    logger.warn({ ...fields, detail: failure.detail }, "sending a copy broke off");
+    // It may have been damaged on this disk after it was verified.
+    if (failure.isCorrupt) snapshotCache.drop(head);
+    return false;
   }
+
+  inFlight(peerId: number): SnapshotSender["progress"] | undefined {
+    return this.#senders.get(peerId)?.progress;
+  }
+
+  close(): void {
+    for (const sender of this.#senders.values()) sender.fail("the node stops");
+  }
+
+  // ---- Receiving -------------------------------------------------------------------------------
 
   leads(peerId: number): boolean {
-    return this.#driver.raft.lead === peerId;
+    return this.#node.raft.lead === peerId;
   }
 
-  async refusal(
-    _peerId: number,
-    { head, message }: SnapshotOffer,
-  ): Promise<ParleyError | undefined> {
-    if (this.#isWitness)
-      return new ParleyError("WITNESS", "this node is a witness and keeps no chat");
-    if (message === undefined) {
-      return new ParleyError(
-        "INVALID_ARGUMENT",
-        "this node has a chat state and asked for no copy",
-      );
-    }
-    if (this.#driver.acknowledgeSnapshot(message)) {
-      return new ParleyError("INVALID_ARGUMENT", `this node has ${head.index} already`);
-    }
-    return await roomFor(head.bytes, this.#tuning, this.#ports);
+  async refusal({ head, message }: SnapshotOffer): Promise<ParleyError | undefined> {
+    const { isWitness, driver } = this.#node;
+    const useless = (why: string) => new ParleyError("INVALID_ARGUMENT", why);
+    if (isWitness) return new ParleyError("WITNESS", "this node is a witness and keeps no chat");
+    if (message === undefined) return useless("this node has a chat state and asked for no copy");
+    if (driver.acknowledgeSnapshot(message)) return useless(`this node has ${head.index} already`);
+    return await roomFor(head.bytes, this.#node);
   }
 
   async install({ head, message }: SnapshotOffer): Promise<boolean> {
-    if (message === undefined || this.#closed) return false;
-    const isInstalled = await this.#driver.stepSnapshot(message, head);
-    if (isInstalled) this.installed += 1;
+    if (message === undefined || this.#node.isHalted) return false;
+    const isInstalled = await this.#node.driver.applier.offer(message, head);
+    if (isInstalled) this.counts.copiesInstalled += 1;
     return isInstalled;
   }
 
-  #report(peerId: number, ok: boolean): void {
-    if (this.#closed) return;
-    this.#driver.guard(() => this.#driver.raft.reportSnapshot(peerId, ok));
-    this.#driver.schedulePump();
+  /** A snapshot that arrives during an install is dropped. The leader sends it again. */
+  installAsWitness(message: Message): void {
+    const { driver } = this.#node;
+    if (message.snapshot === null || driver.applier.isInstalling) return;
+    if (driver.acknowledgeSnapshot(message)) return;
+    const head = headOfWitnessSnapshot(message.snapshot);
+    if (head !== undefined) driver.applier.offer(message, head).catch(driver.fail);
   }
 }
 
-/** Undefined = there is room for a copy of so many bytes, and the disk's reserve stays. */
-export async function roomFor(
-  bytes: number,
-  tuning: NodeTuning,
-  ports: Pick<NodePorts, "logStore">,
-): Promise<ParleyError | undefined> {
-  const free = await ports.logStore.freeBytes();
-  if (free - bytes >= tuning.diskReserveBytes) return undefined;
-  return new ParleyError(
-    "DISK_FULL",
-    `a copy of ${bytes} bytes does not fit: the disk has only ${free} left`,
-  );
+/** Refuses a snapshot that would eat into the disk's reserve. */
+export async function roomFor(bytes: number, node: NodeBase): Promise<ParleyError | undefined> {
+  const free = await node.ports.logStore.freeBytes();
+  if (free - bytes >= node.tuning.diskReserveBytes) return undefined;
+  const message = `a copy of ${bytes} bytes does not fit: the disk has only ${free} left`;
+  return new ParleyError("DISK_FULL", message);
 }

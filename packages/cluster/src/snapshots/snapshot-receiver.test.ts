@@ -8,8 +8,8 @@ import {
 import { afterEach, expect, test, vi } from "vitest";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { IncomingLinkEvents } from "../ports.ts";
+import type { CopyHead, CopyStore } from "../state-machine.ts";
 import { encodeBeginFrame, encodeHelloFrame } from "./snapshot-codec.ts";
-import type { CopyHead, CopyStore } from "./snapshot-ports.ts";
 import { type SnapshotConsumer, SnapshotReceiver } from "./snapshot-receiver.ts";
 
 const SENDER = 1;
@@ -67,7 +67,7 @@ function world() {
   };
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
   receiver = new SnapshotReceiver(copies as CopyStore, mesh, { clock, logger });
-  receiver.serve(taker);
+  receiver.consumer = taker;
   return { asked, written, installed };
 }
 

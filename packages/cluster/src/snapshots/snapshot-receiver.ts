@@ -1,5 +1,5 @@
-// Receives a copy of the chat file from a peer: one at a time, written as it comes, verified as a whole,
-// and handed over. What breaks off stays on disk, to go on from there.
+// Receives one snapshot at a time: written as it comes, verified as a whole, then installed.
+// What breaks off stays on disk, so the next attempt can resume.
 import {
   type CopyBegin,
   type CopyChunk,
@@ -8,64 +8,49 @@ import {
   ParleyError,
   type PeerHello,
 } from "@parley/protocol";
-import { certificateMismatch } from "../peers/certified-peer.ts";
+import { detailOf } from "../errors.ts";
+import { certificateMismatch } from "../peers/handshake.ts";
 import { GREETING_MS_MAX } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
-import type { Clock, IncomingLink, IncomingLinkEvents, Logger, Timer } from "../ports.ts";
+import type { ClusterPorts, IncomingLink, IncomingLinkEvents, Timer } from "../ports.ts";
+import type { CopyHead, CopyStore } from "../state-machine.ts";
 import {
   COPY_CHUNK_BYTES_MAX,
   COPY_FRAME_BYTES_MAX,
   encodeProgress,
   offerFromWire,
+  SILENCE_MS_MAX,
   type SnapshotOffer,
+  WINDOW_CHUNKS,
 } from "./snapshot-codec.ts";
-import type { CopyHead, CopyStore } from "./snapshot-ports.ts";
 
-/** Links that have not said what they bring, and the one that has. */
 const LINKS_MAX = 16;
-/** A sender that is silent for this long is given up. */
-const SILENCE_MS_MAX = 15_000;
-/** What may wait to be written: a sender keeps to less. */
-const WAITING_BYTES_MAX = 8 * COPY_CHUNK_BYTES_MAX;
+const WAITING_BYTES_MAX = WINDOW_CHUNKS * COPY_CHUNK_BYTES_MAX;
 /** How often the sender is told that a long verification goes on. */
 const VERIFYING_MS = 2_000;
 
-/** Who wants copies: the node as it runs, or while it has no chat state. */
+/** A running node, or a recovering one. */
 export interface SnapshotConsumer {
-  /** Whether that peer leads, as far as this node knows. */
   leads(peerId: number): boolean;
-  /** Why an offer is refused; undefined = it is welcome. */
-  refusal(peerId: number, offer: SnapshotOffer): Promise<ParleyError | undefined>;
-  /** The copy is on disk, verified. Resolves once it is installed, or with false when it is of no use. */
+  refusal(offer: SnapshotOffer): Promise<ParleyError | undefined>;
+  /** The copy is on disk and verified. Resolves with false if it is of no use. */
   install(offer: SnapshotOffer): Promise<boolean>;
 }
 
 export class SnapshotReceiver {
+  consumer: SnapshotConsumer | undefined;
+  readonly mesh: PeerMesh;
+  readonly ports: Pick<ClusterPorts, "clock" | "logger">;
   readonly #copies: CopyStore;
-  readonly #mesh: PeerMesh;
-  readonly #clock: Clock;
-  readonly #logger: Logger;
   readonly #links = new Set<Reception>();
   #current: Reception | undefined;
-  #taker: SnapshotConsumer | undefined;
   #closed = false;
-  /** The copy of which it was said last that it can't be kept. */
   #complainedOf = "";
 
-  constructor(
-    copies: CopyStore,
-    mesh: PeerMesh,
-    ports: { readonly clock: Clock; readonly logger: Logger },
-  ) {
+  constructor(copies: CopyStore, mesh: PeerMesh, ports: SnapshotReceiver["ports"]) {
     this.#copies = copies;
-    this.#mesh = mesh;
-    this.#clock = ports.clock;
-    this.#logger = ports.logger;
-  }
-
-  /** From now on copies go to `taker`. */
-  serve(taker: SnapshotConsumer | undefined): void {
-    this.#taker = taker;
+    this.mesh = mesh;
+    this.ports = ports;
   }
 
   accept(link: IncomingLink): IncomingLinkEvents {
@@ -73,128 +58,101 @@ export class SnapshotReceiver {
       link.close();
       return { onFrame: () => {}, onEnd: () => {} };
     }
-    const reception = new Reception(link, this.#clock, {
-      greet: (hello) => certificateMismatch(hello, link) ?? this.#mesh.greet(hello),
-      begin: (one, begin) => this.#begin(one, begin),
-      write: async (chunk, { head }) => {
-        const { offset, data: bytes, crc32 } = chunk;
-        try {
-          await this.#copies.write(offset, { bytes, crc32 });
-        } catch (error) {
-          this.#complain(head, error);
-          throw error;
-        }
-      },
-      finish: (one, offer) => this.#finish(one, offer),
-      ended: (one) => {
-        this.#links.delete(one);
-        if (this.#current === one) this.#current = undefined;
-      },
-    });
+    const reception = new Reception(link, this);
     this.#links.add(reception);
-    return {
-      onFrame: (bytes) => reception.receive(bytes),
-      onEnd: () => reception.end(),
-    };
+    return { onFrame: (bytes) => reception.receive(bytes), onEnd: () => reception.end() };
   }
 
   close(): void {
     this.#closed = true;
-    for (const reception of [...this.#links]) reception.end();
+    for (const reception of this.#links) reception.end();
   }
 
-  async #begin(
-    reception: Reception,
-    begin: CopyBegin,
-  ): Promise<SnapshotOffer & { readonly from: number }> {
-    const offer = offerFromWire(begin, reception.peerId, this.#mesh.raftId);
-    if (offer === undefined) throw new ParleyError("MALFORMED", "that is no copy of this protocol");
+  /** Gives the disk to this reception. Resolves with the offset to resume from. */
+  async begin(reception: Reception, offer: SnapshotOffer): Promise<number> {
     const current = this.#current;
-    if (current !== undefined && !givesWay(current, reception, this.#readyTaker)) {
+    if (current !== undefined && !givesWay(current, reception, this.#readyConsumer)) {
       throw new ParleyError("OVERLOADED", "another copy is being received");
     }
     this.#current = reception;
     current?.end();
-    // It may have been whole, and be installed by now: then somebody else takes copies.
-    await current?.settled;
-    const refusal = await this.#readyTaker.refusal(reception.peerId, offer);
-    if (refusal?.reason === "DISK_FULL") this.#complain(offer.head, refusal);
+    // The earlier copy may be whole. Once it is installed, the consumer may be another.
+    await current?.work;
+    const refusal = await this.#readyConsumer.refusal(offer);
+    if (refusal?.reason === "DISK_FULL") this.#cannotKeep(offer.head, refusal);
     if (refusal !== undefined) throw refusal;
-    return { ...offer, from: await this.#copies.receive(offer.head) };
+    return await this.#copies.receive(offer.head);
   }
 
-  /** Once for each copy: its sender tries again and again. */
-  #complain({ copyId, index }: CopyHead, error: unknown): void {
-    if (this.#complainedOf === copyId) return;
-    this.#complainedOf = copyId;
-    const detail = error instanceof Error ? error.message : String(error);
-    this.#logger.error({ index, detail }, "a copy could not be kept; this node goes on as it was");
+  write({ offset, data: bytes, crc32 }: CopyChunk, { head }: SnapshotOffer): Promise<void> {
+    const written = this.#copies.write(offset, { bytes, crc32 });
+    return written.catch((error: unknown) => this.#cannotKeep(head, error));
   }
 
-  get #readyTaker(): SnapshotConsumer {
-    if (this.#taker !== undefined) return this.#taker;
-    throw new ParleyError("NOT_READY", "the node is still starting");
-  }
-
-  async #finish(reception: Reception, offer: SnapshotOffer): Promise<void> {
-    const { head } = offer;
+  async finish({ peerId }: Reception, offer: SnapshotOffer): Promise<void> {
     try {
-      await this.#copies.finish(head);
+      await this.#copies.finish(offer.head);
     } catch (error) {
-      const detail = error instanceof Error ? error.message : String(error);
-      this.#logger.error(
-        { peer: reception.peerId, index: head.index, detail },
-        "a copy was damaged; it is fetched again",
-      );
-      throw new ParleyError("CORRUPT", detail);
+      const fields = { peer: peerId, index: offer.head.index, detail: detailOf(error) };
+      this.ports.logger.error(fields, "a copy was damaged; it is fetched again");
+      throw new ParleyError("CORRUPT", fields.detail);
     }
-    const taker = this.#taker;
-    if (taker === undefined) throw new ParleyError("NOT_READY", "the node is stopping");
-    if (await taker.install(offer)) return;
+    if (this.consumer === undefined) throw new ParleyError("NOT_READY", "the node is stopping");
+    if (await this.consumer.install(offer)) return;
     await this.#copies.discard();
     throw new ParleyError("INVALID_ARGUMENT", "this copy is of no use to this node");
   }
+
+  ended(reception: Reception): void {
+    this.#links.delete(reception);
+    if (this.#current === reception) this.#current = undefined;
+  }
+
+  /** Logs once for each copy, because its sender keeps trying. */
+  #cannotKeep({ copyId, index }: CopyHead, error: unknown): never {
+    const text = "a copy could not be kept; this node goes on as it was";
+    const detail = detailOf(error);
+    if (this.#complainedOf !== copyId) this.ports.logger.error({ index, detail }, text);
+    this.#complainedOf = copyId;
+    throw error;
+  }
+
+  get #readyConsumer(): SnapshotConsumer {
+    if (this.consumer !== undefined) return this.consumer;
+    throw new ParleyError("NOT_READY", "the node is still starting");
+  }
 }
 
-interface ReceptionEvents {
-  greet(hello: PeerHello): PeerHello | ParleyError;
-  begin(reception: Reception, begin: CopyBegin): Promise<SnapshotOffer & { readonly from: number }>;
-  write(chunk: CopyChunk, offer: SnapshotOffer): Promise<void>;
-  finish(reception: Reception, offer: SnapshotOffer): Promise<void>;
-  ended(reception: Reception): void;
-}
-
-/** One link with a copy on it. */
 /**
- * To the same sender: what it had begun hangs, and it goes on with the copy that is partly here. And to the leader, because whoever
- * began may have lost the lead, or its life, long before that shows here, and a majority may be waiting for this node (P7).
+ * A transfer yields to its own sender, whose first attempt hangs. It also yields to the leader:
+ * the first sender may be long gone, and a majority may be waiting for this node (P7).
  */
-function givesWay(current: Reception, next: Reception, taker: SnapshotConsumer): boolean {
+function givesWay(current: Reception, next: Reception, consumer: SnapshotConsumer): boolean {
   if (current.isFinishing) return false;
   if (current.peerId === next.peerId) return true;
-  return taker.leads(next.peerId) && !taker.leads(current.peerId);
+  return consumer.leads(next.peerId) && !consumer.leads(current.peerId);
 }
 
+/** One incoming stream. */
 class Reception {
   /** 0 = it has not greeted. */
   peerId = 0;
   isFinishing = false;
+  /** Resolves when all that it has begun on the disk is over. */
+  work = Promise.resolve();
   readonly #link: IncomingLink;
-  readonly #clock: Clock;
-  readonly #events: ReceptionEvents;
+  readonly #receiver: SnapshotReceiver;
   #silence: Timer | undefined;
   #hasBegun = false;
   #offer: SnapshotOffer | undefined;
   #expected = 0;
   #written = 0;
-  #work: Promise<void> = Promise.resolve();
   #hasEnded = false;
   #hasFailed = false;
 
-  constructor(link: IncomingLink, clock: Clock, events: ReceptionEvents) {
+  constructor(link: IncomingLink, receiver: SnapshotReceiver) {
     this.#link = link;
-    this.#clock = clock;
-    this.#events = events;
+    this.#receiver = receiver;
     this.#listen(GREETING_MS_MAX);
   }
 
@@ -216,18 +174,13 @@ class Reception {
     else this.#refuse(new ParleyError("MALFORMED", "that frame is out of turn"));
   }
 
-  /** Resolves when nothing that it has begun is under way any more. */
-  get settled(): Promise<void> {
-    return this.#work;
-  }
-
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#silence?.cancel();
     this.#link.close();
     // What is under way ends first: nobody else may touch the file until then.
-    this.#work = this.#work.then(() => this.#events.ended(this));
+    this.work = this.work.then(() => this.#receiver.ended(this));
   }
 
   #greet(hello: PeerHello | undefined): void {
@@ -235,7 +188,7 @@ class Reception {
       this.#refuse(new ParleyError("MALFORMED", "the first frame must be a hello"));
       return;
     }
-    const answer = this.#events.greet(hello);
+    const answer = certificateMismatch(hello, this.#link) ?? this.#receiver.mesh.greet(hello);
     if (answer instanceof ParleyError) {
       this.#refuse(answer);
       return;
@@ -247,7 +200,9 @@ class Reception {
   #begin(begin: CopyBegin): void {
     this.#hasBegun = true;
     this.#run(async () => {
-      const { from, ...offer } = await this.#events.begin(this, begin);
+      const offer = offerFromWire(begin, this.peerId, this.#receiver.mesh.raftId);
+      if (!offer) throw new ParleyError("MALFORMED", "that is no copy of this protocol");
+      const from = await this.#receiver.begin(this, offer);
       if (this.#hasEnded) return;
       this.#offer = offer;
       this.#expected = from;
@@ -268,7 +223,7 @@ class Reception {
     this.#expected += length;
     this.#run(async () => {
       if (this.#hasFailed) return;
-      await this.#events.write(chunk, offer);
+      await this.#receiver.write(chunk, offer);
       this.#written += length;
       // A whole copy is of use also when its sender has gone.
       if (!this.#hasEnded) this.#report(this.#written);
@@ -276,13 +231,12 @@ class Reception {
     });
   }
 
-  /** Part of the work that came before it: who waits for this one to settle waits for that too. */
   async #finish(offer: SnapshotOffer): Promise<void> {
     this.isFinishing = true;
     this.#silence?.cancel();
-    this.#sayThatItVerifies();
+    this.#keepAlive();
     try {
-      await this.#events.finish(this, offer);
+      await this.#receiver.finish(this, offer);
     } finally {
       this.#silence?.cancel();
     }
@@ -290,28 +244,21 @@ class Reception {
     this.end();
   }
 
-  #sayThatItVerifies(): void {
+  #keepAlive(): void {
     const state = CopyState.COPY_STATE_VERIFYING;
     this.#link.send(encodeProgress({ state, received: this.#written }));
-    this.#silence = this.#clock.after(VERIFYING_MS, () => this.#sayThatItVerifies());
+    this.#silence = this.#receiver.ports.clock.after(VERIFYING_MS, () => this.#keepAlive());
   }
 
   #report(received: number): void {
     this.#link.send(encodeProgress({ state: CopyState.COPY_STATE_RECEIVING, received }));
   }
 
-  /**
-   * One after the other; the first failure ends the link. What has come before the link broke is kept, so
-   * that it need not come again.
-   */
+  /** Runs in order, even after the link broke. The first failure ends the link. */
   #run(work: () => Promise<void>): void {
-    this.#work = this.#work.then(async () => {
-      try {
-        await work();
-      } catch (error) {
-        this.#hasFailed = true;
-        this.#refuse(ParleyError.from(error));
-      }
+    this.work = this.work.then(work).catch((error: unknown) => {
+      this.#hasFailed = true;
+      this.#refuse(ParleyError.from(error));
     });
   }
 
@@ -324,7 +271,7 @@ class Reception {
   #listen(ms: number): void {
     if (this.isFinishing) return;
     this.#silence?.cancel();
-    this.#silence = this.#clock.after(ms, () => {
+    this.#silence = this.#receiver.ports.clock.after(ms, () => {
       this.#refuse(
         new ParleyError("DEADLINE_EXCEEDED", "the sender has said nothing for too long"),
       );

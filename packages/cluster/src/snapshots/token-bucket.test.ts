@@ -1,6 +1,7 @@
 // How fast copies leave: no faster than they may, all together, and not in bursts after a pause.
+
+import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../test/support/virtual-clock.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
 const BYTES_PER_SECOND = 10_000;

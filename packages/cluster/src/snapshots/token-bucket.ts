@@ -1,7 +1,7 @@
-// A token bucket: lets bytes go at a steady rate, with a burst of one helping. What is urgent goes first, but never alone.
-import type { Clock, Timer } from "../ports.ts";
+// Lets bytes go at a steady rate. Urgent callers go first, but never starve the others.
+import type { MonotonicClock, Timer } from "../ports.ts";
 
-/** Urgent ones that go in a row while others wait: these must not seem to have ended. */
+/** Urgent turns in a row at most, so that other transfers do not time out. */
 const AHEAD_MAX = 7;
 
 interface Waiting {
@@ -11,18 +11,17 @@ interface Waiting {
 }
 
 export class TokenBucket {
-  readonly #clock: Clock;
+  readonly #clock: MonotonicClock;
   readonly #bytesPerMs: number;
   readonly #burstMs: number;
   readonly #urgent: Waiting[] = [];
   readonly #others: Waiting[] = [];
-  /** Urgent ones that went before others that waited, in a row. */
   #ahead = 0;
   /** When everything that was let go until now is paid for. */
   #paidMs: number;
   #timer: Timer | undefined;
 
-  constructor(clock: Clock, bytesPerSecond: number, burstBytes: number) {
+  constructor(clock: MonotonicClock, bytesPerSecond: number, burstBytes: number) {
     this.#clock = clock;
     this.#bytesPerMs = bytesPerSecond / 1_000;
     this.#burstMs = burstBytes / this.#bytesPerMs;

@@ -73,16 +73,8 @@ export class Scheduler {
       const runOne = (): boolean => {
         // The microtasks of the last event have run by now.
         if (startedOne && stop()) return true;
-        const event = this.#takeUntil(untilUs);
-        if (event === undefined) {
-          this.nowUs = Math.max(this.nowUs, untilUs);
-          return true;
-        }
         startedOne = true;
-        this.nowUs = event.timeUs;
-        this.executed += 1;
-        event.action?.();
-        return false;
+        return !this.runNext(untilUs);
       };
       const step = (): void => {
         if (over) return;
@@ -95,6 +87,24 @@ export class Scheduler {
       };
       for (let lane = 0; lane < LANES; lane++) setImmediate(step);
     });
+  }
+
+  /** Runs the next event that is due by `untilUs`. If there is none, that becomes the time. */
+  runNext(untilUs: number): boolean {
+    const event = this.#takeUntil(untilUs);
+    if (event === undefined) {
+      this.nowUs = Math.max(this.nowUs, untilUs);
+      return false;
+    }
+    this.nowUs = event.timeUs;
+    this.executed += 1;
+    event.action?.();
+    return true;
+  }
+
+  /** Events that are still to run. */
+  get pending(): number {
+    return this.#heap.filter(({ action }) => action !== undefined).length;
   }
 
   #takeUntil(untilUs: number): Event | undefined {

@@ -1,0 +1,34 @@
+import { ParleyError } from "@parley/protocol";
+
+/** The node must not run. The message says why, and what to do. */
+export class StartupError extends Error {
+  override readonly name = "StartupError";
+}
+
+/** The disk holds less than this node acknowledged (P9). `found` describes the evidence. */
+export function wipedDisk(found: string): StartupError {
+  return new StartupError(
+    `${found}, so this node counts as wiped and may not vote. If the newest disk can be brought back, bring it back. Else move the node's files ` +
+      "away and start it again: with an empty disk it asks its cluster to take it back under the same id.",
+  );
+}
+
+/** Said by a removed server. With the reason REMOVED, its peers would leave too. */
+export function outOfTheCluster(): ParleyError {
+  return new ParleyError(
+    "NOT_READY",
+    "this server has been removed from its cluster: to add it again, empty its data directory first",
+  );
+}
+
+export function shuttingDown(): ParleyError {
+  return new ParleyError("SHUTTING_DOWN", "this node is stopping", { retryAfterMs: 20 });
+}
+
+export function cancelled(): ParleyError {
+  return new ParleyError("CANCELLED", "the caller gave up");
+}
+
+export function detailOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

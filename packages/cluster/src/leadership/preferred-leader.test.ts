@@ -1,0 +1,92 @@
+import { messageOf, NodeReport } from "@parley/protocol";
+import { expect, test } from "vitest";
+import { fakeNode } from "../../test/support/fake-node.ts";
+import { PeerLiveness } from "../peers/peer-liveness.ts";
+import { PreferredLeader } from "./preferred-leader.ts";
+
+const SELF = 1;
+const PREFERRED = 2;
+const THIRD = 3;
+const TICK_MS = 50;
+
+/** A leader whose log the preferred server has, and hears of it all the time. */
+function leader() {
+  let nowMs = 0;
+  const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) };
+  const liveness = new PeerLiveness(clock, 1_000);
+  const hears = (...heardRaftIds: number[]) =>
+    liveness.report(messageOf(NodeReport, { raftId: PREFERRED, priority: 10, heardRaftIds }));
+  hears(SELF, PREFERRED, THIRD);
+  const raft = {
+    id: SELF,
+    term: 1,
+    hasCommittedInTerm: true,
+    status: () => ({ commit: 9, lastIndex: 9, progress: new Map([[PREFERRED, { match: 9 }]]) }),
+  };
+  const membership = { voters: [SELF, PREFERRED, THIRD], votersOutgoing: [] };
+  const members = { raftId: SELF, membership, isWitness: () => false };
+  const handedOver: number[] = [];
+  const leadership = {
+    handOver: () => handedOver.push(nowMs) > 0,
+  };
+  const clocksOff = new Set<number>();
+  const clocks = { ...clock, differs: (raftId: number) => clocksOff.has(raftId) };
+  const preferred = new PreferredLeader(
+    fakeNode({ members, raft, liveness, leadership, time: clocks }),
+  );
+  return {
+    handedOver,
+    clocksOff,
+    /** What the preferred server says of whom it hears. */
+    hears,
+    /** It leads for so long in this term. */
+    lead(term: number, ms: number, priority = 0) {
+      raft.term = term;
+      for (const untilMs = nowMs + ms; nowMs < untilMs; nowMs += TICK_MS) {
+        for (const raftId of [PREFERRED, THIRD]) liveness.heard(raftId);
+        preferred.tick(priority);
+      }
+    },
+    follow(ms: number) {
+      nowMs += ms;
+    },
+  };
+}
+
+test("P7: a preferred server that hands leadership over, because it stops, does not get it back at once", () => {
+  const { handedOver, lead, follow } = leader();
+  lead(1, 3_100);
+  expect(handedOver).toEqual([3_000]);
+  // It leads for an hour, and is restarted then.
+  follow(3_600_000);
+  lead(3, 2_900);
+  expect(handedOver).toHaveLength(1);
+  lead(3, 200);
+  expect(handedOver).toHaveLength(2);
+});
+
+test("P7: a preferred server that does not hear all whom the leader hears stays a follower until it does", () => {
+  const { handedOver, lead, hears } = leader();
+  hears(SELF, PREFERRED);
+  lead(1, 60_000);
+  expect(handedOver).toEqual([]);
+  hears(SELF, PREFERRED, THIRD);
+  lead(1, 3_100);
+  expect(handedOver).toEqual([63_000]);
+  // One that says nothing of it runs an older program.
+  hears();
+  lead(2, 20_000);
+  expect(handedOver).toHaveLength(2);
+});
+
+test("a leader whose clock is off hands over to whoever has a right one, preferred or not, and leads on where nobody has", () => {
+  const { handedOver, clocksOff, lead } = leader();
+  lead(1, 5_000, 20);
+  expect(handedOver).toEqual([]);
+  clocksOff.add(SELF).add(PREFERRED);
+  lead(1, 5_000, 20);
+  expect(handedOver).toEqual([]);
+  clocksOff.delete(PREFERRED);
+  lead(1, 3_100, 20);
+  expect(handedOver).toEqual([13_000]);
+});

@@ -1,0 +1,133 @@
+// A node whose state is lost, and whose log begins too late to rebuild it. It has forgotten no
+// promise, so it votes and stores entries (P9). It serves nobody until a peer sends a snapshot.
+// The membership was lost with the state, so its core has none and never campaigns.
+import { CopyRequest, encode, ParleyError, type PeerFrame } from "@parley/protocol";
+import type { Message } from "@parley/raft";
+import { PEER_FIELD } from "../peers/peer-link.ts";
+import { encodeMessage, messageFromWire } from "../peers/raft-codec.ts";
+import type { Timer } from "../ports.ts";
+import { Driver } from "../replication/driver.ts";
+import type { SnapshotOffer } from "../snapshots/snapshot-codec.ts";
+import { roomFor } from "../snapshots/snapshot-exchange.ts";
+import type { SnapshotConsumer } from "../snapshots/snapshot-receiver.ts";
+import { headOfWitnessSnapshot } from "../snapshots/witness-snapshot.ts";
+import type { Disk } from "../state-machine.ts";
+import { pollUntil } from "../time/timers.ts";
+import { NodeBase } from "./state.ts";
+
+/** How long a peer has to begin sending before the next one is asked. */
+const ASK_MS = 5_000;
+const POLL_MS = 100;
+
+export class RecoveringNode extends NodeBase implements SnapshotConsumer {
+  readonly driver: Driver = new Driver(this, {
+    send: (message) => this.mesh.queue(message.to, PEER_FIELD.messages, encodeMessage(message)),
+    flush: () => this.mesh.flush(),
+  });
+  readonly #installed = Promise.withResolvers<Disk>();
+  #timer: Timer | undefined;
+  #asked = 0;
+  #busyUntilMs = Number.NEGATIVE_INFINITY;
+
+  /** Resolves once a snapshot is installed. This core has stopped by then. */
+  run(): Promise<Disk> {
+    const { mesh, members, driver } = this;
+    this.logger.error(
+      { logBeginsAfter: this.cache.compactedIndex },
+      this.isWitness
+        ? "the membership is lost and the log does not reach back far enough: waiting for the leader's; " +
+            "until it is here this witness votes, but does not campaign"
+        : "the chat file is lost and the log does not reach back far enough: fetching a copy from a peer; " +
+            "until it is here this node votes, but serves nobody",
+    );
+    mesh.events = {
+      onIntroduced: (hello) => members.met(hello),
+      onFrame: (peerId, frame) => this.#receive(peerId, frame),
+    };
+    members.onChanged = () => {
+      // The table of servers is old, so nobody is sent away.
+      if (!driver.isStopped) mesh.connect(members.peers(), () => undefined);
+    };
+    members.onChanged();
+    driver.start();
+    this.#poll();
+    return this.#installed.promise;
+  }
+
+  halt(): void {
+    this.#timer?.cancel();
+    this.driver.stop();
+  }
+
+  #poll(): void {
+    if (this.clock.monotonicMs() >= this.#busyUntilMs) this.#askNext();
+    this.#timer = this.clock.after(POLL_MS, () => this.#poll());
+  }
+
+  /** Asks the leader first, then the data nodes in turn. A witness may only ask the leader. */
+  #askNext(): void {
+    const { mesh, members, cache } = this;
+    const { lead } = this.driver.raft;
+    const peers = [...mesh.peerIds].filter(
+      (id) => mesh.isUp(id) && (this.isWitness ? id === lead : !members.isWitness(id)),
+    );
+    const isLeadersTurn = this.#asked === 0 && peers.includes(lead);
+    const peer = isLeadersTurn ? lead : peers[this.#asked % Math.max(1, peers.length)];
+    if (peer === undefined) return;
+    this.#asked += 1;
+    const request = encode(CopyRequest, { minIndex: cache.compactedIndex });
+    mesh.queue(peer, PEER_FIELD.copyRequest, request);
+    mesh.flush();
+    this.#busyUntilMs = this.clock.monotonicMs() + ASK_MS;
+  }
+
+  #receive(peerId: number, frame: PeerFrame): void {
+    for (const wire of frame.messages) {
+      const message = messageFromWire(wire);
+      if (message?.from !== peerId || message.to !== this.members.raftId) continue;
+      if (message.type !== "MsgSnap") this.driver.step(message);
+      else if (this.isWitness) this.#takeMembership(message);
+    }
+  }
+
+  /** A witness lacks only the membership. Its log stays, and is applied again from its start. */
+  #takeMembership({ snapshot }: Message): void {
+    const head = snapshot === null ? undefined : headOfWitnessSnapshot(snapshot);
+    const index = this.cache.compactedIndex;
+    const term = this.cache.term(index);
+    if (head?.witness === undefined || head.witness.membershipIndex < index) return;
+    if (typeof term === "number") void this.install({ head: { ...head, index, term } });
+  }
+
+  /** Any sender will do. */
+  leads(): boolean {
+    return false;
+  }
+
+  async refusal({ head, message }: SnapshotOffer): Promise<ParleyError | undefined> {
+    // Whatever becomes of the snapshot, a leader must learn what this log has.
+    if (message !== undefined) this.driver.acknowledgeSnapshot(message);
+    const { compactedIndex } = this.cache;
+    if (head.index < compactedIndex) {
+      return new ParleyError("INVALID_ARGUMENT", `the log begins after ${compactedIndex}`);
+    }
+    const refusal = await roomFor(head.bytes, this);
+    if (refusal === undefined) this.#busyUntilMs = this.clock.monotonicMs() + ASK_MS;
+    return refusal;
+  }
+
+  /** The core is not told: a new one starts from the disk afterwards. */
+  async install({ head }: SnapshotOffer): Promise<boolean> {
+    if (this.driver.isStopped) return false;
+    this.halt();
+    try {
+      // Writes that are under way come before the snapshot.
+      await pollUntil(this.clock, () => this.driver.isQuiet);
+      this.#installed.resolve(await this.ports.machine.install(head, undefined));
+      return true;
+    } catch (error) {
+      this.ports.onFatal(error);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+// Why a node refuses writes: it is stopping or far behind, or the leader's disk or log is full.
+import { ParleyError } from "@parley/protocol";
+import { shuttingDown } from "../errors.ts";
+import { voterIds } from "../membership/membership.ts";
+import type { NodeState } from "../node/state.ts";
+import type { MonotonicClock } from "../ports.ts";
+import { Interval } from "../time/timers.ts";
+
+const STUCK_MS = 500;
+/** The most that counts between two looks: a stalled process had no chance to apply anything. */
+const LOOK_MS_MAX = 100;
+
+export class Backpressure {
+  readonly progress: ProgressWatch;
+  /** The disk is down to its reserve, which is enough for a follower to go on. */
+  isDiskLow = false;
+  readonly #node: NodeState;
+  readonly #diskChecks = new Interval(5_000);
+
+  constructor(node: NodeState) {
+    this.#node = node;
+    this.progress = new ProgressWatch(node.clock);
+  }
+
+  forClients(): ParleyError | undefined {
+    if (this.#node.isStopping) return shuttingDown();
+    if (!this.progress.isStuck) return this.#lackOfRoom();
+    const message = "this node is far behind and catches up; ask another one";
+    return new ParleyError("NOT_READY", message, { retryAfterMs: 100 });
+  }
+
+  /** NOT_LEADER makes a follower keep the write for the next leader. */
+  forPeers(): ParleyError | undefined {
+    if (this.#node.isStopping) return new ParleyError("NOT_LEADER", "this leader is stopping");
+    if (!this.#node.isWitness) return this.#lackOfRoom();
+    return new ParleyError("NOT_LEADER", "a witness leads until a data node is up to date");
+  }
+
+  /** Only the leader's disk counts: a commit needs no more than a majority of disks (P6). */
+  #lackOfRoom(): ParleyError | undefined {
+    const { isLeader, compaction } = this.#node;
+    if (!isLeader) return undefined;
+    if (!this.isDiskLow) return compaction.isFull ? witnessLogFull(this.#node) : undefined;
+    return new ParleyError("DISK_FULL", "the leader's disk is nearly full", { retryAfterMs: 1000 });
+  }
+
+  checkDisk(): void {
+    const { clock, ports, tuning, logger } = this.#node;
+    if (!this.#diskChecks.isDue(clock)) return;
+    ports.logStore.freeBytes().then((freeBytes) => {
+      const isLow = freeBytes < tuning.diskReserveBytes;
+      if (isLow === this.isDiskLow) return;
+      this.isDiskLow = isLow;
+      const low = "the disk is nearly full: this node takes no writes as a leader";
+      logger.warn({ freeBytes }, isLow ? low : "the disk has room again");
+    }, ports.onFatal);
+  }
+}
+
+function witnessLogFull({ raft, members }: NodeState): ParleyError {
+  const { progress, config } = raft.status();
+  const laggards = voterIds(config)
+    .filter((id) => !members.isWitness(id) && (progress.get(id)?.match ?? 0) <= raft.dataFloor)
+    .map((id) => `node ${members.nodeIdOf(id)}`);
+  return new ParleyError(
+    "WITNESS_LOG_FULL",
+    `The log is kept for ${laggards.join(" and ") || "a data node"}, which has been away for long, and is as long as it may be: start it again, or take it out ` +
+      "with `parley remove-server`; until then nothing can be written.",
+    { retryAfterMs: 1_000 },
+  );
+}
+
+/** Notices a node that applies nothing while the others go on, as when it awaits a snapshot. */
+export class ProgressWatch {
+  isStuck = false;
+  readonly #clock: MonotonicClock;
+  #applied = -1;
+  #lookedMs = 0;
+  #stillMs = 0;
+
+  constructor(clock: MonotonicClock) {
+    this.#clock = clock;
+  }
+
+  /** True if the node has just become stuck. */
+  look(applied: number, committed: number): boolean {
+    const wasStuck = this.isStuck;
+    const now = this.#clock.monotonicMs();
+    const isStill = applied === this.#applied && committed > applied;
+    this.#stillMs = isStill ? this.#stillMs + Math.min(now - this.#lookedMs, LOOK_MS_MAX) : 0;
+    this.#applied = applied;
+    this.#lookedMs = now;
+    this.isStuck = this.#stillMs >= STUCK_MS;
+    return this.isStuck && !wasStuck;
+  }
+}

@@ -1,0 +1,170 @@
+// Reads that wait (P4): for a ReadIndex round (thesis 6.4), or until an entry is applied here.
+// Readers share rounds, but never join one that began before they asked.
+import { ParleyError } from "@parley/protocol";
+import { shuttingDown } from "../errors.ts";
+import type { NodeState } from "../node/state.ts";
+import type { MonotonicClock, Timer } from "../ports.ts";
+
+/** After this long a round's messages may be lost, and another one begins. */
+const ROUND_MS_MAX = 150;
+const RUN_BYTES = 8;
+const CONTEXT_BYTES = RUN_BYTES + 8;
+/** Precise enough for a network deadline. */
+const SWEEP_MS = 25;
+
+export class Reads {
+  readonly #node: NodeState;
+  /** Marks this process's rounds, because an answer may outlive the process that asked. */
+  readonly #run: Uint8Array;
+  readonly #forRound: WaitList<number>;
+  readonly #forApply: WaitList<void>;
+  #round = 0;
+  #isRoundUnderWay = false;
+  #askedMs = 0;
+  #isClosed = false;
+
+  constructor(node: NodeState) {
+    this.#node = node;
+    this.#run = node.ports.random.bytes(RUN_BYTES);
+    this.#forRound = new WaitList(node.clock, unconfirmed);
+    this.#forApply = new WaitList(node.clock, this.#behind);
+  }
+
+  /** Rejects with BEHIND at the deadline, and when the node stops. */
+  waitApplied(index: number, deadlineMs: number): Promise<void> {
+    const { applied, driver, tuning } = this.#node;
+    if (index <= applied) return Promise.resolve();
+    driver.schedulePump();
+    if (this.#isClosed) return Promise.reject(this.#behind(index));
+    if (this.#forApply.size >= tuning.pendingReadsMax) return tooMany("reads");
+    return this.#forApply.wait(index, deadlineMs);
+  }
+
+  /** Whether a read may be waiting for an entry up to `index`. */
+  awaits(index: number): boolean {
+    return this.#forApply.lowest <= index;
+  }
+
+  onApplied(): void {
+    this.#forApply.release(this.#node.applied);
+  }
+
+  /** Resolves with the index that a linearizable read must wait for. */
+  readIndex(deadlineMs: number): Promise<number> {
+    const readers = this.#forRound;
+    if (this.#isClosed) return Promise.reject(shuttingDown());
+    if (readers.size >= this.#node.tuning.pendingReadsMax) return tooMany("linearizable reads");
+    const index = readers.wait(this.#round + 1, deadlineMs);
+    if (!this.#isRoundUnderWay) this.#beginRound();
+    return index;
+  }
+
+  /** Answers all who had asked when that round began, even if a newer one is under way. */
+  confirmed(context: Uint8Array, index: number): void {
+    if (context.length !== CONTEXT_BYTES) return;
+    if (!this.#run.every((byte, at) => context[at] === byte)) return;
+    const round = new DataView(context.buffer, context.byteOffset).getFloat64(RUN_BYTES);
+    if (!Number.isInteger(round) || round < 1 || round > this.#round) return;
+    this.#forRound.release(round, index);
+    if (this.#forRound.size === 0) this.#isRoundUnderWay = false;
+    else if (round === this.#round || !this.#isRoundUnderWay) this.#beginRound();
+  }
+
+  poke(hasNewLeader: boolean): void {
+    const isOverdue = this.#node.clock.monotonicMs() - this.#askedMs >= ROUND_MS_MAX;
+    if (this.#forRound.size > 0 && (hasNewLeader || isOverdue)) this.#beginRound();
+  }
+
+  #beginRound(): void {
+    const { raft, driver, clock } = this.#node;
+    this.#round += 1;
+    this.#askedMs = clock.monotonicMs();
+    const context = new Uint8Array(CONTEXT_BYTES);
+    context.set(this.#run);
+    new DataView(context.buffer).setFloat64(RUN_BYTES, this.#round);
+    this.#isRoundUnderWay = driver.run(() => raft.readIndex(context).ok) ?? false;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#forRound.rejectAll(shuttingDown);
+    this.#forApply.rejectAll(this.#behind);
+  }
+
+  readonly #behind = (index: number): ParleyError => {
+    const revision = this.#node.applied;
+    const message = `this node has revision ${revision}, not yet ${index}; another one may`;
+    return new ParleyError("BEHIND", message, { retryAfterMs: 50, revision });
+  };
+}
+
+function unconfirmed(): ParleyError {
+  const message = "no majority confirmed the read in time";
+  return new ParleyError("NO_QUORUM", message, { retryAfterMs: 200 });
+}
+
+function tooMany(what: string): Promise<never> {
+  const message = `too many ${what} wait on this node`;
+  return Promise.reject(new ParleyError("OVERLOADED", message, { retryAfterMs: 50 }));
+}
+
+interface Waiter<T> {
+  readonly target: number;
+  readonly deadlineMs: number;
+  resolve(value: T): void;
+  reject(error: ParleyError): void;
+}
+
+/** Promises that wait for a counter to reach their target. One timer serves all deadlines. */
+class WaitList<T> {
+  /** No target is below it, so most releases need not look at the waiters. */
+  lowest = Number.POSITIVE_INFINITY;
+  readonly #clock: MonotonicClock;
+  readonly #overdue: (target: number) => ParleyError;
+  readonly #waiters = new Set<Waiter<T>>();
+  #timer: Timer | undefined;
+
+  constructor(clock: MonotonicClock, overdue: (target: number) => ParleyError) {
+    this.#clock = clock;
+    this.#overdue = overdue;
+  }
+
+  get size(): number {
+    return this.#waiters.size;
+  }
+
+  wait(target: number, deadlineMs: number): Promise<T> {
+    this.lowest = Math.min(this.lowest, target);
+    this.#timer ??= this.#clock.after(SWEEP_MS, () => this.#sweep());
+    return new Promise((resolve, reject) => {
+      this.#waiters.add({ target, deadlineMs, resolve, reject });
+    });
+  }
+
+  release(reached: number, value: T): void {
+    if (reached < this.lowest) return;
+    this.lowest = Number.POSITIVE_INFINITY;
+    for (const waiter of this.#waiters) {
+      if (waiter.target <= reached) {
+        this.#waiters.delete(waiter);
+        waiter.resolve(value);
+      } else this.lowest = Math.min(this.lowest, waiter.target);
+    }
+  }
+
+  rejectAll(errorOf: (target: number) => ParleyError): void {
+    this.#timer?.cancel();
+    for (const { target, reject } of this.#waiters) reject(errorOf(target));
+    this.#waiters.clear();
+  }
+
+  #sweep(): void {
+    const now = this.#clock.monotonicMs();
+    for (const waiter of this.#waiters) {
+      if (waiter.deadlineMs > now) continue;
+      this.#waiters.delete(waiter);
+      waiter.reject(this.#overdue(waiter.target));
+    }
+    this.#timer = this.size > 0 ? this.#clock.after(SWEEP_MS, () => this.#sweep()) : undefined;
+  }
+}

@@ -1,0 +1,152 @@
+// What an application supplies: a state machine, its store, and the service on top of both.
+// To the cluster, a command is bytes and a `Result` is a position in the log.
+import type { ClusterView, ParleyError, PeerFrame } from "@parley/protocol";
+import type { ConfState, HardState } from "@parley/raft";
+import type { LogPosition, LogState, Membership } from "./ports.ts";
+
+export interface StateMachine {
+  /** The version of the applied state. It rises once every member knows a newer one. */
+  readonly version: number;
+  /** The date of the applied state, taken from the stamps of its commands. */
+  readonly dateMs: number;
+  /** Whether the date must advance even while nobody writes. */
+  readonly keepsTime: boolean;
+  /** Why a forwarded command may not enter the log. */
+  check(command: Uint8Array): ParleyError | undefined;
+  stamp(command: Uint8Array, wallMs: number): Uint8Array;
+  versionNeeded(command: Uint8Array): number;
+  /** The command that raises the state's version. With the current version it is a no-op. */
+  versionCommand(version: number): Uint8Array;
+  /**
+   * A damaged state is put aside and replaced by an empty one. A state that is as of
+   * `logBeginsAfter` and has no membership (it is new, or a restored backup) gets `initial`.
+   */
+  open(initial: Membership, logBeginsAfter: number): Promise<StoredState>;
+  /**
+   * Makes a verified snapshot the state and resets the log, atomically. Only entries that continue
+   * the snapshot stay. No apply may be under way. A failure is final.
+   */
+  install(head: CopyHead, hardState: HardState | undefined): Promise<Disk>;
+}
+
+export interface StoredState {
+  readonly appliedIndex: number;
+  readonly membership: Membership | undefined;
+  /** Above `appliedIndex` only on a witness, whose membership may be newer than its log. */
+  readonly membershipIndex: number;
+  /** Loads what the state machine keeps in memory. */
+  restore(): void;
+}
+
+export interface Disk {
+  readonly log: LogState;
+  readonly state: StoredState;
+}
+
+// ---- The service -------------------------------------------------------------------------------
+
+export interface Batch<Result = LogPosition> {
+  readonly appliedIndex: number;
+  readonly entries: readonly Result[];
+}
+
+/** What runs on top of the log while the node is a member. */
+export interface Service<Result = LogPosition> {
+  /** Called for each applied entry in order, before its proposer is told. */
+  onEntry(entry: Result): void;
+  onBatchEnd(batch: Batch<Result>): void;
+  /** A snapshot was restored. The entries that it covers are not handed out. */
+  onJump(): void;
+  onViewChanged(view: ClusterView): void;
+  readonly gossip: Gossip;
+  /** Sends the clients away. */
+  close(graceMs: number): Promise<void>;
+}
+
+/** The service's own fields in peer frames. They may be lost, and never enter the log. */
+export interface Gossip {
+  /** Called several times a second. */
+  tell(): void;
+  /** This peer has just connected, or has missed frames. */
+  greet(peerId: number): void;
+  receive(peerId: number, frame: PeerFrame): void;
+}
+
+export interface ProposeOptions {
+  /** On the monotonic clock. After it, the result is OUTCOME_UNKNOWN or NO_QUORUM. */
+  readonly deadlineMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Waits for a write. Exactly one of the methods is called, once. */
+export interface Proposer<Result = LogPosition> extends ProposeOptions {
+  onApplied(entry: Result): void;
+  onFailed(error: ParleyError): void;
+}
+
+// ---- The store ---------------------------------------------------------------------------------
+
+export interface ApplyRequest {
+  readonly entries: readonly (LogPosition & { readonly command: Uint8Array })[];
+  /** The membership after the last entry, if one of the entries changed it. */
+  readonly confState: Membership | undefined;
+}
+
+/** `busy`: a reader holds the old state. `files`: some are left, and each command removes a few. */
+export type Erasure = "done" | "busy" | "files";
+
+export interface StateStore<Result = LogPosition> {
+  /** One transaction, with applied index and membership. In call order. A failure is final. */
+  apply(request: ApplyRequest): Promise<Batch<Result>>;
+  /** Makes what it can durable. The log may be compacted up to the index returned (P1). */
+  checkpoint(): Promise<number>;
+  /** The index of the newest checkpoint, including those that the store made by itself. */
+  readonly durableApplied: number;
+  /** Leaves no trace of deleted data on disk. */
+  eraseDeleted(): Promise<Erasure>;
+  sizeBytes(): Promise<number>;
+  readonly copies: CopyStore;
+  close(): Promise<void>;
+}
+
+/** Describes a snapshot, which is a copy of the state's file, so a receiver can verify it. */
+export interface CopyHead extends LogPosition {
+  /** Names these very bytes: a transfer may only resume from the same copy. */
+  readonly copyId: string;
+  readonly confState: ConfState;
+  readonly bytes: number;
+  readonly sha256: Uint8Array;
+  readonly stateHash: string;
+  /** All that a witness gets. There are no bytes to receive then. */
+  readonly witness?: WitnessState;
+}
+
+export interface WitnessState {
+  readonly membership: Membership;
+  /** The snapshot's index or a later one. */
+  readonly membershipIndex: number;
+}
+
+export interface CopyPiece {
+  readonly bytes: Uint8Array;
+  readonly crc32: number;
+}
+
+/** The snapshots on this node's disk. A call that fails cleans up, and the node goes on. */
+export interface CopyStore {
+  /**
+   * Copies and verifies the applied state while applying goes on. If the state itself is damaged,
+   * it rejects with an error whose `kind` is "corrupt", and the next start verifies the state.
+   */
+  make(copyId: string): Promise<CopyHead>;
+  read(copyId: string, offset: number, length: number): Promise<CopyPiece>;
+  remove(copyId: string): Promise<void>;
+  /** Drops any other partial copy. Resolves with the bytes that an earlier attempt left. */
+  receive(head: CopyHead): Promise<number>;
+  /** Rejects if the checksum is wrong. */
+  write(offset: number, piece: CopyPiece): Promise<void>;
+  /** Makes the received copy durable and verifies it. A bad one is dropped. */
+  finish(head: CopyHead): Promise<void>;
+  /** Drops what was received. */
+  discard(): Promise<void>;
+}

@@ -1,0 +1,34 @@
+// One node in plain numbers. Whoever serves them gives them names and a format.
+import type { NodeState } from "../node/state.ts";
+
+export type ClusterMetrics = Readonly<ReturnType<typeof metricsOf>>;
+
+export function metricsOf(node: NodeState) {
+  const { leaderId, nodeId, term, hasQuorum, staleMs, members } = node.status.now();
+  return {
+    isLeader: leaderId === nodeId,
+    /** 0 = none known. */
+    leaderId,
+    term,
+    commitIndex: node.raft.commit,
+    appliedIndex: node.applied,
+    hasQuorum,
+    staleMs,
+    members: members.map(({ id, term, lag, lastContactMs, healthy }) => ({
+      id,
+      /** Entries behind the commit index; undefined until the member has reported. */
+      lag: term === 0 ? undefined : lag,
+      lastContactMs,
+      healthy,
+    })),
+    leadersSeen: node.leadership.leadersSeen,
+    stalls: node.driver.ticker.stalls,
+    proposals: node.proposals.pending,
+    ...node.proposals.counts,
+    copiesMade: node.snapshotCache.made,
+    ...node.snapshots.counts,
+    compactions: node.compaction.truncations,
+    diskStallMs: node.driver.diskStallMs,
+    clockAheadMs: node.time.aheadMs(node.raft.id),
+  };
+}

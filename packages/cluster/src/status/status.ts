@@ -1,0 +1,193 @@
+// Where each member stands: what this node reports to its peers, and what operators are shown.
+import {
+  type Member,
+  MemberState,
+  MemberStorage,
+  messageOf,
+  type NodeReport,
+  type Positions,
+  type ServerRecord,
+  type StatusResponse,
+} from "@parley/protocol";
+import type { StateType } from "@parley/raft";
+import { isJoint, majorityOf, roleOf } from "../membership/membership.ts";
+import { knownVersion } from "../membership/state-versions.ts";
+import type { NodeState } from "../node/state.ts";
+import { Interval } from "../time/timers.ts";
+
+const MEMBER_STATES: Record<StateType, MemberState> = {
+  StateLeader: MemberState.MEMBER_STATE_LEADER,
+  StateCandidate: MemberState.MEMBER_STATE_CANDIDATE,
+  StatePreCandidate: MemberState.MEMBER_STATE_CANDIDATE,
+  StateFollower: MemberState.MEMBER_STATE_FOLLOWER,
+};
+
+export class Status {
+  readonly #node: NodeState;
+  readonly #measuring = new Interval(1_000);
+  /** Constant between measurements, so that it causes no gossip. */
+  #storage = messageOf(MemberStorage, {});
+  #cachedMatches: ReadonlyMap<number, number> | undefined;
+
+  constructor(node: NodeState) {
+    this.#node = node;
+  }
+
+  invalidate(): void {
+    this.#cachedMatches = undefined;
+  }
+
+  /** How many members are known to have an applied entry on disk: at least a majority. */
+  replicasAt(index: number): number {
+    this.#cachedMatches ??= this.#matches();
+    let count = 0;
+    for (const match of this.#cachedMatches.values()) if (match >= index) count += 1;
+    return Math.max(count, majorityOf(this.#node.members.membership.voters));
+  }
+
+  /** What `replicasAt` counts, member by member. */
+  positions(): Positions {
+    this.#cachedMatches ??= this.#matches();
+    const nodes = this.#node.members.servers().map(({ nodeId, raftId }) => ({
+      nodeId,
+      revision: this.#cachedMatches?.get(raftId) ?? 0,
+    }));
+    return { nodes };
+  }
+
+  /** How far each member has the log on disk (P1). */
+  #matches(): ReadonlyMap<number, number> {
+    const { raft, liveness, isLeader, applied } = this.#node;
+    const matches = new Map<number, number>();
+    if (isLeader) {
+      const { stableIndex, progress } = raft.status();
+      for (const [raftId, { match }] of progress) {
+        matches.set(raftId, raftId === raft.id ? Math.min(match, stableIndex) : match);
+      }
+      return matches;
+    }
+    const told = liveness.reportOf(raft.lead)?.matches ?? [];
+    for (const { raftId, matchIndex } of told) matches.set(raftId, matchIndex);
+    // What is applied here is on disk here.
+    return matches.set(raft.id, Math.max(matches.get(raft.id) ?? 0, applied));
+  }
+
+  /** This node's gossip. A leader's includes everyone's position. */
+  report(): NodeReport {
+    const node = this.#node;
+    const { raft } = node;
+    const raftIds = node.members.servers().map(({ raftId }) => raftId);
+    return {
+      raftId: raft.id,
+      term: raft.term,
+      commitIndex: raft.commit,
+      appliedIndex: node.applied,
+      state: MEMBER_STATES[raft.state],
+      matches: (node.isLeader ? [...this.#matches()] : []).map(([raftId, matchIndex]) => ({
+        raftId,
+        matchIndex,
+        bytesToGo: this.#bytesToGo(raftId, matchIndex),
+      })),
+      storage: this.#storage,
+      stateVersion: node.config.stateVersion,
+      priority: node.leadership.priority,
+      heardRaftIds: raftIds.filter((raftId) => node.reaches(raftId)),
+    };
+  }
+
+  now(): StatusResponse {
+    const { raft, members, liveness, view, ports, time } = this.#node;
+    const { clusterId, term, hasQuorum, staleMs } = view.now();
+    const matches = this.#matches();
+    const servers = members.servers();
+    const commits = servers.map(({ raftId }) => liveness.reportOf(raftId)?.commitIndex ?? 0);
+    const commit = Math.max(raft.commit, ...commits);
+    return {
+      clusterId,
+      leaderId: members.nodeIdOf(raft.lead),
+      term,
+      members: servers.map((one) => this.#member(one, matches.get(one.raftId) ?? 0, commit)),
+      nodeId: members.self.nodeId,
+      hasQuorum,
+      staleMs,
+      removed: members.standing === "removed",
+      joint: isJoint(members.membership),
+      stateVersion: ports.machine.version,
+      timeMs: time.wallMs(),
+    };
+  }
+
+  #member(server: ServerRecord, matchIndex: number, commit: number): Member {
+    const { members, liveness, time } = this.#node;
+    const { nodeId, role, ...identity } = server;
+    const { raftId } = server;
+    const isSelf = raftId === members.raftId;
+    const healthy = this.#node.reaches(raftId);
+    const report = isSelf ? this.report() : liveness.reportOf(raftId);
+    const appliedIndex = report?.appliedIndex ?? 0;
+    const state = healthy ? (report?.state as MemberState | undefined) : undefined;
+    return {
+      ...identity,
+      id: nodeId,
+      role: roleOf(members.membership, server),
+      targetRole: role,
+      state: state ?? MemberState.MEMBER_STATE_UNSPECIFIED,
+      commitIndex: report?.commitIndex ?? 0,
+      appliedIndex,
+      matchIndex,
+      lastContactMs: isSelf ? 0 : Math.round(liveness.lastContactMs(raftId)),
+      healthy,
+      term: report?.term ?? 0,
+      lag: Math.max(0, commit - appliedIndex),
+      storage: report?.storage,
+      stateVersion: report === undefined ? 0 : knownVersion(report.stateVersion),
+      priority: report?.priority ?? 0,
+      bytesToGo: this.#bytesToGo(raftId, matchIndex),
+      clockMs: Math.floor(time.clockOf(raftId) ?? 0),
+    };
+  }
+
+  #bytesToGo(raftId: number, match: number): number {
+    const { raft, members, liveness, snapshots, isLeader } = this.#node;
+    if (!isLeader) {
+      const told = liveness.reportOf(raft.lead)?.matches;
+      return told?.find((one) => one.raftId === raftId)?.bytesToGo ?? 0;
+    }
+    const stateBytes = members.isWitness(raftId) ? 0 : this.#storage.chatBytes;
+    const log = { ...this.#storage, lastIndex: raft.lastIndex, stateBytes };
+    return bytesToGo(match, log, snapshots.inFlight(raftId));
+  }
+
+  measureStorage(): void {
+    const { clock, ports, cache, compaction, snapshotCache, backpressure } = this.#node;
+    if (!this.#measuring.isDue(clock)) return;
+    const note = (stateBytes: number) => {
+      const { count, bytes, ageMs } = snapshotCache.usage;
+      this.#storage = {
+        compactedIndex: cache.compactedIndex,
+        logBytes: compaction.sizeBytes,
+        chatBytes: stateBytes,
+        copies: count,
+        copyBytes: bytes,
+        copyAgeMs: ageMs,
+        dataFloor: compaction.dataFloor ?? 0,
+        diskLow: backpressure.isDiskLow,
+      };
+    };
+    // A broken store stops the node by itself.
+    ports.store.sizeBytes().then(note, () => {});
+  }
+}
+
+/** Estimates what a member that has the log up to `match` still needs from the leader. */
+export function bytesToGo(
+  match: number,
+  log: Record<"compactedIndex" | "lastIndex" | "logBytes" | "stateBytes", number>,
+  inFlight: { readonly index: number; readonly bytesLeft: number } | undefined,
+): number {
+  const { compactedIndex, lastIndex, logBytes, stateBytes } = log;
+  const entryBytes = logBytes / Math.max(1, lastIndex - compactedIndex);
+  const snapshotBytes = inFlight?.bytesLeft ?? (match < compactedIndex ? stateBytes : 0);
+  const from = Math.max(match, inFlight?.index ?? compactedIndex);
+  return Math.round(snapshotBytes + Math.max(0, lastIndex - from) * entryBytes);
+}

@@ -1,0 +1,90 @@
+// What clients are told of the cluster. Every client gets every change, so changes are kept rare.
+import type { ClusterView, MemberView, ServerRecord } from "@parley/protocol";
+import { isWitness, roleOf } from "../membership/membership.ts";
+import type { NodeState } from "../node/state.ts";
+
+/** A member that comes and goes is reported at most this often. */
+export const HEARD_HOLD_MS = 3_000;
+
+export class View {
+  readonly #node: NodeState;
+  readonly #members = new MemberViews();
+  /** `#nodes` is made from these, and is the same list until they change. */
+  #servers: readonly ServerRecord[] | undefined;
+  #nodes: ClusterView["nodes"] = [];
+  #published: ClusterView | undefined;
+
+  constructor(node: NodeState) {
+    this.#node = node;
+  }
+
+  /** Clients have no business with witnesses, so none is named as a node or as the leader. */
+  now(): ClusterView {
+    const { raft, members, liveness } = this.#node;
+    if (members.servers() !== this.#servers) {
+      this.#servers = members.servers();
+      this.#nodes = this.#servers
+        .filter((server) => !isWitness(server))
+        .map(({ nodeId, address, httpAddress }) => ({ id: nodeId, address, httpAddress }));
+    }
+    return {
+      clusterId: members.record.clusterId,
+      nodes: this.#nodes,
+      leaderId: members.isWitness(raft.lead) ? 0 : members.nodeIdOf(raft.lead),
+      term: raft.term,
+      hasQuorum: liveness.hasQuorum() && members.standing !== "removed",
+      staleMs: liveness.staleMs(),
+      members: this.#members.now,
+    };
+  }
+
+  /** Tells the service if the view has changed. */
+  publish(isForced = false): void {
+    const { members, time, service } = this.#node;
+    const current = members.servers().map((server) => ({
+      nodeId: server.nodeId,
+      role: roleOf(members.membership, server),
+      heard: this.#node.reaches(server.raftId),
+      clockDiffers: time.differs(server.raftId),
+    }));
+    this.#members.look(current, time.monotonicMs());
+    const view = this.now();
+    if (!isForced && this.#published !== undefined && isSameView(view, this.#published)) return;
+    this.#published = view;
+    service.onViewChanged(view);
+  }
+}
+
+/** Ignores `staleMs`, which grows by itself. */
+function isSameView(a: ClusterView, b: ClusterView): boolean {
+  if (a.leaderId !== b.leaderId || a.term !== b.term || a.hasQuorum !== b.hasQuorum) return false;
+  const names = ({ nodes }: ClusterView) => nodes.map(({ id, address }) => `${id} ${address}`);
+  return a.members === b.members && (a.nodes === b.nodes || names(a).join() === names(b).join());
+}
+
+export class MemberViews {
+  /** The same list until something in it changes. */
+  now: MemberView[] = [];
+  /** When `heard` last changed, by node id. */
+  readonly #turnedMs = new Map<number, number>();
+
+  look(members: readonly MemberView[], nowMs: number): void {
+    const before = new Map(this.now.map((view) => [view.nodeId, view]));
+    const views = members.map((member) => this.#viewOf(member, before.get(member.nodeId), nowMs));
+    if (views.length === before.size && views.every((one) => this.now.includes(one))) return;
+    this.now = views;
+    const ids = new Set(views.map(({ nodeId }) => nodeId));
+    for (const nodeId of this.#turnedMs.keys()) if (!ids.has(nodeId)) this.#turnedMs.delete(nodeId);
+  }
+
+  #viewOf(member: MemberView, before: MemberView | undefined, nowMs: number): MemberView {
+    if (before === undefined) return member;
+    const turnedMs = this.#turnedMs.get(member.nodeId) ?? Number.NEGATIVE_INFINITY;
+    if (member.heard !== before.heard && nowMs - turnedMs >= HEARD_HOLD_MS) {
+      this.#turnedMs.set(member.nodeId, nowMs);
+      return member;
+    }
+    const isSame = member.role === before.role && member.clockDiffers === before.clockDiffers;
+    return isSame ? before : { ...member, heard: before.heard };
+  }
+}
