@@ -1,6 +1,5 @@
-// P11 on the peer stream: strangers, and a peer that has greeted and then sends what no correct one does.
-// Lies that a member could tell within the rules' bounds (a vote twice, a second leader) are not among
-// them: Raft tolerates members that crash, not members that lie.
+// P11 on the peer stream: strangers, and greeted peers that send what no correct peer does.
+// Plausible lies, such as a second vote, are out of scope: Raft tolerates crashes, not lies.
 import { setTimeout } from "node:timers/promises";
 import {
   BootstrapRecord,
@@ -45,7 +44,7 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** All nodes run, in a later term than the first: that somebody else leads the first is no lie that could be told from the truth. */
+/** Moves past term 1, in which a false claim to lead could not be told from a true one. */
 async function termOneIsOver(): Promise<void> {
   const first = await cluster.leader();
   await cluster.kill(first);
@@ -56,7 +55,7 @@ async function termOneIsOver(): Promise<void> {
   );
 }
 
-/** Every node takes a write, if need be when it has caught up with what the false peer kept from it, and none has stopped. */
+/** No node has stopped, and each takes a write once it has caught up. */
 async function unharmed(): Promise<void> {
   expect(cluster.fatal).toEqual([]);
   for (const { id } of cluster.configured) {
@@ -160,7 +159,7 @@ async function greeted(): Promise<Caller> {
   return caller;
 }
 
-/** What a greeted peer is told about the last of these frames, once the real node 2 does not take its place back before. */
+/** The refusal of the last frame, in a try that the real node 2 does not interrupt. */
 async function refusalOf(...frames: Uint8Array[]): Promise<string> {
   for (;;) {
     const peer = await greeted();
@@ -180,7 +179,7 @@ test("a greeted peer that sends garbage is told so, and its link ends", async ()
     [genuine.slice(0, -1), "MALFORMED"],
     [Uint8Array.of(0x12, 0xff, 0xff, 0xff, 0xff, 0x0f), "MALFORMED"],
     [new Uint8Array(100_000).fill(0x7b), "MALFORMED"],
-    // Somebody else's server uuid that is no UTF-8; a node id above 2^53; a zero where a field must be.
+    // A server uuid that is not UTF-8; a node id above 2^53; a zero where a field must be.
     [lengthDelimitedField(1, lengthDelimitedField(5, Uint8Array.of(0xff))), "MALFORMED"],
     [lengthDelimitedField(1, Uint8Array.of(0x18, ...Array(9).fill(0xff), 1)), "MALFORMED"],
     [Uint8Array.of(0, 1, 2), "MALFORMED"],

@@ -153,7 +153,7 @@ export class LocalCluster {
     }));
   }
 
-  /** Makes and starts a node on its disk, which is kept between starts. One that joins knows those to ask, and no more. */
+  /** The disk is kept between starts. A joining node knows only the nodes in `join`. */
   start(id: number, join: readonly number[] = []): Promise<void> {
     const address = this.addressOf(id);
     const disk = this.disks.get(id) ?? {

@@ -238,7 +238,7 @@ describe("P8: growing", () => {
     await boot(3);
     const chatter = await Chatter.start();
     await Promise.all([cluster.start(4, [1]), add(3, 4, { learner: true })]);
-    // Another one, added after it, is promoted by the leader: this one has had its time, and is not.
+    // A server added later gets promoted, so the first had enough time.
     await Promise.all([cluster.start(5, [1]), add(3, 5)]);
     await until(async () => (await votersSeenBy(4)).includes(5), "the other one's promotion");
     expect(await votersSeenBy(4)).toEqual([1, 2, 3, 5]);
@@ -326,7 +326,7 @@ describe("P8: growing", () => {
 });
 
 describe("another version of the program", () => {
-  /** Plays a server at the address that `add` gives `id`, which answers every frame with this one. */
+  /** Plays server `id`, and answers every frame with this one. */
   function answering(id: number, frame: Partial<PeerFrame>): void {
     const bytes = PeerFrame.encode(messageOf(PeerFrame, frame)).finish();
     cluster.network.transport(`node-${id}:1`).listen((link) => ({

@@ -1,4 +1,4 @@
-// A follower that the log can't catch up any more gets a copy of the chat file, while everybody talks on.
+// A follower that the log cannot catch up gets a snapshot, while the chat goes on.
 import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/server";
 import {
   type CopyChunk,

@@ -28,7 +28,7 @@ import { LocalCluster, OPERATOR_TOKEN } from "./local-cluster.ts";
 let cluster: LocalCluster;
 afterEach(() => cluster.close());
 
-/** Three data nodes, 1 to 3, and two witnesses, 4 and 5. `others`: ids that are witnesses if they are ever started. */
+/** Data nodes 1 to 3, witnesses 4 and 5. `others` are witnesses if they are ever started. */
 async function boot(
   tuning: ConstructorParameters<typeof LocalCluster>[1] = {},
   others: readonly number[] = [],
@@ -232,7 +232,7 @@ describe("witnesses", () => {
   }, async () => {
     await boot({ logEntriesMax: 20, logTailEntries: 5 });
     const writer = await signUp(1);
-    // Before the kill: the floor does not rise while a data node is away, and 3 may be the only one that knows it yet.
+    // Before the kill: the floor stands still while a data node is away, and only 3 may know it.
     await until(async () => {
       const { storage } = await memberOf(4, 4);
       return (storage?.dataFloor ?? 0) > 0;

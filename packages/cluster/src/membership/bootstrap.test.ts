@@ -1,4 +1,4 @@
-// P9: how a server that belongs to no cluster yet is taken in, at the edges that a running cluster rarely meets.
+// P9: edge cases of joining and founding that a running cluster rarely meets.
 import {
   type BootstrapRecord,
   BootstrapState,
@@ -53,10 +53,7 @@ const MEMBER: PeerHello = {
 
 type Configured = Pick<ClusterConfig, "nodes" | "join">;
 
-/**
- * A server without a disk, and the member that it asks: `say` sends it a frame of that member's; `wait` lets time go by, and `standStill`
- * does so while nothing runs.
- */
+/** An empty server. `say` sends it a member's frame; `standStill` passes time without timers. */
 function emptyServer(config: Configured, listen: (address: string) => Promise<string>) {
   let nowMs = 0;
   let timers: { readonly dueMs: number; readonly action: () => void }[] = [];

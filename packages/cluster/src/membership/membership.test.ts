@@ -297,7 +297,7 @@ describe("a plan", () => {
         changes: [{ kind: "add-learner", nodeId: 2 }],
       });
       const wish = { oldId: 2, newId: 4 };
-      // 1 and 4 would be left of 1, 3 and 4: a majority; of five voters, with three of them dead, they are none.
+      // 1 and 4 are a majority of three voters, but not of five.
       expect(planReplace(situation([3], withLearner), { ...wish, force: false })).toMatchObject({
         kind: "change",
       });

@@ -35,7 +35,7 @@ test("what correct peers send reaches the core, late and early", () => {
   expect(judge({ type: TYPE.heartbeat, term: 5_000_000 })).toBe("MsgHeartbeat");
   expect(judge({ type: TYPE.readIndex, term: 0 }, leader)).toBe("MsgReadIndex");
   expect(judge({ type: TYPE.ack, index: 100 }, leader)).toBe("MsgAppResp");
-  // A rejection names what was asked for, which may be gone by now; so may another term's acknowledgement.
+  // A rejection, or another term's acknowledgement, may name an entry that is gone by now.
   expect(judge({ type: TYPE.ack, index: 200, reject: true }, leader)).toBe("MsgAppResp");
   expect(judge({ type: TYPE.ack, index: 200, term: 4 }, leader)).toBe("MsgAppResp");
   expect(judge({ type: TYPE.ack, index: 200 }, follower)).toBe("MsgAppResp");

@@ -9,7 +9,7 @@ function entry(index: number): Entry {
   return { type: "EntryNormal", term: 1, index, data: new Uint8Array(100) };
 }
 
-/** A cache whose window holds the last entries alone; what is read is at most `readBytes` at a time. */
+/** A cache that holds only the last entries. One read returns at most `readBytes`. */
 async function world(readBytes = 1e9) {
   const entries = Array.from({ length: COUNT }, (_, at) => entry(at + 1));
   const failures: unknown[] = [];

@@ -1,5 +1,4 @@
-// The copies that a node has at hand (P11): few, none for long, none beyond the room that there is, and each only for
-// whom it is of use.
+// Cached snapshots are few, short-lived, fit on the disk, and go only to who can use them (P11).
 
 import { VirtualClock } from "@parley/sim";
 import { beforeEach, describe, expect, test } from "vitest";
