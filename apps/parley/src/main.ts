@@ -1,4 +1,4 @@
-// The one command: parses the command line and says what went wrong in one sentence.
+// The entry point of the `parley` command.
 import { buildProgram } from "./cli/program.ts";
 import { runProgram } from "./cli/run.ts";
 import { onHangUp } from "./platform/hang-up.ts";
@@ -7,7 +7,7 @@ import { onHangUp } from "./platform/hang-up.ts";
 export async function main(argv: readonly string[]): Promise<void> {
   onHangUp();
   await runProgram(await buildProgram(argv), argv);
-  // By itself it would wait until the network gives up a connection to a machine that is not there: two minutes.
-  // What could not be written is told right after this.
+  // A pending connection to a dead machine would keep the process alive for two minutes. The extra
+  // turn lets a write error be reported first.
   process.stdout.write("", () => setImmediate(() => process.exit()));
 }

@@ -1,33 +1,17 @@
-// An authority of a cluster's own, and the certificates that it gives out: ECDSA on P-256, which
-// every TLS library, gRPC tool and browser takes.
+// A cluster's certificate authority. It uses ECDSA on P-256, which all TLS clients accept.
 import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import { isIP } from "node:net";
-import {
-  AuthorityKeyIdentifierExtension,
-  BasicConstraintsExtension,
-  cryptoProvider,
-  ExtendedKeyUsage,
-  ExtendedKeyUsageExtension,
-  type Extension,
-  type JsonGeneralName,
-  KeyUsageFlags,
-  KeyUsagesExtension,
-  PemConverter,
-  SubjectAlternativeNameExtension,
-  SubjectKeyIdentifierExtension,
-  X509Certificate,
-  X509CertificateGenerator,
-} from "@peculiar/x509";
+import * as x509 from "@peculiar/x509";
 import { type CertifiedName, describeName, formatCertifiedName } from "../tls/certified-name.ts";
 
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 const DAY_MS = 24 * 60 * 60_000;
-/** Clocks differ: a certificate that was made a moment ago must count on a machine that is behind. */
+/** A new certificate must be valid on a machine whose clock is behind. */
 const BACKDATED_MS = 60 * 60_000;
 
 const { subtle } = webcrypto;
-cryptoProvider.set(webcrypto);
+x509.cryptoProvider.set(webcrypto);
 
 /** PEM. */
 export interface Issued {
@@ -39,7 +23,6 @@ export interface Authority extends Issued {
   readonly cluster: string;
 }
 
-/** From `fromMs` (the default is now) for `days`; negative spans do not exist. */
 export interface Validity {
   readonly days: number;
   readonly fromMs?: number | undefined;
@@ -54,10 +37,10 @@ async function newKeys(): Promise<webcrypto.CryptoKeyPair> {
 }
 
 async function keyPem(key: CryptoKey): Promise<string> {
-  return `${PemConverter.encode(await subtle.exportKey("pkcs8", key), "PRIVATE KEY")}\n`;
+  return `${x509.PemConverter.encode(await subtle.exportKey("pkcs8", key), "PRIVATE KEY")}\n`;
 }
 
-/** In the order of an X.500 name; commas and the like cannot occur in what is asked for here. */
+/** Needs no escaping: NAME_PATTERN allows no commas or the like. */
 function distinguishedName(cluster: string, commonName: string): string {
   return `O=Parley cluster ${cluster}, CN=${commonName}`;
 }
@@ -66,37 +49,40 @@ const ORGANISATION = /O=Parley cluster ([A-Za-z0-9._-]+)/;
 
 export async function makeAuthority(cluster: string, validity: Validity): Promise<Authority> {
   const keys = await newKeys();
-  const certificate = await X509CertificateGenerator.createSelfSigned({
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: distinguishedName(cluster, `Parley authority of ${cluster}`),
     keys,
     ...span(validity),
     signingAlgorithm: ALGORITHM,
     extensions: [
-      new BasicConstraintsExtension(true, 0, true),
-      new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
-      await SubjectKeyIdentifierExtension.create(keys.publicKey),
+      new x509.BasicConstraintsExtension(true, 0, true),
+      new x509.KeyUsagesExtension(
+        x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign,
+        true,
+      ),
+      await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
   const key = await keyPem(keys.privateKey);
   return { cluster, certificate: `${certificate.toString("pem")}\n`, key };
 }
 
-/** The authority that `makeAuthority` made, read back. Throws when the texts are not such a pair. */
+/** Throws unless the pair came from `makeAuthority`. */
 export async function readAuthority(certificate: string, key: string): Promise<Authority> {
-  const cluster = ORGANISATION.exec(new X509Certificate(certificate).subject)?.[1];
+  const cluster = ORGANISATION.exec(new x509.X509Certificate(certificate).subject)?.[1];
   if (cluster === undefined) throw new Error("it is not an authority that Parley made");
   await importKey(key);
   return { cluster, certificate, key };
 }
 
 async function importKey(pem: string): Promise<CryptoKey> {
-  const [der] = PemConverter.decode(pem);
+  const [der] = x509.PemConverter.decode(pem);
   if (der === undefined) throw new Error("there is no key in it");
   return await subtle.importKey("pkcs8", der, ALGORITHM, false, ["sign"]);
 }
 
-function alternativeNames(name: CertifiedName, hosts: readonly string[]): JsonGeneralName[] {
-  const names: JsonGeneralName[] = [{ type: "url", value: formatCertifiedName(name) }];
+function alternativeNames(name: CertifiedName, hosts: readonly string[]): x509.JsonGeneralName[] {
+  const names: x509.JsonGeneralName[] = [{ type: "url", value: formatCertifiedName(name) }];
   for (const host of new Set(hosts)) {
     names.push({ type: isIP(host) === 0 ? "dns" : "ip", value: host });
   }
@@ -111,21 +97,21 @@ export async function issue(
   validity: Validity,
 ): Promise<Issued> {
   const name = { ...owner, cluster: authority.cluster };
-  const issuer = new X509Certificate(authority.certificate);
+  const issuer = new x509.X509Certificate(authority.certificate);
   const keys = await newKeys();
   const usages =
     owner.role === "node"
-      ? [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]
-      : [ExtendedKeyUsage.clientAuth];
-  const extensions: Extension[] = [
-    new BasicConstraintsExtension(false, undefined, true),
-    new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
-    new ExtendedKeyUsageExtension(usages),
-    new SubjectAlternativeNameExtension(alternativeNames(name, hosts)),
-    await SubjectKeyIdentifierExtension.create(keys.publicKey),
-    await AuthorityKeyIdentifierExtension.create(issuer),
+      ? [x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]
+      : [x509.ExtendedKeyUsage.clientAuth];
+  const extensions: x509.Extension[] = [
+    new x509.BasicConstraintsExtension(false, undefined, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+    new x509.ExtendedKeyUsageExtension(usages),
+    new x509.SubjectAlternativeNameExtension(alternativeNames(name, hosts)),
+    await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+    await x509.AuthorityKeyIdentifierExtension.create(issuer),
   ];
-  const certificate = await X509CertificateGenerator.create({
+  const certificate = await x509.X509CertificateGenerator.create({
     subject: distinguishedName(authority.cluster, describeName(name)),
     issuer: issuer.subject,
     publicKey: keys.publicKey,

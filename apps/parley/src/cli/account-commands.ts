@@ -1,13 +1,10 @@
 // Accounts, sign-ins and passwords.
 import { newSecret, passwordPath, passwordSecretIn } from "@parley/client";
 import { type Account, LIMITS, type LoginSession, RegistrationMode } from "@parley/protocol";
-import { Argument, type Command } from "commander";
 import { pc } from "../platform/colours.ts";
-import { wholeNumber } from "./arguments.ts";
-import { addAccountOptions, output, SAFER } from "./common-options.ts";
+import { fromOne, UNIT_MS, wholeNumber } from "./arguments.ts";
 import {
-  type CommonFlags,
-  deviceName,
+  logIn,
   newPassword,
   passwordFor,
   saveSignIn,
@@ -15,60 +12,15 @@ import {
   withAccount,
   withGuest,
 } from "./connection.ts";
+import { argument, type Commands, flag, group, option, YES } from "./entry.ts";
 import { accountText, lastSeen, printable, shortTime, staleRemark, unreadText } from "./format.ts";
 import { inviteSecretOf, linkLine } from "./invite-commands.ts";
-import { chatJson } from "./json.ts";
-import { ask, isInteractive } from "./prompt.ts";
+import { ACCOUNT, asGuest, limitOption, SAFER, signedIn, unconnected } from "./kinds.ts";
+import { confirmDeletion } from "./prompt.ts";
 import { roomTitle } from "./rooms.ts";
 import { savedSignIns } from "./saved-sign-ins.ts";
-import { resolveServers, whereSignedIn } from "./servers.ts";
 import { formatTable } from "./table.ts";
 import { UsageError } from "./usage-error.ts";
-
-const HOUR_MS = 60 * 60 * 1000;
-const PASSWORD_LINK_HOURS_MAX = LIMITS.passwordLinkTtlMsMax / HOUR_MS;
-
-interface RegisterFlags extends CommonFlags {
-  readonly displayName?: string;
-  readonly setupToken?: string;
-  readonly invite?: string;
-}
-
-function addRegister(program: Command): void {
-  addAccountOptions(program.command("register"))
-    .description("make an account, and sign in")
-    .option("--display-name <name>", "the name that others see (default: the username)")
-    .option(
-      "--setup-token <token>",
-      "for the first account beyond loopback: what the node printed; - or PARLEY_SETUP_TOKEN, as for the password",
-    )
-    .option("--invite <link>", "where an account takes one; - as for the password")
-    .action(async (flags: RegisterFlags) => {
-      await withGuest(flags, async (connected, servers) => {
-        const { client, deadlineMs } = connected;
-        const username = await usernameFor(flags);
-        const given = flags.password ?? process.env.PARLEY_PASSWORD;
-        const password = await newPassword(given, "--password");
-        const displayName = flags.displayName ?? username;
-        const setupToken = flags.setupToken ?? process.env.PARLEY_SETUP_TOKEN ?? "";
-        const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
-        const fields = { username, password, displayName, setupToken, inviteSecret };
-        const reply = await client.register(fields, { deadlineMs });
-        saveSignIn(connected, servers, reply.revision);
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [
-            `Welcome, ${username}. You are signed in.`,
-            ...(reply.account?.owner === true
-              ? ["You are the first here, so you own this instance."]
-              : []),
-            ...(reply.room === undefined ? [] : [`You are in ${roomTitle(reply.room)}.`]),
-          ],
-        );
-      });
-    });
-}
 
 const MODES = {
   open: RegistrationMode.REGISTRATION_MODE_OPEN,
@@ -78,11 +30,247 @@ const MODES = {
 export type ModeName = keyof typeof MODES;
 export const MODE_NAMES = Object.keys(MODES) as ModeName[];
 
+const LINK_HOURS_MAX = LIMITS.passwordLinkTtlMsMax / UNIT_MS.h;
+const NEW_PASSWORD = option("--new-password <password>", SAFER);
+const INVITE = option("--invite <link>", "where an account takes one; - as for the password");
+
+export const commands: Commands = {
+  chat: unconnected({
+    help: "chat at the terminal",
+    takes: {
+      register: flag("--register", "make the account first"),
+      invite: INVITE,
+      typing: flag("--no-typing", "don't tell others that you are typing"),
+    },
+    async run(flags) {
+      const { runChat } = await import("../terminal/command.ts");
+      process.exitCode = await runChat(flags);
+    },
+  }),
+
+  register: asGuest({
+    help: "make an account, and sign in",
+    takes: {
+      displayName: option(
+        "--display-name <name>",
+        "the name that others see (default: the username)",
+      ),
+      setupToken: option(
+        "--setup-token <token>",
+        "for the first account beyond loopback: what the node printed; - or PARLEY_SETUP_TOKEN, as for the password",
+      ),
+      invite: INVITE,
+    },
+    async run(flags, connected) {
+      const { client, deadlineMs, print } = connected;
+      const username = await usernameFor(flags);
+      const given = flags.password ?? process.env.PARLEY_PASSWORD;
+      const password = await newPassword(given, "--password");
+      const { displayName = username, setupToken = process.env.PARLEY_SETUP_TOKEN ?? "" } = flags;
+      const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
+      const fields = { username, password, displayName, setupToken, inviteSecret };
+      const reply = await client.register(fields, { deadlineMs });
+      saveSignIn(connected, reply.revision);
+      print(
+        reply,
+        `Welcome, ${username}. You are signed in.`,
+        reply.account?.owner === true && "You are the first here, so you own this instance.",
+        reply.room !== undefined && `You are in ${roomTitle(reply.room)}.`,
+      );
+    },
+  }),
+
+  registration: unconnected({
+    help: "say who may make an account, or, as the instance's owner, change it",
+    takes: { mode: argument("[mode]", "what it is to be").oneOf(MODE_NAMES) },
+    async run({ mode, ...flags }) {
+      const connect: typeof withAccount = mode === undefined ? withGuest : withAccount;
+      await connect(flags, async ({ call, print }) => {
+        const reply = mode
+          ? await call("setRegistration", { mode: modeOf(mode) })
+          : await call("getRegistration");
+        print(reply, registrationText(reply.mode));
+      });
+    },
+  }),
+
+  login: asGuest({
+    help: "sign in; later commands use it",
+    async run(flags, connected) {
+      const { username, reply } = await logIn(flags, connected);
+      saveSignIn(connected, reply.revision);
+      connected.print(reply, `Signed in as ${username}: ${unreadText(reply)}.`);
+    },
+  }),
+
+  logout: signedIn({
+    help: "end the sign-in that `parley login` left",
+    async run(_, { client, servers, deadlineMs, print }) {
+      const saved = savedSignIns().find(servers);
+      await client.logout({ deadlineMs });
+      if (saved !== undefined) savedSignIns().remove(saved);
+      print({}, "Signed out.");
+    },
+  }),
+
+  accounts: signedIn({
+    help: "list accounts",
+    takes: {
+      pattern: argument("[pattern]", "of usernames; * stands for any letters, ? for one").or(""),
+      limit: limitOption(10_000, 200),
+    },
+    async run({ pattern, limit }, { call, print }) {
+      const accounts: Account[] = [];
+      let [nextPageToken, staleMs] = ["", 0];
+      do {
+        const pageSize = Math.min(200, limit - accounts.length);
+        const reply = await call("listAccounts", { pattern, pageSize, pageToken: nextPageToken });
+        accounts.push(...reply.accounts);
+        ({ nextPageToken, staleMs } = reply);
+      } while (nextPageToken !== "" && accounts.length < limit);
+      const table = formatTable(accounts, [
+        ["account", accountText],
+        ["", lastSeen],
+        ["", ({ owner }) => (owner ? pc.dim("owner") : "")],
+      ]);
+      const more = nextPageToken !== "" && pc.dim("There are more; raise --limit.");
+      print({ accounts, nextPageToken, staleMs }, staleRemark(staleMs), table.slice(1), more);
+    },
+  }),
+
+  sessions: group("your sign-ins: list them, end one", {
+    list: signedIn({
+      help: "list them",
+      isDefault: true,
+      async run(_, { call, print }) {
+        const reply = await call("listSessions");
+        print(reply, sessionTable(reply.sessions));
+      },
+    }),
+
+    revoke: signedIn({
+      help: "end one",
+      takes: { sessionId: argument("<id>", "its number in the list", fromOne) },
+      async run({ sessionId }, { call, print }) {
+        print(await call("revokeSession", { sessionId }), `Session ${sessionId} has ended.`);
+      },
+    }),
+  }),
+
+  "display-name": signedIn({
+    help: "say, or change, the name that others see of you",
+    takes: { displayName: argument("[name]", "what it is to be").or("") },
+    async run({ displayName }, { call, print }) {
+      const reply =
+        displayName === ""
+          ? await call("getAccount")
+          : await call("updateProfile", { displayName });
+      print(reply, `Others see you as ${printable(reply.account?.displayName ?? "")}.`);
+    },
+  }),
+
+  passwd: signedIn({
+    help: "change your password; your other sign-ins end",
+    takes: { given: NEW_PASSWORD },
+    async run(flags, { call, print }) {
+      const password = await passwordFor(flags, "Present password: ");
+      const request = { password, newPassword: await newPassword(flags.given) };
+      const reply = await call("changePassword", request);
+      print(reply, "The password is changed; your other sign-ins have ended.");
+    },
+  }),
+
+  "reset-password": signedIn({
+    help: "for the instance's owner: give somebody a new password",
+    takes: { account: ACCOUNT, given: NEW_PASSWORD },
+    async run({ account, given }, { call, print }) {
+      const request = { username: account, newPassword: await newPassword(given) };
+      const reply = await call("resetPassword", request);
+      print(reply, `${account} has a new password; their sign-ins have ended.`);
+    },
+  }),
+
+  "password-link": signedIn({
+    help: "for the instance's owner: a link by which somebody sets their password, once",
+    takes: {
+      account: ACCOUNT,
+      hours: option("--hours <n>", "how long it counts", wholeNumber(1, LINK_HOURS_MAX)).or(24),
+    },
+    async run({ account, hours }, { client, trust, call, print }) {
+      const request = { username: account, secret: newSecret(), ttlMs: hours * UNIT_MS.h };
+      const path = passwordPath(request.secret);
+      print(
+        { ...(await call("createPasswordLink", request)), path },
+        `Whoever opens this link sets ${account}'s password; it works once, and is not shown again:`,
+        linkLine(client, path, trust !== undefined),
+      );
+    },
+  }),
+
+  "use-password-link": asGuest({
+    help: "set a password by the link that the instance's owner made",
+    takes: {
+      secret: argument("<link>", `${SAFER}, before a password`).map(passwordSecretOf),
+      given: NEW_PASSWORD,
+    },
+    async run({ secret, given }, { call, print }) {
+      const request = { secret, newPassword: await newPassword(given) };
+      const reply = await call("usePasswordLink", request);
+      print(reply, `The password of ${reply.username} is set; all its sign-ins have ended.`);
+    },
+  }),
+
+  "delete-account": signedIn({
+    help: "delete your account",
+    takes: { yes: YES },
+    async run(flags, { client, call, print }) {
+      const username = client.account?.username ?? "your account";
+      if (!flags.yes) {
+        await confirmDeletion("account", username, [
+          `This deletes the account ${username} for ever:`,
+          '  - what you wrote stays readable for others, under the name "deleted account";',
+          "  - you leave every room and all your sign-ins end;",
+          "  - the username becomes free for others.",
+        ]);
+      }
+      const reply = await call("deleteAccount", { password: await passwordFor(flags) });
+      print(reply, `The account ${username} is gone.`);
+    },
+  }),
+
+  block: blocking(true, "take no direct messages and mentions from somebody; nobody is told"),
+  unblock: blocking(false, "take a block back"),
+
+  blocked: signedIn({
+    help: "list whom you have blocked",
+    async run(_, { call, print }) {
+      const reply = await call("listBlocked");
+      print(reply, reply.accounts.length === 0 ? "Nobody." : reply.accounts.map(accountText));
+    },
+  }),
+};
+
+function blocking(blocked: boolean, help: string) {
+  return signedIn({
+    help,
+    takes: { account: ACCOUNT },
+    async run({ account }, { call, print }) {
+      const reply = await call("block", { username: account, blocked });
+      print(reply, `${account} is ${blocked ? "" : "no longer "}blocked.`);
+    },
+  });
+}
+
+function passwordSecretOf(link: string): string {
+  const secret = passwordSecretIn(link);
+  if (secret !== undefined) return secret;
+  throw new UsageError("That is no password link. One ends in /password# and a long word.");
+}
+
 export function modeOf(name: ModeName): RegistrationMode {
   return MODES[name];
 }
 
-/** What a mode means to those who have no account yet. */
 export function registrationText(mode: RegistrationMode): string {
   switch (mode) {
     case RegistrationMode.REGISTRATION_MODE_CLOSED:
@@ -94,324 +282,12 @@ export function registrationText(mode: RegistrationMode): string {
   }
 }
 
-function addRegistration(program: Command): void {
-  addAccountOptions(program.command("registration"))
-    .description("say who may make an account, or, as the instance's owner, change it")
-    .addArgument(new Argument("[mode]", "what it is to be").choices(MODE_NAMES))
-    .action(async (mode: ModeName | undefined, flags: CommonFlags) => {
-      const show = (reply: { readonly mode: RegistrationMode }) =>
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [registrationText(reply.mode)],
-        );
-      if (mode === undefined) {
-        await withGuest(flags, async ({ client, deadlineMs }) => {
-          show(await client.call("getRegistration", {}, { deadlineMs }));
-        });
-        return;
-      }
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        show(await client.call("setRegistration", { mode: modeOf(mode) }, { deadlineMs }));
-      });
-    });
-}
-
-function addLogin(program: Command): void {
-  addAccountOptions(program.command("login"))
-    .description("sign in; later commands use it")
-    .action(async (flags: CommonFlags) => {
-      await withGuest(flags, async (connected, servers) => {
-        const { client, deadlineMs } = connected;
-        const username = await usernameFor(flags);
-        const password = await passwordFor(flags);
-        const reply = await client.login(
-          { username, password, device: deviceName() },
-          { deadlineMs },
-        );
-        saveSignIn(connected, servers, reply.revision);
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`Signed in as ${username}: ${unreadText(reply)}.`],
-        );
-      });
-    });
-
-  addAccountOptions(program.command("logout"))
-    .description("end the sign-in that `parley login` left")
-    .action(async (flags: CommonFlags) => {
-      const saved = savedSignIns().find(resolveServers(whereSignedIn(flags).server));
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        await client.logout({ deadlineMs });
-        if (saved !== undefined) savedSignIns().remove(saved);
-        output(
-          flags.json,
-          () => "{}",
-          () => ["Signed out."],
-        );
-      });
-    });
-}
-
-function addAccounts(program: Command): void {
-  addAccountOptions(program.command("accounts"))
-    .description("list accounts")
-    .argument("[pattern]", "of usernames; * stands for any letters, ? for one", "")
-    .option("--limit <n>", "how many", wholeNumber(1, 10_000), 200)
-    .action(async (pattern: string, flags: CommonFlags & { readonly limit: number }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const accounts: Account[] = [];
-        let staleMs = 0;
-        let pageToken = "";
-        do {
-          const pageSize = Math.min(200, flags.limit - accounts.length);
-          const request = { pattern, pageSize, pageToken };
-          const reply = await client.call("listAccounts", request, { deadlineMs });
-          accounts.push(...reply.accounts);
-          staleMs = reply.staleMs;
-          pageToken = reply.nextPageToken;
-        } while (pageToken !== "" && accounts.length < flags.limit);
-        output(
-          flags.json,
-          () => chatJson({ accounts, nextPageToken: pageToken, staleMs }),
-          () => [
-            ...[staleRemark(staleMs)].filter((line) => line !== undefined),
-            ...formatTable(
-              [
-                { title: "account", align: "left" },
-                { title: "", align: "left" },
-                { title: "", align: "left" },
-              ],
-              accounts.map((one) => [
-                accountText(one),
-                lastSeen(one),
-                one.owner ? pc.dim("owner") : "",
-              ]),
-            ).slice(1),
-            ...(pageToken === "" ? [] : [pc.dim("There are more; raise --limit.")]),
-          ],
-        );
-      });
-    });
-}
-
-function addSessions(program: Command): void {
-  const sessions = program.command("sessions").description("your sign-ins: list them, end one");
-  addAccountOptions(sessions.command("list", { isDefault: true }))
-    .description("list them")
-    .action(async (flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply = await client.call("listSessions", {}, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => sessionTable(reply.sessions),
-        );
-      });
-    });
-  addAccountOptions(sessions.command("revoke"))
-    .description("end one")
-    .argument("<id>", "its number in the list", wholeNumber(1, Number.MAX_SAFE_INTEGER))
-    .action(async (sessionId: number, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply = await client.call("revokeSession", { sessionId }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`Session ${sessionId} has ended.`],
-        );
-      });
-    });
-}
-
 export function sessionTable(sessions: readonly LoginSession[]): readonly string[] {
-  return formatTable(
-    [
-      { title: "id", align: "right" },
-      { title: "device", align: "left" },
-      { title: "since", align: "left" },
-      { title: "until", align: "left" },
-      { title: "", align: "left" },
-    ],
-    sessions.map((one) => [
-      String(one.id),
-      one.device === "" ? "-" : one.device,
-      shortTime(one.createdAtMs),
-      shortTime(one.expiresAtMs),
-      one.current ? pc.green("this one") : "",
-    ]),
-  );
-}
-
-function addDisplayName(program: Command): void {
-  addAccountOptions(program.command("display-name"))
-    .description("say, or change, the name that others see of you")
-    .argument("[name]", "what it is to be", "")
-    .action(async (name: string, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply =
-          name === ""
-            ? await client.call("getAccount", {}, { deadlineMs })
-            : await client.call("updateProfile", { displayName: name }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`Others see you as ${printable(reply.account?.displayName ?? "")}.`],
-        );
-      });
-    });
-}
-
-function addPasswords(program: Command): void {
-  addAccountOptions(program.command("passwd"))
-    .description("change your password; your other sign-ins end")
-    .option("--new-password <password>", SAFER)
-    .action(async (flags: CommonFlags & { readonly newPassword?: string }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const password = await passwordFor(flags, "Present password: ");
-        const request = { password, newPassword: await newPassword(flags.newPassword) };
-        const reply = await client.call("changePassword", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => ["The password is changed; your other sign-ins have ended."],
-        );
-      });
-    });
-
-  addAccountOptions(program.command("reset-password"))
-    .description("for the instance's owner: give somebody a new password")
-    .argument("<account>", "whose")
-    .option("--new-password <password>", SAFER)
-    .action(async (account: string, flags: CommonFlags & { readonly newPassword?: string }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const request = { username: account, newPassword: await newPassword(flags.newPassword) };
-        const reply = await client.call("resetPassword", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`${account} has a new password; their sign-ins have ended.`],
-        );
-      });
-    });
-
-  addAccountOptions(program.command("password-link"))
-    .description("for the instance's owner: a link by which somebody sets their password, once")
-    .argument("<account>", "whose")
-    .option("--hours <n>", "how long it counts", wholeNumber(1, PASSWORD_LINK_HOURS_MAX), 24)
-    .action(async (account: string, flags: CommonFlags & { readonly hours: number }) => {
-      await withAccount(flags, async ({ client, deadlineMs, trust }) => {
-        const secret = newSecret();
-        const request = { username: account, secret, ttlMs: flags.hours * HOUR_MS };
-        const reply = await client.call("createPasswordLink", request, { deadlineMs });
-        const path = passwordPath(secret);
-        output(
-          flags.json,
-          () => chatJson({ ...reply, path }),
-          () => [
-            `Whoever opens this link sets ${account}'s password; it works once, and is not shown again:`,
-            linkLine(client, path, trust !== undefined),
-          ],
-        );
-      });
-    });
-
-  addAccountOptions(program.command("use-password-link"))
-    .description("set a password by the link that the instance's owner made")
-    .argument("<link>", `${SAFER}, before a password`)
-    .option("--new-password <password>", SAFER)
-    .action(async (link: string, flags: CommonFlags & { readonly newPassword?: string }) => {
-      const secret = passwordSecretIn(link);
-      if (secret === undefined) {
-        throw new UsageError("That is no password link. One ends in /password# and a long word.");
-      }
-      await withGuest(flags, async ({ client, deadlineMs }) => {
-        const request = { secret, newPassword: await newPassword(flags.newPassword) };
-        const reply = await client.call("usePasswordLink", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`The password of ${reply.username} is set; all its sign-ins have ended.`],
-        );
-      });
-    });
-
-  addAccountOptions(program.command("delete-account"))
-    .description("delete your account")
-    .option("--yes", "do not ask", false)
-    .action(async (flags: CommonFlags & { readonly yes: boolean }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const username = client.account?.username ?? "your account";
-        if (!flags.yes) await confirmDeletion(username);
-        const password = await passwordFor(flags);
-        const reply = await client.call("deleteAccount", { password }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`The account ${username} is gone.`],
-        );
-      });
-    });
-}
-
-async function confirmDeletion(username: string): Promise<void> {
-  if (!isInteractive()) throw new UsageError("Say --yes to delete the account.");
-  process.stderr.write(
-    [
-      `This deletes the account ${username} for ever:`,
-      '  - what you wrote stays readable for others, under the name "deleted account";',
-      "  - you leave every room and all your sign-ins end;",
-      "  - the username becomes free for others.",
-      "",
-    ].join("\n"),
-  );
-  const typed = await ask(`Type ${username} to go on: `);
-  if (typed !== username) throw new UsageError("Nothing was deleted.");
-}
-
-function addBlocks(program: Command): void {
-  for (const blocked of [true, false]) {
-    addAccountOptions(program.command(blocked ? "block" : "unblock"))
-      .description(
-        blocked
-          ? "take no direct messages and mentions from somebody; nobody is told"
-          : "take a block back",
-      )
-      .argument("<account>")
-      .action(async (username: string, flags: CommonFlags) => {
-        await withAccount(flags, async ({ client, deadlineMs }) => {
-          const reply = await client.call("block", { username, blocked }, { deadlineMs });
-          output(
-            flags.json,
-            () => chatJson(reply),
-            () => [`${username} is ${blocked ? "" : "no longer "}blocked.`],
-          );
-        });
-      });
-  }
-
-  addAccountOptions(program.command("blocked"))
-    .description("list whom you have blocked")
-    .action(async (flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply = await client.call("listBlocked", {}, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => (reply.accounts.length === 0 ? ["Nobody."] : reply.accounts.map(accountText)),
-        );
-      });
-    });
-}
-
-export function addAccountCommands(program: Command): void {
-  addRegister(program);
-  addRegistration(program);
-  addLogin(program);
-  addAccounts(program);
-  addSessions(program);
-  addDisplayName(program);
-  addPasswords(program);
-  addBlocks(program);
+  return formatTable(sessions, [
+    ["id", ({ id }) => id, "right"],
+    ["device", ({ device }) => device || "-"],
+    ["since", ({ createdAtMs }) => shortTime(createdAtMs)],
+    ["until", ({ expiresAtMs }) => shortTime(expiresAtMs)],
+    ["", ({ current }) => (current ? pc.green("this one") : "")],
+  ]);
 }

@@ -1,4 +1,4 @@
-// Parsers of option values; what they refuse is told by commander with the option's name.
+// Parsers of option values. Commander reports their errors with the option's name.
 import { InvalidArgumentError } from "commander";
 import { parseAddress } from "../config/addresses.ts";
 
@@ -12,9 +12,15 @@ export function wholeNumber(min: number, max: number) {
   };
 }
 
-const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+export const NODE_ID_MAX = 1_000_000;
+export const nodeNumber = wholeNumber(1, NODE_ID_MAX);
+export const fromZero = wholeNumber(0, Number.MAX_SAFE_INTEGER);
+export const fromOne = wholeNumber(1, Number.MAX_SAFE_INTEGER);
+export const messageNumber = (text: string): number => fromOne(text.replace(/^#/, ""));
 
-/** "90m", "2h", "7d" in milliseconds; undefined = it is none of these, or longer than `maxMs`. */
+export const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+
+/** "90m", "2h" or "7d" in milliseconds; undefined if malformed or over `maxMs`. */
 export function durationMs(text: string, maxMs: number): number | undefined {
   const [, digits = "", unit = ""] = /^(\d{1,6})([mhd])$/.exec(text) ?? [];
   const ms = Number(digits) * (UNIT_MS[unit as keyof typeof UNIT_MS] ?? 0);

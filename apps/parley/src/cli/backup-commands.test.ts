@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { BackupHead, Member, MemberRole, messageOf } from "@parley/protocol";
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import { addBackupCommands, backupSource } from "./backup-commands.ts";
+import { backupSource, commands } from "./backup-commands.ts";
 import { BackupWriter, FORMAT_VERSION } from "./backup-file.ts";
 import { FileTarget } from "./backup-target.ts";
+import { addCommands } from "./entry.ts";
 
 test("a backup is made where it is asked for; of several servers by the follower that has the most", () => {
   const member = (id: number, fields: Partial<Member> = {}) =>
@@ -42,7 +43,7 @@ test("restore fills no folder when there is data in one of them", async () => {
     await writer.begin(messageOf(BackupHead, { formatVersion: FORMAT_VERSION, sha256 }));
     writer.finish();
     const program = new Command().exitOverride();
-    addBackupCommands(program);
+    addCommands(program, commands);
     const words = ["restore", file, "--config", join(dir, "config.yaml")];
     // The first node's turn would come first, and with it what is wrong with this backup.
     await expect(program.parseAsync(words, { from: "user" })).rejects.toThrow(

@@ -1,7 +1,7 @@
-// Backups as files: a magic, the head with its length and CRC-32, then the chat file, whose SHA-256 is in
-// the head.
+// A backup file: a magic, the head's length and CRC-32, the head, then the chat file. The head
+// holds the chat file's SHA-256.
 import { createHash, type Hash } from "node:crypto";
-import { closeSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { BackupHead } from "@parley/protocol";
 
@@ -11,17 +11,11 @@ const BLOCK_BYTES = 1024 * 1024;
 /** The layout that this program reads and writes. */
 export const FORMAT_VERSION = 1;
 
-/** A backup that can't be used; the message says why and what to do. */
-export class BackupError extends Error {
-  override readonly name = "BackupError";
-}
-
 export interface BackupTarget {
   write(bytes: Uint8Array): Promise<void> | void;
-  /** All of it was written. */
-  finish(): void;
+  finish?(): void;
   /** Leaves nothing behind. */
-  abandon(): void;
+  abandon?(): void;
 }
 
 export class BackupWriter {
@@ -47,9 +41,7 @@ export class BackupWriter {
 
   async add(bytes: Uint8Array, checksum: number): Promise<void> {
     if (crc32(bytes) !== checksum) {
-      throw new BackupError(
-        "The backup was damaged on its way (its checksum does not fit); try again.",
-      );
+      throw new Error("The backup was damaged on its way (its checksum does not fit); try again.");
     }
     await this.#target.write(bytes);
     this.#hash.update(bytes);
@@ -59,18 +51,18 @@ export class BackupWriter {
   /** Throws when it is not whole. */
   finish(): BackupHead {
     const head = this.#head;
-    if (head === undefined) throw new BackupError("The server did not answer with a backup.");
+    if (head === undefined) throw new Error("The server did not answer with a backup.");
     if (this.#written !== head.bytes || !this.#hash.digest().equals(head.sha256)) {
-      throw new BackupError(
+      throw new Error(
         `The backup is not whole: ${this.#written} of ${head.bytes} bytes came, or some were changed; try again.`,
       );
     }
-    this.#target.finish();
+    this.#target.finish?.();
     return head;
   }
 }
 
-/** Reads the head, and verifies all of the file. Throws a BackupError. */
+/** Reads the head, and verifies all of the file. */
 export function verifyBackup(path: string): BackupHead {
   const hash = createHash("sha256");
   let total = 0;
@@ -79,7 +71,7 @@ export function verifyBackup(path: string): BackupHead {
     total += bytes.length;
   });
   if (total !== head.bytes || !hash.digest().equals(head.sha256)) {
-    throw new BackupError(
+    throw new Error(
       `${path} is damaged: ${total} of ${head.bytes} bytes are there, or some were changed. Use another backup.`,
     );
   }
@@ -103,20 +95,17 @@ export function readBackup(path: string, take: (bytes: Uint8Array) => void): Bac
   }
 }
 
-function readHead(
-  path: string,
-  fd: number,
-): { readonly head: BackupHead; readonly length: number } {
+function readHead(path: string, fd: number) {
   const start = Buffer.alloc(MAGIC.length + 8);
   const isBackup = readSync(fd, start, 0, start.length, 0) === start.length;
   if (!isBackup || !start.subarray(0, MAGIC.length).equals(MAGIC)) {
-    throw new BackupError(`${path} is not a backup of Parley.`);
+    throw new Error(`${path} is not a backup of Parley.`);
   }
   const bytes = start.readUInt32LE(MAGIC.length);
   const encoded = Buffer.alloc(Math.min(bytes, HEAD_BYTES_MAX));
   readSync(fd, encoded, 0, encoded.length, start.length);
   if (encoded.length !== bytes || crc32(encoded) !== start.readUInt32LE(MAGIC.length + 4)) {
-    throw new BackupError(`${path} is damaged at its beginning. Use another backup.`);
+    throw new Error(`${path} is damaged at its beginning. Use another backup.`);
   }
   const head = BackupHead.decode(encoded);
   checkVersion(path, head);
@@ -125,12 +114,8 @@ function readHead(
 
 function checkVersion(path: string, { formatVersion }: BackupHead): void {
   if (formatVersion <= FORMAT_VERSION) return;
-  throw new BackupError(
+  throw new Error(
     `${path} is a backup of version ${formatVersion}, of a newer Parley; this one reads up to ${FORMAT_VERSION}. ` +
       "Use the version that made it, or a newer one.",
   );
-}
-
-export function writeWhole(fd: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at);
 }

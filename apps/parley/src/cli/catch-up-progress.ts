@@ -2,12 +2,12 @@
 import type { Member } from "@parley/protocol";
 import { size } from "./format.ts";
 
-/** Closer than this it counts as caught up; the leader decides on its own measure. */
+/** Only for display: the leader has its own measure of "caught up". */
 const CLOSE_ENTRIES = 100;
 /** Weight of the newest sample in the rate. */
 const SMOOTHING = 0.3;
 
-/** How fast something shrinks, a second, smoothed. */
+/** A smoothed rate of decrease. */
 class Rate {
   #last: { readonly toGo: number; readonly atMs: number } | undefined;
   #perSecond = 0;
@@ -16,7 +16,7 @@ class Rate {
     const last = this.#last;
     this.#last = { toGo, atMs: nowMs };
     if (last === undefined || nowMs <= last.atMs) return;
-    // What is added meanwhile counts as well: the time left is that until it is level.
+    // A net rate: entries appended meanwhile slow it down.
     const sample = Math.max(0, ((last.toGo - toGo) * 1_000) / (nowMs - last.atMs));
     this.#perSecond =
       this.#perSecond === 0 ? sample : this.#perSecond + SMOOTHING * (sample - this.#perSecond);
@@ -43,7 +43,7 @@ export class CatchUp {
     if (matchIndex === 0 && !healthy) return `${name}: not in contact with the leader yet`;
     this.#toGo = Math.max(0, commit - matchIndex);
     this.#entries.note(this.#toGo, nowMs);
-    // 0: nothing, or not known, as by a follower that has not heard of the leader. Neither says how fast it went.
+    // 0 can mean unknown, as on a follower without a leader, so it is no sample.
     if (bytesToGo > 0) this.#bytes.note(bytesToGo, nowMs);
     if (this.isCaughtUp) return `${name}: has caught up (${this.#toGo} entries behind)`;
     const toGo = `${this.#toGo} of ${commit} entries`;

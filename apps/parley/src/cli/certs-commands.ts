@@ -1,89 +1,181 @@
-// `parley certs …`.
-import type { Command } from "commander";
-import type { Made } from "../certs/command.ts";
-import { wholeNumber } from "./arguments.ts";
-import { output } from "./common-options.ts";
+// `parley certs`: what encrypts and authenticates a cluster (P10).
+import { join } from "node:path";
+import { createAuthority, loadIssuer, writePair } from "../certs/folder.ts";
+import { isLoopback } from "../config/addresses.ts";
+import { CA_FILE, CERTS_FOLDER } from "../config/defaults.ts";
+import { givenPath, shownPath } from "../config/paths.ts";
+import { NAME_PATTERN } from "../tls/certified-name.ts";
+import { day } from "../tls/reading.ts";
+import { nodeNumber, wholeNumber } from "./arguments.ts";
+import {
+  type Action,
+  AS_JSON,
+  argument,
+  type Commands,
+  commandKind,
+  flag,
+  group,
+  option,
+  rest,
+} from "./entry.ts";
+import { type Print, printer } from "./json.ts";
+import { UsageError } from "./usage-error.ts";
 
-/** Within what browsers take (825 days). */
-const CERTIFICATE_DAYS_DEFAULT = 800;
+/** The authority outlives what it signs. */
+const AUTHORITY_DAYS = 3_650;
+/** Browsers accept at most 825. */
+const CERTIFICATE_DAYS = 800;
 
-interface Flags {
-  readonly dir?: string;
-  readonly config?: string;
-  readonly json: boolean;
-}
+const VALIDITY = {
+  days: option("--days <n>", "how long it counts", wholeNumber(1, 3_650)).or(CERTIFICATE_DAYS),
+  replace: flag("--replace", "put a new one in the place of one that is there"),
+};
 
-interface IssueFlags extends Flags {
-  readonly days: number;
-  readonly replace: boolean;
-}
+const inFolder = commandKind(
+  {
+    config: option("--config <file>", "the YAML file that lists the nodes", givenPath),
+    dir: option(
+      "--dir <folder>",
+      "where the files are (default: certs/ beside the file, or here)",
+      givenPath,
+    ),
+    json: AS_JSON,
+  },
+  ({ config, dir, json }, run: Action<{ folder: string; print: Print }>) => {
+    const folder = dir ?? (config === undefined ? CERTS_FOLDER : join(config, "..", CERTS_FOLDER));
+    return run({ folder, print: printer(json, JSON.stringify) });
+  },
+);
 
-function withFolder(command: Command): Command {
-  return command
-    .option("--config <file>", "the YAML file that lists the nodes")
-    .option("--dir <folder>", "where the files are (default: certs/ beside the file, or here)")
-    .option("--json", "print JSON", false);
-}
-
-function withValidity(command: Command): Command {
-  return withFolder(command)
-    .option("--days <n>", "how long it counts", wholeNumber(1, 3_650), CERTIFICATE_DAYS_DEFAULT)
-    .option("--replace", "put a new one in the place of one that is there", false);
-}
-
-function show(made: Made, { json }: Flags): void {
-  output(
-    json,
-    () => JSON.stringify({ files: made.files }),
-    () => made.lines,
-  );
-}
-
-function collect(value: string, before: readonly string[]): readonly string[] {
-  return [...before, ...value.split(",")];
-}
-
-const nodeId = wholeNumber(1, 1_000_000);
-
-function collectIds(value: string, before: readonly number[]): readonly number[] {
-  return [...before, nodeId(value)];
-}
-
-export function addCertsCommands(program: Command): void {
-  const certs = program
-    .command("certs")
-    .description("make the certificates that encrypt and authenticate a cluster");
-
-  withFolder(certs.command("init"))
-    .description("make the cluster's own authority")
-    .option("--cluster <name>", "what the cluster is called in certificates", "parley")
-    .action(async (flags: Flags & { readonly cluster: string }) => {
-      const { makeInit } = await import("../certs/command.ts");
-      const { dir, config, cluster } = flags;
-      show(await makeInit({ dir, config, cluster }), flags);
-    });
-
-  withValidity(certs.command("node"))
-    .description("make certificates for the nodes of a configuration, or for the named ones")
-    .argument("[ids...]", "which nodes (default: all of the file)", collectIds, [])
-    .option("--host <name,…>", "also reached under this name or address", collect, [])
-    .action(
-      async (ids: readonly number[], flags: IssueFlags & { readonly host: readonly string[] }) => {
-        const { makeNodes } = await import("../certs/command.ts");
-        const { dir, config, days, replace, host: hosts } = flags;
-        show(await makeNodes({ dir, config, ids, hosts, days, replace }), flags);
-      },
+const init = inFolder({
+  help: "make the cluster's own authority",
+  takes: {
+    cluster: option("--cluster <name>", "what the cluster is called in certificates").or("parley"),
+  },
+  check: ({ cluster }) => validName("The name of a cluster", cluster),
+  async run({ cluster, config }, { folder, print }) {
+    const paths = await createAuthority(folder, cluster, AUTHORITY_DAYS);
+    const where = config === undefined ? "" : ` --config ${config}`;
+    print(
+      { files: [paths.certificate, paths.key] },
+      `The cluster ${cluster} has an authority of its own:`,
+      `  ${shownPath(paths.certificate)}   for everybody: every node and every client`,
+      `  ${shownPath(paths.key)}   for you alone: whoever has it can make nodes and operators; keep it off the nodes`,
+      "",
+      "Next:",
+      `  parley certs node${where === "" ? " --config config.yaml" : where}      a certificate for each node of the file`,
+      `  parley certs client --operator${where}   one for yourself`,
+      "",
+      "So that a browser trusts the nodes, import ca.crt as an authority in its settings: in Firefox under Privacy & Security,",
+      "View Certificates, Authorities; in Chrome under Privacy and security, Security, Manage certificates.",
+      "For curl and other programs, on Debian or Ubuntu:",
+      `  sudo cp ${shownPath(paths.certificate)} /usr/local/share/ca-certificates/parley-${cluster}.crt && sudo update-ca-certificates`,
     );
+  },
+});
 
-  withValidity(certs.command("client"))
-    .description("make a certificate for somebody who uses or operates the cluster")
-    .argument("[name]", "who it is for")
-    .option("--operator", "it may change the cluster", false)
-    .action(
-      async (name: string | undefined, flags: IssueFlags & { readonly operator: boolean }) => {
-        const { makeClient } = await import("../certs/command.ts");
-        const { dir, config, days, replace, operator } = flags;
-        show(await makeClient({ dir, config, name, operator, days, replace }), flags);
-      },
+const node = inFolder({
+  help: "make certificates for the nodes of a configuration, or for the named ones",
+  takes: {
+    ...VALIDITY,
+    ids: rest("[ids...]", "which nodes (default: all of the file)", nodeNumber).or([]),
+    extraHosts: option("--host <name,…>", "also reached under this name or address", hostList).or(
+      [],
+    ),
+  },
+  async run({ config, ids, extraHosts, days, replace }, { folder, print }) {
+    const issue = await loadIssuer(folder);
+    const files: string[] = [];
+    const lines: string[] = [];
+    for (const { id, hosts } of await subjects(config, ids, extraHosts)) {
+      // A node is also called from its own machine.
+      const names = [...hosts, "localhost", "127.0.0.1", "::1"];
+      const issued = await issue({ role: "node", name: String(id) }, names, { days });
+      const { certificate, key } = writePair(folder, `node-${id}`, issued, replace);
+      files.push(certificate, key);
+      const remote = hosts.find((host) => !isLoopback(host));
+      const where = remote === undefined ? "this machine" : `the machine of node ${id} (${remote})`;
+      lines.push(
+        `node ${id}, reached as ${hosts.join(", ")}, until ${until(days)}`,
+        `  copy ${shownPath(certificate)}, ${shownPath(key)} and ${shownPath(join(folder, CA_FILE))}`,
+        `  to ${CERTS_FOLDER}/ beside the configuration on ${where}`,
+      );
+    }
+    const hint =
+      "A running node takes new files up within seconds; a restart is needed only to turn TLS on.";
+    print({ files }, lines, "", hint);
+  },
+});
+
+const client = inFolder({
+  help: "make a certificate for somebody who uses or operates the cluster",
+  takes: {
+    ...VALIDITY,
+    owner: argument("[name]", "who it is for"),
+    operator: flag("--operator", "it may change the cluster"),
+  },
+  async run({ owner, operator, days, replace }, { folder, print }) {
+    const issue = await loadIssuer(folder);
+    const role = operator ? "operator" : "client";
+    const name = validName("A name", owner ?? role);
+    const file = owner === undefined ? "client" : `client-${name}`;
+    const pair = writePair(folder, file, await issue({ role, name }, [], { days }), replace);
+    const files = [pair.certificate, pair.key];
+    const [certificate, key, ca] = [...files, join(folder, CA_FILE)].map(shownPath);
+    print(
+      { files },
+      operator
+        ? `An operator's certificate for ${name}, until ${until(days)}: who has it may change the cluster.`
+        : `A client's certificate for ${name}, until ${until(days)}. It names the machine or person; people still sign in.`,
+      owner === undefined
+        ? `  Commands that run beside ${CERTS_FOLDER}/ find it by themselves; elsewhere say`
+        : "  Use it with",
+      `  parley status --server host:port --ca ${ca} --cert ${certificate} --key ${key}`,
+      "  or set PARLEY_CA, PARLEY_CERT and PARLEY_KEY.",
     );
+  },
+});
+
+export const commands: Commands = {
+  certs: group("make the certificates that encrypt and authenticate a cluster", {
+    init,
+    node,
+    client,
+  }),
+};
+
+function hostList(text: string, before: string[] = []): string[] {
+  return [...before, ...text.split(",")];
+}
+
+function validName(what: string, name: string): string {
+  if (NAME_PATTERN.test(name)) return name;
+  throw new UsageError(`${what} has up to 63 letters, digits, dots, dashes and underscores.`);
+}
+
+function until(days: number): string {
+  return day(new Date(Date.now() + days * 24 * 60 * 60_000));
+}
+
+/** The named nodes, or all of the file, each with the hosts that its certificate names. */
+async function subjects(config: string | undefined, ids: readonly number[], hosts: string[]) {
+  const needsNoFile = ids.length === 1 && hosts.length > 0;
+  if (config === undefined) {
+    if (needsNoFile) return ids.map((id) => ({ id, hosts }));
+    throw new UsageError(
+      "Name the configuration with --config, or one node and where clients reach it: parley certs node 3 --host 10.0.0.3",
+    );
+  }
+  const { loadConfig } = await import("../config/load.ts");
+  const { nodes } = loadConfig(config, { forCertificates: true });
+  for (const id of ids) {
+    if (nodes.some((node) => node.id === id)) continue;
+    if (needsNoFile) return [{ id, hosts }];
+    throw new UsageError(`${config} has no node ${id}; say where clients reach it with --host.`);
+  }
+  const wanted = nodes.filter(({ id }) => ids.length === 0 || ids.includes(id));
+  return wanted.map(({ id, host, listenHost }) => {
+    const own = [host, listenHost].filter((one) => one !== "0.0.0.0" && one !== "::");
+    return { id, hosts: [...new Set([...own, ...hosts])] };
+  });
 }

@@ -1,25 +1,16 @@
-// The operators' API as the commands use it: one question to one node.
-import type { Metadata, ServiceError } from "@grpc/grpc-js";
+// Single calls of the operators' API.
+import { promisify } from "node:util";
+import type { ServiceError } from "@grpc/grpc-js";
 import type { TlsOptions } from "@parley/client/grpc";
-import {
-  ParleyError,
-  type StateHashResponse,
-  StatusCode,
-  type StatusResponse,
-  Error as WireError,
-} from "@parley/protocol";
-import type { ClusterClient } from "@parley/protocol/services";
+import { ParleyError, StatusCode, type StatusResponse, Error as WireError } from "@parley/protocol";
+import type { ClusterService } from "@parley/protocol/services";
 import { NoAnswerError } from "./no-answer-error.ts";
 
-export interface Access {
-  /** Needed where the server listens beyond loopback. */
-  readonly token?: string | undefined;
-  /** Left out: plain text. */
-  readonly tls?: TlsOptions | undefined;
-}
-
-export interface AskOptions extends Access {
+export interface AskOptions {
   readonly timeoutMs: number;
+  /** Needed if the server listens beyond loopback. */
+  readonly token?: string | undefined;
+  readonly tls?: TlsOptions | undefined;
 }
 
 /** The server's own error where it sent one, else what the transport says. */
@@ -29,19 +20,13 @@ export function errorOf(error: ServiceError, address: string): Error {
   if (error.code === StatusCode.DEADLINE_EXCEEDED) {
     return new NoAnswerError(`${address} does not answer in time`, true);
   }
-  // Around what the system says, the transport says much of itself.
+  // Keep the system's error, without gRPC's wrapping.
   const why = /Last error: (?:Error: )?(.*)\. Resolution note/.exec(error.details)?.[1];
   return new NoAnswerError(`${address} does not answer (${why ?? error.details})`);
 }
 
-/**
- * A client of one node, and what its calls carry. gRPC is loaded only here, where there is something to ask: the help does without it, and
- * `parley dev` until its nodes have been started.
- */
-export async function connect(
-  address: string,
-  { token, tls }: Access,
-): Promise<{ readonly client: ClusterClient; readonly metadata: Metadata }> {
+/** gRPC is loaded late: the help does without it, as does `parley dev` until its nodes run. */
+export async function connectTo(address: string, { token, tls }: AskOptions) {
   const { Metadata } = await import("@grpc/grpc-js");
   const { channelSecurity, hostOf } = await import("@parley/client/grpc");
   const { ClusterClient } = await import("@parley/protocol/services");
@@ -52,47 +37,34 @@ export async function connect(
   return { client, metadata };
 }
 
-export type Method<Response> = (
-  client: ClusterClient,
-  metadata: Metadata,
-  deadline: { deadline: number },
-  callback: (error: ServiceError | null, response: Response) => void,
-) => void;
+export type Method = Exclude<keyof ClusterService, "watch" | "backup">;
+export type RequestTo<M extends Method> = ReturnType<ClusterService[M]["requestDeserialize"]>;
+type ResponseTo<M extends Method> = ReturnType<ClusterService[M]["responseDeserialize"]>;
 
-/** Rejects with the server's ParleyError, or an Error that says that nobody answers. */
-export async function ask<Response>(
+/** Rejects with the server's ParleyError, or with a NoAnswerError. */
+export async function askNode<M extends Method>(
   address: string,
+  method: M,
+  request: RequestTo<M>,
   options: AskOptions,
-  method: Method<Response>,
-): Promise<Response> {
-  const { client, metadata } = await connect(address, options);
-  return await new Promise((resolve, reject) => {
-    method(client, metadata, { deadline: Date.now() + options.timeoutMs }, (error, response) => {
-      client.close();
-      if (error === null) resolve(response);
-      else reject(errorOf(error, address));
-    });
-  });
+): Promise<ResponseTo<M>> {
+  const { client, metadata } = await connectTo(address, options);
+  try {
+    const deadline = Date.now() + options.timeoutMs;
+    const send = promisify(client[method] as CallableFunction);
+    return await send.call(client, request, metadata, { deadline });
+  } catch (error) {
+    throw errorOf(error as ServiceError, address);
+  } finally {
+    client.close();
+  }
 }
 
 export function askStatus(address: string, options: AskOptions): Promise<StatusResponse> {
-  return ask(address, options, (client, metadata, deadline, callback) => {
-    client.status({}, metadata, deadline, callback);
-  });
+  return askNode(address, "status", {}, options);
 }
 
-export function askStateHash(
-  address: string,
-  atIndex: number,
-  options: AskOptions,
-  deep = false,
-): Promise<StateHashResponse> {
-  return ask(address, options, (client, metadata, deadline, callback) => {
-    client.stateHash({ atIndex, deep }, metadata, deadline, callback);
-  });
-}
-
-/** The first answer in the order of the addresses' speed; rejects when none answers. */
+/** The fastest answer. Rejects if no node answers. */
 export async function askAnyStatus(
   addresses: readonly string[],
   options: AskOptions,

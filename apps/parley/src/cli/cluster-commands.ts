@@ -1,108 +1,85 @@
-// The cluster itself: `status`, `leader`.
-import type { StatusResponse } from "@parley/protocol";
-import { ParleyError } from "@parley/protocol";
-import type { Command } from "commander";
+// The state of the cluster.
+import { setTimeout as delay } from "node:timers/promises";
+import { ParleyError, type StatusResponse } from "@parley/protocol";
 import { askAnyStatus, askStatus } from "./cluster-client.ts";
-import { addServerOptions, output } from "./common-options.ts";
 import type { CommonFlags } from "./connection.ts";
-import { clusterJson } from "./json.ts";
-import { operatorBearer } from "./operator-token.ts";
-import { resolveServers, whereSignedIn } from "./servers.ts";
+import type { Commands } from "./entry.ts";
+import { asOperator } from "./kinds.ts";
+import { noServerAt, resolveServers, whereSignedIn } from "./servers.ts";
 import { statusLines } from "./status-table.ts";
-import { distrustOf, resolveTrust, type Trust } from "./trust.ts";
+import { distrustOf, operatorBearer, resolveTrust } from "./trust.ts";
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
 const PAUSE_MS = 100;
 
-export interface Asked {
-  readonly servers: readonly string[];
-  readonly token: string | undefined;
-  readonly trust: Trust | undefined;
-}
+export const commands: Commands = {
+  status: asOperator({
+    help: "show each node's role, term, positions, address and health",
+    async run(flags, print) {
+      const status = await shownStatus(asked(flags));
+      print(status, statusLines(status));
+    },
+  }),
 
-export function asked(given: CommonFlags): Asked {
+  leader: asOperator({
+    help: "name the leader; waits for one until --timeout",
+    async run(flags, print) {
+      const { leaderId, term, members } = await leaderStatus(asked(flags));
+      const { address = "", httpAddress = "" } = members.find(({ id }) => id === leaderId) ?? {};
+      print({ leaderId, term, address, httpAddress }, `n${leaderId} ${address} (term ${term})`);
+    },
+  }),
+};
+
+export type Asked = ReturnType<typeof asked>;
+
+/** Which servers to ask, with what credentials, and for how long. */
+export function asked(given: CommonFlags) {
   const flags = whereSignedIn(given);
   const servers = resolveServers(flags.server);
-  return { servers, token: operatorBearer(servers), trust: resolveTrust(flags, servers) };
+  const trust = resolveTrust(flags, servers);
+  const timeoutMs = flags.timeout * 1_000;
+  return { servers, token: operatorBearer(servers), trust, tls: trust?.tls, timeoutMs };
 }
 
-/** The leader's own view where it can be had, since it knows most; else anybody's. */
-export async function bestStatus(from: Asked, timeoutMs: number): Promise<StatusResponse> {
-  const { servers, token, trust } = from;
-  const options = { timeoutMs: Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS), token, tls: trust?.tls };
+/** The leader's view if it answers, since it knows most; otherwise any node's. */
+export async function bestStatus(from: Asked, timeoutMs = from.timeoutMs): Promise<StatusResponse> {
+  const { servers, trust } = from;
   const askedMs = performance.now();
-  let status: StatusResponse;
-  try {
-    // A busy cluster may take its time; where nothing listens, that is known at once.
-    status = await askAnyStatus(servers, { ...options, timeoutMs });
-  } catch (cause) {
+  // A busy cluster gets the whole time. A closed port fails at once anyway.
+  const status = await askAnyStatus(servers, { ...from, timeoutMs }).catch(async (cause) => {
     if (cause instanceof ParleyError) throw cause;
-    const isSilent = performance.now() - askedMs >= timeoutMs;
-    const distrust = await distrustOf(servers, trust);
-    if (distrust !== undefined) throw distrust;
     const where = servers.join(", ");
-    throw new ParleyError(
-      "NOT_READY",
-      isSilent
-        ? `No server has answered within ${timeoutMs / 1_000} s at ${where}. Is the machine very busy, or the network down? Wait longer with --timeout; name others with --server host:port,…`
-        : `No server answers at ${where}. Is the cluster running? \`npm start\` runs one here; name others with --server host:port,…`,
-    );
-  }
+    const silence = `No server has answered within ${timeoutMs / 1_000} s at ${where}. Is the machine very busy, or the network down? Wait longer with --timeout; name others with --server host:port,…`;
+    const isSilent = performance.now() - askedMs >= timeoutMs;
+    const error = isSilent ? new ParleyError("NOT_READY", silence) : noServerAt(where);
+    throw (await distrustOf(servers, trust)) ?? error;
+  });
   const leader = status.members.find((member) => member.id === status.leaderId);
   if (leader === undefined || status.nodeId === status.leaderId) return status;
-  return await askStatus(leader.address, options).catch(() => status);
+  const briefly = { ...from, timeoutMs: Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS) };
+  return await askStatus(leader.address, briefly).catch(() => status);
 }
 
-/** For people: a server that was asked alone, and has been removed, says so itself. */
-async function shownStatus(from: Asked, timeoutMs: number): Promise<StatusResponse> {
-  const status = await bestStatus(from, timeoutMs);
+/** A removed server that is asked alone reports its removal itself. */
+async function shownStatus(from: Asked): Promise<StatusResponse> {
+  const status = await bestStatus(from);
   const [asked, ...others] = from.servers;
   if (asked === undefined || others.length > 0) return status;
-  const options = { timeoutMs: ATTEMPT_TIMEOUT_MS, token: from.token, tls: from.trust?.tls };
+  const options = { ...from, timeoutMs: ATTEMPT_TIMEOUT_MS };
   const own = await askStatus(asked, options).catch(() => undefined);
   return own?.removed === true ? own : status;
 }
 
-/** Waits for a leader; between two there is none. */
-export async function leaderStatus(from: Asked, timeoutMs: number): Promise<StatusResponse> {
-  const deadline = performance.now() + timeoutMs;
+/** Waits for a leader. */
+export async function leaderStatus(from: Asked): Promise<StatusResponse> {
+  const deadline = performance.now() + from.timeoutMs;
   for (;;) {
-    const status = await bestStatus(from, timeoutMs);
+    const status = await bestStatus(from);
     if (status.leaderId !== 0 && status.hasQuorum) return status;
     if (performance.now() >= deadline) {
       throw new ParleyError("NO_QUORUM", "There is no leader: no majority of the servers answers.");
     }
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    await delay(PAUSE_MS);
   }
-}
-
-export function addClusterCommands(program: Command): void {
-  addServerOptions(program.command("status"))
-    .description("show each node's role, term, positions, address and health")
-    .action(async (flags: CommonFlags) => {
-      const status = await shownStatus(asked(flags), flags.timeout * 1_000);
-      output(
-        flags.json,
-        () => clusterJson(status),
-        () => statusLines(status),
-      );
-    });
-
-  addServerOptions(program.command("leader"))
-    .description("name the leader; waits for one until --timeout")
-    .action(async (flags: CommonFlags) => {
-      const status = await leaderStatus(asked(flags), flags.timeout * 1_000);
-      const leader = status.members.find((member) => member.id === status.leaderId);
-      output(
-        flags.json,
-        () =>
-          JSON.stringify({
-            leader_id: status.leaderId,
-            term: status.term,
-            address: leader?.address ?? "",
-            http_address: leader?.httpAddress ?? "",
-          }),
-        () => [`n${status.leaderId} ${leader?.address ?? ""} (term ${status.term})`],
-      );
-    });
 }

@@ -1,11 +1,13 @@
-// A client for the length of one command: who asks, of which servers, for how long.
+// A client that lives as long as one command.
 import { hostname } from "node:os";
 import { resolve } from "node:path";
-import { type ClientState, ParleyClient, type Transport } from "@parley/client";
+import { type ClientOptions, type ClientState, ParleyClient } from "@parley/client";
 import { LIMITS, ParleyError } from "@parley/protocol";
+import type { Action } from "./entry.ts";
+import { chatJson, type Print, printer } from "./json.ts";
 import { ask, askHidden, isInteractive } from "./prompt.ts";
 import { type SavedSignIn, savedSignIns } from "./saved-sign-ins.ts";
-import { resolveServers, whereSignedIn } from "./servers.ts";
+import { noServerAt, resolveServers, whereSignedIn } from "./servers.ts";
 import { distrustOf, resolveTrust, type Trust } from "./trust.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -23,20 +25,21 @@ export interface CommonFlags {
   readonly insecure?: boolean;
 }
 
-/** Without a session after this long, no server is there; with a long --timeout after half of that. */
+/** How long to wait for a session, or half of --timeout if that is longer. */
 const CONNECT_TIMEOUT_MS = 5_000;
-/** A server that is there has answered by then; whether its certificate is the trouble is looked at from here on. */
+/** A live server answers by then. After that, check whether TLS is the problem. */
 const LOOK_AFTER_MS = 500;
-/** How long the farewell of a command may take. */
 const LOGOUT_TIMEOUT_MS = 2_000;
 
 export interface Connected {
   readonly client: ParleyClient;
-  /** Milliseconds for every request of the command. */
-  readonly deadlineMs: number;
-  readonly flags: CommonFlags;
-  /** Undefined: the servers speak plain text. */
+  readonly servers: readonly string[];
+  /** Undefined for plain text. */
   readonly trust: Trust | undefined;
+  /** The time limit of each request. `call` applies it. */
+  readonly deadlineMs: number;
+  readonly call: ParleyClient["call"];
+  readonly print: Print;
 }
 
 /** Shown in the account's list of sessions. */
@@ -46,25 +49,17 @@ export function deviceName(): string {
 }
 
 function unreachable(servers: readonly string[], state: ClientState): ParleyError {
-  // The first of the addresses' problems, without its address: those are told anyway.
+  // The first address's problem, without the address, which is listed anyway.
   const problem = state.problem.split(",", 1)[0]?.replace(/^\S+:\d+: /, "") ?? "";
   const why = problem === "" ? "" : ` (${problem})`;
   const where = servers.length > 3 ? `${servers.slice(0, 3).join(", ")} …` : servers.join(", ");
-  return new ParleyError(
-    "NOT_READY",
-    `No server answers at ${where}${why}. Is the cluster running? \`npm start\` runs one here; name others with --server host:port,…`,
-  );
+  return noServerAt(`${where}${why}`);
 }
 
-/** With a patience of its own; distrust is told as soon as it is certain. */
-async function waitOnline(
-  client: ParleyClient,
-  servers: readonly string[],
-  trust: Trust | undefined,
-  timeoutMs: number,
-): Promise<void> {
+/** Fails early once it is certain that the servers can't be trusted. */
+async function waitOnline({ client, servers, trust, deadlineMs }: Connected): Promise<void> {
   const giveUp = new AbortController();
-  const connectMs = Math.min(timeoutMs, Math.max(CONNECT_TIMEOUT_MS, timeoutMs / 2));
+  const connectMs = Math.min(deadlineMs, Math.max(CONNECT_TIMEOUT_MS, deadlineMs / 2));
   const timer = setTimeout(() => giveUp.abort(), connectMs);
   let looked: Promise<ParleyError | undefined> | undefined;
   const look = setTimeout(() => {
@@ -84,7 +79,6 @@ async function waitOnline(
   }
 }
 
-/** From the flags, the environment or the keyboard. */
 export async function usernameFor(flags: CommonFlags): Promise<string> {
   if (flags.username !== undefined) return flags.username;
   if (isInteractive()) return await ask("Username: ");
@@ -100,7 +94,7 @@ export async function passwordFor(flags: CommonFlags, question = "Password: "): 
   );
 }
 
-/** A new password, typed twice when it is typed; `option` is where a script gives it. */
+/** Asks twice on a terminal. Scripts pass it in `option`. */
 export async function newPassword(
   given: string | undefined,
   option = "--new-password",
@@ -115,11 +109,7 @@ export async function newPassword(
 }
 
 /** Saves the sign-in for later commands, or says what they need instead. */
-export function saveSignIn(
-  { client, trust }: Connected,
-  servers: readonly string[],
-  revision: number,
-): void {
+export function saveSignIn({ client, servers, trust }: Connected, revision: number): void {
   const { clusterId, nodes, revision: seen, account } = client.state;
   const problem = savedSignIns().save({
     username: account?.username ?? "",
@@ -136,110 +126,73 @@ export function saveSignIn(
   );
 }
 
-/** gRPC is loaded only here, where there is something to ask. */
-async function transportFor(trust: Trust | undefined): Promise<Transport> {
-  const { grpcTransport } = await import("@parley/client/grpc");
-  return grpcTransport({ tls: trust?.tls });
-}
-
-/** Runs `action` with a client that is connected and not signed in. */
+/** Runs `action` with a connected client, which is signed out unless `signIn` has a token. */
 export async function withGuest<T>(
   flags: CommonFlags,
   action: (connected: Connected, servers: readonly string[]) => Promise<T>,
+  signIn: Partial<ClientOptions> = {},
 ): Promise<T> {
   const servers = resolveServers(flags.server);
   const trust = resolveTrust(flags, servers);
-  const client = new ParleyClient({ servers, transport: await transportFor(trust) });
+  // Loaded late: the help does without gRPC.
+  const { grpcTransport } = await import("@parley/client/grpc");
+  const transport = grpcTransport({ tls: trust?.tls });
+  const client = new ParleyClient({ ...signIn, servers, transport });
   const deadlineMs = flags.timeout * 1_000;
+  const call: Connected["call"] = (name, fields) => client.call(name, fields, { deadlineMs });
+  const print = printer(flags.json, chatJson);
+  const connected = { client, servers, trust, deadlineMs, call, print };
   await client.start();
   try {
-    await waitOnline(client, servers, trust, deadlineMs);
-    return await action({ client, deadlineMs, flags, trust }, servers);
+    await waitOnline(connected);
+    return await action(connected, servers);
   } finally {
     await client.close();
   }
 }
 
-/** How a command signs in, in the order in which it is looked for. */
-type SignInWay =
-  | { readonly kind: "token"; readonly token: string }
-  | { readonly kind: "saved"; readonly saved: SavedSignIn }
-  /** For this command alone: signed out at its end. */
-  | { readonly kind: "password" };
-
-function signInWay(flags: CommonFlags, servers: readonly string[]): SignInWay {
-  const token = process.env.PARLEY_TOKEN;
-  if (flags.username === undefined && token !== undefined && token !== "") {
-    return { kind: "token", token };
-  }
-  const saved = savedSignIns().find(servers);
-  // A password without a name signs nobody in: `passwd` and the like ask for it once more.
-  const isWanted =
-    flags.username === undefined ||
-    (flags.username === saved?.username && flags.password === undefined);
-  if (saved !== undefined && isWanted) return { kind: "saved", saved };
-  if (flags.username !== undefined) return { kind: "password" };
-  throw new ParleyError(
-    "UNAUTHENTICATED",
-    "Nobody is signed in here. Run `parley login`, or give --username and --password.",
-  );
+export async function logIn(flags: CommonFlags, { client, deadlineMs }: Connected) {
+  const username = await usernameFor(flags);
+  const fields = { username, password: await passwordFor(flags), device: deviceName() };
+  return { username, reply: await client.login(fields, { deadlineMs }) };
 }
 
-async function clientFor(
-  way: SignInWay,
-  servers: readonly string[],
-  trust: Trust | undefined,
-): Promise<ParleyClient> {
-  const base = { servers, transport: await transportFor(trust) };
-  switch (way.kind) {
-    case "token":
-      return new ParleyClient({ ...base, token: way.token });
-    case "saved":
-      return new ParleyClient({
-        ...base,
-        token: way.saved.token,
-        tokenRevision: way.saved.token_revision,
-        clusterId: way.saved.cluster_id,
-        seenRevision: way.saved.seen_revision,
-      });
-    case "password":
-      return new ParleyClient(base);
-  }
-}
-
-/** Runs `action` with a client that is connected and signed in. */
-export async function withAccount<T>(
-  given: CommonFlags,
-  action: (connected: Connected) => Promise<T>,
-): Promise<T> {
+/** Signs in with PARLEY_TOKEN, the saved sign-in, or a password for this command only. */
+export async function withAccount(given: CommonFlags, action: Action<Connected>): Promise<void> {
   const flags = whereSignedIn(given);
-  const servers = resolveServers(flags.server);
-  const way = signInWay(flags, servers);
-  const trust = resolveTrust(flags, servers);
-  const client = await clientFor(way, servers, trust);
-  const deadlineMs = flags.timeout * 1_000;
-  await client.start();
-  try {
-    await waitOnline(client, servers, trust, deadlineMs);
-    if (way.kind === "password") {
-      const username = await usernameFor(flags);
-      const password = await passwordFor(flags);
-      await client.login({ username, password, device: deviceName() }, { deadlineMs });
-    }
-    const result = await action({ client, deadlineMs, flags, trust });
-    if (way.kind === "saved") rememberSeen(way.saved, client);
-    return result;
-  } catch (cause) {
-    throw way.kind === "saved" ? endedSignIn(way.saved, cause, flags !== given) : cause;
-  } finally {
-    if (way.kind === "password" && client.token !== "") {
-      await client.logout({ deadlineMs: LOGOUT_TIMEOUT_MS }).catch(() => {});
-    }
-    await client.close();
+  const { username, password } = flags;
+  const token = process.env.PARLEY_TOKEN;
+  if (username === undefined && token) return withGuest(flags, action, { token });
+  const saved = savedSignIns().find(resolveServers(flags.server));
+  // A password without a username signs nobody in: commands like `passwd` need it for themselves.
+  const isSameUser = username === saved?.username && password === undefined;
+  if (saved !== undefined && (username === undefined || isSameUser)) {
+    return withSaved(flags, saved, action).catch((cause: unknown) => {
+      throw endedSignIn(saved, cause, flags !== given);
+    });
   }
+  if (username === undefined) {
+    const message =
+      "Nobody is signed in here. Run `parley login`, or give --username and --password.";
+    throw new ParleyError("UNAUTHENTICATED", message);
+  }
+  return withGuest(flags, async (connected) => {
+    await logIn(flags, connected);
+    const logOut = () => connected.client.logout({ deadlineMs: LOGOUT_TIMEOUT_MS }).catch(() => {});
+    await action(connected).finally(logOut);
+  });
 }
 
-/** What to do when a saved sign-in was refused; any other error as it is. `isElsewhere`: nothing but the sign-in names its servers. */
+function withSaved(flags: CommonFlags, saved: SavedSignIn, action: Action<Connected>) {
+  return withGuest(flags, (one) => action(one).then(() => rememberSeen(saved, one.client)), {
+    token: saved.token,
+    tokenRevision: saved.token_revision,
+    clusterId: saved.cluster_id,
+    seenRevision: saved.seen_revision,
+  });
+}
+
+/** Explains a refused sign-in. `isElsewhere`: only the sign-in knows its servers. */
 function endedSignIn(saved: SavedSignIn, cause: unknown, isElsewhere: boolean): unknown {
   if (!(cause instanceof ParleyError) || cause.reason !== "UNAUTHENTICATED") return cause;
   const { username, servers, ca } = saved;

@@ -1,4 +1,4 @@
-/** What the process ends with; stable, for service managers and scripts. */
+/** Stable: scripts and service managers rely on them. */
 export const ExitCode = {
   ok: 0,
   /** A request failed, or a node cannot go on (storage, a broken invariant). */

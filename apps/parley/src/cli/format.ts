@@ -5,13 +5,13 @@ import type { Account, Message, Reaction, SearchHit, UnreadResponse } from "@par
 import { pc } from "../platform/colours.ts";
 import { truncate } from "../terminal/width.ts";
 
-/** Every sign that ends a line (UTS #18, RL1.6). */
+/** Every line terminator (UTS #18, RL1.6). */
 const LINE_BREAK = /\r\n|[\v\f\r\u0085\u2028\u2029]/g;
-/** Control characters, and what is invisible and turns or parts text; not the joiners of letters and emoji, nor the tags of flags. */
+/** Control and invisible format characters, except joiners and the tags of flag emoji. */
 const UNSEEN =
   /[[\p{Cc}[\p{Cf}&&\p{Default_Ignorable_Code_Point}]]--[\n\u200c\u200d\u{e0020}-\u{e007f}]]/gv;
 
-/** What others wrote must not steer the terminal: what is no text is left out. */
+/** What others wrote must not control the terminal. */
 export function printable(text: string): string {
   return stripVTControlCharacters(text)
     .replace(LINE_BREAK, "\n")
@@ -19,7 +19,7 @@ export function printable(text: string): string {
     .replace(UNSEEN, "");
 }
 
-/** What is broken or continued stands so far to the right, under the message that it belongs to. */
+/** For the continuation lines of a message. */
 export const BODY_INDENT = 8;
 
 /** Bytes: 12 KiB, 3.4 MiB, 8.0 GiB. */
@@ -44,7 +44,7 @@ export function shortTime(ms: number, nowMs = Date.now()): string {
   return `${day} ${time}`;
 }
 
-/** Made when it is needed for the first time: that takes a while, and most commands name no day. */
+/** Created on first use: that is slow, and most commands don't need it. */
 let dayFormat: Intl.DateTimeFormat | undefined;
 
 /** Thursday 26 November 2026, where the reader is. */
@@ -65,7 +65,7 @@ export function authorText(authorId: number, author: string): string {
   return colour(printable(author));
 }
 
-/** Bold and code as such, where there are colours; what stands between fences stays as it is. */
+/** Shows bold and inline code if there are colours. Fenced code stays as it is. */
 export function emphasised(
   text: string,
   colours: Pick<typeof pc, "isColorSupported" | "bold" | "cyan"> = pc,
@@ -87,7 +87,6 @@ export function emphasised(
 
 export function bodyText(message: Message): string {
   if (message.deleted) return pc.dim("(deleted)");
-  // The lines of one message stand under its first one.
   const body = emphasised(printable(message.body)).replaceAll("\n", `\n${" ".repeat(BODY_INDENT)}`);
   const edited = message.version === 0 ? "" : ` ${pc.dim("(edited)")}`;
   const reactions = reactionsText(message.reactions);
@@ -103,7 +102,6 @@ function filesText({ attachments }: Message): string {
     .join(", ");
 }
 
-/** What is said of the thread under a message; empty where there is none. */
 function threadText({ seq, thread }: Message): string {
   if (thread === undefined || thread.replyCount === 0) return "";
   const { replyCount, lastReplyAtMs } = thread;
@@ -111,7 +109,6 @@ function threadText({ seq, thread }: Message): string {
   return `  ${pc.dim(`${replies}, ${clockTime(lastReplyAtMs)} (/thread ${seq})`)}`;
 }
 
-/** Empty where there are none. */
 export function mentionsText(mentionCount: number): string {
   if (mentionCount === 0) return "";
   return pc.yellow(` (${mentionCount} ${mentionCount === 1 ? "mentions" : "mention"} you)`);
@@ -178,10 +175,10 @@ export function lastSeen(account: Account): string {
   return pc.dim(`last seen ${shortTime(account.lastSeenMs)}`);
 }
 
-/** A remark above data that may be old; undefined when it is fresh. */
-export function staleRemark(staleMs: number): string | undefined {
-  if (staleMs <= 0) return undefined;
-  return pc.yellow(`No majority of the servers answers; this is ${formatAge(staleMs)} old.`);
+/** A warning above data that may be old. */
+export function staleRemark(staleMs: number): readonly string[] {
+  if (staleMs <= 0) return [];
+  return [pc.yellow(`No majority of the servers answers; this is ${formatAge(staleMs)} old.`)];
 }
 
 export function formatAge(ms: number): string {

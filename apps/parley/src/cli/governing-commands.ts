@@ -1,11 +1,9 @@
 // What admins and owners do with a room.
 import { RoomHistory, RoomRole, RoomVisibility } from "@parley/protocol";
-import { Argument, type Command, Option } from "commander";
-import { addAccountOptions, output } from "./common-options.ts";
-import { type CommonFlags, withAccount } from "./connection.ts";
-import { chatJson } from "./json.ts";
-import { ask, isInteractive } from "./prompt.ts";
-import { ownRoom, roomTitle } from "./rooms.ts";
+import { argument, type Commands, option, YES } from "./entry.ts";
+import { ACCOUNT, inRoom } from "./kinds.ts";
+import { confirmDeletion } from "./prompt.ts";
+import { roomTitle } from "./rooms.ts";
 import { UsageError } from "./usage-error.ts";
 
 const ROLES = {
@@ -20,34 +18,7 @@ export function roleOf(name: RoleName): RoomRole {
   return ROLES[name];
 }
 
-function addRole(program: Command): void {
-  addAccountOptions(program.command("role"))
-    .description("for a room's owners: make somebody an admin, an owner or a plain member of it")
-    .argument("<room>", "its name or number")
-    .argument("<account>")
-    .addArgument(new Argument("<role>").choices(ROLE_NAMES))
-    .action(async (reference: string, username: string, name: RoleName, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        const request = { roomId: room.id, username, role: roleOf(name) };
-        const reply = await client.call("setRole", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`${username} is ${name} in ${roomTitle(room)}.`],
-        );
-      });
-    });
-}
-
-interface UpdateFlags extends CommonFlags {
-  readonly name?: string;
-  readonly topic?: string;
-  readonly visibility?: keyof typeof VISIBILITIES;
-  readonly history?: keyof typeof HISTORIES;
-}
-
-const VISIBILITIES = {
+export const VISIBILITIES = {
   public: RoomVisibility.ROOM_VISIBILITY_PUBLIC,
   private: RoomVisibility.ROOM_VISIBILITY_PRIVATE,
 } as const;
@@ -57,80 +28,51 @@ const HISTORIES = {
   "from-joining": RoomHistory.ROOM_HISTORY_FROM_JOINING,
 } as const;
 
-function addUpdate(program: Command): void {
-  addAccountOptions(program.command("update-room"))
-    .description(
-      "for a room's admins: give it another name or topic; for its owners: say who can read it",
-    )
-    .argument("<room>", "its name or number")
-    .option("--name <name>")
-    .option("--topic <text>", 'what it is about; "" = nothing is said of it')
-    .addOption(
-      new Option(
+export const commands: Commands = {
+  role: inRoom({
+    help: "for a room's owners: make somebody an admin, an owner or a plain member of it",
+    takes: { account: ACCOUNT, role: argument("<role>").oneOf(ROLE_NAMES) },
+    async run({ account, role }, { call, print, roomId, title }) {
+      const reply = await call("setRole", { roomId, username: account, role: roleOf(role) });
+      print(reply, `${account} is ${role} in ${title}.`);
+    },
+  }),
+
+  "update-room": inRoom({
+    help: "for a room's admins: give it another name or topic; for its owners: say who can read it",
+    takes: {
+      name: option("--name <name>"),
+      topic: option("--topic <text>", 'what it is about; "" = nothing is said of it'),
+      visibility: option(
         "--visibility <who>",
         "who finds the room: everybody, who then reads it from its beginning, or who is invited",
-      ).choices(Object.keys(VISIBILITIES)),
-    )
-    .addOption(
-      new Option(
+      ).oneOf(["public", "private"]),
+      history: option(
         "--history <what>",
         "what whoever comes into a private room sees of what was said before",
-      ).choices(Object.keys(HISTORIES)),
-    )
-    .action(async (reference: string, flags: UpdateFlags) => {
-      const { name = "", topic = "" } = flags;
-      const clearTopic = flags.topic === "";
-      const history = flags.history && HISTORIES[flags.history];
-      const visibility = flags.visibility && VISIBILITIES[flags.visibility];
-      const isText = name !== "" || flags.topic !== undefined;
-      if (!isText && history === undefined && visibility === undefined) {
-        throw new UsageError("Say --name, --topic, --visibility or --history.");
-      }
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        const request = {
-          ...{ roomId: room.id, name, topic, clearTopic },
-          ...(visibility && { visibility }),
-          ...(history && { history }),
-        };
-        const reply = await client.call("updateRoom", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`${roomTitle(reply.room ?? room)}: ${reply.room?.topic ?? ""}`],
-        );
+      ).oneOf(["open", "from-joining"]),
+    },
+    check({ name, topic, visibility, history }) {
+      if (name || topic !== undefined || visibility || history) return;
+      throw new UsageError("Say --name, --topic, --visibility or --history.");
+    },
+    async run({ name = "", topic, visibility, history }, { call, print, room }) {
+      const reply = await call("updateRoom", {
+        ...{ roomId: room.id, name, topic: topic ?? "", clearTopic: topic === "" },
+        ...(visibility && { visibility: VISIBILITIES[visibility] }),
+        ...(history && { history: HISTORIES[history] }),
       });
-    });
-}
+      print(reply, `${roomTitle(reply.room ?? room)}: ${reply.room?.topic ?? ""}`);
+    },
+  }),
 
-function addDelete(program: Command): void {
-  addAccountOptions(program.command("delete-room"))
-    .description("for a room's owners: delete it, with all its messages, for everybody")
-    .argument("<room>", "its name or number")
-    .option("--yes", "without asking", false)
-    .action(async (reference: string, flags: CommonFlags & { readonly yes: boolean }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        if (!flags.yes) await confirm(roomTitle(room));
-        const reply = await client.call("deleteRoom", { roomId: room.id }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`${roomTitle(room)} is gone.`],
-        );
-      });
-    });
-}
-
-async function confirm(title: string): Promise<void> {
-  if (!isInteractive()) throw new UsageError("Say --yes to delete the room.");
-  process.stderr.write(`This deletes ${title} and all its messages, for everybody and for ever.\n`);
-  const typed = await ask(`Type ${title} to go on: `);
-  if (typed !== title) throw new UsageError("Nothing was deleted.");
-}
-
-export function addGoverningCommands(program: Command): void {
-  addRole(program);
-  addUpdate(program);
-  addDelete(program);
-}
+  "delete-room": inRoom({
+    help: "for a room's owners: delete it, with all its messages, for everybody",
+    takes: { yes: YES },
+    async run({ yes }, { call, print, roomId, title }) {
+      const warning = `This deletes ${title} and all its messages, for everybody and for ever.`;
+      if (!yes) await confirmDeletion("room", title, [warning]);
+      print(await call("deleteRoom", { roomId }), `${title} is gone.`);
+    },
+  }),
+};

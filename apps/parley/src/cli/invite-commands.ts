@@ -1,28 +1,64 @@
-// Invite links: making, listing, revoking them.
+// Invite links.
 import { invitePath, inviteSecretIn, newSecret, type ParleyClient } from "@parley/client";
 import { type Invite, LIMITS } from "@parley/protocol";
-import type { Command } from "commander";
-import { wholeNumber } from "./arguments.ts";
-import { addAccountOptions, output } from "./common-options.ts";
-import { type CommonFlags, withAccount } from "./connection.ts";
+import { fromOne, UNIT_MS, wholeNumber } from "./arguments.ts";
+import { argument, type Commands, option } from "./entry.ts";
 import { printable, shortTime } from "./format.ts";
-import { chatJson } from "./json.ts";
+import { signedIn } from "./kinds.ts";
 import { ownRoom } from "./rooms.ts";
 import { formatTable } from "./table.ts";
 import { UsageError } from "./usage-error.ts";
 
-const DAY_MS = 24 * 60 * 60 * 1000;
 export const INVITE_DAYS_DEFAULT = 7;
-export const INVITE_DAYS_MAX = LIMITS.inviteTtlMsMax / DAY_MS;
+export const INVITE_DAYS_MAX = LIMITS.inviteTtlMsMax / UNIT_MS.d;
 
-export interface InviteTerms {
-  /** 0 = until it is revoked. */
-  readonly days: number;
-  /** 0 = any number. */
-  readonly uses: number;
-}
+export const commands: Commands = {
+  "invite-link": signedIn({
+    help: "make a link by which others come into a room, and get accounts where that takes one",
+    takes: {
+      room: argument(
+        "[room]",
+        "its name or number; none, for the instance's owner: to the instance alone",
+      ),
+      days: option(
+        "--days <n>",
+        "how long it counts; 0 = until it is revoked",
+        wholeNumber(0, INVITE_DAYS_MAX),
+      ).or(INVITE_DAYS_DEFAULT),
+      uses: option(
+        "--uses <n>",
+        "how many it admits; 0 = any number",
+        wholeNumber(0, LIMITS.inviteUsesMax),
+      ).or(0),
+    },
+    async run({ room, days, uses }, connected) {
+      const { client, deadlineMs, trust, print } = connected;
+      const roomId = room === undefined ? 0 : (await ownRoom(connected, room)).id;
+      const made = await makeInvite(client, roomId, { days, uses }, deadlineMs);
+      print(made, inviteLines(client, made.path, trust !== undefined));
+    },
+  }),
 
-/** The secret in the link that somebody was sent. */
+  "invite-links": signedIn({
+    help: "list your invite links; of a room that you look after, everybody's",
+    takes: { room: argument("[room]", "its name or number") },
+    async run({ room }, connected) {
+      const roomId = room === undefined ? 0 : (await ownRoom(connected, room)).id;
+      const reply = await connected.call("listInvites", { roomId });
+      connected.print(reply, inviteTable(reply.invites));
+    },
+  }),
+
+  "revoke-invite": signedIn({
+    help: "end an invite link",
+    takes: { inviteId: argument("<id>", "its number in the list", fromOne) },
+    async run({ inviteId }, { call, print }) {
+      const reply = await call("revokeInvite", { inviteId });
+      print(reply, `The invite ${inviteId} admits nobody any more.`);
+    },
+  }),
+};
+
 export function inviteSecretOf(link: string): string {
   const secret = inviteSecretIn(link);
   if (secret === undefined) {
@@ -31,20 +67,19 @@ export function inviteSecretOf(link: string): string {
   return secret;
 }
 
-/** Makes an invite; `path` follows the address of any node, and is shown this once. */
+/** 0 days or uses means no limit. `path` follows any node's address, and can't be shown again. */
 export async function makeInvite(
   client: ParleyClient,
   roomId: number,
-  { days, uses }: InviteTerms,
+  { days, uses }: { readonly days: number; readonly uses: number },
   deadlineMs?: number,
 ): Promise<{ readonly path: string; readonly invite: Invite | undefined }> {
   const secret = newSecret();
-  const request = { roomId, secret, ttlMs: days * DAY_MS, usesMax: uses };
+  const request = { roomId, secret, ttlMs: days * UNIT_MS.d, usesMax: uses };
   const { invite } = await client.call("createInvite", request, { deadlineMs });
   return { path: invitePath(secret), invite };
 }
 
-/** What to tell of a link that was just made. */
 export function inviteLines(client: ParleyClient, path: string, isSecure: boolean): string[] {
   return [
     "Whoever opens this link comes in. It works at every node, and is not shown again:",
@@ -61,82 +96,11 @@ export function linkLine(client: ParleyClient, path: string, isSecure: boolean):
 
 export function inviteTable(invites: readonly Invite[]): readonly string[] {
   if (invites.length === 0) return ["None."];
-  return formatTable(
-    [
-      { title: "id", align: "right" },
-      { title: "to", align: "left" },
-      { title: "by", align: "left" },
-      { title: "used", align: "right" },
-      { title: "until", align: "left" },
-    ],
-    invites.map((invite) => [
-      String(invite.id),
-      invite.roomId === 0 ? "the instance" : printable(invite.roomName),
-      printable(invite.maker?.username ?? "?"),
-      invite.usesMax === 0 ? String(invite.useCount) : `${invite.useCount}/${invite.usesMax}`,
-      invite.expiresAtMs === 0 ? "it is revoked" : shortTime(invite.expiresAtMs),
-    ]),
-  );
-}
-
-export function addInviteCommands(program: Command): void {
-  addAccountOptions(program.command("invite-link"))
-    .description(
-      "make a link by which others come into a room, and get accounts where that takes one",
-    )
-    .argument("[room]", "its name or number; none, for the instance's owner: to the instance alone")
-    .option(
-      "--days <n>",
-      "how long it counts; 0 = until it is revoked",
-      wholeNumber(0, INVITE_DAYS_MAX),
-      INVITE_DAYS_DEFAULT,
-    )
-    .option(
-      "--uses <n>",
-      "how many it admits; 0 = any number",
-      wholeNumber(0, LIMITS.inviteUsesMax),
-      0,
-    )
-    .action(async (reference: string | undefined, flags: CommonFlags & InviteTerms) => {
-      await withAccount(flags, async ({ client, deadlineMs, trust }) => {
-        const room =
-          reference === undefined ? undefined : await ownRoom(client, reference, deadlineMs);
-        const made = await makeInvite(client, room?.id ?? 0, flags, deadlineMs);
-        output(
-          flags.json,
-          () => chatJson(made),
-          () => inviteLines(client, made.path, trust !== undefined),
-        );
-      });
-    });
-
-  addAccountOptions(program.command("invite-links"))
-    .description("list your invite links; of a room that you look after, everybody's")
-    .argument("[room]", "its name or number")
-    .action(async (reference: string | undefined, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room =
-          reference === undefined ? undefined : await ownRoom(client, reference, deadlineMs);
-        const reply = await client.call("listInvites", { roomId: room?.id ?? 0 }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => inviteTable(reply.invites),
-        );
-      });
-    });
-
-  addAccountOptions(program.command("revoke-invite"))
-    .description("end an invite link")
-    .argument("<id>", "its number in the list", wholeNumber(1, Number.MAX_SAFE_INTEGER))
-    .action(async (inviteId: number, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply = await client.call("revokeInvite", { inviteId }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`The invite ${inviteId} admits nobody any more.`],
-        );
-      });
-    });
+  return formatTable(invites, [
+    ["id", ({ id }) => id, "right"],
+    ["to", ({ roomId, roomName }) => (roomId === 0 ? "the instance" : printable(roomName))],
+    ["by", ({ maker }) => printable(maker?.username ?? "?")],
+    ["used", ({ useCount, usesMax }) => (usesMax ? `${useCount}/${usesMax}` : useCount), "right"],
+    ["until", ({ expiresAtMs }) => (expiresAtMs === 0 ? "it is revoked" : shortTime(expiresAtMs))],
+  ]);
 }

@@ -7,17 +7,18 @@ import {
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
+import { type Lines, printLines } from "./entry.ts";
 
 type Enum = Readonly<Record<string, number>>;
 
-/** By field name; `role` and `state` of a cluster's member are told by their own kind of object. */
-const CHAT_ENUMS: ReadonlyMap<string, Enum> = new Map<string, Enum>([
+/** By field name. `role` means different things in a room and in a cluster. */
+const CHAT_ENUMS = new Map<string, Enum>([
   ["visibility", RoomVisibility],
   ["role", RoomRole],
   ["reason", RoomRemovalReason],
   ["consistency", Consistency],
 ]);
-const CLUSTER_ENUMS: ReadonlyMap<string, Enum> = new Map<string, Enum>([
+const CLUSTER_ENUMS = new Map<string, Enum>([
   ["role", MemberRole],
   ["targetRole", MemberRole],
   ["state", MemberState],
@@ -68,4 +69,11 @@ export function chatJson(message: object): string {
 
 export function clusterJson(message: object): string {
   return jsonOf(message, CLUSTER_ENUMS);
+}
+
+/** Prints the reply with --json, and the lines without. */
+export type Print = (reply: object, ...lines: Lines) => void;
+
+export function printer(asJson: boolean, encode: (reply: object) => string): Print {
+  return (reply, ...lines) => printLines(asJson ? [encode(reply)] : lines);
 }

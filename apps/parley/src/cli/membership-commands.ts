@@ -1,45 +1,132 @@
-// Servers come and go: `add-server`, `promote`, `demote`, `remove-server`, `replace-server`, `transfer-leader`.
+// Adding, changing and removing servers.
+import { setTimeout as delay } from "node:timers/promises";
 import { type Member, MemberRole, ParleyError, type StatusResponse } from "@parley/protocol";
-import type { Command } from "commander";
 import { parseAddress } from "../config/addresses.ts";
-import { wholeNumber } from "./arguments.ts";
+import { attempt } from "../platform/errors.ts";
+import { NODE_ID_MAX, nodeNumber, wholeNumber } from "./arguments.ts";
 import { CatchUp } from "./catch-up-progress.ts";
-import { ask, type Method } from "./cluster-client.ts";
+import { askNode, type Method, type RequestTo } from "./cluster-client.ts";
 import { type Asked, asked, bestStatus, leaderStatus } from "./cluster-commands.ts";
-import { addServerOptions, output } from "./common-options.ts";
 import type { CommonFlags } from "./connection.ts";
-import { clusterJson } from "./json.ts";
+import { argument, type Commands, flag, option, printLines, rest } from "./entry.ts";
+import type { Print } from "./json.ts";
+import { asOperator } from "./kinds.ts";
 import { NoAnswerError } from "./no-answer-error.ts";
 import { areGuessed, resolveServers, tellWhichCluster } from "./servers.ts";
 import { UsageError } from "./usage-error.ts";
 
-/** One question; what has to wait is asked again. */
+/** For each attempt. */
 const ATTEMPT_TIMEOUT_MS = 5_000;
 const PAUSE_MS = 500;
-/** Whoever looks on asks again for so long, when no server answers. */
+/** How long to keep watching a learner while no server answers. */
 const UNANSWERED_MS_MAX = 60_000;
 const WAIT_SECONDS_DEFAULT = 30;
-const ID_MAX = 1_000_000;
+/** Refusals that may end by themselves. */
+const TRANSIENT: readonly ParleyError["reason"][] = [
+  "OUTCOME_UNKNOWN",
+  "SERVER_UNREACHABLE",
+  "NO_QUORUM",
+  "NOT_READY",
+  "CHANGE_IN_PROGRESS",
+];
 
-type Call = Method<unknown>;
+const ONE_SERVER = rest("<args...>", "[host:port of any server] <id>");
+const FORCE = flag("--force", "even if fewer voters than a majority are left alive");
 
-interface ChangeFlags extends CommonFlags {
-  readonly force?: boolean;
-}
+export const commands: Commands = {
+  "add-server": asOperator({
+    help: "add a server: as a learner, promoted by the leader once it has caught up",
+    takes: {
+      member: argument("<any-address>", "any server of the cluster, host:port").map(addressOf),
+      id: argument("<new-id>", "the new server's id", nodeNumber),
+      address: argument("<new-address>", "where the others reach it, host:port").map(addressOf),
+      learner: flag("--learner", "leave it a read replica: it serves clients and never votes"),
+      wait: option(
+        "--wait <seconds>",
+        "how long to wait for the new server to be started",
+        wholeNumber(0, 86_400),
+      ).or(WAIT_SECONDS_DEFAULT),
+    },
+    async run({ member, id, address, learner, wait, ...flags }, print) {
+      const from = asked({ ...flags, server: [member] });
+      const status = await add(from, { id, address, learner }, wait, flags.json);
+      const role = learner ? "a read replica, and has caught up" : "a voter";
+      print(status, `server ${id} is ${role}: ${membersText(status)}`);
+    },
+  }),
 
-interface AddFlags extends CommonFlags {
-  readonly learner: boolean;
-  readonly wait: number;
-}
+  promote: asOperator({
+    help: "make a learner that has caught up a voter",
+    takes: { args: ONE_SERVER },
+    async run(flags, print) {
+      const { from, args } = splitArguments(flags, 1, 1, "promote [host:port] <id>");
+      const id = idOf(args[0]);
+      await change(from, "promoteServer", { id });
+      await report(from, print, `server ${id} is a voter`);
+    },
+  }),
 
-function idOf(text: string | undefined): number {
-  const id = Number(text);
-  if (text === undefined || !/^\d+$/.test(text) || id < 1 || id > ID_MAX) {
-    throw new UsageError(
-      `"${text ?? ""}" is no id of a server: give a whole number of 1–${ID_MAX}.`,
-    );
-  }
-  return id;
+  demote: asOperator({
+    help: "make a voter a learner, which serves clients and does not vote",
+    takes: { args: ONE_SERVER, force: FORCE },
+    async run(flags, print) {
+      const { from, args } = splitArguments(flags, 1, 1, "demote [host:port] <id>");
+      const id = idOf(args[0]);
+      await change(from, "demoteServer", { id, force: flags.force });
+      await report(from, print, `server ${id} is a learner`);
+    },
+  }),
+
+  "remove-server": asOperator({
+    help: "take a server out of the cluster, dead or alive",
+    takes: { args: ONE_SERVER, force: FORCE },
+    async run(flags, print) {
+      const { from, args } = splitArguments(flags, 1, 1, "remove-server [host:port] <id>");
+      const id = idOf(args[0]);
+      await change(from, "removeServer", { id, force: flags.force });
+      await report(from, print, `server ${id} is removed`);
+    },
+  }),
+
+  "replace-server": asOperator({
+    help: "put one server in the place of another, in one change",
+    takes: {
+      args: rest("<args...>", "[host:port of any server] <old id> <new id> [<new address>]"),
+      force: FORCE,
+    },
+    async run(flags, print) {
+      const usage = "replace-server [host:port] <old id> <new id> [<new address>]";
+      const { from, args } = splitArguments(flags, 2, 3, usage);
+      const [oldId, newId, address] = [idOf(args[0]), idOf(args[1]), args[2]];
+      if (address !== undefined) {
+        const request = { id: newId, address: addressOf(address), learner: true };
+        await add(from, request, WAIT_SECONDS_DEFAULT, flags.json).catch(async (cause) => {
+          // The command may be a repeat of one that succeeded. The cluster decides that.
+          if (!(await isVotingAt(from, newId, address, cause))) throw cause;
+        });
+      }
+      await change(from, "replaceServer", { oldId, newId, force: flags.force });
+      await report(from, print, `server ${newId} has taken the place of server ${oldId}`);
+    },
+  }),
+
+  "transfer-leader": asOperator({
+    help: "let another server lead: the one named, or whoever has the most",
+    takes: { args: rest("[args...]", "[host:port of any server] [<id>]") },
+    async run(flags, print) {
+      const { from, args } = splitArguments(flags, 0, 1, "transfer-leader [host:port] [<id>]");
+      await change(from, "transferLeadership", { toId: args.length === 0 ? 0 : idOf(args[0]) });
+      const { leaderId = 0, members = [] } = (await leaderStatus(from).catch(() => {})) ?? {};
+      if (leaderId !== 0) print({ leaderId }, `n${leaderId} leads`, takeover(leaderId, members));
+      else print({ leaderId }, "leadership was given up; no new leader is known yet");
+    },
+  }),
+};
+
+function idOf(text = ""): number {
+  const id = attempt(() => nodeNumber(text));
+  if (id !== undefined) return id;
+  throw new UsageError(`"${text}" is no id of a server: give a whole number of 1–${NODE_ID_MAX}.`);
 }
 
 function addressOf(text: string): string {
@@ -48,8 +135,8 @@ function addressOf(text: string): string {
 }
 
 /**
- * What changes a cluster is not taken to where somebody signed in last: it might be meant for another one. At servers that nothing names it needs a
- * right that counts in their cluster alone.
+ * A change never falls back to the last sign-in, which may be for another cluster. At the default
+ * ports it needs credentials, since they prove which cluster is meant.
  */
 export function askedToChange(flags: CommonFlags): Asked {
   const from = asked({ ...flags, server: resolveServers(flags.server) });
@@ -64,50 +151,37 @@ export function askedToChange(flags: CommonFlags): Asked {
   return from;
 }
 
-/** The servers to ask, and the other arguments: an address may come first. */
-function splitArguments(
-  args: readonly string[],
-  flags: CommonFlags,
-): { readonly from: Asked; readonly rest: readonly string[] } {
-  const [first, ...others] = args;
-  if (first === undefined || parseAddress(first) === undefined) {
-    return { from: askedToChange(flags), rest: args };
-  }
-  return { from: asked({ ...flags, server: [first] }), rest: others };
+type ChangeFlags = CommonFlags & { readonly args: readonly string[] };
+
+/** The first argument may be the address of the server to ask. */
+function splitArguments(flags: ChangeFlags, min: number, max: number, usage: string) {
+  const [first = "", ...others] = flags.args;
+  const isAddress = parseAddress(first) !== undefined;
+  const from = isAddress ? asked({ ...flags, server: [first] }) : askedToChange(flags);
+  const args = isAddress ? others : flags.args;
+  if (args.length < min || args.length > max) throw new UsageError(`usage: parley ${usage}`);
+  return { from, args };
 }
 
-function expectCount(rest: readonly string[], min: number, max: number, usage: string): void {
-  if (rest.length < min || rest.length > max) throw new UsageError(`usage: ${usage}`);
-}
-
-/** Asks until it is done, or refused for good, or the time is over: what says when to try again may pass. */
-async function change(from: Asked, timeoutMs: number, call: Call): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
+/** Retries until the timeout, as long as the refusal says when to. */
+async function change<M extends Method>(from: Asked, method: M, request: RequestTo<M>) {
+  const deadline = performance.now() + from.timeoutMs;
   for (;;) {
-    try {
-      await changeOnce(from, deadline - performance.now(), call);
-      return;
-    } catch (cause) {
-      const retryMs = cause instanceof ParleyError ? cause.retryAfterMs : 0;
-      if (retryMs <= 0 || performance.now() + retryMs >= deadline) throw cause;
-      await pause(retryMs);
+    const options = { ...from, timeoutMs: deadline - performance.now() };
+    let failure: unknown;
+    // The first server that can answer decides.
+    for (const address of from.servers) {
+      try {
+        return await askNode(address, method, request, options);
+      } catch (cause) {
+        failure = cause;
+        if (cause instanceof ParleyError && !isForAnother(cause)) break;
+      }
     }
+    const retryMs = failure instanceof ParleyError ? failure.retryAfterMs : 0;
+    if (retryMs <= 0 || performance.now() + retryMs >= deadline) throw failure;
+    await delay(retryMs);
   }
-}
-
-/** Asks the servers in turn, the first one that can be reached decides. */
-async function changeOnce(from: Asked, timeoutMs: number, call: Call): Promise<void> {
-  let failure: unknown;
-  for (const address of from.servers) {
-    try {
-      await ask(address, { timeoutMs, token: from.token, tls: from.trust?.tls }, call);
-      return;
-    } catch (cause) {
-      failure = cause;
-      if (cause instanceof ParleyError && !isForAnother(cause)) throw cause;
-    }
-  }
-  throw failure;
 }
 
 /** Whether another server may do what this one can't. */
@@ -115,8 +189,10 @@ function isForAnother({ reason }: ParleyError): boolean {
   return reason === "SHUTTING_DOWN" || reason === "WITNESS";
 }
 
-function pause(ms = PAUSE_MS): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
+/** The change is done, even if no server can report the new membership. */
+async function report(from: Asked, print: Print, what: string): Promise<void> {
+  const status = await bestStatus(from).catch(() => undefined);
+  print(status ?? {}, status === undefined ? what : `${what}: ${membersText(status)}`);
 }
 
 function namesOf(members: readonly Member[], role: MemberRole): string {
@@ -132,67 +208,45 @@ function membersText({ members }: StatusResponse): string {
   return `voters ${voters}${others}${learners === "" ? "" : `, learners ${learners}`}`;
 }
 
-// ---- add-server ------------------------------------------------------------------------------------
+type Newcomer = RequestTo<"addServer">;
 
-/** Until the server is a learner; says once what it waits for. */
-async function add(
-  from: Asked,
-  request: { readonly id: number; readonly address: string; readonly learner: boolean },
-  waitMs: number,
-  say: (text: string) => void,
-): Promise<void> {
-  const deadline = performance.now() + waitMs;
+/** Adds a learner and shows its progress. An interrupt ends only the showing. */
+async function add(from: Asked, request: Newcomer, waitSeconds: number, isQuiet: boolean) {
+  const deadline = performance.now() + waitSeconds * 1_000;
   let said = "";
-  for (;;) {
+  const say = (text: string) => {
+    if (!isQuiet && text !== said) printLines([text]);
+    said = text;
+  };
+  for (; ; await delay(PAUSE_MS)) {
     try {
-      await change(from, ATTEMPT_TIMEOUT_MS, (client, metadata, options, callback) => {
-        client.addServer(request, metadata, options, callback);
-      });
-      return;
+      await change({ ...from, timeoutMs: ATTEMPT_TIMEOUT_MS }, "addServer", request);
+      break;
     } catch (cause) {
-      if (!canPass(cause) || performance.now() >= deadline) throw cause;
-      if (cause.message !== said) say(cause.message);
-      said = cause.message;
+      if (!isTransient(cause) || performance.now() >= deadline) throw cause;
+      say(cause.message);
     }
-    await pause();
   }
+  return await follow(from, request, say);
 }
 
-/** Whether asking again may help. */
-function canPass(cause: unknown): cause is Error {
+function isTransient(cause: unknown): cause is Error {
   if (cause instanceof NoAnswerError) return cause.isLate;
-  if (!(cause instanceof ParleyError)) return false;
-  const { reason } = cause;
-  return (
-    reason === "OUTCOME_UNKNOWN" ||
-    reason === "SERVER_UNREACHABLE" ||
-    reason === "NO_QUORUM" ||
-    reason === "NOT_READY" ||
-    reason === "CHANGE_IN_PROGRESS"
-  );
+  return cause instanceof ParleyError && TRANSIENT.includes(cause.reason);
 }
 
-/** Shows the learner's catching-up until it is what it is meant to be. Interrupting it stops nothing but the showing. */
-async function follow(
-  from: Asked,
-  id: number,
-  learner: boolean,
-  say: (text: string) => void,
-): Promise<StatusResponse> {
+async function follow(from: Asked, { id, learner }: Newcomer, say: (text: string) => void) {
   const progress = new CatchUp();
   let answeredMs = performance.now();
   let isIntroduced = false;
-  let said = "";
-  for (;;) {
+  for (; ; await delay(PAUSE_MS)) {
     let status: StatusResponse;
     try {
       status = await bestStatus(from, ATTEMPT_TIMEOUT_MS);
       answeredMs = performance.now();
     } catch (cause) {
-      // It goes on without anybody looking.
       if (performance.now() - answeredMs > UNANSWERED_MS_MAX) throw cause;
       say(`nobody answers at ${from.servers.join(", ")}; asking again`);
-      await pause();
       continue;
     }
     const member = status.members.find((one) => one.id === id);
@@ -207,46 +261,11 @@ async function follow(
       say(`server ${id} is a learner and catches up; interrupting this does not stop it`);
       isIntroduced = true;
     }
-    if (text !== said) say(text);
-    said = text;
-    await pause();
+    say(text);
   }
 }
 
-async function addServer(
-  anyAddress: string,
-  id: number,
-  address: string,
-  flags: AddFlags,
-): Promise<void> {
-  const from = asked({ ...flags, server: [addressOf(anyAddress)] });
-  const say = (text: string) => {
-    if (!flags.json) process.stdout.write(`${text}\n`);
-  };
-  const request = { id, address: addressOf(address), learner: flags.learner };
-  await add(from, request, flags.wait * 1_000, say);
-  const status = await follow(from, id, flags.learner, say);
-  const role = flags.learner ? "a read replica, and has caught up" : "a voter";
-  output(
-    flags.json,
-    () => clusterJson(status),
-    () => [`server ${id} is ${role}: ${membersText(status)}`],
-  );
-}
-
-// ---- The others -------------------------------------------------------------------------------------
-
-/** It is done, whether or not somebody can say how the cluster stands now. */
-async function tell(from: Asked, flags: CommonFlags, what: string): Promise<void> {
-  const status = await bestStatus(from, flags.timeout * 1_000).catch(() => undefined);
-  output(
-    flags.json,
-    () => clusterJson(status ?? {}),
-    () => [status === undefined ? what : `${what}: ${membersText(status)}`],
-  );
-}
-
-/** Whether the server is not added as a learner because it votes already, at the address that was meant. */
+/** Whether adding failed only because the server already votes at that address. */
 async function isVotingAt(from: Asked, id: number, address: string, cause: unknown) {
   if (!(cause instanceof ParleyError) || cause.reason !== "ID_EXISTS") return false;
   const { members } = await bestStatus(from, ATTEMPT_TIMEOUT_MS);
@@ -254,34 +273,8 @@ async function isVotingAt(from: Asked, id: number, address: string, cause: unkno
   return member?.address === address && member.role !== MemberRole.MEMBER_ROLE_LEARNER;
 }
 
-async function replace(args: readonly string[], flags: ChangeFlags): Promise<void> {
-  const usage = "parley replace-server [host:port] <old id> <new id> [<new address>]";
-  const { from, rest } = splitArguments(args, flags);
-  expectCount(rest, 2, 3, usage);
-  const [oldId, newId] = [idOf(rest[0]), idOf(rest[1])];
-  const say = (text: string) => {
-    if (!flags.json) process.stdout.write(`${text}\n`);
-  };
-  const address = rest[2];
-  if (address !== undefined) {
-    const request = { id: newId, address: addressOf(address), learner: true };
-    try {
-      await add(from, request, WAIT_SECONDS_DEFAULT * 1_000, say);
-      await follow(from, newId, true, say);
-    } catch (cause) {
-      // Asked again after it went through, which the cluster knows best.
-      if (!(await isVotingAt(from, newId, address, cause))) throw cause;
-    }
-  }
-  await change(from, flags.timeout * 1_000, (client, metadata, options, callback) => {
-    const request = { oldId, newId, force: flags.force === true };
-    client.replaceServer(request, metadata, options, callback);
-  });
-  await tell(from, flags, `server ${newId} has taken the place of server ${oldId}`);
-}
-
-/** Leadership does not stay where it was moved to while a server is there that the configuration prefers. */
-function whoTakesItBack(leaderId: number, members: readonly Member[]): readonly string[] {
+/** Warns if a voter with a higher priority will take the lead back. */
+function takeover(leaderId: number, members: readonly Member[]): readonly string[] {
   const priority = members.find(({ id }) => id === leaderId)?.priority ?? 0;
   const [preferred] = members
     .filter((member) => member.healthy && member.role === MemberRole.MEMBER_ROLE_VOTER)
@@ -291,102 +284,4 @@ function whoTakesItBack(leaderId: number, members: readonly Member[]): readonly 
   return [
     `n${preferred.id} is preferred (priority ${preferred.priority}) and takes over again in a few seconds, unless it is stopped`,
   ];
-}
-
-interface OneServerCommand {
-  readonly name: string;
-  readonly description: string;
-  readonly done: (id: number) => string;
-  readonly takesForce: boolean;
-  readonly call: (id: number, force: boolean) => Call;
-}
-
-const ONE_SERVER_COMMANDS: readonly OneServerCommand[] = [
-  {
-    name: "promote",
-    description: "make a learner that has caught up a voter",
-    done: (id) => `server ${id} is a voter`,
-    takesForce: false,
-    call: (id) => (client, metadata, options, callback) => {
-      client.promoteServer({ id }, metadata, options, callback);
-    },
-  },
-  {
-    name: "demote",
-    description: "make a voter a learner, which serves clients and does not vote",
-    done: (id) => `server ${id} is a learner`,
-    takesForce: true,
-    call: (id, force) => (client, metadata, options, callback) => {
-      client.demoteServer({ id, force }, metadata, options, callback);
-    },
-  },
-  {
-    name: "remove-server",
-    description: "take a server out of the cluster, dead or alive",
-    done: (id) => `server ${id} is removed`,
-    takesForce: true,
-    call: (id, force) => (client, metadata, options, callback) => {
-      client.removeServer({ id, force }, metadata, options, callback);
-    },
-  },
-];
-
-export function addMembershipCommands(program: Command): void {
-  addServerOptions(program.command("add-server"))
-    .description("add a server: as a learner, promoted by the leader once it has caught up")
-    .argument("<any-address>", "any server of the cluster, host:port")
-    .argument("<new-id>", "the new server's id", wholeNumber(1, ID_MAX))
-    .argument("<new-address>", "where the others reach it, host:port")
-    .option("--learner", "leave it a read replica: it serves clients and never votes", false)
-    .option(
-      "--wait <seconds>",
-      "how long to wait for the new server to be started",
-      wholeNumber(0, 86_400),
-      WAIT_SECONDS_DEFAULT,
-    )
-    .action(addServer);
-
-  for (const { name, description, done, takesForce, call } of ONE_SERVER_COMMANDS) {
-    const command = addServerOptions(program.command(name))
-      .description(description)
-      .argument("<args...>", "[host:port of any server] <id>");
-    if (takesForce) {
-      command.option("--force", "even if fewer voters than a majority are left alive", false);
-    }
-    command.action(async (args: readonly string[], flags: ChangeFlags) => {
-      const { from, rest } = splitArguments(args, flags);
-      expectCount(rest, 1, 1, `parley ${name} [host:port] <id>`);
-      const id = idOf(rest[0]);
-      await change(from, flags.timeout * 1_000, call(id, flags.force === true));
-      await tell(from, flags, done(id));
-    });
-  }
-
-  addServerOptions(program.command("replace-server"))
-    .description("put one server in the place of another, in one change")
-    .argument("<args...>", "[host:port of any server] <old id> <new id> [<new address>]")
-    .option("--force", "even if fewer voters than a majority are left alive", false)
-    .action(replace);
-
-  addServerOptions(program.command("transfer-leader"))
-    .description("let another server lead: the one named, or whoever has the most")
-    .argument("[args...]", "[host:port of any server] [<id>]")
-    .action(async (args: readonly string[], flags: CommonFlags) => {
-      const { from, rest } = splitArguments(args, flags);
-      expectCount(rest, 0, 1, "parley transfer-leader [host:port] [<id>]");
-      const toId = rest.length === 0 ? 0 : idOf(rest[0]);
-      await change(from, flags.timeout * 1_000, (client, metadata, options, callback) => {
-        client.transferLeadership({ toId }, metadata, options, callback);
-      });
-      const status = await leaderStatus(from, flags.timeout * 1_000).catch(() => undefined);
-      const { leaderId = 0, members = [] } = status ?? {};
-      output(
-        flags.json,
-        () => JSON.stringify({ leader_id: leaderId }),
-        () =>
-          status === undefined
-            ? ["leadership was given up; no new leader is known yet"]
-            : [`n${leaderId} leads`, ...whoTakesItBack(leaderId, members)],
-      );
-    });
 }

@@ -1,6 +1,6 @@
 /** A server that was asked did not answer. */
 export class NoAnswerError extends Error {
-  /** It may be there, and busy: asking again may help. */
+  /** The server may just be busy, so a retry can help. */
   readonly isLate: boolean;
 
   constructor(message: string, isLate = false) {

@@ -302,14 +302,14 @@ describe("output", () => {
   });
   it("tables are aligned, colours aside", () => {
     const columns = [
-      { title: "n", align: "right" },
-      { title: "name", align: "left" },
+      ["n", (row: string[]) => row[0], "right"],
+      ["name", (row: string[]) => row[1]],
     ] as const;
     const rows = [
       ["10", "\u001b[31mred\u001b[39m"],
       ["1", "x"],
     ];
-    expect(formatTable(columns, rows)).toEqual([
+    expect(formatTable(rows, columns)).toEqual([
       " n  name",
       "10  \u001b[31mred\u001b[39m",
       " 1  x",

@@ -1,24 +1,23 @@
 // The commands, in the order of the help.
 import { Command } from "commander";
-import { givenPath } from "../config/paths.ts";
 import { VERSION } from "../version.ts";
+import { addCommands } from "./entry.ts";
 
-/** The files that add them. What is on the command line is looked for in this order, and files after it are not loaded. */
-const FILES: readonly (() => Promise<(program: Command) => void>)[] = [
-  async () => (await import("./process-commands.ts")).addProcessCommands,
-  async () => (await import("./certs-commands.ts")).addCertsCommands,
-  async () => (await import("./chat-command.ts")).addChatCommand,
-  async () => (await import("./cluster-commands.ts")).addClusterCommands,
-  async () => (await import("./membership-commands.ts")).addMembershipCommands,
-  async () => (await import("./backup-commands.ts")).addBackupCommands,
-  async () => (await import("./recover-command.ts")).addRecoverCommand,
-  async () => (await import("./account-commands.ts")).addAccountCommands,
-  async () => (await import("./room-commands.ts")).addRoomCommands,
-  async () => (await import("./governing-commands.ts")).addGoverningCommands,
-  async () => (await import("./invite-commands.ts")).addInviteCommands,
-  async () => (await import("./send-commands.ts")).addSendCommands,
-  async () => (await import("./message-commands.ts")).addMessageCommands,
-  async () => (await import("./file-commands.ts")).addFileCommands,
+/** Loaded in this order until the command is found, so that a server starts without the rest. */
+const FILES = [
+  () => import("./process-commands.ts"),
+  () => import("./certs-commands.ts"),
+  () => import("./cluster-commands.ts"),
+  () => import("./membership-commands.ts"),
+  () => import("./backup-commands.ts"),
+  () => import("./recover-command.ts"),
+  () => import("./account-commands.ts"),
+  () => import("./room-commands.ts"),
+  () => import("./governing-commands.ts"),
+  () => import("./invite-commands.ts"),
+  () => import("./send-commands.ts"),
+  () => import("./message-commands.ts"),
+  () => import("./file-commands.ts"),
 ];
 
 /** Whether `word` is one of the commands so far, or an option of the program itself. */
@@ -30,19 +29,7 @@ function has(program: Command, word: string | undefined): boolean {
   );
 }
 
-/** `~` in all options that take a path: shells leave it as it is in `--data=~/x`. */
-function expandPaths(command: Command): void {
-  for (const option of command.options) {
-    if (!/<(?:file|folder|path)>$/.test(option.flags)) continue;
-    const { parseArg } = option;
-    option.argParser((text: string, before: unknown) =>
-      parseArg === undefined ? givenPath(text) : parseArg(givenPath(text), before),
-    );
-  }
-  command.commands.forEach(expandPaths);
-}
-
-/** With the commands that `parley <argv…>` needs: all of them for the help, and where it begins with none. */
+/** With the commands that `argv` needs. The help needs all of them. */
 export async function buildProgram(argv: readonly string[] = []): Promise<Command> {
   const program = new Command("parley")
     .description("A chat that does not stop when servers do.")
@@ -59,8 +46,7 @@ export async function buildProgram(argv: readonly string[] = []): Promise<Comman
     );
   for (const load of FILES) {
     if (has(program, argv[0])) break;
-    (await load())(program);
+    addCommands(program, (await load()).commands);
   }
-  expandPaths(program);
   return program;
 }

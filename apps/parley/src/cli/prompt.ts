@@ -1,15 +1,17 @@
-// Questions on the terminal.
+// Questions on the terminal, and secrets from standard input.
 import { createInterface } from "node:readline/promises";
+import type { Command } from "commander";
+import { type Lines, printLines } from "./entry.ts";
 import { UsageError } from "./usage-error.ts";
 
 export function isInteractive(): boolean {
   return process.stdin.isTTY === true && process.stderr.isTTY === true;
 }
 
-/** Ctrl-Z. Stops the whole job: no shell comes back while the npm that started this goes on. Returns when the job goes on. */
+/** Ctrl-Z. Stops the whole job: the shell would not return while a parent npm still runs. */
 export function suspendJob(keys: { setRawMode(on: boolean): unknown }): void {
   keys.setRawMode(false);
-  // Stops nothing where no shell could continue it.
+  // The system ignores this if no shell could resume the job.
   process.kill(0, "SIGTSTP");
   keys.setRawMode(true);
 }
@@ -28,7 +30,7 @@ export async function ask(question: string): Promise<string> {
   }
 }
 
-/** Like `ask`, without showing what is typed. Rejects with a UsageError when it is given up. */
+/** Like `ask`, without echo. Rejects with a UsageError if cancelled. */
 export function askHidden(question: string): Promise<string> {
   const { stdin, stderr } = process;
   return new Promise((resolve, reject) => {
@@ -55,4 +57,49 @@ export function askHidden(question: string): Promise<string> {
     };
     stdin.on("data", onData);
   });
+}
+
+/** Throws unless the user types `name`. */
+export async function confirmDeletion(what: string, name: string, warning: Lines): Promise<void> {
+  if (!isInteractive()) throw new UsageError(`Say --yes to delete the ${what}.`);
+  printLines(warning, process.stderr);
+  if ((await ask(`Type ${name} to go on: `)) !== name) throw new UsageError("Nothing was deleted.");
+}
+
+/** Leaves the rest of the input for the next reader. */
+async function nextLine(): Promise<string | undefined> {
+  const { stdin } = process;
+  const parts: Buffer[] = [];
+  for await (const chunk of stdin.iterator({ destroyOnReturn: false })) {
+    const bytes = Buffer.from(chunk);
+    const end = bytes.indexOf("\n");
+    parts.push(end < 0 ? bytes : bytes.subarray(0, end));
+    if (end < 0) continue;
+    if (end + 1 < bytes.length) stdin.unshift(bytes.subarray(end + 1));
+    break;
+  }
+  return parts.length === 0 ? undefined : Buffer.concat(parts).toString().replace(/\r$/, "");
+}
+
+async function secret(what: string): Promise<string> {
+  if (isInteractive()) return await askHidden(`${what}: `);
+  const line = await nextLine();
+  if (line === undefined) throw new UsageError(`Standard input has no line for ${what}.`);
+  return line;
+}
+
+/** Options that hold a secret, in the order in which their lines are read. */
+const SECRETS = ["password", "newPassword", "setupToken", "invite"];
+
+/** Other users can read a command line, so `-` takes a secret from input. Links come first. */
+export async function readSecrets(command: Command): Promise<void> {
+  for (const [at, argument] of command.registeredArguments.entries()) {
+    const isSecret = argument.name().endsWith("link") && command.processedArgs[at] === "-";
+    if (isSecret) command.processedArgs[at] = await secret("the link");
+  }
+  for (const name of SECRETS) {
+    if (command.getOptionValue(name) !== "-") continue;
+    const { long = name } = command.options.find((one) => one.attributeName() === name) ?? {};
+    command.setOptionValue(name, await secret(long ?? name));
+  }
 }

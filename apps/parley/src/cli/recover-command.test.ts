@@ -1,4 +1,4 @@
-// `recover` asks before it makes a new cluster: only the old cluster's id, typed by somebody, lets it go on.
+// `recover` creates a new cluster only after someone types the old cluster's id.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,8 @@ import { BootstrapRecord, MemberRole } from "@parley/protocol";
 import { SqliteChatStore, SqliteLogStore } from "@parley/store";
 import { Command } from "commander";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { addRecoverCommand } from "./recover-command.ts";
+import { addCommands } from "./entry.ts";
+import { commands } from "./recover-command.ts";
 
 const OLD_CLUSTER = "5d1e6b0c-old";
 
@@ -88,7 +89,7 @@ async function makeDisk(folder: string): Promise<void> {
 
 async function recoverFrom(dbPath: string, ...more: string[]): Promise<void> {
   const program = new Command().exitOverride();
-  addRecoverCommand(program);
+  addCommands(program, commands);
   const config = ["--config", join(dir, "config.yaml"), "--id", "2"];
   await program.parseAsync(["recover", dbPath, ...config, ...more], { from: "user" });
 }

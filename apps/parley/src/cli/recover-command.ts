@@ -1,34 +1,71 @@
 // `recover`: a new cluster from one survivor's disk, when the majority is gone for good.
 import { randomUUID } from "node:crypto";
-import { BootstrapRecord, MemberRole } from "@parley/protocol";
+import { BootstrapRecord, MemberRole, messageOf } from "@parley/protocol";
 import type { DiskSurvey } from "@parley/store/recover";
-import type { Command } from "commander";
-import { writePrivately } from "../platform/private-files.ts";
-import { wholeNumber } from "./arguments.ts";
+import type { ServerNode } from "../config/load.ts";
+import { givenPath } from "../config/paths.ts";
+import { writePrivately } from "../platform/files.ts";
+import { nodeNumber } from "./arguments.ts";
+import {
+  AS_JSON,
+  argument,
+  type Commands,
+  flag,
+  type Lines,
+  plain,
+  printLines,
+  required,
+  YES,
+} from "./entry.ts";
 import { formatAge } from "./format.ts";
+import { clusterJson, printer } from "./json.ts";
 import { ask, isInteractive } from "./prompt.ts";
 import { UsageError } from "./usage-error.ts";
 
-interface RecoverFlags {
-  readonly config: string;
-  readonly id: number;
-  readonly yes: boolean;
-  readonly dryRun: boolean;
-  readonly json: boolean;
-  readonly insecure: boolean;
-}
+export const commands: Commands = {
+  recover: plain({
+    help: "make a new cluster from one survivor's disk, when the majority is gone for good",
+    takes: {
+      dbPath: argument("<db-path>", "of the stopped server; it is only read"),
+      config: required(
+        "--config <file>",
+        "the YAML file that lists the new cluster's first node, with an empty db_path",
+        givenPath,
+      ),
+      id: required("--id <n>", "which of its nodes that is", nodeNumber),
+      dryRun: flag("--dry-run", "only say what the disk has, and what may be lost"),
+      yes: YES,
+      json: AS_JSON,
+      insecure: flag("--insecure", "as for `parley server`"),
+    },
+    async run({ dbPath, config, id, dryRun, yes, json, insecure }) {
+      writePrivately();
+      const { loadConfig } = await import("../config/load.ts");
+      const { recoverNode, surveyDisk } = await import("@parley/store/recover");
+      const node = loadConfig(config, { insecure }).nodes.find((node) => node.id === id);
+      if (node === undefined) throw new UsageError(`${config} has no node ${id}.`);
+      if (node.isWitness) throw new UsageError(`Node ${id} is a witness, which has no chat.`);
+      const survey = surveyDisk(dbPath);
+      const facts = factsOf(survey, dbPath);
+      const print = printer(json, clusterJson);
+      if (!json) printLines(surveyLines(survey, facts), process.stderr);
+      if (dryRun) return print({ ...facts, clusterId: null });
+      if (!yes) await confirm(facts.oldClusterId);
+      const clusterId = randomUUID();
+      recoverNode(dbPath, node.dbPath, founderIdentity(clusterId, node));
+      print(
+        { ...facts, clusterId },
+        `made cluster ${clusterId} of n${id} alone, in ${node.dbPath}`,
+        `Start it: parley server --id ${id} --config ${config}`,
+        `Then bring in the others, each with an empty disk: parley server --id N --join ${node.address} --data DIR,`,
+        `and parley add-server ${node.address} N HOST:PORT. Clients fetch their history anew; what waits in their outboxes is sent.`,
+      );
+    },
+  }),
+};
 
-/** A cluster's first member. */
-const RAFT_ID = 1;
-
-interface Known {
-  readonly nodeId: number;
-  readonly clusterId: string;
-  /** Node ids, as of what is applied. */
-  readonly voters: readonly number[];
-}
-
-function knownOf({ identity, membership }: DiskSurvey, dbPath: string): Known {
+function factsOf(survey: DiskSurvey, dbPath: string) {
+  const { identity, membership, lastIndex, lastTerm } = survey;
   if (identity?.bootstrap === undefined) {
     throw new UsageError(`${dbPath} never belonged to a cluster: there is nothing to recover.`);
   }
@@ -39,30 +76,33 @@ function knownOf({ identity, membership }: DiskSurvey, dbPath: string): Known {
     .filter(({ raftId }) => membership?.voters.includes(raftId) ?? true)
     .map(({ nodeId }) => nodeId);
   return {
+    oldClusterId: clusterId,
     nodeId: own?.nodeId ?? 0,
-    clusterId,
     voters: [...new Set(voters)].sort((a, b) => a - b),
+    lastIndex,
+    lastTerm,
+    commitIndex: Math.max(survey.hardState.commit, survey.appliedIndex),
+    newestChangeMs: survey.newestMs,
   };
 }
 
-function surveyLines(survey: DiskSurvey, { nodeId, clusterId, voters }: Known): readonly string[] {
-  const { lastIndex, lastTerm, hardState, newestMs, loss } = survey;
+function surveyLines({ newestMs, loss }: DiskSurvey, facts: ReturnType<typeof factsOf>): Lines {
+  const { oldClusterId, nodeId, voters, lastIndex, lastTerm, commitIndex } = facts;
   const majority = Math.floor(voters.length / 2) + 1;
   const ageMs = Date.now() - newestMs;
-  // A date still to come was a wrong clock's.
+  // A date in the future came from a wrong clock.
   const ago = ageMs < 0 ? "a date still to come" : `${formatAge(ageMs)} ago`;
   const newest =
     newestMs === 0
       ? "nothing was ever written"
       : `the newest change is of ${new Date(newestMs).toISOString()}, ${ago}`;
   return [
-    `n${nodeId}'s disk, of cluster ${clusterId}`,
+    `n${nodeId}'s disk, of cluster ${oldClusterId}`,
     `  voters ${voters.map((id) => `n${id}`).join(", ")}: any ${majority} of them that come back are enough, and lose nothing`,
     `  log up to index ${lastIndex} of term ${lastTerm}; ${newest}`,
-    `  it has heard that everything up to index ${Math.max(hardState.commit, survey.appliedIndex)} was acknowledged`,
-    ...(loss === undefined
-      ? []
-      : [`  IT HAS LOST SOME OF THAT ITSELF: ${loss}. Take it only if no other disk is whole`]),
+    `  it has heard that everything up to index ${commitIndex} was acknowledged`,
+    loss !== undefined &&
+      `  IT HAS LOST SOME OF THAT ITSELF: ${loss}. Take it only if no other disk is whole`,
     "",
     `Everything up to index ${lastIndex} becomes the chat of a new cluster, acknowledged or not.`,
     "Lost is what the others acknowledged without this server: what was sent after the newest change that it has, and",
@@ -78,81 +118,11 @@ async function confirm(clusterId: string): Promise<void> {
   if (typed !== clusterId) throw new UsageError("Nothing was made.");
 }
 
-async function recover(dbPath: string, flags: RecoverFlags): Promise<void> {
-  writePrivately();
-  const { loadConfig } = await import("../config/load.ts");
-  const { recoverNode, surveyDisk } = await import("@parley/store/recover");
-  const { nodes } = loadConfig(flags.config, { insecure: flags.insecure });
-  const node = nodes.find(({ id }) => id === flags.id);
-  if (node === undefined) throw new UsageError(`${flags.config} has no node ${flags.id}.`);
-  if (node.isWitness) throw new UsageError(`Node ${flags.id} is a witness, which has no chat.`);
-  const survey = surveyDisk(dbPath);
-  const known = knownOf(survey, dbPath);
-  if (!flags.json) process.stderr.write(`${surveyLines(survey, known).join("\n")}\n`);
-  const clusterId = randomUUID();
-  if (!flags.dryRun) {
-    if (!flags.yes) await confirm(known.clusterId);
-    const serverUuid = randomUUID();
-    const record: BootstrapRecord = {
-      clusterId,
-      configHash: "",
-      members: [
-        {
-          nodeId: node.id,
-          raftId: RAFT_ID,
-          serverUuid,
-          address: node.address,
-          httpAddress: node.httpAddress,
-          role: MemberRole.MEMBER_ROLE_VOTER,
-        },
-      ],
-      self: undefined,
-      // Who owns the chat does so already; where nobody does yet, the first account of the new cluster will.
-      setupTokenHash: new Uint8Array(0),
-      settings: undefined,
-    };
-    const bootstrap = BootstrapRecord.encode(record).finish();
-    recoverNode(dbPath, node.dbPath, { serverUuid, bootstrap });
-  }
-  if (flags.json) {
-    process.stdout.write(
-      `${JSON.stringify({
-        old_cluster_id: known.clusterId,
-        node_id: known.nodeId,
-        voters: known.voters,
-        last_index: survey.lastIndex,
-        last_term: survey.lastTerm,
-        commit_index: Math.max(survey.hardState.commit, survey.appliedIndex),
-        newest_change_ms: survey.newestMs,
-        cluster_id: flags.dryRun ? null : clusterId,
-      })}\n`,
-    );
-  } else if (!flags.dryRun) {
-    process.stdout.write(
-      [
-        `made cluster ${clusterId} of n${node.id} alone, in ${node.dbPath}`,
-        `Start it: parley server --id ${node.id} --config ${flags.config}`,
-        `Then bring in the others, each with an empty disk: parley server --id N --join ${node.address} --data DIR,`,
-        `and parley add-server ${node.address} N HOST:PORT. Clients fetch their history anew; what waits in their outboxes is sent.`,
-        "",
-      ].join("\n"),
-    );
-  }
-}
-
-export function addRecoverCommand(program: Command): void {
-  program
-    .command("recover")
-    .description("make a new cluster from one survivor's disk, when the majority is gone for good")
-    .argument("<db-path>", "of the stopped server; it is only read")
-    .requiredOption(
-      "--config <file>",
-      "the YAML file that lists the new cluster's first node, with an empty db_path",
-    )
-    .requiredOption("--id <n>", "which of its nodes that is", wholeNumber(1, 1_000_000))
-    .option("--dry-run", "only say what the disk has, and what may be lost", false)
-    .option("--yes", "don't ask", false)
-    .option("--json", "print JSON", false)
-    .option("--insecure", "as for `parley server`", false)
-    .action(recover);
+function founderIdentity(clusterId: string, { id, address, httpAddress }: ServerNode) {
+  const serverUuid = randomUUID();
+  const role = MemberRole.MEMBER_ROLE_VOTER;
+  const members = [{ nodeId: id, raftId: 1, serverUuid, address, httpAddress, role }];
+  // No set-up token: the chat keeps its owner, or else the first new account owns it.
+  const record = messageOf(BootstrapRecord, { clusterId, members });
+  return { serverUuid, bootstrap: BootstrapRecord.encode(record).finish() };
 }

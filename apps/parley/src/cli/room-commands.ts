@@ -1,234 +1,148 @@
-// Rooms and who is in them.
+// Rooms and their members.
 import { bannedFrom, mayNotWrite } from "@parley/client";
-import { LIMITS, type Room, type RoomMember, RoomRole, RoomVisibility } from "@parley/protocol";
-import { Argument, type Command, InvalidArgumentError } from "commander";
+import { LIMITS, type Room, type RoomMember, RoomVisibility } from "@parley/protocol";
+import { InvalidArgumentError } from "commander";
 import { pc } from "../platform/colours.ts";
 import { durationMs } from "./arguments.ts";
-import { addAccountOptions, output, SAFER } from "./common-options.ts";
-import { type CommonFlags, withAccount } from "./connection.ts";
+import { argument, type Commands, flag, option } from "./entry.ts";
 import { accountText, lastSeen, printable, shortTime, staleRemark } from "./format.ts";
-import { chatJson } from "./json.ts";
-import { joinByReference, listRooms, ownRoom, roomTitle, unreadCounts } from "./rooms.ts";
+import { ROLE_NAMES, roleOf, VISIBILITIES } from "./governing-commands.ts";
+import { ACCOUNT, inRoom, SAFER, signedIn } from "./kinds.ts";
+import { joinByReference, listRooms, roomTitle } from "./rooms.ts";
 import { formatTable } from "./table.ts";
 
-export function roleText(role: RoomRole): string {
-  switch (role) {
-    case RoomRole.ROOM_ROLE_OWNER:
-      return "owner";
-    case RoomRole.ROOM_ROLE_ADMIN:
-      return "admin";
-    default:
-      return "";
-  }
-}
+export const commands: Commands = {
+  rooms: signedIn({
+    help: "list your rooms, or those you can join",
+    takes: {
+      pattern: argument("[pattern]", "of names; * stands for any letters, ? for one").or(""),
+      others: flag("--public", "the public rooms that you are not in"),
+    },
+    async run({ pattern, others, json }, { client, deadlineMs, call, print }) {
+      const { rooms, staleMs } = await listRooms(client, { public: others, pattern, deadlineMs });
+      const unread = json || others ? [] : (await call("unread")).rooms;
+      const counts = new Map(unread.map(({ roomId, unreadCount }) => [roomId, unreadCount]));
+      const lines = rooms.length === 0 ? "None." : roomLines(rooms, (id) => counts.get(id) ?? 0);
+      print({ rooms, staleMs }, staleRemark(staleMs), lines);
+    },
+  }),
 
-function visibilityText(room: Room): string {
-  switch (room.visibility) {
-    case RoomVisibility.ROOM_VISIBILITY_PRIVATE:
-      return "private";
-    case RoomVisibility.ROOM_VISIBILITY_DIRECT:
-      return "direct";
-    default:
-      return "public";
-  }
-}
+  "create-room": signedIn({
+    help: "make a room",
+    takes: {
+      name: argument("<name>"),
+      isPrivate: flag("--private", "joined by invitation only"),
+      topic: option("--topic <text>", "what it is about").or(""),
+    },
+    async run({ name, isPrivate, topic }, { call, print }) {
+      const visibility = VISIBILITIES[isPrivate ? "private" : "public"];
+      const reply = await call("createRoom", { name, visibility, topic });
+      print(reply, `The room ${name} is there (id ${reply.room?.id ?? "?"}).`);
+    },
+  }),
 
-/** A table of rooms, those with something unread standing out. */
-export function roomLines(
-  rooms: readonly Room[],
-  unreadIn: (roomId: number) => number,
-): readonly string[] {
-  return formatTable(
-    [
-      { title: "id", align: "right" },
-      { title: "room", align: "left" },
-      { title: "kind", align: "left" },
-      { title: "members", align: "right" },
-      { title: "messages", align: "right" },
-      { title: "unread", align: "right" },
-      { title: "topic", align: "left" },
-    ],
-    rooms.map((room) => {
-      const unread = unreadIn(room.id);
-      return [
-        String(room.id),
-        `${room.starred ? "★ " : ""}${printable(roomTitle(room))}${room.muted ? pc.dim(" (muted)") : ""}`,
-        visibilityText(room),
-        String(room.memberCount),
-        String(room.lastSeq),
-        unread > 0 ? pc.bold(pc.yellow(String(unread))) : "",
-        printable(room.topic),
-      ];
-    }),
-  );
-}
+  star: preference("starred", true, "put a room on top of your rooms, on all your devices"),
+  unstar: preference("starred", false, "take a room's star away"),
+  mute: preference("muted", true, "be told of a room's mentions of you only, on all your devices"),
+  unmute: preference("muted", false, "be told of all of a room again"),
 
-function addRooms(program: Command): void {
-  addAccountOptions(program.command("rooms"))
-    .description("list your rooms, or those you can join")
-    .argument("[pattern]", "of names; * stands for any letters, ? for one", "")
-    .option("--public", "the public rooms that you are not in", false)
-    .action(async (pattern: string, flags: CommonFlags & { readonly public: boolean }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const options = { public: flags.public, pattern, deadlineMs };
-        const { rooms, staleMs } = await listRooms(client, options);
-        const isCounted = !flags.json && !flags.public;
-        const unread = isCounted ? await unreadCounts(client, deadlineMs) : undefined;
-        output(
-          flags.json,
-          () => chatJson({ rooms, staleMs }),
-          () => [
-            ...[staleRemark(staleMs)].filter((line) => line !== undefined),
-            ...(rooms.length === 0 ? ["None."] : roomLines(rooms, (id) => unread?.get(id) ?? 0)),
-          ],
-        );
-      });
-    });
+  seen: inRoom({
+    help: "show how far the others in a small room have read",
+    async run(_, { client, call, print, roomId }) {
+      const reply = await call("listMembers", { roomId, pageSize: 200 });
+      const lines = seenLines(reply.members, client.state.account?.id ?? 0);
+      print(reply, lines.length === 0 ? "Nobody shows it." : lines);
+    },
+  }),
 
-  addAccountOptions(program.command("create-room"))
-    .description("make a room")
-    .argument("<name>")
-    .option("--private", "joined by invitation only", false)
-    .option("--topic <text>", "what it is about", "")
-    .action(
-      async (
-        name: string,
-        flags: CommonFlags & { readonly private: boolean; readonly topic: string },
-      ) => {
-        await withAccount(flags, async ({ client, deadlineMs }) => {
-          const visibility = flags.private
-            ? RoomVisibility.ROOM_VISIBILITY_PRIVATE
-            : RoomVisibility.ROOM_VISIBILITY_PUBLIC;
-          const request = { name, visibility, topic: flags.topic };
-          const reply = await client.call("createRoom", request, { deadlineMs });
-          output(
-            flags.json,
-            () => chatJson(reply),
-            () => [`The room ${name} is there (id ${reply.room?.id ?? "?"}).`],
-          );
-        });
-      },
-    );
-}
+  "read-receipts": signedIn({
+    help: "show or set whether others see how far you have read, and you see it of them",
+    takes: { choice: argument("[choice]").oneOf(["on", "off"]) },
+    async run({ choice }, { call, print }) {
+      const shown = choice === "on";
+      const reply = choice ? await call("setReadReceipts", { shown }) : await call("getAccount");
+      const text = receiptsText(reply.account?.readsHidden === false);
+      print(reply, `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+    },
+  }),
 
-function addMembership(program: Command): void {
-  addAccountOptions(program.command("join"))
-    .description("join a public room, or the one that an invite leads to")
-    .argument("<room-or-link>", `its name or number, or the invite's link; ${SAFER}`)
-    .action(async (reference: string, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply = await joinByReference(client, reference, deadlineMs);
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`You are in ${reply.room === undefined ? "it" : roomTitle(reply.room)}.`],
-        );
-      });
-    });
+  join: signedIn({
+    help: "join a public room, or the one that an invite leads to",
+    takes: {
+      room: argument("<room-or-link>", `its name or number, or the invite's link; ${SAFER}`),
+    },
+    async run({ room }, { client, deadlineMs, print }) {
+      const reply = await joinByReference(client, room, deadlineMs);
+      print(reply, `You are in ${reply.room === undefined ? "it" : roomTitle(reply.room)}.`);
+    },
+  }),
 
-  addAccountOptions(program.command("leave"))
-    .description("leave a room")
-    .argument("<room>", "its name or number")
-    .action(async (reference: string, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        const reply = await client.call("leaveRoom", { roomId: room.id }, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`You have left ${roomTitle(room)}.`],
-        );
-      });
-    });
+  leave: inRoom({
+    help: "leave a room",
+    async run(_, { call, print, roomId, title }) {
+      print(await call("leaveRoom", { roomId }), `You have left ${title}.`);
+    },
+  }),
 
-  addAccountOptions(program.command("invite"))
-    .description("bring somebody into a room")
-    .argument("<room>", "its name or number")
-    .argument("<account>")
-    .action(async (reference: string, username: string, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        const request = { roomId: room.id, username };
-        const reply = await client.call("inviteMember", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`${username} is in ${roomTitle(room)}.`],
-        );
-      });
-    });
+  invite: inRoom({
+    help: "bring somebody into a room",
+    takes: { account: ACCOUNT },
+    async run({ account }, { call, print, roomId, title }) {
+      const reply = await call("inviteMember", { roomId, username: account });
+      print(reply, `${account} is in ${title}.`);
+    },
+  }),
 
-  addAccountOptions(program.command("kick"))
-    .description("remove somebody from a room")
-    .argument("<room>", "its name or number")
-    .argument("<account>")
-    .option("--ban", "and keep them out", false)
-    .action(
-      async (
-        reference: string,
-        username: string,
-        flags: CommonFlags & { readonly ban: boolean },
-      ) => {
-        await withAccount(flags, async ({ client, deadlineMs }) => {
-          const room = await ownRoom(client, reference, deadlineMs);
-          const request = { roomId: room.id, username, ban: flags.ban };
-          const reply = await client.call("removeMember", request, { deadlineMs });
-          output(
-            flags.json,
-            () => chatJson(reply),
-            () => [`${username} is out of ${roomTitle(room)}.`],
-          );
-        });
-      },
-    );
+  kick: inRoom({
+    help: "remove somebody from a room",
+    takes: { account: ACCOUNT, ban: flag("--ban", "and keep them out") },
+    async run({ account, ban }, { call, print, roomId, title }) {
+      const reply = await call("removeMember", { roomId, username: account, ban });
+      print(reply, `${account} is out of ${title}.`);
+    },
+  }),
 
-  addAccountOptions(program.command("mute-member"))
-    .description("for a room's admins: forbid somebody to write in it")
-    .argument("<room>", "its name or number")
-    .argument("<account>")
-    .option("--for <time>", "90m, 2h, 7d … (left out: until it is lifted)", muteTime)
-    .action(
-      async (
-        reference: string,
-        username: string,
-        flags: CommonFlags & { readonly for?: number },
-      ) => {
-        await muteMember(reference, username, flags, { muted: true, durationMs: flags.for ?? 0 });
-      },
-    );
+  "mute-member": inRoom({
+    help: "for a room's admins: forbid somebody to write in it",
+    takes: {
+      account: ACCOUNT,
+      durationMs: option("--for <time>", "90m, 2h, 7d … (left out: until it is lifted)", muteTime),
+    },
+    async run({ account, durationMs = 0 }, { call, print, roomId, title }) {
+      const request = { roomId, username: account, muted: true, durationMs };
+      print(await call("muteMember", request), `${account} can't write in ${title}.`);
+    },
+  }),
 
-  addAccountOptions(program.command("unmute-member"))
-    .description("for a room's admins: let somebody write in it again")
-    .argument("<room>", "its name or number")
-    .argument("<account>")
-    .action(async (reference: string, username: string, flags: CommonFlags) => {
-      await muteMember(reference, username, flags, { muted: false, durationMs: 0 });
-    });
+  "unmute-member": inRoom({
+    help: "for a room's admins: let somebody write in it again",
+    takes: { account: ACCOUNT },
+    async run({ account }, { call, print, roomId, title }) {
+      const reply = await call("muteMember", { roomId, username: account, muted: false });
+      print(reply, `${account} can write in ${title}.`);
+    },
+  }),
 
-  addAccountOptions(program.command("who"))
-    .description("list the members of a room")
-    .argument("<room>", "its name or number")
-    .option("--banned", "for its admins: who is banned from it instead", false)
-    .action(async (reference: string, flags: CommonFlags & { readonly banned: boolean }) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        if (flags.banned) {
-          const members = await bannedFrom(client, room.id, { deadlineMs });
-          return output(
-            flags.json,
-            () => chatJson({ members }),
-            () => (members.length === 0 ? ["Nobody."] : members.map(memberLine)),
-          );
-        }
-        const request = { roomId: room.id, pageSize: 200 };
-        const reply = await client.call("listMembers", request, { deadlineMs });
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => reply.members.map(memberLine),
-        );
-      });
-    });
+  who: inRoom({
+    help: "list the members of a room",
+    takes: { banned: flag("--banned", "for its admins: who is banned from it instead") },
+    async run({ banned }, { client, deadlineMs, call, print, roomId }) {
+      const reply = banned
+        ? { members: await bannedFrom(client, roomId, { deadlineMs }) }
+        : await call("listMembers", { roomId, pageSize: 200 });
+      print(reply, reply.members.length === 0 ? "Nobody." : reply.members.map(memberLine));
+    },
+  }),
+};
+
+function preference(name: "starred" | "muted", isOn: boolean, help: string) {
+  return inRoom({
+    help,
+    async run(_, { call, print, roomId, title }) {
+      const reply = await call("setRoomPreference", { roomId, [name]: isOn });
+      print(reply, `${title} is ${isOn ? "" : "no longer "}${name}.`);
+    },
+  });
 }
 
 function muteTime(text: string): number {
@@ -237,25 +151,26 @@ function muteTime(text: string): number {
   return ms;
 }
 
-async function muteMember(
-  reference: string,
-  username: string,
-  flags: CommonFlags,
-  wanted: { readonly muted: boolean; readonly durationMs: number },
-): Promise<void> {
-  await withAccount(flags, async ({ client, deadlineMs }) => {
-    const room = await ownRoom(client, reference, deadlineMs);
-    const request = { roomId: room.id, username, ...wanted };
-    const reply = await client.call("muteMember", request, { deadlineMs });
-    output(
-      flags.json,
-      () => chatJson(reply),
-      () => [`${username} ${wanted.muted ? "can't" : "can"} write in ${roomTitle(room)}.`],
-    );
-  });
+function kindText({ visibility }: Room): string {
+  if (visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT) return "direct";
+  return visibility === VISIBILITIES.private ? "private" : "public";
 }
 
-/** Who has read up to where, the furthest first; of those who show it. */
+export function roomLines(rooms: readonly Room[], unreadIn: (roomId: number) => number): string[] {
+  const name = (room: Room) =>
+    `${room.starred ? "★ " : ""}${printable(roomTitle(room))}${room.muted ? pc.dim(" (muted)") : ""}`;
+  return formatTable(rooms, [
+    ["id", ({ id }) => id, "right"],
+    ["room", name],
+    ["kind", kindText],
+    ["members", ({ memberCount }) => memberCount, "right"],
+    ["messages", ({ lastSeq }) => lastSeq, "right"],
+    ["unread", ({ id }) => (unreadIn(id) > 0 ? pc.bold(pc.yellow(unreadIn(id))) : ""), "right"],
+    ["topic", ({ topic }) => printable(topic)],
+  ]);
+}
+
+/** The read positions of the others who share them, furthest first. */
 export function seenLines(members: readonly RoomMember[], ownId: number): readonly string[] {
   return members
     .filter(({ account, readSeq }) => account !== undefined && account.id !== ownId && readSeq > 0)
@@ -274,94 +189,10 @@ export function mutedText(member: { readonly writeForbiddenUntilMs: number }): s
   return untilMs === 0 ? "muted" : `muted until ${shortTime(untilMs)}`;
 }
 
-export function memberLine(member: {
-  readonly account?: Parameters<typeof accountText>[0] | undefined;
-  readonly role: RoomRole;
-  readonly writeForbidden: boolean;
-  readonly writeForbiddenUntilMs: number;
-}): string {
+export function memberLine(member: RoomMember): string {
   if (member.account === undefined) return "?";
-  const role = roleText(member.role);
+  const role = ROLE_NAMES.find((name) => name !== "member" && roleOf(name) === member.role) ?? "";
   const muted = mayNotWrite(member, Date.now()) ? pc.dim(mutedText(member)) : "";
   const parts = [accountText(member.account), lastSeen(member.account), pc.dim(role), muted];
   return parts.filter((part) => part !== "").join("  ");
-}
-
-function addReceipts(program: Command): void {
-  addAccountOptions(program.command("seen"))
-    .description("show how far the others in a small room have read")
-    .argument("<room>", "its name or number")
-    .action(async (reference: string, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await ownRoom(client, reference, deadlineMs);
-        const request = { roomId: room.id, pageSize: 200 };
-        const reply = await client.call("listMembers", request, { deadlineMs });
-        const lines = seenLines(reply.members, client.state.account?.id ?? 0);
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => (lines.length === 0 ? ["Nobody shows it."] : lines),
-        );
-      });
-    });
-
-  addAccountOptions(program.command("read-receipts"))
-    .description("show or set whether others see how far you have read, and you see it of them")
-    .addArgument(new Argument("[choice]").choices(["on", "off"]))
-    .action(async (choice: string | undefined, flags: CommonFlags) => {
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const reply =
-          choice === undefined
-            ? await client.call("getAccount", {}, { deadlineMs })
-            : await client.call("setReadReceipts", { shown: choice === "on" }, { deadlineMs });
-        const text = receiptsText(reply.account?.readsHidden === false);
-        output(
-          flags.json,
-          () => chatJson(reply),
-          () => [`${text.charAt(0).toUpperCase()}${text.slice(1)}.`],
-        );
-      });
-    });
-}
-
-const PREFERENCES = {
-  star: { starred: true },
-  unstar: { starred: false },
-  mute: { muted: true },
-  unmute: { muted: false },
-} as const;
-
-const PREFERENCE_TEXTS = {
-  star: ["put a room on top of your rooms, on all your devices", "is starred"],
-  unstar: ["take a room's star away", "is no longer starred"],
-  mute: ["be told of a room's mentions of you only, on all your devices", "is muted"],
-  unmute: ["be told of all of a room again", "is no longer muted"],
-} as const;
-
-function addPreferences(program: Command): void {
-  for (const name of ["star", "unstar", "mute", "unmute"] as const) {
-    const [description, done] = PREFERENCE_TEXTS[name];
-    addAccountOptions(program.command(name))
-      .description(description)
-      .argument("<room>", "its name or number")
-      .action(async (reference: string, flags: CommonFlags) => {
-        await withAccount(flags, async ({ client, deadlineMs }) => {
-          const room = await ownRoom(client, reference, deadlineMs);
-          const request = { roomId: room.id, ...PREFERENCES[name] };
-          const reply = await client.call("setRoomPreference", request, { deadlineMs });
-          output(
-            flags.json,
-            () => chatJson(reply),
-            () => [`${roomTitle(room)} ${done}.`],
-          );
-        });
-      });
-  }
-}
-
-export function addRoomCommands(program: Command): void {
-  addRooms(program);
-  addPreferences(program);
-  addReceipts(program);
-  addMembership(program);
 }

@@ -1,16 +1,10 @@
 // How people name rooms on the command line and in the chat.
-import { inviteSecretIn, type ParleyClient } from "@parley/client";
-import {
-  type JoinRoomResponse,
-  type Message,
-  ParleyError,
-  type Room,
-  RoomVisibility,
-} from "@parley/protocol";
+import { type CallOptions, inviteSecretIn, type ParleyClient } from "@parley/client";
+import { type Message, ParleyError, type Room, RoomVisibility } from "@parley/protocol";
+import type { Connected } from "./connection.ts";
 
 const PAGES_MAX = 20;
 
-/** What a person reads for a room. */
 export function roomTitle(room: Room): string {
   if (room.visibility !== RoomVisibility.ROOM_VISIBILITY_DIRECT) return room.name;
   return `@${room.peer?.username ?? "?"}`;
@@ -19,29 +13,19 @@ export function roomTitle(room: Room): string {
 /** One's own rooms, or the public ones that one is not in. */
 export async function listRooms(
   client: ParleyClient,
-  options: { readonly public?: boolean; readonly pattern?: string; readonly deadlineMs?: number },
+  { deadlineMs, ...filter }: { public?: boolean; pattern?: string } & CallOptions,
 ): Promise<{ rooms: Room[]; staleMs: number }> {
   const rooms: Room[] = [];
   let pageToken = "";
   let staleMs = 0;
   for (let page = 0; page < PAGES_MAX; page += 1) {
-    const request = { public: options.public ?? false, pattern: options.pattern ?? "", pageToken };
-    const reply = await client.call("listRooms", request, { deadlineMs: options.deadlineMs });
+    const reply = await client.call("listRooms", { ...filter, pageToken }, { deadlineMs });
     rooms.push(...reply.rooms);
     staleMs = Math.max(staleMs, reply.staleMs);
     pageToken = reply.nextPageToken;
     if (pageToken === "") break;
   }
   return { rooms, staleMs };
-}
-
-/** Messages of others that are neither read nor deleted, by room; as the server counts them. */
-export async function unreadCounts(
-  client: ParleyClient,
-  deadlineMs?: number,
-): Promise<ReadonlyMap<number, number>> {
-  const { rooms } = await client.call("unread", {}, { deadlineMs });
-  return new Map(rooms.map(({ roomId, unreadCount }) => [roomId, unreadCount]));
 }
 
 function sameName(left: string, right: string): boolean {
@@ -57,12 +41,8 @@ export function findRoom(rooms: readonly Room[], reference: string): Room | unde
 }
 
 /** A room that the account is in. Rejects with ROOM_NOT_FOUND and what to do. */
-export async function ownRoom(
-  client: ParleyClient,
-  reference: string,
-  deadlineMs?: number,
-): Promise<Room> {
-  const { rooms } = await listRooms(client, deadlineMs === undefined ? {} : { deadlineMs });
+export async function ownRoom({ client, deadlineMs }: Connected, reference: string): Promise<Room> {
+  const { rooms } = await listRooms(client, { deadlineMs });
   const room = findRoom(rooms, reference);
   if (room !== undefined) return room;
   throw new ParleyError(
@@ -71,7 +51,7 @@ export async function ownRoom(
   );
 }
 
-/** The conversation with somebody, made if need be. Rejects with ACCOUNT_NOT_FOUND and what to do. */
+/** Creates the conversation if need be. */
 export async function openDirect(
   client: ParleyClient,
   username: string,
@@ -91,35 +71,23 @@ export async function openDirect(
   throw new ParleyError("INTERNAL", "the server sent no room");
 }
 
-/** A public room to join, or one that the account is in already. */
-export async function joinableRoom(
-  client: ParleyClient,
-  reference: string,
-  deadlineMs?: number,
-): Promise<Room> {
-  const options = deadlineMs === undefined ? {} : { deadlineMs };
-  const open = await listRooms(client, { ...options, public: true });
-  const own = await listRooms(client, options);
-  const room = findRoom(open.rooms, reference) ?? findRoom(own.rooms, reference);
-  if (room !== undefined) return room;
-  throw new ParleyError("ROOM_NOT_FOUND", `There is no public room "${reference}".`);
-}
-
-/** Joins the room that `reference` means: the one that an invite's link leads to, or a public one. */
+/** `reference` is an invite link or names a public room. */
 export async function joinByReference(
   client: ParleyClient,
   reference: string,
   deadlineMs?: number,
-): Promise<JoinRoomResponse> {
+) {
   const inviteSecret = inviteSecretIn(reference);
   if (inviteSecret !== undefined) {
     return await client.call("joinRoom", { inviteSecret }, { deadlineMs });
   }
-  const room = await joinableRoom(client, reference, deadlineMs);
-  return await client.call("joinRoom", { roomId: room.id }, { deadlineMs });
+  const open = await listRooms(client, { deadlineMs, public: true });
+  const own = await listRooms(client, { deadlineMs });
+  const room = findRoom(open.rooms, reference) ?? findRoom(own.rooms, reference);
+  if (room !== undefined) return await client.call("joinRoom", { roomId: room.id }, { deadlineMs });
+  throw new ParleyError("ROOM_NOT_FOUND", `There is no public room "${reference}".`);
 }
 
-/** A room's message by its number; undefined where there is none. */
 export async function messageOf(
   client: ParleyClient,
   roomId: number,

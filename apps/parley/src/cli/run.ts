@@ -3,6 +3,7 @@ import { ParleyError, StatusCode } from "@parley/protocol/errors";
 import { type Command, CommanderError } from "commander";
 import { ConfigError } from "../config/config-error.ts";
 import { errorColours } from "../platform/colours.ts";
+import { reasonOf } from "../platform/errors.ts";
 import { ExitCode } from "./exit-codes.ts";
 import { NoAnswerError } from "./no-answer-error.ts";
 import { UsageError } from "./usage-error.ts";
@@ -25,7 +26,7 @@ export function exitCodeOf(error: unknown): number {
 
 /** One sentence, never a stack. With `--json` on the command line, an object for programs. */
 export function describeError(error: unknown, asJson: boolean): string {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = reasonOf(error);
   if (asJson) {
     return JSON.stringify({ error: { reason: jsonReason(error), message } });
   }
@@ -40,19 +41,18 @@ function jsonReason(error: unknown): string {
   return isUsage ? "USAGE" : "FAILED";
 }
 
-/** When to come back, where that is worth saying. */
 function waitRemark(error: unknown): string {
   if (!(error instanceof ParleyError) || error.retryAfterMs < 1_000) return "";
   return ` (try again in ${Math.ceil(error.retryAfterMs / 1_000)} s)`;
 }
 
-/** Commander then says nothing by itself: its complaint is printed as JSON. */
+/** Commander's complaint is printed as JSON instead. */
 function silence(command: Command): void {
   command.configureOutput({ writeErr: () => {} });
   for (const one of command.commands) silence(one);
 }
 
-/** Who reads may have seen enough, as `head` has: what was asked for is done all the same. */
+/** A reader such as `head` may leave early. The command still finishes. */
 function outliveReaders(): void {
   process.stderr.on("error", () => {});
   process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
+import { attempt } from "../platform/errors.ts";
 import { keepState, stateFolder } from "./state-folder.ts";
 
 const signInSchema = v.object({
@@ -14,7 +15,7 @@ const signInSchema = v.object({
   seen_revision: v.number(),
   cluster_id: v.string(),
   servers: v.array(v.string()),
-  /** Path of the authority that vouches for them; left out: they speak plain text. */
+  /** Path of the cluster's CA certificate; absent for plain text. */
   ca: v.optional(v.string()),
 });
 const fileSchema = v.object({ sign_ins: v.array(signInSchema) });
@@ -24,10 +25,10 @@ export type SavedSignIn = v.InferOutput<typeof signInSchema>;
 const SAVED_MAX = 32;
 
 export class SavedSignIns {
-  readonly #folder: string;
+  readonly #path: string;
 
   constructor(folder: string) {
-    this.#folder = folder;
+    this.#path = join(folder, "sign-ins.json");
   }
 
   /** The one that was used last. */
@@ -57,21 +58,14 @@ export class SavedSignIns {
     );
   }
 
-  #path(): string {
-    return join(this.#folder, "sign-ins.json");
-  }
-
-  /** Nothing, when there is none or it cannot be understood. */
+  /** Empty if the file is missing or damaged. */
   #load(): readonly SavedSignIn[] {
-    try {
-      return v.parse(fileSchema, JSON.parse(readFileSync(this.#path(), "utf8"))).sign_ins;
-    } catch {
-      return [];
-    }
+    const read = () => v.parse(fileSchema, JSON.parse(readFileSync(this.#path, "utf8")));
+    return attempt(read)?.sign_ins ?? [];
   }
 
   #store(signIns: readonly SavedSignIn[]): Error | undefined {
-    return keepState(this.#path(), `${JSON.stringify({ sign_ins: signIns }, undefined, 2)}\n`);
+    return keepState(this.#path, `${JSON.stringify({ sign_ins: signIns }, undefined, 2)}\n`);
   }
 }
 

@@ -1,46 +1,94 @@
-// Messages on their way: `send`, `dm`.
+// Sending messages.
 import { createInterface } from "node:readline";
-import type { OutboxFile, ParleyClient } from "@parley/client";
-import { LIMITS, type Message, ParleyError, type Room, StatusCode } from "@parley/protocol";
-import type { Command } from "commander";
-import { wholeNumber } from "./arguments.ts";
-import { addAccountOptions, output } from "./common-options.ts";
-import { type CommonFlags, withAccount } from "./connection.ts";
+import type { OutboxFile, ParleyClient, SendOptions } from "@parley/client";
+import { LIMITS, ParleyError, type Room, StatusCode } from "@parley/protocol";
+import { givenPath } from "../config/paths.ts";
+import { fromOne } from "./arguments.ts";
+import { type Connected, withAccount } from "./connection.ts";
+import { type Action, type Commands, flag, option, rest } from "./entry.ts";
 import { uploadPath } from "./files.ts";
-import { chatJson } from "./json.ts";
+import { ACCOUNT, ROOM, unconnected } from "./kinds.ts";
 import { openDirect, ownRoom, roomTitle } from "./rooms.ts";
 import { describeError, exitCodeOf } from "./run.ts";
 import { UsageError } from "./usage-error.ts";
 
-const SEQ = wholeNumber(1, Number.MAX_SAFE_INTEGER);
-/** Lines of standard input that are on their way at once. */
+/** Lines of standard input that are being sent at once. */
 const IN_FLIGHT_MAX = 256;
+const WORDS = rest("[text...]", "the message; - is all of standard input");
 
-interface SendFlags extends CommonFlags {
-  readonly replyTo?: number;
-  readonly thread?: number;
-  readonly id?: string;
-  readonly file?: readonly string[];
-  readonly stdin: boolean;
+export const commands: Commands = {
+  send: unconnected({
+    help: "send a message",
+    takes: {
+      to: ROOM,
+      words: WORDS,
+      replyToSeq: option("--reply-to <n>", "number of the message that it answers", fromOne),
+      threadRootSeq: option(
+        "--thread <n>",
+        "number of the message to whose thread it belongs",
+        fromOne,
+      ),
+      id: option("--id <id>", "its client message id; a repeat with the same one is stored once"),
+      paths: option(
+        "--file <path>",
+        "a file that goes with it; again for more, at most 8",
+        addPath,
+      ),
+      stdin: flag("--stdin", "send each line of standard input as a message"),
+    },
+    async run({ to, words, replyToSeq, threadRootSeq, id, paths = [], stdin, ...flags }) {
+      if (!stdin && words.length === 0 && paths.length === 0) {
+        throw new UsageError("Give the text to send, or a file.");
+      }
+      if (stdin && paths.length > 0) {
+        throw new UsageError("--file goes with one message, and not with --stdin.");
+      }
+      if (paths.length > LIMITS.filesPerMessageMax) {
+        throw new UsageError(`A message has at most ${LIMITS.filesPerMessageMax} files.`);
+      }
+      if (stdin && id !== undefined) {
+        throw new UsageError("--id names one message; it does not go with --stdin.");
+      }
+      const body = stdin ? "" : await textOf(words);
+      await withAccount(flags, async (connected) => {
+        const { client, deadlineMs } = connected;
+        const room = to.startsWith("@")
+          ? await openDirect(client, to, deadlineMs)
+          : await ownRoom(connected, to);
+        let files: OutboxFile[] | undefined;
+        for (const path of paths) files = [...(files ?? []), await uploadPath(client, path)];
+        const options = { replyToSeq, threadRootSeq, clientMessageId: id, files };
+        const send = (text: string) => sendOne(connected, room, text, options);
+        await (stdin ? sendLines(client, send, flags.json) : send(body));
+      });
+    },
+  }),
+
+  dm: unconnected({
+    help: "open the direct conversation with somebody, and say something",
+    takes: { account: ACCOUNT, words: WORDS },
+    async run({ account, words, ...flags }) {
+      const body = await textOf(words);
+      await withAccount(flags, async (connected) => {
+        const room = await openDirect(connected.client, account, connected.deadlineMs);
+        if (words.length > 0) await sendOne(connected, room, body);
+        else connected.print({ room }, `The conversation with ${account} is room ${room.id}.`);
+      });
+    },
+  }),
+};
+
+function addPath(text: string, before: string[] = []): string[] {
+  return [...before, givenPath(text)];
 }
 
-async function sendOne(
-  client: ParleyClient,
-  roomId: number,
-  body: string,
-  flags: SendFlags,
-  deadlineMs: number,
-  files: readonly OutboxFile[] = [],
-): Promise<{ readonly message: Message; readonly replicas: number }> {
-  const queued = client.enqueue(roomId, body, {
-    replyToSeq: flags.replyTo,
-    threadRootSeq: flags.thread,
-    files: files.length === 0 ? undefined : files,
-    clientMessageId: flags.id,
-    signal: AbortSignal.timeout(deadlineMs),
-  });
+async function sendOne(connected: Connected, room: Room, body: string, options?: SendOptions) {
+  const { client, deadlineMs, print } = connected;
+  const signal = AbortSignal.timeout(deadlineMs);
+  const queued = client.enqueue(room.id, body, { ...options, signal });
   try {
-    return await queued.committed;
+    const sent = await queued.committed;
+    print(sent, `#${sent.message.seq} in ${roomTitle(room)}, on ${sent.replicas} nodes`);
   } catch (cause) {
     const error = ParleyError.from(cause);
     if (error.reason !== "CANCELLED") throw error;
@@ -52,15 +100,7 @@ async function sendOne(
   }
 }
 
-function showSent(room: Room, sent: { message: Message; replicas: number }, asJson: boolean): void {
-  output(
-    asJson,
-    () => chatJson(sent),
-    () => [`#${sent.message.seq} in ${roomTitle(room)}, on ${sent.replicas} nodes`],
-  );
-}
-
-/** `-` alone is all of standard input. Rejects when nothing is in it, or more than a message holds. */
+/** A lone `-` stands for all of standard input. */
 export async function textOf(words: readonly string[]): Promise<string> {
   if (words.length !== 1 || words[0] !== "-") return words.join(" ");
   let input = "";
@@ -76,7 +116,7 @@ export async function textOf(words: readonly string[]): Promise<string> {
   return input.trimEnd();
 }
 
-/** Whether the next message would be refused as well: who writes, or where, is the trouble. */
+/** Whether the sender or the room is the problem, so that later lines would fail too. */
 function concernsAll({ code }: ParleyError): boolean {
   return (
     code === StatusCode.UNAUTHENTICATED ||
@@ -85,8 +125,8 @@ function concernsAll({ code }: ParleyError): boolean {
   );
 }
 
-/** Each line of standard input as a message, in order, many on their way at once. One that is refused is told, and the others go on. */
-async function sendLines(client: ParleyClient, room: Room, flags: SendFlags, deadlineMs: number) {
+/** Sends the lines in order, pipelined. A refused line is reported, and the rest go on. */
+async function sendLines(client: ParleyClient, send: Action<string>, asJson: boolean) {
   const lines = createInterface({ input: process.stdin });
   const underWay = new Set<Promise<void>>();
   let end: ParleyError | undefined;
@@ -94,16 +134,13 @@ async function sendLines(client: ParleyClient, room: Room, flags: SendFlags, dea
     end ??= error;
     lines.close();
   };
-  // Messages would wait for the next sign-in.
+  // Otherwise the messages would wait for the next sign-in.
   client.onSignedOut(() => finish(new ParleyError("UNAUTHENTICATED", "The sign-in has ended.")));
-  const refused = (cause: unknown, number: number): void => {
+  const refused = (cause: unknown, number: number) => {
     const error = ParleyError.from(cause);
-    if (concernsAll(error)) {
-      finish(error);
-      return;
-    }
+    if (concernsAll(error)) return finish(error);
     const told = new ParleyError(error.reason, `Line ${number}: ${error.message}`);
-    process.stderr.write(`${describeError(told, flags.json)}\n`);
+    process.stderr.write(`${describeError(told, asJson)}\n`);
     process.exitCode ??= exitCodeOf(error);
   };
   let count = 0;
@@ -112,82 +149,11 @@ async function sendLines(client: ParleyClient, room: Room, flags: SendFlags, dea
     count += 1;
     if (line.trim() === "") continue;
     const number = count;
-    const one = sendOne(client, room.id, line, flags, deadlineMs).then(
-      (sent) => showSent(room, sent, flags.json),
-      (cause: unknown) => refused(cause, number),
-    );
+    const one = send(line).catch((cause: unknown) => refused(cause, number));
     underWay.add(one);
     void one.finally(() => underWay.delete(one));
     if (underWay.size >= IN_FLIGHT_MAX) await Promise.race(underWay);
   }
   await Promise.all(underWay);
   if (end !== undefined) throw end;
-}
-
-function collect(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
-}
-
-export function addSendCommands(program: Command): void {
-  addAccountOptions(program.command("send"))
-    .description("send a message")
-    .argument("<room>", "its name or number, or @account")
-    .argument("[text...]", "the message; - is all of standard input")
-    .option("--reply-to <n>", "number of the message that it answers", SEQ)
-    .option("--thread <n>", "number of the message to whose thread it belongs", SEQ)
-    .option("--id <id>", "its client message id; a repeat with the same one is stored once")
-    .option("--file <path>", "a file that goes with it; again for more, at most 8", collect)
-    .option("--stdin", "send each line of standard input as a message", false)
-    .action(async (reference: string, words: readonly string[], flags: SendFlags) => {
-      const { file: paths = [] } = flags;
-      if (!flags.stdin && words.length === 0 && paths.length === 0) {
-        throw new UsageError("Give the text to send, or a file.");
-      }
-      if (flags.stdin && paths.length > 0) {
-        throw new UsageError("--file goes with one message, and not with --stdin.");
-      }
-      if (paths.length > LIMITS.filesPerMessageMax) {
-        throw new UsageError(`A message has at most ${LIMITS.filesPerMessageMax} files.`);
-      }
-      if (flags.stdin && flags.id !== undefined) {
-        throw new UsageError("--id names one message; it does not go with --stdin.");
-      }
-      const body = flags.stdin ? "" : await textOf(words);
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await roomToSendTo(client, reference, deadlineMs);
-        if (flags.stdin) await sendLines(client, room, flags, deadlineMs);
-        else {
-          const files: OutboxFile[] = [];
-          for (const path of paths) files.push(await uploadPath(client, path));
-          const sent = await sendOne(client, room.id, body, flags, deadlineMs, files);
-          showSent(room, sent, flags.json);
-        }
-      });
-    });
-
-  addAccountOptions(program.command("dm"))
-    .description("open the direct conversation with somebody, and say something")
-    .argument("<account>")
-    .argument("[text...]", "the message; - is all of standard input")
-    .action(async (username: string, words: readonly string[], flags: CommonFlags) => {
-      const body = await textOf(words);
-      await withAccount(flags, async ({ client, deadlineMs }) => {
-        const room = await openDirect(client, username, deadlineMs);
-        if (words.length === 0) {
-          output(
-            flags.json,
-            () => chatJson({ room }),
-            () => [`The conversation with ${username} is room ${room.id}.`],
-          );
-          return;
-        }
-        const sendFlags = { ...flags, stdin: false };
-        showSent(room, await sendOne(client, room.id, body, sendFlags, deadlineMs), flags.json);
-      });
-    });
-}
-
-async function roomToSendTo(client: ParleyClient, reference: string, deadlineMs: number) {
-  if (reference.startsWith("@")) return await openDirect(client, reference, deadlineMs);
-  return await ownRoom(client, reference, deadlineMs);
 }

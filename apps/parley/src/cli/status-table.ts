@@ -5,29 +5,28 @@ import { roleName } from "../server/role-log.ts";
 import { formatAge, size } from "./format.ts";
 import { type Column, formatTable } from "./table.ts";
 
-const HTTP: Column = { title: "http", align: "left" };
-const COLUMNS: readonly Column[] = [
-  { title: "node", align: "left" },
-  { title: "role", align: "left" },
-  { title: "state", align: "left" },
-  { title: "term", align: "right" },
-  { title: "commit", align: "right" },
-  { title: "applied", align: "right" },
-  { title: "lag", align: "right" },
-  { title: "log", align: "right" },
-  { title: "chat", align: "right" },
-  { title: "copies", align: "left" },
-  { title: "address", align: "left" },
-  HTTP,
-  { title: "health", align: "left" },
+const COLUMNS: readonly Column<Member>[] = [
+  ["node", ({ id }) => `n${id}`],
+  ["role", roleText],
+  ["state", ({ state }) => roleName(state).replace("leader", (name) => pc.bold(pc.green(name)))],
+  ["term", ({ healthy, term }) => (healthy ? term : "-"), "right"],
+  ["commit", ({ healthy, commitIndex }) => (healthy ? commitIndex : "-"), "right"],
+  ["applied", ({ healthy, appliedIndex }) => (healthy ? appliedIndex : "-"), "right"],
+  ["lag", ({ healthy, lag }) => (healthy ? lag : "-"), "right"],
+  ["log", (member) => storageCells(member).log ?? "-", "right"],
+  ["chat", (member) => storageCells(member).chat ?? "-", "right"],
+  ["copies", (member) => storageCells(member).copies ?? "-"],
+  ["address", ({ address }) => address],
+  ["http", ({ httpAddress }) => httpAddress || "-"],
+  ["health", health],
 ];
 
-export function memberRoleName(role: MemberRole): string {
+function memberRoleName(role: MemberRole): string {
   if (role === MemberRole.MEMBER_ROLE_WITNESS) return "witness";
   return role === MemberRole.MEMBER_ROLE_LEARNER ? "learner" : "voter";
 }
 
-/** As it is, and what it is on its way to. */
+/** The current role, and the target role while it joins. */
 function roleText(member: Member): string {
   const role = memberRoleName(member.role);
   const isJoining =
@@ -44,46 +43,18 @@ function health(member: Member): string {
   return pc.red(`silent ${formatAge(member.lastContactMs)}`);
 }
 
-/** The log, the chat file, and copies of it for others. */
-function storageCells({ storage, healthy, targetRole }: Member): readonly string[] {
-  if (storage === undefined || !healthy) return ["-", "-", "-"];
-  const { copies, copyBytes, copyAgeMs } = storage;
-  if (targetRole === MemberRole.MEMBER_ROLE_WITNESS) return [size(storage.logBytes), "-", "-"];
-  const age = `${Math.round(copyAgeMs / 1000)} s`;
-  return [
-    size(storage.logBytes),
-    size(storage.chatBytes),
-    copies === 0 ? "none" : `${copies}, ${size(copyBytes)}, ${age} old`,
-  ];
+function storageCells({ storage, healthy, targetRole }: Member) {
+  if (storage === undefined || !healthy) return {};
+  const { logBytes, chatBytes, copies, copyBytes, copyAgeMs } = storage;
+  if (targetRole === MemberRole.MEMBER_ROLE_WITNESS) return { log: size(logBytes) };
+  const kept = `${copies}, ${size(copyBytes)}, ${Math.round(copyAgeMs / 1000)} s old`;
+  return { log: size(logBytes), chat: size(chatBytes), copies: copies === 0 ? "none" : kept };
 }
 
-function row(member: Member): readonly string[] {
-  const state = roleName(member.state);
-  const known = (value: number) => (member.healthy ? String(value) : "-");
-  return [
-    `n${member.id}`,
-    roleText(member),
-    state === "leader" ? pc.bold(pc.green(state)) : state,
-    known(member.term),
-    known(member.commitIndex),
-    known(member.appliedIndex),
-    known(member.lag),
-    ...storageCells(member),
-    member.address,
-    member.httpAddress === "" ? "-" : member.httpAddress,
-    health(member),
-  ];
-}
-
-export interface StatusTableOptions {
-  /** Without the HTTP addresses the table fits into 80 columns. */
-  readonly withHttp: boolean;
-}
-
-/** While programs of two versions run side by side: which servers have yet to be upgraded. */
+/** During a rolling upgrade: which servers are still old. */
 function upgradeLines({ members, nodeId, stateVersion }: StatusResponse): readonly string[] {
   const answering = members.find(({ id }) => id === nodeId);
-  // It applies nothing, so it does not know.
+  // A witness applies nothing, so it doesn't know.
   if (answering?.targetRole === MemberRole.MEMBER_ROLE_WITNESS) return [];
   const newest = Math.max(...members.map((member) => member.stateVersion));
   if (newest <= stateVersion) return [];
@@ -101,7 +72,7 @@ function upgradeLines({ members, nodeId, stateVersion }: StatusResponse): readon
 
 const DIFFERS_MS = 60_000;
 
-/** Which clocks somebody has to look at; it may be the others that are wrong. */
+/** Clocks that disagree with the chat's time. Either side may be wrong. */
 function clockLines({ members, timeMs }: StatusResponse): readonly string[] {
   const at = (ms: number) => new Date(ms).toISOString().slice(0, 16).replace("T", " ");
   const differing = members.filter(
@@ -114,33 +85,22 @@ function clockLines({ members, timeMs }: StatusResponse): readonly string[] {
   );
 }
 
-export function statusLines(
-  status: StatusResponse,
-  options: StatusTableOptions = { withHttp: true },
-): readonly string[] {
+/** Without the HTTP addresses the table fits in 80 columns. */
+export function statusLines(status: StatusResponse, { withHttp = true } = {}): readonly string[] {
   const quorum = status.hasQuorum
     ? pc.green("a majority answers")
     : pc.yellow(`no majority; data is ${formatAge(status.staleMs)} old`);
   const leader = status.leaderId === 0 ? pc.yellow("no leader") : `leader n${status.leaderId}`;
   const members = [...status.members].sort((a, b) => a.id - b.id);
-  const shown = COLUMNS.map((column) => options.withHttp || column !== HTTP);
-  const wanted = <T>(cells: readonly T[]) => cells.filter((_, at) => shown[at]);
+  const columns = COLUMNS.filter(([title]) => withHttp || title !== "http");
+  const removed = `n${status.nodeId}, which answers, has been removed from the cluster; ask another server`;
   return [
     `${leader} · term ${status.term} · ${quorum} · as n${status.nodeId} sees it`,
     pc.dim(`cluster ${status.clusterId}`),
-    ...(status.removed
-      ? [
-          pc.red(
-            `n${status.nodeId}, which answers, has been removed from the cluster; ask another server`,
-          ),
-        ]
-      : []),
+    ...(status.removed ? [pc.red(removed)] : []),
     ...clockLines(status),
     ...upgradeLines(status),
     ...(status.joint ? [pc.yellow("a change of the membership is being carried out")] : []),
-    ...formatTable(
-      wanted(COLUMNS),
-      members.map((member) => wanted(row(member))),
-    ),
+    ...formatTable(members, columns),
   ];
 }

@@ -1,4 +1,4 @@
-// Commands where something around them is not as it should be: the home, who reads the output, a line of the input.
+// Commands in bad surroundings: no home, a reader that leaves, a bad line of input.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

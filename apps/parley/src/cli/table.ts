@@ -1,32 +1,21 @@
-// Columns of text, aligned.
+// Aligned columns of text.
 import { stripVTControlCharacters } from "node:util";
 
-export interface Column {
-  readonly title: string;
-  readonly align: "left" | "right";
-}
+/** Cells may be coloured. */
+export type Column<Row> = readonly [title: string, cell: (row: Row) => unknown, align?: "right"];
 
 function width(text: string): number {
   return stripVTControlCharacters(text).length;
 }
 
-/** One string a line; cells may carry colours. */
-export function formatTable(
-  columns: readonly Column[],
-  rows: readonly (readonly string[])[],
-): readonly string[] {
-  const titles = columns.map((column) => column.title);
-  const widths = columns.map((_, at) =>
-    Math.max(...[titles, ...rows].map((row) => width(row[at] ?? ""))),
-  );
-  const line = (row: readonly string[]) =>
-    columns
-      .map((column, at) => {
-        const cell = row[at] ?? "";
-        const gap = " ".repeat(Math.max(0, (widths[at] ?? 0) - width(cell)));
-        return column.align === "left" ? cell + gap : gap + cell;
-      })
-      .join("  ")
-      .trimEnd();
-  return [line(titles), ...rows.map(line)];
+/** The line of titles, then a line for each row. */
+export function formatTable<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): string[] {
+  const padded = columns.map(([title, cell, align]) => {
+    const texts = [title, ...rows.map((row) => String(cell(row)))];
+    const widest = Math.max(...texts.map(width));
+    const gap = (text: string) => " ".repeat(widest - width(text));
+    return texts.map((text) => (align === "right" ? gap(text) + text : text + gap(text)));
+  });
+  const line = (at: number) => padded.map((texts) => texts[at]).join("  ");
+  return Array.from({ length: rows.length + 1 }, (_, at) => line(at).trimEnd());
 }

@@ -6,8 +6,7 @@ import { TestAuthority } from "../../test/support/test-authority.ts";
 import { writePair } from "../certs/folder.ts";
 import { writeClusterFile } from "../dev/cluster-file.ts";
 import { operatorToken } from "../server/secrets.ts";
-import { operatorBearer } from "./operator-token.ts";
-import { resolveTrust } from "./trust.ts";
+import { operatorBearer, resolveTrust } from "./trust.ts";
 
 const HERE = ["127.0.0.1:7401"];
 const NOBODY = { XDG_STATE_HOME: "/nowhere" };

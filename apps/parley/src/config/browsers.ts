@@ -1,6 +1,7 @@
-// Addresses that all programs reach and browsers don't: nodes there work, and nobody can open their page.
+// Addresses that browsers refuse. A node there works, but nobody can open its page.
 import { defaultHttpPort } from "./defaults.ts";
-import type { ConfigNode } from "./schema.ts";
+import type { ConfigFile } from "./schema.ts";
+import type { Source } from "./source.ts";
 
 /** Fetch standard, "port blocking". */
 const BLOCKED_PORTS: ReadonlySet<number> = new Set([
@@ -14,22 +15,18 @@ const BLOCKED_PORTS: ReadonlySet<number> = new Set([
 const blocked = (port: number) =>
   `browsers refuse to open port ${port}: choose an http_port of 7000–9999`;
 
-/** A port that the file chooses for browsers is one that they open. */
-export function checkHttpPorts(
-  nodes: readonly ConfigNode[],
-  problemAt: (path: readonly PropertyKey[], message: string) => void,
-): void {
+export function checkHttpPorts(source: Source, { nodes }: ConfigFile): void {
   nodes.forEach(({ port, http_port = 0, public_url, role }, at) => {
     const isForBrowsers = public_url === undefined && role !== "witness";
-    // `parley dev` writes down the port that is taken anyway: nodes that run there go on.
+    // `parley dev` writes the default port into the file, and such nodes must keep running.
     const isChosen = http_port !== defaultHttpPort(port);
     if (isForBrowsers && isChosen && BLOCKED_PORTS.has(http_port)) {
-      problemAt(["nodes", at, "http_port"], blocked(http_port));
+      source.problemAt(["nodes", at, "http_port"], blocked(http_port));
     }
   });
 }
 
-/** What browsers have against a node's address, host:port or an origin; undefined: nothing. */
+/** Why browsers can't use this host:port or origin, if they can't. */
 export function browserProblem(httpAddress: string): string | undefined {
   const url = URL.parse(httpAddress.includes("://") ? httpAddress : `http://${httpAddress}`);
   if (url === null) return undefined;

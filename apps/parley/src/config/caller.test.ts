@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { callerOf } from "./caller.ts";
-import { LOOPBACK, Networks } from "./networks.ts";
+import { callerOf, LOOPBACK, Networks } from "./networks.ts";
 
 const proxies = new Networks([...LOOPBACK, "10.0.0.0/8"]);
 

@@ -1,4 +1,4 @@
-// What a configuration may not say although each of its values is right.
+// Checks across settings that are each valid on their own.
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { formatAddress, isLoopback } from "./addresses.ts";
@@ -6,66 +6,45 @@ import { checkHttpPorts } from "./browsers.ts";
 import { CERTS_FOLDER, HTTP_PORT_OFFSET } from "./defaults.ts";
 import type { ServerNode } from "./load.ts";
 import type { ConfigFile } from "./schema.ts";
-import type { Path, Source } from "./source.ts";
+import type { Source } from "./source.ts";
 
-/** `nodes` as the file has them, and with what it leaves to the defaults. */
+/** `nodes` are the file's, with defaults filled in. */
 export function checkNodes(source: Source, file: ConfigFile, nodes: readonly ServerNode[]): void {
   checkUnique(source, file, nodes);
   checkFiles(source, nodes);
   checkPublicUrls(source, file);
-  checkHttpPorts(file.nodes, (path, message) => source.problemAt(path, message));
+  checkHttpPorts(source, file);
   // A server that joins lists itself alone.
   if (file.join === undefined) checkWitnesses(source, nodes);
 }
 
-/** Two things that cannot both listen in one place, or two nodes that would share an id or a file. */
+/** No two nodes may share an id, a port or a file. */
 function checkUnique(source: Source, file: ConfigFile, nodes: readonly ServerNode[]): void {
   const taken = new Map<string, string>();
-  const claim = (key: string, owner: string, path: Path, message: string) => {
+  const claim = (key: string, owner: string, at: number, setting: string, message: string) => {
     const other = taken.get(key);
     if (other === undefined) taken.set(key, owner);
-    else source.problemAt(path, message.replace("%s", other));
+    else source.problemAt(["nodes", at, setting], message.replace("%s", other));
   };
-  nodes.forEach((node, at) => {
-    const owner = `node ${node.id}`;
-    claim(
-      `id ${node.id}`,
-      owner,
-      ["nodes", at, "id"],
-      `id ${node.id} is used twice; ids are unique`,
-    );
-    const grpc = formatAddress({ host: node.listenHost, port: node.port });
-    claim(
-      grpc,
-      `the gRPC port of ${owner}`,
-      ["nodes", at, "port"],
-      `${grpc} is also %s; choose another port`,
-    );
-    const file_ = `db_path ${node.dbPath}`;
-    const sameMachine = `${file_} on ${node.listenHost}`;
-    claim(
-      sameMachine,
-      owner,
-      ["nodes", at, "db_path"],
-      `${file_} is also the db_path of %s; every node needs its own`,
-    );
+  nodes.forEach(({ id, listenHost, port, dbPath }, at) => {
+    const owner = `node ${id}`;
+    claim(`id ${id}`, owner, at, "id", `id ${id} is used twice; ids are unique`);
+    const grpc = formatAddress({ host: listenHost, port });
+    claim(grpc, `the gRPC port of ${owner}`, at, "port", `${grpc} is also %s; choose another port`);
+    const shared = `db_path ${dbPath} is also the db_path of %s; every node needs its own`;
+    claim(`${dbPath} on ${listenHost}`, owner, at, "db_path", shared);
   });
-  nodes.forEach((node, at) => {
-    if (node.httpPort === 0) return;
-    const http = formatAddress({ host: node.listenHost, port: node.httpPort });
+  nodes.forEach(({ id, listenHost, httpPort }, at) => {
+    if (httpPort === 0) return;
+    const http = formatAddress({ host: listenHost, port: httpPort });
     const explicit = file.nodes[at]?.http_port !== undefined;
-    const path = ["nodes", at, explicit ? "http_port" : "port"];
     const why = explicit ? "" : ` (by default the gRPC port + ${HTTP_PORT_OFFSET})`;
-    claim(
-      http,
-      `the HTTP port of node ${node.id}`,
-      path,
-      `the HTTP port${why} ${http} is also %s; set http_port`,
-    );
+    const message = `the HTTP port${why} ${http} is also %s; set http_port`;
+    claim(http, `the HTTP port of node ${id}`, at, explicit ? "http_port" : "port", message);
   });
 }
 
-/** A cluster whose data nodes are all dead could do nothing with its majority. */
+/** A majority of witnesses alone could serve nothing. */
 function checkWitnesses(source: Source, nodes: readonly ServerNode[]): void {
   const witnesses = nodes.filter(({ isWitness }) => isWitness).length;
   const dataNodes = nodes.length - witnesses;
@@ -86,9 +65,9 @@ function checkFiles(source: Source, nodes: readonly ServerNode[]): void {
   });
 }
 
-/** A page may only dial what is as secure as itself: all nodes have a public URL of one scheme, or none has. */
+/** A page can only reach nodes as secure as itself, so all public URLs need one scheme. */
 function checkPublicUrls(source: Source, file: ConfigFile): void {
-  const nodes = (file.nodes ?? []).map((node, at) => ({ ...node, at }));
+  const nodes = file.nodes.map((node, at) => ({ ...node, at }));
   const served = nodes.filter(({ http_port, role }) => http_port !== 0 && role !== "witness");
   const first = served.find(({ public_url }) => public_url !== undefined);
   if (first === undefined) return;
@@ -104,22 +83,17 @@ function checkPublicUrls(source: Source, file: ConfigFile): void {
   }
 }
 
-/** P10: nothing listens beyond loopback without TLS unless the operator says so in so many words. */
-export function checkReach(source: Source, nodes: readonly ServerNode[], isClosed: boolean): void {
-  if (isClosed) return;
+/** Without TLS, nothing listens beyond loopback unless the operator allows it (P10). */
+export function checkReach(source: Source, nodes: readonly ServerNode[]): void {
   nodes.forEach((node, at) => {
-    for (const [key, host] of [
-      ["host", node.host],
-      ["listen_host", node.listenHost],
-    ] as const) {
-      if (isLoopback(host)) continue;
-      source.problemAt(
-        ["nodes", at, key],
-        `${host} can be reached from other machines, and there are no certificates to encrypt and authenticate the connections with; ` +
-          `make them with \`parley certs\` (they are looked for in ${CERTS_FOLDER}/ beside this file), use 127.0.0.1, ` +
-          "or accept plain text with `insecure: true` in this file or `--insecure` on the command line",
-      );
-      return;
-    }
+    const key = isLoopback(node.host) ? "listen_host" : "host";
+    const host = key === "host" ? node.host : node.listenHost;
+    if (isLoopback(host)) return;
+    source.problemAt(
+      ["nodes", at, key],
+      `${host} can be reached from other machines, and there are no certificates to encrypt and authenticate the connections with; ` +
+        `make them with \`parley certs\` (they are looked for in ${CERTS_FOLDER}/ beside this file), use 127.0.0.1, ` +
+        "or accept plain text with `insecure: true` in this file or `--insecure` on the command line",
+    );
   });
 }

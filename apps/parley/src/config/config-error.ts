@@ -2,8 +2,8 @@
 
 export interface ConfigProblem {
   /** 1-based; undefined when the problem has no place in the file. */
-  readonly line: number | undefined;
-  readonly column: number | undefined;
+  readonly line?: number | undefined;
+  readonly column?: number | undefined;
   /** What is wrong and what to do. */
   readonly message: string;
 }

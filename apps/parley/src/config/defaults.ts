@@ -1,9 +1,8 @@
-// Where things are when the configuration does not say, also for those who read none.
+// Defaults, also for commands that read no configuration.
 
 /** A node without `http_port` serves HTTP this far above its gRPC port. */
 export const HTTP_PORT_OFFSET = 1_000;
 
-/** Where a node without `http_port` serves HTTP. */
 export function defaultHttpPort(port: number): number {
   return port + HTTP_PORT_OFFSET <= 65_535 ? port + HTTP_PORT_OFFSET : port - HTTP_PORT_OFFSET;
 }
@@ -11,3 +10,6 @@ export function defaultHttpPort(port: number): number {
 /** Beside the configuration, so that a file with nothing but `nodes` finds its certificates. */
 export const CERTS_FOLDER = "certs";
 export const CA_FILE = "ca.crt";
+
+export const DEV_FOLDER = ".parley";
+export const DEV_NODES = 5;

@@ -1,9 +1,10 @@
-// Reads the YAML file into what a server is started with. Every mistake is told with its line.
+// Reads the YAML configuration. Every mistake is reported with its line.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/config";
 import type { ConfiguredNode } from "@parley/cluster/config";
 import * as v from "valibot";
+import { reasonOf } from "../platform/errors.ts";
 import type { TlsFiles } from "../tls/reading.ts";
 import { formatAddress } from "./addresses.ts";
 import { checkNodes, checkReach } from "./checks.ts";
@@ -11,18 +12,12 @@ import { ConfigError } from "./config-error.ts";
 import { CA_FILE, CERTS_FOLDER, defaultHttpPort } from "./defaults.ts";
 import { LOOPBACK, Networks } from "./networks.ts";
 import { pathIn, strayWarning } from "./paths.ts";
-import {
-  type ConfigFile,
-  type ConfigNode,
-  fileSchema,
-  joiningFileSchema,
-  type LogLevel,
-} from "./schema.ts";
+import { type ConfigFile, fileSchema, joiningFileSchema, type LogLevel } from "./schema.ts";
 import { decode, type Path, Source, withPlainSigns } from "./source.ts";
 
 /** A configuration larger than this is a mistake (P11). */
 const FILE_BYTES_MAX = 1024 * 1024;
-/** Longer than a server takes to be started again. */
+/** Longer than a restart takes. */
 const AUTOPILOT_DEAD_SECONDS = 60;
 
 export interface ServerNode extends ConfiguredNode {
@@ -41,7 +36,7 @@ export interface ServerNode extends ConfiguredNode {
 
 export interface ClusterConfig {
   readonly nodes: readonly ServerNode[];
-  /** Addresses of members of the cluster that a server joins; empty = `nodes` make one together. */
+  /** Members of the cluster to join. If empty, `nodes` form a new cluster. */
   readonly join: readonly string[];
   /** Absolute: where a server that joins without an entry in `nodes` keeps its data. */
   readonly dataFolder: string;
@@ -49,27 +44,22 @@ export interface ClusterConfig {
   /** Undefined: plain text. The files of the other nodes are on other machines. */
   readonly tls: { filesOf(nodeId: number): TlsFiles } | undefined;
   readonly tuning: NodeTuning;
-  /** The file says something of what concerns the cluster as a whole: timing, autopilot. */
+  /** The file has cluster-wide settings: timing or autopilot. */
   readonly hasClusterSettings: boolean;
   readonly connectionsMax: number;
-  /** Proxies that are believed for whom they ask. */
+  /** Trusted to say whom they call for. */
   readonly proxies: Networks;
   /** Who gets metrics over HTTP. Undefined: everybody. */
   readonly metricsFor: Networks | undefined;
   readonly logLevel: LogLevel;
-  /** What works, and should be put right. */
   readonly warnings: readonly string[];
 }
 
-export const CONNECTIONS_MAX_DEFAULT = 20_000;
+const CONNECTIONS_MAX_DEFAULT = 20_000;
 
 function nameOf(path: Path): string {
-  let name = "";
-  for (const part of path) {
-    if (typeof part === "number") name += `[${part}]`;
-    else name += name === "" ? String(part) : `.${String(part)}`;
-  }
-  return name === "" ? "the file" : name;
+  const parts = path.map((part) => (typeof part === "number" ? `[${part}]` : `.${String(part)}`));
+  return parts.join("").replace(/^\./, "") || "the file";
 }
 
 function report(source: Source, issue: v.BaseIssue<unknown>): void {
@@ -84,7 +74,7 @@ function report(source: Source, issue: v.BaseIssue<unknown>): void {
   } else source.problemAt(path, `${nameOf(path)}: ${issue.message}`);
 }
 
-/** From the section `tls`, or because certificates lie where they are looked for. */
+/** From the `tls` section, or from certificates in the default folder. */
 function tlsOf(source: Source, file: ConfigFile, folder: string, insecure: boolean) {
   if (insecure) {
     if (file.tls === undefined) return undefined;
@@ -107,9 +97,7 @@ function tlsOf(source: Source, file: ConfigFile, folder: string, insecure: boole
 }
 
 function tuningOf(file: ConfigFile, source: Source): NodeTuning {
-  const limits = file.limits ?? {};
-  const timing = file.timing ?? {};
-  const compaction = file.compaction ?? {};
+  const { limits = {}, timing = {}, compaction = {} } = file;
   const base = DEFAULT_TUNING;
   const tickMs = timing.tick_ms ?? base.tickMs;
   const ticks = (ms: number | undefined, fallback: number) =>
@@ -152,16 +140,6 @@ function tuningOf(file: ConfigFile, source: Source): NodeTuning {
   };
 }
 
-function isJoining(value: unknown): boolean {
-  return typeof value === "object" && value !== null && "join" in value;
-}
-
-/** Where browsers reach a node: its public URL, else host:port. */
-function httpAddressOf(node: ConfigNode, httpPort: number): string {
-  if (httpPort === 0) return "";
-  return node.public_url ?? formatAddress({ host: node.host, port: httpPort });
-}
-
 export interface ParseOptions {
   /** As `insecure: true` in the file. */
   readonly insecure?: boolean;
@@ -186,12 +164,12 @@ export function parseConfig(file: string, text: string, options: ParseOptions = 
 function parse(file: string, text: string, options: ParseOptions): ClusterConfig {
   const source = new Source(file, text);
   const value = source.toValue();
-  const schema = isJoining(value) ? joiningFileSchema : fileSchema;
+  const isJoining = typeof value === "object" && value !== null && "join" in value;
+  const schema = isJoining ? joiningFileSchema : fileSchema;
   const checked = v.safeParse(schema, value ?? {});
   if (!checked.success) {
     for (const issue of checked.issues) report(source, issue);
-    source.throwProblems();
-    throw new Error("a configuration that failed its check without a reason");
+    throw source.error();
   }
   const parsed: ConfigFile = { ...checked.output, nodes: checked.output.nodes ?? [] };
   const warnings: string[] = [];
@@ -201,11 +179,12 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
   const insecure = parsed.insecure === true || options.insecure === true;
   const nodes = parsed.nodes.map((node): ServerNode => {
     const httpPort = node.http_port ?? defaultHttpPort(node.port);
+    const httpAddress = node.public_url ?? formatAddress({ host: node.host, port: httpPort });
     return {
       id: node.id,
       host: node.host,
       address: formatAddress(node),
-      httpAddress: httpAddressOf(node, httpPort),
+      httpAddress: httpPort === 0 ? "" : httpAddress,
       listenHost: node.listen_host ?? node.host,
       port: node.port,
       httpPort,
@@ -219,7 +198,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
   checkNodes(source, parsed, nodes);
   const tls = tlsOf(source, parsed, dirname(file), insecure);
   const isClosed = tls !== undefined || options.forCertificates === true;
-  checkReach(source, nodes, insecure || isClosed);
+  if (!insecure && !isClosed) checkReach(source, nodes);
   const tuning = tuningOf(parsed, source);
   source.throwProblems();
   return {
@@ -238,32 +217,13 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
   };
 }
 
-/** For a server that knows nothing but whom to ask; everything else has its default. */
-export function joiningConfig(
-  join: readonly string[],
-  dataFolder: string,
-  options: ParseOptions = {},
-): ClusterConfig {
-  const text = JSON.stringify({ join, data_dir: dataFolder });
-  return parseConfig(resolve(dataFolder, "(command line)"), text, options);
-}
-
-/** This server's entry; one that joins may have none, and is told by its cluster where to listen. */
+/** A joining server may have no entry. Its cluster then tells it where to listen. */
 export function ownNode(config: ClusterConfig, id: number): ServerNode | undefined {
   const own = config.nodes.find((node) => node.id === id);
   if (own !== undefined || config.join.length === 0) return own;
-  return {
-    id,
-    host: "",
-    address: "",
-    httpAddress: "",
-    listenHost: "",
-    port: 0,
-    httpPort: 0,
-    isWitness: false,
-    priority: 0,
-    dbPath: resolve(config.dataFolder, "parley.db"),
-  };
+  const nowhere = { host: "", address: "", httpAddress: "", listenHost: "", port: 0, httpPort: 0 };
+  const dbPath = resolve(config.dataFolder, "parley.db");
+  return { id, ...nowhere, isWitness: false, priority: 0, dbPath };
 }
 
 /** Reads and parses a file; a file that cannot be read is a ConfigError too. */
@@ -272,13 +232,12 @@ export function loadConfig(file: string, options: ParseOptions = {}): ClusterCon
   try {
     bytes = readFileSync(file);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    const message = `cannot be read (${why}); name the file with --config`;
-    throw new ConfigError(file, [{ line: undefined, column: undefined, message }]);
+    const message = `cannot be read (${reasonOf(error)}); name the file with --config`;
+    throw new ConfigError(file, [{ message }]);
   }
   if (bytes.length > FILE_BYTES_MAX) {
     const message = `is larger than ${FILE_BYTES_MAX} bytes, which no configuration is`;
-    throw new ConfigError(file, [{ line: undefined, column: undefined, message }]);
+    throw new ConfigError(file, [{ message }]);
   }
   return parseConfig(file, decode(bytes), options);
 }

@@ -1,7 +1,7 @@
 // Addresses and networks as text: 10.0.0.7, 10.0.0.0/8, fd00::/8.
 import { BlockList, isIP, isIPv4 } from "node:net";
+import { parseAddress } from "./addresses.ts";
 
-/** This machine alone. */
 export const LOOPBACK = ["127.0.0.0/8", "::1"] as const;
 
 const SHAPE = /^([^/]+)(?:\/(\d{1,3}))?$/;
@@ -13,11 +13,8 @@ export class Networks {
   constructor(networks: readonly string[]) {
     for (const network of networks) {
       const [, address = "", bits] = SHAPE.exec(network) ?? [];
-      this.#list.addSubnet(
-        address,
-        Number(bits ?? (isIPv4(address) ? 32 : 128)),
-        familyOf(address),
-      );
+      const prefix = Number(bits ?? (isIPv4(address) ? 32 : 128));
+      this.#list.addSubnet(address, prefix, familyOf(address));
     }
   }
 
@@ -31,11 +28,16 @@ function familyOf(address: string): "ipv4" | "ipv6" {
   return isIPv4(address) ? "ipv4" : "ipv6";
 }
 
-export function isNetwork(text: string): boolean {
-  try {
-    new Networks([text]);
-    return true;
-  } catch {
-    return false;
+/** The address to throttle. A proxy appends its client to X-Forwarded-For; others could lie. */
+export function callerOf(remote: string, forwardedFor: string, proxies: Networks): string {
+  const forwarded = forwardedFor.split(",");
+  let caller = remote;
+  while (proxies.has(caller)) {
+    const before = forwarded.pop()?.trim() ?? "";
+    // Some proxies add the port.
+    const address = parseAddress(before)?.host ?? before;
+    if (isIP(address) === 0) break;
+    caller = address;
   }
+  return caller;
 }

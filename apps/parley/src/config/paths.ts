@@ -1,15 +1,15 @@
-// Paths as people write them. Neither YAML nor Node knows `~` and `$HOME`, and shells leave them as they are in `--data=~/x`.
+// Expands `~` and `$HOME`. YAML and Node don't, and neither do shells in `--data=~/x`.
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 
-/** Without the quotes of word processors, which YAML takes for letters. */
+/** Typographic quotes, which YAML treats as part of the text. */
 const QUOTED = /^[\u201c-\u201f](.*)[\u201c-\u201f]$/;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/;
 
 /**
- * Absolute. Earlier versions took every path to the letter, and made folders that are called `~`. What they keep there is found again, and
- * `onStray` is told where it is and where it was meant to be.
+ * The absolute path. Earlier versions took paths literally and created folders named `~`. Data in
+ * such a folder is still used, and reported to `onStray`.
  */
 export function pathIn(
   folder: string,
@@ -33,10 +33,16 @@ export function strayWarning(literal: string, meant: string): string {
   );
 }
 
-/** One from the command line or the environment, as it was given but for `~`. */
+/** A path from the command line or the environment, unchanged except for `~`. */
 export function givenPath(text: string): string {
   const path = pathIn(process.cwd(), text, (literal, meant) => {
     process.stderr.write(`parley: ${strayWarning(literal, meant)}\n`);
   });
   return path === resolve(text) ? text : path;
+}
+
+/** Relative to the current folder if it is inside it. */
+export function shownPath(path: string): string {
+  const near = relative(process.cwd(), path) || ".";
+  return near.startsWith("..") ? path : near;
 }

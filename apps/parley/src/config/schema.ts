@@ -1,8 +1,9 @@
 // The shape of the configuration file. `nodes` alone is enough; everything else has a default.
 import { isIPv6 } from "node:net";
 import * as v from "valibot";
+import { attempt } from "../platform/errors.ts";
 import { parseAddress } from "./addresses.ts";
-import { isNetwork } from "./networks.ts";
+import { Networks } from "./networks.ts";
 import { bytes, milliseconds, oneOf, seconds, text, whole, written, yesOrNo } from "./values.ts";
 
 const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;
@@ -16,7 +17,7 @@ const MS_MAX = 10 * 365 * 24 * 60 * 60 * 1_000;
 const isMap = (value: unknown) =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Each key that is no setting is a problem of its own; `strictObject` would name the first alone. */
+/** Reports every unknown key. `strictObject` would report only the first. */
 function section<const E extends v.ObjectEntries>(entries: E) {
   const map = written((value) => (isMap(value) ? value : undefined), "a section of settings");
   return v.pipe(map, v.objectWithRest(entries, v.never())) as unknown as v.GenericSchema<
@@ -71,11 +72,11 @@ const node = v.pipe(
     db_path: text("a path"),
     /** Default: voter. A witness votes and keeps the log, has no chat and serves no clients. */
     role: v.optional(oneOf("voter", "witness")),
-    /** How much the server is preferred as leader; default 0, not more than others. */
+    /** Higher is preferred as leader. Default: 0. */
     priority: v.optional(whole(0, 100)),
     /** 0 = no HTTP. Default: port + 1000. */
     http_port: v.optional(whole(0, 65_535)),
-    /** Where browsers reach the node, where that is not its HTTP port (behind a proxy); default `http(s)://host:http_port`. */
+    /** Where browsers reach the node behind a proxy. Default: `http(s)://host:http_port`. */
     public_url: v.optional(
       written(originIn, "an origin such as https://chat.example.org, without a path"),
     ),
@@ -90,12 +91,11 @@ const address = written((value) => {
 }, "host:port of a member of the cluster to join");
 
 const network = written(
-  (value) => (typeof value === "string" && isNetwork(value) ? value : undefined),
+  (value) =>
+    typeof value === "string" && attempt(() => new Networks([value])) ? value : undefined,
   "an address or a network such as 10.0.0.7 and 10.0.0.0/8",
 );
-const networks = v.optional(
-  list(network, 0, "addresses and networks such as 10.0.0.7 and 10.0.0.0/8"),
-);
+const networks = list(network, 0, "addresses and networks such as 10.0.0.7 and 10.0.0.0/8");
 
 const entries = {
   /** Members of the cluster that this server joins; then `nodes` lists itself or is left out. */
@@ -108,23 +108,21 @@ const entries = {
   ),
   /** Folder that relative db_paths start from. Default: the folder of the file. */
   data_dir: v.optional(text("a folder")),
-  /** Says in so many words that anybody who reaches the ports may listen in and speak (P10). */
+  /** Accepts that anyone who reaches the ports can read and write (P10). */
   insecure: v.optional(yesOrNo),
-  /** Where the certificates are; `{id}` in a path stands for the node's id. Default: the folder `certs` beside the file, if it holds `ca.crt`. */
+  /** `{id}` stands for the node's id. Default: `certs` beside the file, if it has `ca.crt`. */
   tls: optionalSection({
     dir: text("a folder"),
     ca: text("a path"),
     cert: text("a path"),
     key: text("a path"),
   }),
-  http: v.optional(
-    section({
-      /** Proxies on other machines that are believed for whom they ask (`X-Forwarded-For`). Those on this machine are. */
-      trusted_proxies: networks,
-      /** Who gets `/metrics` and the details of `/readyz`. Default: everybody. */
-      metrics_for: networks,
-    }),
-  ),
+  http: optionalSection({
+    /** Proxies whose `X-Forwarded-For` is trusted, besides those on this machine. */
+    trusted_proxies: networks,
+    /** Who gets `/metrics` and the details of `/readyz`. Default: everybody. */
+    metrics_for: networks,
+  }),
   limits: optionalSection({
     connections_max: whole(1, 1_000_000),
     sessions_max: whole(1, 1_000_000),
@@ -162,4 +160,3 @@ export const fileSchema = section({ nodes, ...entries });
 export const joiningFileSchema = section({ nodes: v.optional(nodes), ...entries });
 
 export type ConfigFile = v.InferOutput<typeof fileSchema>;
-export type ConfigNode = ConfigFile["nodes"][number];

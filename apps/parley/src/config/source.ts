@@ -1,12 +1,12 @@
 // The YAML of a configuration: what it says, and where.
-import { Document, isMap, isScalar, LineCounter, parseAllDocuments, visit } from "yaml";
+import { Document, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from "yaml";
 import { ConfigError, type ConfigProblem } from "./config-error.ts";
 
 export type Path = readonly PropertyKey[];
 
 const PROBLEMS_SHOWN_MAX = 20;
 
-/** Windows writes UTF-16; no configuration has a zero byte otherwise. Old editors end lines with a CR alone. */
+/** Windows writes UTF-16, which shows by its zero bytes. Old editors end lines with a CR. */
 export function decode(bytes: Uint8Array): string {
   const [first, second] = bytes;
   const isLittle = second === 0 || (first === 0xff && second === 0xfe);
@@ -15,7 +15,7 @@ export function decode(bytes: Uint8Array): string {
   return new TextDecoder(encoding).decode(bytes).replace(/\r(?!\n)/g, "\n");
 }
 
-/** With plain signs for those of word processors, and fences of Markdown as comments; everything stays where it was. */
+/** Undoes typographic spaces and quotes, and comments out Markdown fences. Nothing moves. */
 export function withPlainSigns(text: string): string {
   return text
     .replace(/[\u00a0\u2000-\u200a\u202f\u3000]/g, " ")
@@ -24,7 +24,7 @@ export function withPlainSigns(text: string): string {
     .replace(/^`(?=``)/gm, "#");
 }
 
-/** An empty section or setting is one that was left out; but `autopilot` means something by being there. */
+/** An empty setting counts as absent, except `autopilot`, which is on by being there. */
 function withoutEmpty(key: unknown, value: unknown): unknown {
   return value ?? (key === "autopilot" ? {} : undefined);
 }
@@ -54,7 +54,7 @@ export class Source {
 
   toValue(): unknown {
     this.throwProblems();
-    // To YAML `~` is nothing, to people their home folder.
+    // YAML reads `~` as null, but people mean their home folder.
     visit(this.#document, {
       Scalar: (_key, scalar) => {
         if (scalar.value === null && scalar.source === "~") scalar.value = "~";
@@ -78,30 +78,21 @@ export class Source {
     return undefined;
   }
 
-  #offsetOfKey(path: Path, key: string): number | undefined {
-    const found: unknown =
-      path.length === 0 ? this.#document.contents : this.#document.getIn(path, true);
-    if (!isMap(found)) return this.#offsetOf(path);
-    for (const pair of found.items) {
-      if (isScalar(pair.key) && pair.key.value === key) return pair.key.range?.[0];
-    }
-    return this.#offsetOf(path);
-  }
-
   problemAt(path: Path, message: string): void {
     this.#add(this.#offsetOf(path), message);
   }
 
   problemAtKey(path: Path, key: string, message: string): void {
-    this.#add(this.#offsetOfKey(path, key), message);
+    const found: unknown = this.#document.getIn(path, true);
+    const keys = isMap(found) ? found.items.map((pair) => pair.key).filter(isScalar) : [];
+    this.#add(keys.find(({ value }) => value === key)?.range?.[0] ?? this.#offsetOf(path), message);
   }
 
   throwProblems(): void {
-    if (this.problems.length === 0) return;
-    throw new ConfigError(this.#file, this.problems.slice(0, PROBLEMS_SHOWN_MAX));
+    if (this.problems.length > 0) throw this.error();
   }
-}
 
-function isNode(value: unknown): value is { range?: readonly [number, number, number] | null } {
-  return typeof value === "object" && value !== null && "range" in value;
+  error(): ConfigError {
+    return new ConfigError(this.#file, this.problems.slice(0, PROBLEMS_SHOWN_MAX));
+  }
 }

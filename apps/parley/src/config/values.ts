@@ -1,7 +1,7 @@
 // Values as people write them: numbers in quotes or with a unit, yes and no, names in capitals.
 import * as v from "valibot";
 
-/** What `read` makes of a value. Where that is nothing, the message says what belongs there. */
+/** A schema from `read`, which returns undefined for a value it rejects. */
 export function written<T>(read: (value: unknown) => T | undefined, expected: string) {
   return v.pipe(
     v.unknown(),
@@ -21,7 +21,7 @@ function shown(value: unknown): string {
   return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text;
 }
 
-/** Trimmed; empty for what is no single value. */
+/** Empty for lists and sections. */
 function textOf(value: unknown): string {
   return ["string", "number", "boolean"].includes(typeof value) ? String(value).trim() : "";
 }
@@ -33,16 +33,13 @@ export function text(expected: string) {
   );
 }
 
-/** `unitsOf` says how much a number with that unit is; undefined = it is no such unit. */
-function numberIn(
-  value: unknown,
-  min: number,
-  max: number,
-  unitsOf: (unit: string) => number | undefined = () => undefined,
-): number | undefined {
+/** What a unit multiplies by; NaN for an unknown one. */
+type Units = (unit: string) => number;
+
+function numberIn(value: unknown, min: number, max: number, unitsOf?: Units): number | undefined {
   const [, digits = "", unit = ""] =
     /^(\d{1,16}(?:\.\d{1,6})?)\s*([a-z]*)$/i.exec(textOf(value)) ?? [];
-  const factor = unit === "" ? 1 : unitsOf(unit.toLowerCase());
+  const factor = unit === "" ? 1 : unitsOf?.(unit.toLowerCase());
   if (digits === "" || factor === undefined) return undefined;
   const number = factor === 1 ? Number(digits) : Math.round(Number(digits) * factor);
   return Number.isSafeInteger(number) && number >= min && number <= max ? number : undefined;
@@ -53,9 +50,9 @@ export function whole(min: number, max: number) {
 }
 
 /** kB, MB … are powers of 1000; KiB, MiB …, and K, M … alone, of 1024. */
-function bytesOf(unit: string): number | undefined {
+function bytesOf(unit: string): number {
   const [, letter = "", rest = ""] = /^([kmgt]?)(i?b)?$/.exec(unit) ?? [];
-  if (letter === "") return unit === "b" ? 1 : undefined;
+  if (letter === "") return unit === "b" ? 1 : Number.NaN;
   return (rest === "b" ? 1_000 : 1_024) ** ("kmgt".indexOf(letter) + 1);
 }
 
@@ -72,8 +69,8 @@ const TIMES: readonly (readonly [unit: RegExp, ms: number])[] = [
   [/^(d|days?)$/, 86_400_000],
 ];
 
-function msOf(unit: string): number | undefined {
-  return TIMES.find(([written]) => written.test(unit))?.[1];
+function msOf(unit: string): number {
+  return TIMES.find(([written]) => written.test(unit))?.[1] ?? Number.NaN;
 }
 
 export function milliseconds(min: number, max: number) {
@@ -82,12 +79,8 @@ export function milliseconds(min: number, max: number) {
 }
 
 export function seconds(min: number, max: number) {
-  const unitsOf = (unit: string) => {
-    const ms = msOf(unit);
-    return ms === undefined ? undefined : ms / 1_000;
-  };
   const expected = `a time of ${min}–${max} seconds, such as 90 or 2min`;
-  return written((value) => numberIn(value, min, max, unitsOf), expected);
+  return written((value) => numberIn(value, min, max, (unit) => msOf(unit) / 1_000), expected);
 }
 
 export const yesOrNo = written((value) => {

@@ -1,31 +1,22 @@
-// The chaos panel of `parley dev`: a page on which nodes are killed, paused, cut off and restarted while a checker counts. The supervisor serves it, so that
-// it outlives the nodes; only on loopback, only under a link with a random token, and only to its own page. Nodes have no such thing.
+// The chaos panel: a page that breaks nodes while a checker counts. The supervisor serves it, so it
+// outlives the nodes. It listens on loopback only, behind a random token.
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import * as v from "valibot";
-import type { ControlReply, ControlRequest } from "./control.ts";
+import { reasonOf } from "../platform/errors.ts";
+import { listenOn } from "../platform/listen.ts";
+import { type ControlHandler, type ControlReply, jsonOf } from "./control.ts";
 import { NODE_COMMANDS } from "./control-commands.ts";
 import type { LiveChecker } from "./live-checker.ts";
+import { HOST } from "./ports.ts";
 
-export interface ChaosPanelParts {
-  readonly handle: (request: ControlRequest) => Promise<ControlReply>;
-  readonly checker: LiveChecker;
-}
-
-const HOST = "127.0.0.1";
 const BODY_BYTES_MAX = 1_024;
-const FILES: Readonly<Record<string, string>> = {
-  "": "index.html",
-  "panel.js": "panel.js",
-  "panel.css": "panel.css",
-};
-const TYPES: Readonly<Record<string, string>> = {
-  html: "text/html; charset=utf-8",
-  js: "text/javascript; charset=utf-8",
-  css: "text/css; charset=utf-8",
-};
+const FILES = new Map([
+  ["", { name: "index.html", type: "text/html" }],
+  ["panel.js", { name: "panel.js", type: "text/javascript" }],
+  ["panel.css", { name: "panel.css", type: "text/css" }],
+]);
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -34,89 +25,56 @@ const actSchema = v.union([
   v.strictObject({ checker: v.picklist(["start", "stop"]) }),
 ]);
 
-export class ChaosPanel {
-  readonly #parts: ChaosPanelParts;
-  readonly #token = randomBytes(16).toString("base64url");
-  readonly #server: Server;
-  #port = 0;
+export async function openPanel(handle: ControlHandler, checker: LiveChecker) {
+  const token = randomBytes(16).toString("base64url");
+  const server = createServer({ requestTimeout: 10_000, headersTimeout: 5_000 });
+  server.maxConnections = 64;
+  const address = `${HOST}:${await listenOn(server, { host: HOST, port: 0 })}`;
 
-  constructor(parts: ChaosPanelParts) {
-    this.#parts = parts;
-    this.#server = createServer({ requestTimeout: 10_000, headersTimeout: 5_000 }, (req, res) => {
-      this.#serve(req, res).catch((cause: unknown) => {
-        const error = cause instanceof Error ? cause.message : String(cause);
-        if (res.headersSent) res.destroy();
-        else json(res, 500, { ok: false, error });
-      });
-    });
-    this.#server.maxConnections = 64;
-  }
+  const act = async (body: string | undefined): Promise<ControlReply> => {
+    const { success, output } = v.safeParse(jsonOf(actSchema), body);
+    if (!success) return { ok: false, error: "expected {cmd, node} or {checker: start | stop}" };
+    if ("cmd" in output) return await handle(output);
+    await checker[output.checker]();
+    return { ok: true };
+  };
 
-  /** Resolves with the link. */
-  listen(): Promise<string> {
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen({ host: HOST, port: 0 }, () => {
-        this.#port = (this.#server.address() as AddressInfo).port;
-        resolve(`http://${HOST}:${this.#port}/${this.#token}/`);
-      });
-    });
-  }
+  const serve = async (request: IncomingMessage, response: ServerResponse) => {
+    const [, given = "", path = "", ...more] = request.url?.split("?", 1)[0]?.split("/") ?? [];
+    const isAllowed = isOwnPage(request, address) && isSame(given, token) && more.length === 0;
+    const method = isAllowed ? request.method : "refused";
+    const file = FILES.get(path);
+    if (method === "POST" && path === "act") json(response, 200, await act(await bodyOf(request)));
+    else if (method === "GET" && path === "state") {
+      json(response, 200, { ...(await handle({ cmd: "status" })), checker: checker.counts });
+    } else if (method === "GET" && file !== undefined) {
+      const { name, type } = file;
+      response.writeHead(200, { "content-type": `${type}; charset=utf-8` });
+      response.end(readFileSync(new URL(`./panel/${name}`, import.meta.url)));
+    } else json(response, 404, { ok: false, error: "nothing here" });
+  };
 
-  async close(): Promise<void> {
-    this.#server.close();
-    this.#server.closeAllConnections();
-    await this.#parts.checker.close();
-  }
-
-  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  server.on("request", (request, response) => {
     response.setHeader("x-content-type-options", "nosniff");
     response.setHeader("referrer-policy", "no-referrer");
     response.setHeader("content-security-policy", POLICY);
     response.setHeader("cache-control", "no-store");
-    const [, token = "", rest = "", ...more] =
-      (request.url ?? "").split("?", 1)[0]?.split("/") ?? [];
-    if (!this.#isForUs(request) || !isSame(token, this.#token) || more.length > 0) {
-      json(response, 404, { ok: false, error: "nothing here" });
-      return;
-    }
-    if (request.method === "POST" && rest === "act") {
-      json(response, 200, await this.#act(await bodyOf(request)));
-    } else if (request.method === "GET" && rest === "state") {
-      const cluster = await this.#parts.handle({ cmd: "status" });
-      json(response, 200, { ...cluster, checker: this.#parts.checker.counts });
-    } else if (request.method === "GET" && FILES[rest] !== undefined) {
-      const name = FILES[rest];
-      const type = TYPES[name.split(".").at(-1) ?? ""] ?? "application/octet-stream";
-      response.writeHead(200, { "content-type": type });
-      response.end(readFileSync(new URL(`./panel/${name}`, import.meta.url)));
-    } else json(response, 404, { ok: false, error: "nothing here" });
-  }
-
-  /** By its own name, and from no other page: neither a stranger's name for this address nor a stranger's page gets anywhere. */
-  #isForUs({ headers, method }: IncomingMessage): boolean {
-    const own = `${HOST}:${this.#port}`;
-    if (headers.host !== own) return false;
-    if (headers.origin !== undefined) return headers.origin === `http://${own}`;
-    return method === "GET";
-  }
-
-  async #act(body: unknown): Promise<ControlReply> {
-    const parsed = v.safeParse(actSchema, body);
-    if (!parsed.success) {
-      return { ok: false, error: "expected {cmd, node} or {checker: start | stop}" };
-    }
-    const act = parsed.output;
-    if (!("checker" in act)) return await this.#parts.handle(act);
-    if (act.checker === "start") await this.#parts.checker.start();
-    else await this.#parts.checker.stop();
-    return { ok: true };
-  }
+    serve(request, response).catch((cause: unknown) => {
+      if (response.headersSent) response.destroy();
+      else json(response, 500, { ok: false, error: reasonOf(cause) });
+    });
+  });
+  const close = () => {
+    server.close().closeAllConnections();
+    return checker.close();
+  };
+  return { link: `http://${address}/${token}/`, close };
 }
 
-function isSame(given: string, wanted: string): boolean {
-  const [left, right] = [Buffer.from(given), Buffer.from(wanted)];
-  return left.length === right.length && timingSafeEqual(left, right);
+/** Keeps out other sites' pages, and other names that point at this address. */
+function isOwnPage({ headers, method }: IncomingMessage, address: string): boolean {
+  if (headers.host !== address) return false;
+  return headers.origin === undefined ? method === "GET" : headers.origin === `http://${address}`;
 }
 
 function json(response: ServerResponse, code: number, body: object): void {
@@ -124,18 +82,17 @@ function json(response: ServerResponse, code: number, body: object): void {
   response.end(`${JSON.stringify(body)}\n`);
 }
 
-/** Undefined when it is no JSON or too long. */
-async function bodyOf(request: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) return undefined;
-    chunks.push(chunk);
+function isSame(given: string, wanted: string): boolean {
+  const [left, right] = [Buffer.from(given), Buffer.from(wanted)];
+  return left.length === right.length && timingSafeEqual(left, right);
+}
+
+/** Undefined if it is too long. */
+async function bodyOf(request: IncomingMessage): Promise<string | undefined> {
+  let body = "";
+  for await (const text of request.setEncoding("utf8")) {
+    body += text;
+    if (Buffer.byteLength(body) > BODY_BYTES_MAX) return undefined;
   }
-  try {
-    return JSON.parse(Buffer.concat(chunks).toString("utf8"));
-  } catch {
-    return undefined;
-  }
+  return body;
 }

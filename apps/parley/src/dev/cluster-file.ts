@@ -1,7 +1,9 @@
 // DIR/cluster.json: what scripts and the other commands know of a running dev cluster.
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
+import { attempt } from "../platform/errors.ts";
+import { replaceFile } from "../platform/files.ts";
 
 const whole = v.pipe(v.number(), v.integer());
 
@@ -12,7 +14,7 @@ const nodeSchema = v.object({
   grpc: v.string(),
   http: v.string(),
   db_path: v.string(),
-  /** Left out: a node that has the chat. */
+  /** Absent for a data node. */
   role: v.optional(v.literal("witness")),
 });
 
@@ -31,19 +33,12 @@ export function clusterFilePath(folder: string): string {
   return join(folder, "cluster.json");
 }
 
-/** Readers see the old content or the new, never half of it. */
 export function writeClusterFile(folder: string, content: ClusterFile): void {
-  const path = clusterFilePath(folder);
-  const scratch = `${path}.${process.pid}.tmp`;
-  writeFileSync(scratch, `${JSON.stringify(content, undefined, 2)}\n`);
-  renameSync(scratch, path);
+  replaceFile(clusterFilePath(folder), `${JSON.stringify(content, undefined, 2)}\n`);
 }
 
-/** `undefined` when there is none, or when it is not one. */
+/** Undefined if the file is missing or damaged. */
 export function readClusterFile(folder: string): ClusterFile | undefined {
-  try {
-    return v.parse(clusterSchema, JSON.parse(readFileSync(clusterFilePath(folder), "utf8")));
-  } catch {
-    return undefined;
-  }
+  const path = clusterFilePath(folder);
+  return attempt(() => v.parse(clusterSchema, JSON.parse(readFileSync(path, "utf8"))));
 }

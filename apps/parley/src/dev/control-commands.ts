@@ -1,6 +1,5 @@
 // What the supervisor of a dev cluster can be told to do.
 
-/** What can be done to one node. */
 export const NODE_COMMANDS = [
   "kill",
   "pause",

@@ -1,29 +1,33 @@
-// The control socket of a dev cluster: one JSON object a line in, one a line out.
+// The control socket of a dev cluster. Requests and replies are lines of JSON.
 import { createHash } from "node:crypto";
 import { existsSync, unlinkSync } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import * as v from "valibot";
+import { codeOf, reasonOf } from "../platform/errors.ts";
+import { readClusterFile } from "./cluster-file.ts";
 import { CONTROL_COMMANDS } from "./control-commands.ts";
-import { LineSplitter } from "./line-splitter.ts";
+import { readLines } from "./line-splitter.ts";
 
-export const controlRequestSchema = v.strictObject({
+const controlRequestSchema = v.strictObject({
   cmd: v.picklist(CONTROL_COMMANDS),
   node: v.optional(v.pipe(v.number(), v.integer())),
 });
 export type ControlRequest = v.InferOutput<typeof controlRequestSchema>;
 
-export type ControlReply =
-  | { readonly ok: true; readonly [field: string]: unknown }
-  | { readonly ok: false; readonly error: string };
-
 const replySchema = v.union([
   v.looseObject({ ok: v.literal(true) }),
   v.object({ ok: v.literal(false), error: v.string() }),
 ]);
+export type ControlReply = v.InferOutput<typeof replySchema>;
+export type ControlHandler = (request: ControlRequest) => Promise<ControlReply>;
 
-/** The kernel takes no longer path for a socket (108 bytes on Linux, 104 elsewhere). */
+export function jsonOf<T>(schema: v.GenericSchema<unknown, T>) {
+  return v.pipe(v.string(), v.parseJson(), schema);
+}
+
+/** The kernel's limit is 108 bytes on Linux and 104 elsewhere. */
 const SOCKET_PATH_BYTES_MAX = 100;
 const CONNECTIONS_MAX = 64;
 const ANSWER_TIMEOUT_MS = 30_000;
@@ -36,16 +40,15 @@ export function controlPath(folder: string): string {
   return join(tmpdir(), `parley-${digest}.sock`);
 }
 
-/** Whether a supervisor answers at `path`. */
+export function findControlPath(folder: string): string {
+  return readClusterFile(folder)?.control ?? controlPath(folder);
+}
+
 function isAlive(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(path);
-    socket.once("connect", () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once("error", () => resolve(false));
-  });
+  const socket = connect(path);
+  return new Promise<boolean>((resolve) => {
+    socket.once("connect", () => resolve(true)).once("error", () => resolve(false));
+  }).finally(() => socket.destroy());
 }
 
 export class ControlServer {
@@ -53,25 +56,24 @@ export class ControlServer {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  constructor(path: string, handle: (request: ControlRequest) => Promise<ControlReply>) {
+  constructor(path: string, handle: ControlHandler) {
     this.#path = path;
-    // One that has said everything, as `nc -N` does, still gets its answers.
+    // A client that closes its own side, as `nc -N` does, still gets its answers.
     const options = { allowHalfOpen: true };
     this.#server = createServer(options, (socket) => this.#serve(socket, handle));
     this.#server.maxConnections = CONNECTIONS_MAX;
   }
 
-  /** False when another supervisor holds the folder; what a dead one left is taken over. */
+  /** False if another supervisor holds the folder. A dead one's socket is taken over. */
   async listen(): Promise<boolean> {
     if (existsSync(this.#path)) {
       if (await isAlive(this.#path)) return false;
       unlinkSync(this.#path);
     }
     return await new Promise((resolve, reject) => {
-      this.#server.once("error", (error) => {
-        if ("code" in error && error.code === "EADDRINUSE") resolve(false);
-        else reject(error);
-      });
+      this.#server.once("error", (error) =>
+        codeOf(error) === "EADDRINUSE" ? resolve(false) : reject(error),
+      );
       this.#server.listen(this.#path, () => resolve(true));
     });
   }
@@ -82,7 +84,7 @@ export class ControlServer {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #serve(socket: Socket, handle: (request: ControlRequest) => Promise<ControlReply>): void {
+  #serve(socket: Socket, handle: ControlHandler): void {
     this.#sockets.add(socket);
     socket.on("error", () => {});
     socket.once("close", () => this.#sockets.delete(socket));
@@ -93,62 +95,31 @@ export class ControlServer {
       if (socket.writable) socket.write(`${JSON.stringify(reply)}\n`);
       if (hasEnded && unanswered === 0) socket.end();
     };
-    const splitter = new LineSplitter((line) => {
+    readLines(socket, (line) => {
       unanswered += 1;
-      const parsed = v.safeParse(controlRequestSchema, parseJson(line));
-      if (!parsed.success) {
-        const error = `expected {"cmd": ${CONTROL_COMMANDS.join("|")}, "node": id}`;
-        answer({ ok: false, error });
-        return;
-      }
-      handle(parsed.output).then(answer, (cause: unknown) => {
-        answer({ ok: false, error: cause instanceof Error ? cause.message : String(cause) });
-      });
+      const parsed = v.safeParse(jsonOf(controlRequestSchema), line);
+      const refuse = (cause: unknown) => answer({ ok: false, error: reasonOf(cause) });
+      if (parsed.success) handle(parsed.output).then(answer, refuse);
+      else refuse(`expected {"cmd": ${CONTROL_COMMANDS.join("|")}, "node": id}`);
     });
-    socket.setEncoding("utf8");
-    socket.on("data", (text: string) => splitter.push(text));
-    // A last line may come without its end.
     socket.on("end", () => {
-      splitter.end();
       hasEnded = true;
       if (unanswered === 0) socket.end();
     });
   }
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Asks the supervisor at `path`. Rejects with a sentence when there is none or it does not answer. */
 export function askSupervisor(path: string, request: ControlRequest): Promise<ControlReply> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(path);
-    const timer = setTimeout(() => {
-      socket.destroy();
-      reject(new Error("the dev cluster did not answer in time"));
-    }, ANSWER_TIMEOUT_MS);
-    const splitter = new LineSplitter((line) => {
-      clearTimeout(timer);
-      socket.destroy();
-      const reply = v.safeParse(replySchema, parseJson(line));
-      if (reply.success) resolve(reply.output as ControlReply);
-      else reject(new Error("the dev cluster gave an answer that is not understood"));
+  const socket = connect(path, () => socket.write(`${JSON.stringify(request)}\n`));
+  return new Promise<ControlReply>((resolve, reject) => {
+    const fail = (why: string) => reject(new Error(why));
+    readLines(socket, (line) => {
+      const reply = v.safeParse(jsonOf(replySchema), line);
+      if (reply.success) resolve(reply.output);
+      else fail("the dev cluster gave an answer that is not understood");
     });
-    socket.setEncoding("utf8");
-    socket.once("connect", () => socket.write(`${JSON.stringify(request)}\n`));
-    socket.on("data", (text: string) => splitter.push(text));
-    socket.once("error", () => {
-      clearTimeout(timer);
-      reject(new Error("no dev cluster runs there; start one with `parley dev`"));
-    });
-    socket.once("close", () => {
-      clearTimeout(timer);
-      reject(new Error("the dev cluster hung up before it answered"));
-    });
-  });
+    socket.setTimeout(ANSWER_TIMEOUT_MS, () => fail("the dev cluster did not answer in time"));
+    socket.once("error", () => fail("no dev cluster runs there; start one with `parley dev`"));
+    socket.once("close", () => fail("the dev cluster hung up before it answered"));
+  }).finally(() => socket.destroy());
 }

@@ -1,5 +1,5 @@
-// A node of a dev cluster as if its cables were pulled: nothing comes from its peers and nothing reaches them, and nobody is told. For the chaos
-// panel. `parley server` has no such thing, only the process that `parley dev` starts (node-main.ts).
+// Cuts a dev node off from its peers, as if its cable were pulled. Only node-main.ts uses this;
+// `parley server` has no such switch.
 import type {
   Attempt,
   IncomingLink,
@@ -13,7 +13,7 @@ import type {
 export const CUTS = ["none", "peers", "all"] as const;
 export type Cut = (typeof CUTS)[number];
 
-/** Silence, not an end: as with a network that drops packets, links stand and dials hang until their owner gives them up. */
+/** Like a network that drops packets: links stay open and dials hang until they time out. */
 export class CutOff implements PeerTransport {
   readonly #network: PeerTransport;
   readonly #lines = new Set<Line>();
@@ -28,12 +28,12 @@ export class CutOff implements PeerTransport {
     for (const line of this.#lines) line.isBroken = true;
   }
 
-  /** What was lost meanwhile can't be made good, so the links of before end; the node and its peers dial again. */
+  /** Frames were lost, so the old links end and both sides dial again. */
   heal(): void {
     if (!this.#isCut) return;
     this.#isCut = false;
     for (const line of [...this.#lines]) {
-      // One owner may have closed others' by now.
+      // An earlier callback may have closed it.
       if (!line.isBroken || !this.#lines.has(line)) continue;
       line.end();
       line.onGone();
@@ -73,7 +73,7 @@ export class CutOff implements PeerTransport {
           onFrame: (frame) => line.pass(() => events.onFrame(frame)),
           onDrain: () => line.pass(() => events.onDrain()),
           onEnd: (end, detail) =>
-            // A broken one hears of its end as well when the network is back.
+            // A broken link learns of its end when the network heals.
             line.pass(() => {
               line.end();
               events.onEnd(end, detail);
@@ -92,7 +92,7 @@ export class CutOff implements PeerTransport {
   ): IncomingLinkEvents {
     const line = new Line(this.#lines, this.#isCut, () => events?.onEnd());
     line.close = () => link.close();
-    // Whoever dials meanwhile hears nothing, and the node does not hear of them.
+    // During a cut, callers get no answer and the node never sees them.
     const events = line.isBroken
       ? undefined
       : accept({
@@ -112,10 +112,9 @@ export class CutOff implements PeerTransport {
   }
 }
 
-/** One link's share of the network. */
 class Line {
   readonly #all: Set<Line>;
-  /** Tells its owner, who had not closed it. */
+  /** Tells the link's owner that it has ended. */
   readonly onGone: () => void;
   /** Nothing passes any more, in either direction. */
   isBroken: boolean;

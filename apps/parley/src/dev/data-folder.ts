@@ -1,28 +1,18 @@
 // What a dev cluster keeps between runs: DIR/cluster.yaml, DIR/nX/, DIR/logs/.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { UsageError } from "../cli/usage-error.ts";
+import { DEV_NODES, HTTP_PORT_OFFSET } from "../config/defaults.ts";
 import { type ClusterConfig, loadConfig } from "../config/load.ts";
-import { operatorToken, writeOperatorToken } from "../server/secrets.ts";
-import { type ClusterFile, readClusterFile } from "./cluster-file.ts";
-import {
-  claimFreePorts,
-  claimPorts,
-  DEFAULT_BASE_PORT,
-  grpcPort,
-  HOST,
-  httpPort,
-  type PortClaim,
-} from "./ports.ts";
-
-export const NODES_DEFAULT = 5;
+import { attempt } from "../platform/errors.ts";
+import { replaceDurably } from "../platform/files.ts";
+import { OPERATOR_TOKEN_FILE, operatorToken } from "../server/secrets.ts";
+import { readClusterFile } from "./cluster-file.ts";
+import { claimFreePorts, claimPorts, DEFAULT_BASE_PORT, HOST } from "./ports.ts";
 
 export function configPath(folder: string): string {
   return join(folder, "cluster.yaml");
-}
-
-export function logPath(folder: string, id: number): string {
-  return join(folder, "logs", `n${id}.log`);
 }
 
 /** A `cluster.yaml` alone says nothing: somebody may have written it beforehand. */
@@ -38,15 +28,10 @@ export function eraseData(folder: string): void {
   }
 }
 
-function existingConfig(folder: string): ClusterConfig | undefined {
-  const path = configPath(folder);
-  return existsSync(path) ? loadConfig(path) : undefined;
-}
-
 /** Sections below this line are the user's, and stay from run to run. */
 const KEPT_BELOW = "# Settings below this line are kept.";
 
-/** A server that was killed for longer gives its vote to a spare (`parley add-server … --learner`). */
+/** A server that is dead for longer loses its vote to a spare learner. */
 const DEV_SETTINGS = "\nautopilot: {dead_after_seconds: 30}\n";
 
 function keptSettings(folder: string): string {
@@ -59,26 +44,16 @@ function keptSettings(folder: string): string {
 function renderConfig(base: number, dataNodes: number, nodeCount: number, kept: string): string {
   const nodes = Array.from({ length: nodeCount }, (_, at) => at + 1).map((id) => {
     const role = id > dataNodes ? ", role: witness" : "";
-    return `  - {id: ${id}, host: ${HOST}, port: ${grpcPort(base, id)}, db_path: n${id}/parley.db, http_port: ${httpPort(base, id)}${role}}`;
+    return `  - {id: ${id}, host: ${HOST}, port: ${base + id}, db_path: n${id}/parley.db, http_port: ${base + id + HTTP_PORT_OFFSET}${role}}`;
   });
   const settings = kept === "" ? DEV_SETTINGS : kept;
   return `# Written by \`parley dev\`.\nnodes:\n${nodes.join("\n")}\n${KEPT_BELOW}${settings}`;
 }
 
-export interface DataFolderOptions {
-  /** Undefined: as before, or NODES_DEFAULT. */
-  readonly nodes: number | undefined;
-  /** Besides those; undefined: as before, or none. */
-  readonly witnesses?: number | undefined;
-  /** Undefined: as before, or the first range that is free. */
-  readonly basePort: number | undefined;
-}
+/** What is left out stays as it was in the last run. */
+type Wanted = Partial<Record<"nodes" | "witnesses" | "basePort", number | undefined>>;
 
-async function choosePorts(
-  options: DataFolderOptions,
-  nodeCount: number,
-  before: ClusterConfig | undefined,
-): Promise<PortClaim> {
+async function choosePorts(options: Wanted, nodeCount: number, before?: ClusterConfig) {
   if (options.basePort !== undefined) {
     const claim = await claimPorts(options.basePort, nodeCount);
     if ("base" in claim) return claim;
@@ -94,24 +69,12 @@ async function choosePorts(
   throw new UsageError("No range of free ports was found; name one with --base-port.");
 }
 
-/** What a dev cluster runs on. */
-export interface PreparedData {
-  readonly config: ClusterConfig;
-  /** No cluster ran on this folder before. */
-  readonly isNew: boolean;
-  /** To be released when the cluster has stopped. */
-  readonly ports: PortClaim;
-}
-
-/** Writes DIR/cluster.yaml for this run. Throws a UsageError when what lies there does not fit. */
-export async function prepareData(
-  folder: string,
-  options: DataFolderOptions,
-): Promise<PreparedData> {
-  const before = existingConfig(folder);
+/** Writes DIR/cluster.yaml. Throws a UsageError if the folder holds a different cluster. */
+export async function prepareData(folder: string, options: Wanted) {
+  const before = existsSync(configPath(folder)) ? loadConfig(configPath(folder)) : undefined;
   const witnessesBefore = before?.nodes.filter(({ isWitness }) => isWitness).length ?? 0;
   const nodesBefore = before === undefined ? undefined : before.nodes.length - witnessesBefore;
-  const dataNodes = options.nodes ?? nodesBefore ?? NODES_DEFAULT;
+  const dataNodes = options.nodes ?? nodesBefore ?? DEV_NODES;
   const witnesses = options.witnesses ?? witnessesBefore;
   if (witnesses >= dataNodes) {
     throw new UsageError(
@@ -127,11 +90,11 @@ export async function prepareData(
     );
   }
   const ports = await choosePorts(options, nodeCount, before);
-  // One token for all of them, so that commands beside the folder are an operator's on every node.
+  // All nodes share one token, so that local commands can operate any of them.
   const token = operatorToken(folder);
   for (let id = 1; id <= nodeCount; id += 1) {
     mkdirSync(join(folder, `n${id}`), { recursive: true });
-    writeOperatorToken(join(folder, `n${id}`), token);
+    replaceDurably(join(folder, `n${id}`, OPERATOR_TOKEN_FILE), `${token}\n`);
   }
   const text = renderConfig(ports.base, dataNodes, nodeCount, keptSettings(folder));
   writeFileSync(configPath(folder), text);
@@ -144,29 +107,24 @@ function countOf(nodes: number, witnesses: number): string {
 
 /** Whether `pid` is a server of this folder, and not another program that got the number since. */
 function isOurs(pid: number, folder: string): boolean {
-  try {
-    const commandLine = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-    return commandLine.includes("server") && commandLine.includes(configPath(folder));
-  } catch {
-    return false;
-  }
+  const words = attempt(() => readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0")) ?? [];
+  return words.includes("server") && words.includes(configPath(folder));
 }
 
 const ORPHAN_GRACE_MS = 8_000;
 const LOOK_EVERY_MS = 50;
 
 /**
- * Servers outlive a supervisor that was killed by a moment only; waits for them, and kills those that cannot end by
- * themselves (paused ones). Two processes must never share a node's files.
+ * Waits for the servers of a killed supervisor, and kills paused ones, which can't exit. Two
+ * processes must never share a node's files.
  */
 export async function waitForOrphans(folder: string): Promise<void> {
-  const left: ClusterFile | undefined = readClusterFile(folder);
-  const pids = (left?.nodes ?? []).flatMap(({ pid }) => (pid === null ? [] : [pid]));
+  const pids = readClusterFile(folder)?.nodes.flatMap(({ pid }) => pid ?? []) ?? [];
   const deadline = performance.now() + ORPHAN_GRACE_MS;
   for (;;) {
     const alive = pids.filter((pid) => isOurs(pid, folder));
     if (alive.length === 0) return;
     if (performance.now() >= deadline) for (const pid of alive) process.kill(pid, "SIGKILL");
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+    await delay(LOOK_EVERY_MS);
   }
 }

@@ -12,7 +12,7 @@ export type Person = keyof typeof PEOPLE;
 export interface DemoLine {
   readonly by: Person;
   readonly text: string;
-  /** Answers the line that stands so many above it. */
+  /** Replies to the message this many lines above. */
   readonly answers?: number;
   readonly reactions?: Readonly<Record<string, readonly Person[]>>;
   readonly pinned?: boolean;
@@ -20,7 +20,7 @@ export interface DemoLine {
 
 export interface DemoRoom {
   readonly kind: "public" | "private" | "direct";
-  /** Of a direct conversation: nobody sees it. */
+  /** Unused for a direct conversation. */
   readonly name: string;
   readonly topic: string;
   /** The first makes the room. */

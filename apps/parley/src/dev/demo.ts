@@ -1,121 +1,94 @@
-// `parley dev --demo`: a chat that looks lived in, for whoever wants to see one before they have one. Written by the SDK like
-// anything else; each message has an id of its own, so that a run that was broken off is completed by the next (P2).
+// `parley dev --demo`: sample conversations, written through the SDK. Messages have fixed ids, so
+// the next run completes an interrupted one (P2).
 import { ParleyClient, ParleyError, RoomVisibility } from "@parley/client";
 import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
-import { DEMO_ROOMS, type DemoLine, type DemoRoom, PEOPLE, type Person } from "./demo-content.ts";
+import { openDirect } from "../cli/rooms.ts";
+import { DEMO_ROOMS, type DemoRoom, PEOPLE, type Person } from "./demo-content.ts";
 
-/** Everybody's, and printed: a demonstration is for this machine alone. */
+/** Shared and printed: the demo is only reachable from this machine. */
 export const DEMO_PASSWORD = "open sesame, please";
 
-export interface DemoOptions {
+export interface DevCluster {
   readonly servers: readonly string[];
   readonly tls?: TlsOptions | undefined;
 }
 
-/** Resolves when everything is there. Rejects with a ParleyError, when the chat is not a demonstration's, for instance. */
-export async function fillDemo(options: DemoOptions): Promise<void> {
-  const clients = new Map<Person, ParleyClient>();
+type Clients = Readonly<Record<Person, ParleyClient>>;
+
+export function clientOf({ servers, tls }: DevCluster, token?: string): ParleyClient {
+  return new ParleyClient({ servers, transport: grpcTransport({ tls }), token });
+}
+
+/** Rejects with a ParleyError if, for example, real people have these usernames. */
+export async function fillDemo(cluster: DevCluster): Promise<void> {
+  const people = Object.keys(PEOPLE) as Person[];
+  const clients = Object.fromEntries(people.map((one) => [one, clientOf(cluster)])) as Clients;
   try {
-    for (const person of Object.keys(PEOPLE) as Person[]) {
-      clients.set(person, await signIn(options, person));
-    }
-    const of = (person: Person): ParleyClient => {
-      const client = clients.get(person);
-      if (client === undefined) throw new Error(`nobody is called ${person}`);
-      return client;
-    };
-    for (const [at, room] of DEMO_ROOMS.entries()) await fillRoom(room, `demo-${at + 1}`, of);
+    for (const person of people) await signIn(clients[person], person);
+    for (const [at, room] of DEMO_ROOMS.entries()) await fillRoom(room, `demo-${at + 1}`, clients);
   } finally {
-    await Promise.all([...clients.values()].map((client) => client.close()));
+    await Promise.all(people.map((person) => clients[person].close()));
   }
 }
 
-async function signIn({ servers, tls }: DemoOptions, person: Person): Promise<ParleyClient> {
-  const client = new ParleyClient({ servers, transport: grpcTransport({ tls }) });
+async function signIn(client: ParleyClient, person: Person): Promise<void> {
+  await client.start();
+  const fields = { username: person, password: DEMO_PASSWORD };
   try {
-    await client.start();
-    const fields = { username: person, password: DEMO_PASSWORD };
-    try {
-      await client.register(fields);
-      await client.call("updateProfile", { displayName: PEOPLE[person] });
-    } catch (cause) {
-      if (!(cause instanceof ParleyError) || cause.reason !== "USERNAME_TAKEN") throw cause;
-      await client.login(fields);
-    }
-    return client;
+    await client.register(fields);
+    await client.call("updateProfile", { displayName: PEOPLE[person] });
   } catch (cause) {
-    await client.close();
-    throw cause;
+    if (!(cause instanceof ParleyError) || cause.reason !== "USERNAME_TAKEN") throw cause;
+    await client.login(fields);
   }
 }
 
-/** `id` begins the ids of its messages. */
-async function fillRoom(
-  room: DemoRoom,
-  id: string,
-  of: (person: Person) => ParleyClient,
-): Promise<void> {
+/** `id` is the prefix of its message ids. */
+async function fillRoom(room: DemoRoom, id: string, clients: Clients): Promise<void> {
   const [first, ...others] = room.members;
-  const roomId = await openRoom(room, of(first));
+  const roomId =
+    room.kind === "direct"
+      ? (await openDirect(clients[first], others[0] ?? "")).id
+      : await ensureRoom(clients[first], room);
   if (room.kind === "public") {
     for (const person of others) {
-      const { rooms } = await of(person).call("listRooms", {});
-      if (!rooms.some(({ id }) => id === roomId)) await of(person).call("joinRoom", { roomId });
+      const { rooms } = await clients[person].call("listRooms", {});
+      if (!rooms.some(({ id }) => id === roomId))
+        await clients[person].call("joinRoom", { roomId });
     }
   } else if (room.kind === "private") {
-    const inside = await of(first).call("listMembers", { roomId });
+    const inside = await clients[first].call("listMembers", { roomId });
     const names = new Set(inside.members.map(({ account }) => account?.username));
     for (const username of others) {
-      if (!names.has(username)) await of(first).call("inviteMember", { roomId, username });
+      if (!names.has(username)) await clients[first].call("inviteMember", { roomId, username });
     }
   }
   const seqs: number[] = [];
   for (const [at, line] of room.lines.entries()) {
-    seqs.push(await say(line, roomId, `${id}-${at + 1}`, seqs, of));
-  }
-  // Whoever reads to the end has read it; the others find something new.
-  for (const person of room.readBy) {
-    await of(person).call("markRead", { roomId, seq: seqs.at(-1) ?? 0 });
-  }
-}
-
-async function openRoom(room: DemoRoom, client: ParleyClient): Promise<number> {
-  if (room.kind === "direct") {
-    const [, username] = room.members;
-    const { room: opened } = await client.call("openDirect", { username: username ?? "" });
-    return opened?.id ?? 0;
-  }
-  const { rooms } = await client.call("listRooms", {});
-  const known = rooms.find(({ name }) => name === room.name);
-  if (known !== undefined) return known.id;
-  const visibility =
-    room.kind === "public"
-      ? RoomVisibility.ROOM_VISIBILITY_PUBLIC
-      : RoomVisibility.ROOM_VISIBILITY_PRIVATE;
-  const created = await client.call("createRoom", {
-    name: room.name,
-    topic: room.topic,
-    visibility,
-  });
-  return created.room?.id ?? 0;
-}
-
-/** Resolves with the message's number. */
-async function say(
-  line: DemoLine,
-  roomId: number,
-  clientMessageId: string,
-  seqs: readonly number[],
-  of: (person: Person) => ParleyClient,
-): Promise<number> {
-  const replyToSeq = line.answers === undefined ? 0 : (seqs.at(-line.answers) ?? 0);
-  const sent = await of(line.by).send(roomId, line.text, { clientMessageId, replyToSeq });
-  const { seq } = sent.message;
-  for (const [emoji, people] of Object.entries(line.reactions ?? {})) {
-    for (const person of people) {
-      await of(person).call("react", { roomId, seq, emoji, add: true });
+    const replyToSeq = line.answers === undefined ? 0 : (seqs.at(-line.answers) ?? 0);
+    const options = { clientMessageId: `${id}-${at + 1}`, replyToSeq };
+    const { seq } = (await clients[line.by].send(roomId, line.text, options)).message;
+    seqs.push(seq);
+    for (const [emoji, people] of Object.entries(line.reactions ?? {})) {
+      for (const one of people) await clients[one].call("react", { roomId, seq, emoji, add: true });
     }
+    if (line.pinned === true) await clients[line.by].call("pin", { roomId, seq, pinned: true });
   }
-  if (line.pinned === true) await of(line.by).call("pin", { roomId, seq, pinned: true });
-  return seq;
+  // The other members find unread messages.
+  for (const person of room.readBy) {
+    await clients[person].call("markRead", { roomId, seq: seqs.at(-1) ?? 0 });
+  }
+}
+
+/** The id of the client's room of that name, which is created if need be. */
+export async function ensureRoom(
+  client: ParleyClient,
+  { kind, name, topic }: Pick<DemoRoom, "kind" | "name" | "topic">,
+): Promise<number> {
+  const { rooms } = await client.call("listRooms", {});
+  const known = rooms.find((room) => room.name === name);
+  const visibility = RoomVisibility[`ROOM_VISIBILITY_${kind === "public" ? "PUBLIC" : "PRIVATE"}`];
+  const room = known ?? (await client.call("createRoom", { name, topic, visibility })).room;
+  if (room === undefined) throw new Error("the room could not be made");
+  return room.id;
 }

@@ -2,13 +2,14 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { readClusterFile, writeClusterFile } from "./cluster-file.ts";
 import { askSupervisor, ControlServer, controlPath } from "./control.ts";
 import { eraseData, prepareData } from "./data-folder.ts";
 import { handleKey } from "./keys.ts";
-import { LineSplitter } from "./line-splitter.ts";
+import { readLines } from "./line-splitter.ts";
 import { LogFile } from "./log-file.ts";
 import { LogReader } from "./log-line.ts";
 import { claimFreePorts, claimPorts } from "./ports.ts";
@@ -37,8 +38,8 @@ describe("cluster.json", () => {
 });
 
 /**
- * A range that nothing holds, below the ports that the system gives out by itself: there, others come and go between a
- * look and its use. Runs side by side begin to look in different places.
+ * A free range below the ephemeral ports, which others may take between a check and their use.
+ * Parallel runs start looking in different places.
  */
 async function quietBase(nodeCount: number): Promise<number> {
   const claim = await claimFreePorts(20_000 + (process.pid % 500) * 20, nodeCount);
@@ -76,7 +77,7 @@ describe("ports", () => {
 describe("the data folder", () => {
   it("keeps its nodes and ports between runs", async () => {
     const base = await quietBase(3);
-    // Written by hand: no node has run yet, so none needs to listen for a cluster that misses it (P9).
+    // Written by hand: no node has run yet, so none must wait for a former cluster (P9).
     const nodes = [1, 2, 3].map(
       (id) => `{id: ${id}, host: 127.0.0.1, port: ${base + id}, db_path: n${id}/parley.db}`,
     );
@@ -151,12 +152,13 @@ describe("a node's log file", () => {
 describe("lines out of chunks", () => {
   it("come whole, and one without an end is cut", () => {
     const lines: string[] = [];
-    const splitter = new LineSplitter((line) => lines.push(line));
-    for (const chunk of ["a", "b\nc\n\nd", "e"]) splitter.push(chunk);
+    const stream = new PassThrough();
+    readLines(stream, (line) => lines.push(line));
+    for (const chunk of ["a", "b\nc\n\nd", "e"]) stream.emit("data", chunk);
     expect(lines).toEqual(["ab", "c"]);
-    splitter.end();
+    stream.emit("end");
     expect(lines).toEqual(["ab", "c", "de"]);
-    splitter.push("x".repeat(100_000));
+    stream.emit("data", "x".repeat(100_000));
     expect(lines.at(-1)).toHaveLength(100_000);
   });
 });

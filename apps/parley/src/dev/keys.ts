@@ -1,48 +1,23 @@
 // Single keys of the terminal, for breaking a dev cluster by hand.
 
-export interface KeyActions {
-  select(id: number): void;
-  kill(): void;
-  togglePause(): void;
-  toggleCut(): void;
-  restart(): void;
-  status(): void;
-  help(): void;
-  quit(): void;
-}
+const KEYS = {
+  k: "kill",
+  p: "togglePause",
+  c: "toggleCut",
+  r: "restart",
+  s: "status",
+  h: "help",
+  "?": "help",
+  q: "quit",
+  "\u0003": "quit", // Ctrl-C
+} as const;
+type Key = keyof typeof KEYS;
 
-const CTRL_C = "\u0003";
+export type KeyActions = Record<(typeof KEYS)[Key], () => void> & { select(id: number): void };
 
 export function handleKey(key: string, actions: KeyActions): void {
-  if (/^[1-9]$/.test(key)) {
-    actions.select(Number(key));
-    return;
-  }
-  switch (key) {
-    case "k":
-      actions.kill();
-      break;
-    case "p":
-      actions.togglePause();
-      break;
-    case "c":
-      actions.toggleCut();
-      break;
-    case "r":
-      actions.restart();
-      break;
-    case "s":
-      actions.status();
-      break;
-    case "h":
-    case "?":
-      actions.help();
-      break;
-    case "q":
-    case CTRL_C:
-      actions.quit();
-      break;
-  }
+  if (/^[1-9]$/.test(key)) actions.select(Number(key));
+  else if (key in KEYS) actions[KEYS[key as Key]]();
 }
 
 /** Listens until the returned function is called, which gives the terminal back as it was. */
@@ -50,13 +25,6 @@ export function listenToKeys(input: NodeJS.ReadStream, actions: KeyActions): () 
   const onData = (text: string) => {
     for (const key of text) handleKey(key, actions);
   };
-  input.setRawMode(true);
-  input.setEncoding("utf8");
-  input.on("data", onData);
-  input.resume();
-  return () => {
-    input.removeListener("data", onData);
-    input.setRawMode(false);
-    input.pause();
-  };
+  input.setRawMode(true).setEncoding("utf8").on("data", onData).resume();
+  return () => input.off("data", onData).setRawMode(false).pause();
 }

@@ -1,27 +1,15 @@
-// Lines out of chunks. A line without an end is cut at a bound (P11).
+import type { Readable } from "node:stream";
 
 const LINE_LENGTH_MAX = 64 * 1024;
 
-export class LineSplitter {
-  readonly #onLine: (line: string) => void;
-  #rest = "";
-
-  constructor(onLine: (line: string) => void) {
-    this.#onLine = onLine;
-  }
-
-  push(text: string): void {
-    const lines = (this.#rest + text).split("\n");
-    this.#rest = lines.pop() ?? "";
-    if (this.#rest.length > LINE_LENGTH_MAX) {
-      lines.push(this.#rest);
-      this.#rest = "";
-    }
-    for (const line of lines) if (line !== "") this.#onLine(line);
-  }
-
-  end(): void {
-    if (this.#rest !== "") this.#onLine(this.#rest);
-    this.#rest = "";
-  }
+/** Skips empty lines. Unlike readline, it cuts a line that never ends (P11). */
+export function readLines(stream: Readable, onLine: (line: string) => void): void {
+  let rest = "";
+  const push = (text: string) => {
+    const lines = (rest + text).split("\n");
+    rest = (lines.at(-1) ?? "").length > LINE_LENGTH_MAX ? "" : (lines.pop() ?? "");
+    for (const line of lines) if (line !== "") onLine(line);
+  };
+  stream.setEncoding("utf8").on("data", push);
+  stream.on("end", () => push("\n"));
 }

@@ -1,44 +1,25 @@
-// Writes and reads through the SDK while somebody breaks the cluster, and counts: what was sent, what was acknowledged, what is lost (P1) and what
-// is doubled (P2). Its messages are in a private room of an account of its own.
-import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+// Writes and reads through the SDK while someone breaks the cluster, and counts lost (P1) and
+// doubled (P2) messages. It uses its own account and a private room.
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ParleyClient, ParleyError, RoomVisibility } from "@parley/client";
-import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
+import { type ParleyClient, ParleyError } from "@parley/client";
+import { reasonOf } from "../platform/errors.ts";
+import { secretAt } from "../server/secrets.ts";
+import { clientOf, type DevCluster, ensureRoom } from "./demo.ts";
 import { Ledger } from "./ledger.ts";
 
-export interface CheckerCounts {
-  readonly isRunning: boolean;
-  readonly sent: number;
-  readonly acknowledged: number;
-  readonly lost: number;
-  readonly doubled: number;
-  /** The longest time from a send to its acknowledgement. */
-  readonly longestWaitMs: number;
-  /** Why it does not run; "" = it does, or was not asked to. */
-  readonly problem: string;
-}
-
-export interface LiveCheckerOptions {
-  /** Where its password is kept. */
-  readonly folder: string;
-  readonly servers: readonly string[];
-  readonly tls?: TlsOptions | undefined;
-}
-
 const USERNAME = "live-checker";
-const ROOM = "live-checker";
+const TOPIC = "Written by the chaos panel, to count what is lost";
 const PAUSE_MS = 100;
-/** It ends by itself. */
 const SENDS_MAX = 6_000;
 const WAITING_MAX = 1_000;
-/** Asked to stop, it waits so long for its reader to see what was acknowledged. */
+/** How long `stop` waits for the reader. */
 const CATCH_UP_MS_MAX = 10_000;
 const CATCH_UP_POLL_MS = 50;
 
 export class LiveChecker {
-  readonly #options: LiveCheckerOptions;
+  readonly #cluster: DevCluster;
+  readonly #passwordPath: string;
   readonly #ledger = new Ledger();
   #clients: readonly ParleyClient[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -47,11 +28,12 @@ export class LiveChecker {
   #longestWaitMs = 0;
   #problem = "";
 
-  constructor(options: LiveCheckerOptions) {
-    this.#options = options;
+  constructor(cluster: DevCluster, folder: string) {
+    this.#cluster = cluster;
+    this.#passwordPath = join(folder, "checker.token");
   }
 
-  get counts(): CheckerCounts {
+  get counts() {
     return {
       isRunning: this.#clients.length > 0 && !this.#isStarting,
       sent: this.#sent,
@@ -63,29 +45,28 @@ export class LiveChecker {
     };
   }
 
-  /** Begins, or goes on. What keeps it from running is in `counts`. */
+  /** Reports a failure in `counts`. */
   async start(): Promise<void> {
     if (this.#clients.length > 0 || this.#isStarting) return;
     this.#isStarting = true;
     this.#problem = "";
     try {
       const writer = await this.#signIn();
-      const roomId = await roomOf(writer);
+      const roomId = await ensureRoom(writer, { kind: "private", name: USERNAME, topic: TOPIC });
       const reader = this.#client(writer.token);
       await reader.start();
-      this.#clients = [writer, reader];
       this.#ledger.readerBegins();
       void this.#read(reader, roomId, writer.state.revision);
       this.#timer = setInterval(() => this.#write(writer, roomId), PAUSE_MS);
     } catch (cause) {
-      this.#problem = cause instanceof Error ? cause.message : String(cause);
+      this.#problem = reasonOf(cause);
       await this.close();
     } finally {
       this.#isStarting = false;
     }
   }
 
-  /** Writes no more, and ends when the reader has seen all that was acknowledged, or has not within 10 s. */
+  /** Stops writing, and closes once the reader has caught up. */
   async stop(): Promise<void> {
     if (this.#timer === undefined) return;
     clearInterval(this.#timer);
@@ -98,7 +79,6 @@ export class LiveChecker {
     await this.close();
   }
 
-  /** Ends at once. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#timer = undefined;
@@ -108,11 +88,7 @@ export class LiveChecker {
   }
 
   #client(token?: string): ParleyClient {
-    const client = new ParleyClient({
-      servers: this.#options.servers,
-      transport: grpcTransport({ tls: this.#options.tls }),
-      token,
-    });
+    const client = clientOf(this.#cluster, token);
     this.#clients = [...this.#clients, client];
     return client;
   }
@@ -120,7 +96,7 @@ export class LiveChecker {
   async #signIn(): Promise<ParleyClient> {
     const client = this.#client();
     await client.start();
-    const fields = { username: USERNAME, password: this.#password() };
+    const fields = { username: USERNAME, password: secretAt(this.#passwordPath) };
     try {
       await client.login(fields);
       return client;
@@ -129,21 +105,13 @@ export class LiveChecker {
     }
     const { account } = await client.register(fields);
     if (account?.owner !== true) return client;
-    // The first account owns the instance, and that is to be a person's.
+    // The first account owns the instance, and that should be a person.
     await client.call("deleteAccount", { password: fields.password });
     throw new Error("make an account of your own first: the first one owns this instance");
   }
 
-  #password(): string {
-    const path = join(this.#options.folder, "checker.token");
-    if (existsSync(path)) return readFileSync(path, "utf8").trim();
-    const password = randomBytes(24).toString("base64url");
-    writeFileSync(path, `${password}\n`, { mode: 0o600 });
-    return password;
-  }
-
   #write(writer: ParleyClient, roomId: number): void {
-    // Without a majority they wait; not without end (P11).
+    // Without a majority, sends pile up (P11).
     if (this.#sent - this.#ledger.acknowledged >= WAITING_MAX) return;
     if (this.#sent >= SENDS_MAX) {
       void this.stop();
@@ -159,12 +127,12 @@ export class LiveChecker {
       },
       (cause: unknown) => {
         if (cause instanceof ParleyError && cause.reason === "CANCELLED") return;
-        this.#problem = cause instanceof Error ? cause.message : String(cause);
+        this.#problem = reasonOf(cause);
       },
     );
   }
 
-  /** From a revision on that is known before anything is written: the reader may meet its node later than the writer. */
+  /** Starts before the first write, because the reader may connect later than the writer. */
   async #read(reader: ParleyClient, roomId: number, afterRevision: number): Promise<void> {
     const subscription = reader.subscribe({ afterRevision });
     try {
@@ -184,17 +152,4 @@ export class LiveChecker {
       // The subscription ended with its client.
     }
   }
-}
-
-async function roomOf(client: ParleyClient): Promise<number> {
-  const { rooms } = await client.call("listRooms", { pattern: ROOM });
-  const [known] = rooms;
-  if (known !== undefined) return known.id;
-  const { room } = await client.call("createRoom", {
-    name: ROOM,
-    topic: "Written by the chaos panel, to count what is lost",
-    visibility: RoomVisibility.ROOM_VISIBILITY_PRIVATE,
-  });
-  if (room === undefined) throw new Error("the room could not be made");
-  return room.id;
 }

@@ -1,4 +1,4 @@
-// A node's full log on disk, of bounded size: when it is full it becomes `….1` and a new one begins.
+// A node's full log. When the file is full, it is rotated to `….1`.
 import { appendFileSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 

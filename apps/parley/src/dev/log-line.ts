@@ -1,6 +1,7 @@
 // What a person wants to see of a node's JSON log: changes of role, starts, stops, warnings.
 import * as v from "valibot";
 import { pc } from "../platform/colours.ts";
+import { attempt } from "../platform/errors.ts";
 import { ROLE_EVENT } from "../server/role-log.ts";
 
 const lineSchema = v.looseObject({
@@ -20,10 +21,10 @@ const roleSchema = v.object({
   witness: v.optional(v.boolean(), false),
 });
 
-/** Refusals of peers that end by themselves while nodes start and stop, or that the refused node tells. */
+/** Refusals that pass by themselves as nodes start and stop, or that the refused node logs. */
 const QUIET_REASONS: ReadonlySet<string> = new Set(["NOT_READY", "SHUTTING_DOWN", "WIPED_DISK"]);
 
-/** What the core warns of shows as a change of role already. */
+/** Raft's warnings already show as role changes. */
 function isQuiet({ reason, source }: Line): boolean {
   return source === "raft" || QUIET_REASONS.has(reason ?? "");
 }
@@ -36,24 +37,13 @@ export class LogReader {
 
   /** The sentence to show for a line; undefined = nothing. */
   readable(raw: string): string | undefined {
-    let line: Line;
-    try {
-      line = v.parse(lineSchema, JSON.parse(raw));
-    } catch {
-      // Not from the logger: the runtime itself speaks, and only when something is wrong.
-      return pc.red(raw);
-    }
+    const line = attempt(() => v.parse(lineSchema, JSON.parse(raw)));
+    // Anything else comes from the runtime, which only reports trouble.
+    if (line === undefined) return pc.red(raw);
     if (line.event === ROLE_EVENT) return this.#roleText(line);
-    switch (line.level) {
-      case "fatal":
-        return pc.bold(pc.red(`FATAL ${line.msg}`));
-      case "error":
-        return pc.red(line.msg);
-      case "warn":
-        return isQuiet(line) ? undefined : pc.yellow(line.msg);
-      default:
-        return undefined;
-    }
+    if (line.level === "fatal") return pc.bold(pc.red(`FATAL ${line.msg}`));
+    if (line.level === "error") return pc.red(line.msg);
+    return line.level === "warn" && !isQuiet(line) ? pc.yellow(line.msg) : undefined;
   }
 
   #roleText(line: Line): string | undefined {

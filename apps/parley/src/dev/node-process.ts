@@ -1,9 +1,12 @@
 // One server process of a dev cluster: started, killed, paused, restarted; its output read.
 import { type ChildProcess, spawn } from "node:child_process";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Cut } from "./cut-off.ts";
-import { LineSplitter } from "./line-splitter.ts";
-import type { LogFile } from "./log-file.ts";
+import { configPath } from "./data-folder.ts";
+import { readLines } from "./line-splitter.ts";
+import { LogFile } from "./log-file.ts";
+import { LogReader } from "./log-line.ts";
 
 const NODE_MAIN = fileURLToPath(new URL("./node-main.ts", import.meta.url));
 /** How long a process may take to stop before it is killed. */
@@ -12,7 +15,7 @@ const STOP_TIMEOUT_MS = 8_000;
 export type NodeState = "running" | "paused" | "stopping" | "dead";
 
 export interface NodeProcessEvents {
-  onLine(line: string): void;
+  onNews(text: string | undefined): void;
   /** `expected`: it was killed or stopped on request. */
   onExit(how: string, expected: boolean): void;
   /** Pid, state or cut changed. */
@@ -30,10 +33,10 @@ export class NodeProcess {
   #cut: Cut = "none";
   #expected = false;
 
-  constructor(id: number, configPath: string, log: LogFile, events: NodeProcessEvents) {
+  constructor(id: number, folder: string, events: NodeProcessEvents) {
     this.id = id;
-    this.#configPath = configPath;
-    this.#log = log;
+    this.#configPath = configPath(folder);
+    this.#log = new LogFile(join(folder, "logs", `n${id}.log`));
     this.#events = events;
   }
 
@@ -41,13 +44,12 @@ export class NodeProcess {
     return this.#state;
   }
 
-  /** From whom it is cut off; a new process is not. */
   get cut(): Cut {
     return this.#cut;
   }
 
-  get pid(): number | undefined {
-    return this.#state === "dead" ? undefined : this.#child?.pid;
+  get pid(): number | null {
+    return this.#state === "dead" ? null : (this.#child?.pid ?? null);
   }
 
   /** Does nothing while it runs. `isFirst`: nobody has run this node before. */
@@ -56,41 +58,31 @@ export class NodeProcess {
     const args = [NODE_MAIN, "server", "--id", String(this.id), "--config", this.#configPath];
     if (isFirst) args.push("--first-start");
     const child = spawn(process.execPath, args, {
-      // Its own process group, so that Ctrl-C in the terminal reaches the supervisor alone; and a
-      // channel whose end tells it that the supervisor is gone.
+      // In its own process group, so that Ctrl-C reaches only the supervisor. The end of the IPC
+      // channel tells the node that the supervisor is gone.
       detached: true,
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     this.#child = child;
-    this.#state = "running";
-    this.#cut = "none";
     this.#expected = false;
     const done = Promise.withResolvers<void>();
     this.#exited = done.promise;
-    this.#readOutput(child);
+    const reader = new LogReader();
+    const onLine = (line: string) => this.#events.onNews(reader.readable(line));
+    for (const stream of [child.stdout, child.stderr].filter((one) => one !== null)) {
+      stream.on("data", (text: string) => this.#log.write(text));
+      readLines(stream, onLine);
+    }
     const onEnd = (how: string) => {
       if (this.#child !== child || this.#state === "dead") return;
-      this.#state = "dead";
       this.#cut = "none";
-      this.#events.onChange();
+      this.#setState("dead");
       this.#events.onExit(how, this.#expected);
       done.resolve();
     };
     child.once("error", (error) => onEnd(`could not run (${error.message})`));
     child.once("close", (code, signal) => onEnd(signal === null ? `exit ${code}` : signal));
-    this.#events.onChange();
-  }
-
-  #readOutput(child: ChildProcess): void {
-    for (const stream of [child.stdout, child.stderr]) {
-      const splitter = new LineSplitter((line) => this.#events.onLine(line));
-      stream?.setEncoding("utf8");
-      stream?.on("data", (text: string) => {
-        this.#log.write(text);
-        splitter.push(text);
-      });
-      stream?.on("end", () => splitter.end());
-    }
+    this.#setState("running");
   }
 
   /** `kill -9`; resolves when it is gone. False when it was not there. */
@@ -135,11 +127,6 @@ export class NodeProcess {
     const forced = setTimeout(() => this.#child?.kill("SIGKILL"), STOP_TIMEOUT_MS);
     await this.#exited;
     clearTimeout(forced);
-  }
-
-  async restart(): Promise<void> {
-    await this.stop();
-    this.start();
   }
 
   #setState(state: NodeState): void {

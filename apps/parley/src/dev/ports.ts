@@ -9,23 +9,15 @@ const BASES_TRIED_MAX = 40;
 
 export const HOST = "127.0.0.1";
 
-export function grpcPort(base: number, id: number): number {
-  return base + id;
-}
-
-export function httpPort(base: number, id: number): number {
-  return grpcPort(base, id) + HTTP_PORT_OFFSET;
-}
-
-/** The ports at a base, for one cluster alone: no other one that asks is given them, also before the nodes listen on them. */
+/** Reserves a range for one cluster, even before its nodes listen. */
 export interface PortClaim {
   readonly base: number;
   release(): void;
 }
 
 /**
- * The claim is a port too: the base itself, which no node has. It comes before the look at the others, since a look takes a port for a moment, and a
- * node of another cluster may begin to listen just then. `taken`: the ports that something else holds.
+ * The claim is a listener on the base port, which no node uses. It comes first, because checking a
+ * port briefly takes it, and another cluster's node might want it just then.
  */
 export async function claimPorts(
   base: number,
@@ -39,7 +31,7 @@ export async function claimPorts(
   return { taken };
 }
 
-/** Those at the first base from `preferred` on where all are free; undefined when there is none. */
+/** The first free range from `preferred` on, if any. */
 export async function claimFreePorts(
   preferred: number,
   nodeCount: number,
@@ -55,7 +47,7 @@ export async function claimFreePorts(
 
 async function takenPorts(base: number, nodeCount: number): Promise<readonly number[]> {
   const ids = Array.from({ length: nodeCount }, (_, at) => at + 1);
-  const ports = ids.flatMap((id) => [grpcPort(base, id), httpPort(base, id)]);
+  const ports = ids.flatMap((id) => [base + id, base + id + HTTP_PORT_OFFSET]);
   const free = await Promise.all(ports.map(isFree));
   return ports.filter((_, at) => free[at] !== true);
 }
@@ -67,7 +59,7 @@ async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
-/** Undefined: something else does. It ends with the process, and does not keep it alive. */
+/** Undefined if the port is taken. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy()).unref();

@@ -1,39 +1,20 @@
 // What `parley dev` prints: prefixed lines, the summary, the help.
-import { relative } from "node:path";
+import { type Lines, printLines } from "../cli/entry.ts";
+import { DEV_FOLDER } from "../config/defaults.ts";
 import type { ClusterConfig } from "../config/load.ts";
+import { shownPath } from "../config/paths.ts";
+import { isWebAppBuilt } from "../http/web-app.ts";
 import { pc } from "../platform/colours.ts";
 
 const COLOURS = [pc.cyan, pc.magenta, pc.yellow, pc.blue, pc.green] as const;
 
-function clockTime(): string {
-  return new Date().toTimeString().slice(0, 8);
+export function note(text: string, about = pc.dim("dev")): void {
+  printLines([`${pc.dim(new Date().toTimeString().slice(0, 8))} ${about} ${text}`]);
 }
 
-export class Screen {
-  readonly #write: (text: string) => void;
-
-  constructor(write: (text: string) => void = (text) => process.stdout.write(text)) {
-    this.#write = write;
-  }
-
-  line(text: string): void {
-    this.#write(`${text}\n`);
-  }
-
-  lines(texts: readonly string[]): void {
-    for (const text of texts) this.line(text);
-  }
-
-  /** A line about one node. */
-  node(id: number, text: string): void {
-    const colour = COLOURS[(id - 1) % COLOURS.length] ?? pc.white;
-    this.line(`${pc.dim(clockTime())} ${colour(`n${id}`.padEnd(3))} ${text}`);
-  }
-
-  /** A line about the whole. */
-  note(text: string): void {
-    this.line(`${pc.dim(clockTime())} ${pc.dim("dev")} ${text}`);
-  }
+export function noteNode(id: number, text: string): void {
+  const colour = COLOURS[(id - 1) % COLOURS.length] ?? pc.white;
+  note(text, colour(`n${id}`.padEnd(3)));
 }
 
 export function helpLines(nodeCount: number): readonly string[] {
@@ -45,27 +26,9 @@ export function helpLines(nodeCount: number): readonly string[] {
   ];
 }
 
-/** A folder as a person would name it from here. */
-export function shownFolder(folder: string): string {
-  const path = relative(process.cwd(), folder);
-  if (path === "") return ".";
-  return path.startsWith("..") ? folder : path;
-}
-
-export interface SummaryOf {
-  readonly config: ClusterConfig;
-  readonly folder: string;
-  /** Keys are listened to. */
-  readonly isInteractive: boolean;
-  /** The link of the chaos panel. */
-  readonly panel: string;
-  /** The nodes have a page to show. */
-  readonly hasPage: boolean;
-}
-
 /** Shown once the cluster serves. */
-export function summaryLines(summary: SummaryOf): readonly string[] {
-  const { config, folder, isInteractive, panel, hasPage } = summary;
+export function summaryLines(config: ClusterConfig, folder: string, panel: string): Lines {
+  const isInteractive = process.stdin.isTTY;
   const count = config.nodes.length;
   const witnesses = config.nodes.filter(({ isWitness }) => isWitness).length;
   const dataNodes = count - witnesses;
@@ -76,21 +39,19 @@ export function summaryLines(summary: SummaryOf): readonly string[] {
     const role = node.isWitness ? "   witness: votes, keeps no messages" : "";
     return `  n${node.id}  gRPC ${gRPC} HTTP ${scheme}://${node.httpAddress}${role}`;
   });
-  const where = shownFolder(folder);
+  const where = shownPath(folder);
   const survive =
     tolerated === 0
       ? "One node: nothing may die. Try --nodes 3."
       : witnesses > 0 && tolerated < dataNodes
         ? `Any ${tolerated} of the ${dataNodes} data nodes may die, also at once; the witnesses help the one that is left, and the chat goes on.`
         : `Any ${tolerated} of the ${count} nodes may die, the leader too; the chat goes on.`;
-  const isDefault = where === ".parley";
+  const isDefault = where === DEV_FOLDER;
   const serving = config.nodes.filter(({ isWitness }) => !isWitness);
   const servers = serving.map((node) => node.address).join(",");
   const chat = isDefault ? "npx parley chat" : `npx parley chat --server ${servers}`;
   const status = isDefault ? "npx parley status" : `npx parley status --server ${servers}`;
-  const kill = isDefault
-    ? "npx parley dev-control kill 3"
-    : `npx parley dev-control --data ${where} kill 3`;
+  const kill = `npx parley dev-control ${isDefault ? "" : `--data ${where} `}kill 3`;
   const page = `${pc.cyan(`${scheme}://${serving[0]?.httpAddress ?? ""}`)}   or any other HTTP address above`;
   return [
     "",
@@ -99,7 +60,7 @@ export function summaryLines(summary: SummaryOf): readonly string[] {
     `  Data, logs and addresses (cluster.json): ${where}/`,
     "",
     pc.bold("Next"),
-    `  browser   ${hasPage ? page : "the page is not built yet: `npm start` builds it, and starts the nodes"}`,
+    `  browser   ${isWebAppBuilt() ? page : "the page is not built yet: `npm start` builds it, and starts the nodes"}`,
     `  terminal  ${pc.cyan(chat)}   in other terminals, as many as you like`,
     `  look      ${pc.cyan(status)}`,
     `  break it  ${pc.cyan(panel)}   a page to kill, pause, cut off and restart nodes, with a checker that counts`,

@@ -1,46 +1,64 @@
-// `parley dev`: a whole cluster on one machine, for trying it, breaking it, and developing on it.
-import type { TlsOptions } from "@parley/client/grpc";
-import { askAnyStatus } from "../cli/cluster-client.ts";
+// `parley dev`: a whole cluster on one machine, to try it, break it and develop on it.
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { StatusResponse } from "@parley/protocol";
+import { makeFolder } from "@parley/store/files";
+import { type AskOptions, askAnyStatus, askStatus } from "../cli/cluster-client.ts";
+import { printLines } from "../cli/entry.ts";
 import { ExitCode } from "../cli/exit-codes.ts";
-import { tlsOfConfig } from "../cli/trust.ts";
+import type { DevFlags } from "../cli/process-commands.ts";
+import { UsageError } from "../cli/usage-error.ts";
 import type { ClusterConfig } from "../config/load.ts";
-import { isWebAppBuilt } from "../http/web-app.ts";
+import { shownPath } from "../config/paths.ts";
 import { pc } from "../platform/colours.ts";
-import { onHangUp } from "../platform/hang-up.ts";
-import type { ChaosPanel } from "./chaos-panel.ts";
-import { writeClusterFile } from "./cluster-file.ts";
-import {
-  type ControlReply,
-  type ControlRequest,
-  type ControlServer,
-  controlPath,
-} from "./control.ts";
+import { reasonOf } from "../platform/errors.ts";
+import { writePrivately } from "../platform/files.ts";
+import { onStopSignals } from "../platform/hang-up.ts";
+import { readClusterFile, writeClusterFile } from "./cluster-file.ts";
+import { type ControlReply, type ControlRequest, ControlServer, controlPath } from "./control.ts";
 import type { NodeCommand } from "./control-commands.ts";
 import type { Cut } from "./cut-off.ts";
-import { logPath } from "./data-folder.ts";
+import { eraseData, prepareData, waitForOrphans } from "./data-folder.ts";
+import type { DevCluster } from "./demo.ts";
 import { PEOPLE } from "./demo-content.ts";
 import { type KeyActions, listenToKeys } from "./keys.ts";
-import { LogFile } from "./log-file.ts";
-import { LogReader } from "./log-line.ts";
 import { NodeProcess } from "./node-process.ts";
-import { waitUntilReady } from "./readiness.ts";
-import { helpLines, Screen, shownFolder, summaryLines } from "./screen.ts";
-
-export interface SupervisorOptions {
-  /** Absolute. */
-  readonly folder: string;
-  readonly config: ClusterConfig;
-  /** No cluster ran on the folder before. */
-  readonly isNew: boolean;
-  /** Start again whatever dies. */
-  readonly supervise: boolean;
-  readonly demo: boolean;
-}
+import { helpLines, note, noteNode, summaryLines } from "./screen.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
 const RESPAWN_DELAY_MS = 1_000;
-/** Signals this close together are one. */
-const SAME_SIGNAL_MS = 500;
+const POLL_EVERY_MS = 100;
+
+/** Runs a dev cluster until it is stopped. */
+export async function runDev(flags: DevFlags): Promise<void> {
+  writePrivately();
+  const folder = resolve(flags.data);
+  makeFolder(folder);
+  let supervisor: Supervisor | undefined;
+  const control = new ControlServer(controlPath(folder), async (request) => {
+    if (supervisor !== undefined) return await supervisor.handle(request);
+    return { ok: false, error: "the cluster is still being prepared" };
+  });
+  // The socket also locks the folder.
+  if (!(await control.listen())) {
+    const pid = readClusterFile(folder)?.supervisor_pid;
+    throw new UsageError(
+      `A dev cluster already runs on ${folder}${pid ? ` (pid ${pid})` : ""}. Stop it first, or use another folder with --data.`,
+    );
+  }
+  try {
+    await waitForOrphans(folder);
+    if (flags.fresh) eraseData(folder);
+    const { config, isNew, ports } = await prepareData(folder, flags);
+    supervisor = new Supervisor(folder, config, flags);
+    process.exitCode = await supervisor.run(isNew);
+    ports.release();
+  } finally {
+    control.close();
+  }
+  note("all nodes have stopped; the data stays for the next run");
+}
 
 function exitText(how: string, expected: boolean): string {
   if (expected && how === "exit 0") return "stopped";
@@ -48,100 +66,113 @@ function exitText(how: string, expected: boolean): string {
   return expected ? `stopped (${how})` : `ended by itself (${how})`;
 }
 
-export class Supervisor {
-  readonly #options: SupervisorOptions;
-  readonly #screen = new Screen();
+function stateOf({ pid, state, cut }: NodeProcess) {
+  return { pid, state, cut_off: cut };
+}
+
+async function writeDemo(cluster: DevCluster): Promise<void> {
+  note("writing the demonstration …");
+  try {
+    const { DEMO_PASSWORD, fillDemo } = await import("./demo.ts");
+    await fillDemo(cluster);
+    note(`sign in as ${Object.keys(PEOPLE).join(", ")} with "${DEMO_PASSWORD}"`);
+  } catch (cause) {
+    const hint = "--demo wants a folder of its own: --data DIR";
+    note(pc.yellow(`the demonstration could not be written: ${reasonOf(cause)} (${hint})`));
+  }
+}
+
+class Supervisor {
+  readonly #folder: string;
+  readonly #config: ClusterConfig;
+  readonly #flags: DevFlags;
   readonly #nodes: readonly NodeProcess[];
   readonly #done = Promise.withResolvers<number>();
-  #control: ControlServer | undefined;
-  #panel: ChaosPanel | undefined;
-  #stopListening: (() => void) | undefined;
-  #selected = 1;
+  #closePanel: (() => Promise<void>) | undefined;
+  #releaseKeys: (() => void) | undefined;
   #hadMajority = true;
   #isStopping = false;
 
-  constructor(options: SupervisorOptions) {
-    this.#options = options;
-    this.#nodes = options.config.nodes.map(({ id }) => this.#nodeProcess(id));
-  }
-
-  /** Starts everything; resolves with the exit code when everything has stopped. */
-  async run(control: ControlServer): Promise<number> {
-    this.#control = control;
-    const { config, folder, isNew } = this.#options;
-    this.#listenToSignals();
-    this.#screen.note(`starting ${config.nodes.length} nodes; data in ${shownFolder(folder)}/`);
-    for (const node of this.#nodes) node.start(isNew);
-    this.#writeFile();
-    void this.#announce();
-    return await this.#done.promise;
-  }
-
-  #nodeProcess(id: number): NodeProcess {
-    const { folder, config } = this.#options;
-    const log = new LogFile(logPath(folder, id));
-    let reader = new LogReader();
-    const process_ = new NodeProcess(id, `${folder}/cluster.yaml`, log, {
-      onLine: (line) => {
-        const text = reader.readable(line);
-        if (text !== undefined && !this.#isStopping) this.#screen.node(id, text);
-      },
-      onExit: (how, expected) => {
-        reader = new LogReader();
-        this.#onExit(process_, how, expected);
-      },
-      onChange: () => {
-        if (this.#nodes?.length === config.nodes.length) this.#writeFile();
-      },
+  constructor(folder: string, config: ClusterConfig, flags: DevFlags) {
+    this.#folder = folder;
+    this.#config = config;
+    this.#flags = flags;
+    this.#nodes = config.nodes.map(({ id }) => {
+      const node: NodeProcess = new NodeProcess(id, folder, {
+        onNews: (text) => text !== undefined && !this.#isStopping && noteNode(id, text),
+        onExit: (how, expected) => this.#onExit(node, exitText(how, expected)),
+        onChange: () => this.#writeFile(),
+      });
+      return node;
     });
-    return process_;
   }
 
-  #onExit(node: NodeProcess, how: string, expected: boolean): void {
+  /** Resolves with the exit code once all nodes have stopped. */
+  run(isFirstStart: boolean): Promise<number> {
+    const stop = () => void this.#stop();
+    onStopSignals(stop, () => this.#killAll());
+    // The reader of the output went away.
+    process.stdout.on("error", stop);
+    note(`starting ${this.#nodes.length} nodes; data in ${shownPath(this.#folder)}/`);
+    for (const node of this.#nodes) node.start(isFirstStart);
+    void this.#announce();
+    return this.#done.promise;
+  }
+
+  async #announce(): Promise<void> {
+    const ready = await this.#awaitLeader();
     if (this.#isStopping) return;
-    const { supervise } = this.#options;
-    this.#screen.node(
-      node.id,
-      `${pc.red(exitText(how, expected))} ${pc.dim(`· ${this.#howMany()}`)}`,
-    );
-    if (supervise) this.#screen.node(node.id, pc.dim("starting it again"));
-    this.#tellMajority();
-    if (!supervise) return;
-    setTimeout(() => {
-      if (this.#isStopping) return;
-      node.start();
-      this.#tellMajority();
-    }, RESPAWN_DELAY_MS);
+    if (ready === undefined) {
+      note(pc.red("no node is left; what they said last stands above"));
+      return await this.#stop(ExitCode.failure);
+    }
+    const { nodes } = this.#config;
+    const servers = nodes.filter(({ isWitness }) => !isWitness).map(({ address }) => address);
+    const cluster = { servers, tls: this.#access().tls };
+    if (this.#flags.demo) await writeDemo(cluster);
+    if (this.#isStopping) return;
+    const leader = `n${ready.leaderId} leads (term ${ready.term})`;
+    printLines([`ready ${nodes.length} nodes, ${leader}; serving on ${servers.join(" ")}`]);
+    const { openPanel } = await import("./chaos-panel.ts");
+    const { LiveChecker } = await import("./live-checker.ts");
+    const panel = await openPanel(this.handle.bind(this), new LiveChecker(cluster, this.#folder));
+    this.#closePanel = panel.close;
+    printLines(summaryLines(this.#config, this.#folder, panel.link));
+    if (process.stdin.isTTY) this.#releaseKeys = listenToKeys(process.stdin, this.#keyActions());
   }
 
-  /** Those that run and reach each other. */
-  #inTouchCount(): number {
-    return this.#nodes.filter(({ state, cut }) => state === "running" && cut === "none").length;
+  /** Waits until all live nodes have a quorum and agree on the leader. */
+  async #awaitLeader(): Promise<StatusResponse | undefined> {
+    while (!this.#isStopping && this.#nodes.some(({ state }) => state !== "dead")) {
+      const asking = this.#liveAddresses().map((address) => askStatus(address, this.#access()));
+      const seen = await Promise.all(asking).catch((): StatusResponse[] => []);
+      const leader = seen[0]?.leaderId;
+      if (leader && seen.every((one) => one.hasQuorum && one.leaderId === leader)) return seen[0];
+      await delay(POLL_EVERY_MS);
+    }
+    return undefined;
   }
 
-  #howMany(): string {
-    const isAnyCut = this.#nodes.some(({ cut }) => cut !== "none");
-    return `${this.#inTouchCount()} of ${this.#nodes.length} nodes ${isAnyCut ? "are in touch" : "run"}`;
+  #access(): AskOptions {
+    const files = this.#config.tls?.filesOf(1);
+    return { timeoutMs: STATUS_TIMEOUT_MS, tls: files && { ca: readFileSync(files.ca) } };
   }
 
-  /** Says so when a majority is lost, and when it is there again. */
-  #tellMajority(): void {
-    const hasMajority = this.#inTouchCount() > this.#nodes.length / 2;
-    if (hasMajority === this.#hadMajority) return;
-    this.#hadMajority = hasMajority;
-    this.#screen.note(
-      hasMajority
-        ? pc.green(`a majority runs again (${this.#howMany()}): what waits will be delivered`)
-        : pc.yellow(
-            `no majority (${this.#howMany()}): chats can read, and what they send waits until a node is back (r restarts one, c heals it)`,
-          ),
-    );
+  #status(): Promise<StatusResponse | undefined> {
+    return askAnyStatus(this.#liveAddresses(), this.#access()).catch(() => undefined);
+  }
+
+  /** Prefers nodes that are not cut off, since they know more. */
+  #liveAddresses(): readonly string[] {
+    const running = this.#nodes.filter(({ state }) => state === "running");
+    const inTouch = running.filter(({ cut }) => cut === "none");
+    const live = new Set((inTouch.length > 0 ? inTouch : running).map(({ id }) => id));
+    return this.#config.nodes.filter(({ id }) => live.has(id)).map((node) => node.address);
   }
 
   #writeFile(): void {
-    const { folder, config } = this.#options;
-    writeClusterFile(folder, {
-      nodes: config.nodes.map(({ id, address, httpAddress, dbPath, isWitness }) => ({
+    writeClusterFile(this.#folder, {
+      nodes: this.#config.nodes.map(({ id, address, httpAddress, dbPath, isWitness }) => ({
         id,
         pid: this.#nodes.find((node) => node.id === id)?.pid ?? null,
         grpc: address,
@@ -149,105 +180,47 @@ export class Supervisor {
         db_path: dbPath,
         ...(isWitness && { role: "witness" as const }),
       })),
-      control: controlPath(folder),
+      control: controlPath(this.#folder),
       supervisor_pid: this.#isStopping ? null : process.pid,
     });
   }
 
-  /** Addresses of the nodes that could answer; those that are cut off know least. */
-  #liveAddresses(): readonly string[] {
-    const running = this.#nodes.filter(({ state }) => state === "running");
-    const inTouch = running.filter(({ cut }) => cut === "none");
-    const live = new Set((inTouch.length > 0 ? inTouch : running).map(({ id }) => id));
-    return this.#options.config.nodes.filter(({ id }) => live.has(id)).map((node) => node.address);
-  }
-
-  async #announce(): Promise<void> {
-    const { config, folder } = this.#options;
-    const allDead = () => this.#nodes.every((node) => node.state === "dead");
-    const ready = await waitUntilReady(
-      () => this.#liveAddresses(),
-      () => this.#isStopping || allDead(),
-      tlsOfConfig(config),
-    );
+  #onExit(node: NodeProcess, how: string): void {
     if (this.#isStopping) return;
-    if (ready === undefined) {
-      this.#screen.note(pc.red("no node is left; what they said last stands above"));
-      await this.#stop(ExitCode.failure);
-      return;
-    }
-    const isInteractive = process.stdin.isTTY === true;
-    if (this.#options.demo) await this.#fillDemo();
-    if (this.#isStopping) return;
-    this.#screen.line(
-      `ready ${config.nodes.length} nodes, n${ready.leaderId} leads (term ${ready.term}); serving on ` +
-        config.nodes
-          .filter((node) => !node.isWitness)
-          .map((node) => node.address)
-          .join(" "),
-    );
-    const panel = await this.#openPanel();
-    const hasPage = isWebAppBuilt();
-    this.#screen.lines(summaryLines({ config, folder, isInteractive, panel, hasPage }));
-    if (isInteractive) this.#stopListening = listenToKeys(process.stdin, this.#keyActions());
+    this.#report(node, pc.red(how));
+    if (!this.#flags.supervise) return;
+    noteNode(node.id, pc.dim("starting it again"));
+    setTimeout(() => {
+      if (this.#isStopping) return;
+      node.start();
+      this.#report(node);
+    }, RESPAWN_DELAY_MS);
   }
 
-  /** Of whom a client may ask something. */
-  get #serving(): { readonly servers: readonly string[]; readonly tls: TlsOptions | undefined } {
-    const { config } = this.#options;
-    const serving = config.nodes.filter(({ isWitness }) => !isWitness);
-    return { servers: serving.map(({ address }) => address), tls: tlsOfConfig(config) };
+  /** Says what happened to a node, and whether that lost or regained the majority. */
+  #report(node: NodeProcess, what?: string): undefined {
+    const nodes = this.#nodes;
+    const inTouch = nodes.filter(({ state, cut }) => state === "running" && cut === "none").length;
+    const isAnyCut = nodes.some(({ cut }) => cut !== "none");
+    const count = `${inTouch} of ${nodes.length} nodes ${isAnyCut ? "are in touch" : "run"}`;
+    if (what !== undefined) noteNode(node.id, `${what} ${pc.dim(`· ${count}`)}`);
+    const hasMajority = inTouch > nodes.length / 2;
+    if (hasMajority === this.#hadMajority) return;
+    this.#hadMajority = hasMajority;
+    const regained = `a majority runs again (${count}): what waits will be delivered`;
+    const lost = `no majority (${count}): chats can read, and what they send waits until a node is back (r restarts one, c heals it)`;
+    note(hasMajority ? pc.green(regained) : pc.yellow(lost));
   }
 
-  async #fillDemo(): Promise<void> {
-    this.#screen.note("writing the demonstration …");
-    try {
-      const { DEMO_PASSWORD, fillDemo } = await import("./demo.ts");
-      await fillDemo(this.#serving);
-      this.#screen.note(`sign in as ${Object.keys(PEOPLE).join(", ")} with "${DEMO_PASSWORD}"`);
-    } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
-      this.#screen.note(
-        pc.yellow(
-          `the demonstration could not be written: ${why} (--demo wants a folder of its own: --data DIR)`,
-        ),
-      );
-    }
-  }
-
-  /** Where the chaos panel is. */
-  async #openPanel(): Promise<string> {
-    const { folder } = this.#options;
-    const { ChaosPanel } = await import("./chaos-panel.ts");
-    const { LiveChecker } = await import("./live-checker.ts");
-    const checker = new LiveChecker({ folder, ...this.#serving });
-    this.#panel = new ChaosPanel({ handle: (request) => this.handle(request), checker });
-    return await this.#panel.listen();
-  }
-
-  // ---- Being told -------------------------------------------------------------------------------
-
-  #listenToSignals(): void {
-    let askedAtMs: number | undefined;
-    const stop = () => {
-      // One Ctrl-C may come twice: from the terminal, and passed on by npm.
-      const again = askedAtMs !== undefined && performance.now() - askedAtMs > SAME_SIGNAL_MS;
-      if (again) void this.#killAll();
-      askedAtMs ??= performance.now();
-      void this.#stop(ExitCode.ok);
-    };
-    process.on("SIGINT", stop);
-    process.on("SIGTERM", stop);
-    onHangUp(stop);
-    // The reader of the output went away.
-    process.stdout.on("error", () => void this.#stop(ExitCode.ok));
-  }
-
-  /** Answers the control socket. */
+  /** Answers the control socket, the panel and the keys. */
   async handle(request: ControlRequest): Promise<ControlReply> {
-    if (request.cmd === "status") return await this.#describe();
+    if (request.cmd === "status") {
+      const nodes = this.#nodes.map((node) => ({ id: node.id, ...stateOf(node) }));
+      const { leaderId = 0, term = 0 } = (await this.#status()) ?? {};
+      return { ok: true, leader: leaderId, term, nodes };
+    }
     if (request.cmd === "stop") {
-      void this.#stop(ExitCode.ok);
+      void this.#stop();
       return { ok: true };
     }
     const node = this.#nodes.find(({ id }) => id === request.node);
@@ -257,128 +230,75 @@ export class Supervisor {
     }
     const refusal = await this.#act(node, request.cmd);
     if (refusal !== undefined) return { ok: false, error: refusal };
-    const { id, pid, state, cut } = node;
-    return { ok: true, node: id, pid: pid ?? null, state, cut_off: cut };
+    return { ok: true, node: node.id, ...stateOf(node) };
   }
 
-  /** Does it; a sentence = why it cannot be done. */
+  /** Returns why it can't be done, if it can't. */
   async #act(node: NodeProcess, action: NodeCommand): Promise<string | undefined> {
+    const isNot = (state: string) => `node ${node.id} is not ${state}`;
+    const cut = (from: Cut, what: string) =>
+      node.setCut(from) ? this.#report(node, what) : isNot("running");
     switch (action) {
       case "kill":
-        return (await node.kill()) ? undefined : `node ${node.id} is not running`;
+        return (await node.kill()) ? undefined : isNot("running");
       case "pause":
-        if (!node.pause()) return `node ${node.id} is not running`;
-        this.#screen.node(
-          node.id,
-          `${pc.yellow("paused (SIGSTOP)")} ${pc.dim(`· ${this.#howMany()}`)}`,
-        );
-        this.#tellMajority();
-        return undefined;
+        return node.pause() ? this.#report(node, pc.yellow("paused (SIGSTOP)")) : isNot("running");
       case "resume":
-        if (!node.resume()) return `node ${node.id} is not paused`;
-        this.#screen.node(node.id, `resumed (SIGCONT) ${pc.dim(`· ${this.#howMany()}`)}`);
-        this.#tellMajority();
-        return undefined;
+        return node.resume() ? this.#report(node, "resumed (SIGCONT)") : isNot("paused");
       case "restart":
-        await node.restart();
-        this.#screen.node(
-          node.id,
-          `started, pid ${node.pid ?? "?"} ${pc.dim(`· ${this.#howMany()}`)}`,
-        );
-        this.#tellMajority();
-        return undefined;
+        await node.stop();
+        node.start();
+        return this.#report(node, `started, pid ${node.pid ?? "?"}`);
       case "cut-off":
-        return this.#cut(node, "peers", pc.yellow("cut off from the other nodes"));
+        return cut("peers", pc.yellow("cut off from the other nodes"));
       case "isolate":
-        return this.#cut(node, "all", pc.yellow("cut off from the other nodes and from clients"));
+        return cut("all", pc.yellow("cut off from the other nodes and from clients"));
       case "heal":
-        if (node.cut === "none") return `node ${node.id} is not cut off`;
-        return this.#cut(node, "none", "in touch again");
+        return node.cut === "none" ? isNot("cut off") : cut("none", "in touch again");
     }
   }
 
-  #cut(node: NodeProcess, cut: Cut, what: string): string | undefined {
-    if (!node.setCut(cut)) return `node ${node.id} is not running`;
-    this.#screen.node(node.id, `${what} ${pc.dim(`· ${this.#howMany()}`)}`);
-    this.#tellMajority();
-    return undefined;
-  }
-
-  async #describe(): Promise<ControlReply> {
-    const nodes = this.#nodes.map(({ id, pid, state, cut }) => ({
-      id,
-      pid: pid ?? null,
-      state,
-      cut_off: cut,
-    }));
-    const status = await this.#status();
-    return { ok: true, leader: status?.leaderId ?? 0, term: status?.term ?? 0, nodes };
-  }
-
-  async #status() {
-    const addresses = this.#liveAddresses();
-    if (addresses.length === 0) return undefined;
-    const options = { timeoutMs: STATUS_TIMEOUT_MS, tls: tlsOfConfig(this.#options.config) };
-    return await askAnyStatus(addresses, options).catch(() => undefined);
-  }
-
   #keyActions(): KeyActions {
-    const chosen = () => this.#nodes[this.#selected - 1];
-    const act = (action: NodeCommand) => {
-      const node = chosen();
-      if (node === undefined) return;
-      this.#act(node, action).then(
-        (refusal) => {
-          if (refusal !== undefined) this.#screen.note(refusal);
-        },
-        (error: unknown) => this.#screen.note(String(error)),
+    let [chosen] = this.#nodes;
+    const act = (cmd: NodeCommand) =>
+      this.handle({ cmd, node: chosen?.id }).then(
+        (reply) => reply.ok || note(reply.error),
+        (error: unknown) => note(String(error)),
       );
-    };
     return {
       select: (id) => {
         if (id > this.#nodes.length) return;
-        this.#selected = id;
-        const node = chosen();
-        this.#screen.note(
-          `n${id} is chosen (${node?.state ?? "?"}): k kill -9, p pause / resume, c cut off / heal, r restart`,
-        );
+        chosen = this.#nodes[id - 1];
+        const keys = "k kill -9, p pause / resume, c cut off / heal, r restart";
+        note(`n${id} is chosen (${chosen?.state}): ${keys}`);
       },
       kill: () => act("kill"),
-      togglePause: () => act(chosen()?.state === "paused" ? "resume" : "pause"),
-      toggleCut: () => act(chosen()?.cut === "none" ? "cut-off" : "heal"),
+      togglePause: () => act(chosen?.state === "paused" ? "resume" : "pause"),
+      toggleCut: () => act(chosen?.cut === "none" ? "cut-off" : "heal"),
       restart: () => act("restart"),
-      status: () => void this.#showStatus(),
-      help: () => this.#screen.lines(helpLines(this.#nodes.length)),
-      quit: () => {
-        if (this.#isStopping) void this.#killAll();
-        else void this.#stop(ExitCode.ok);
+      status: async () => {
+        const status = await this.#status();
+        const { statusLines } = await import("../cli/status-table.ts");
+        if (status === undefined) note(pc.red("no node answers"));
+        else printLines(["", statusLines(status), ""]);
       },
+      help: () => printLines(helpLines(this.#nodes.length)),
+      quit: () => (this.#isStopping ? this.#killAll() : this.#stop()),
     };
   }
 
-  async #showStatus(): Promise<void> {
-    const status = await this.#status();
-    const { statusLines } = await import("../cli/status-table.ts");
-    if (status === undefined) this.#screen.note(pc.red("no node answers"));
-    else this.#screen.lines(["", ...statusLines(status), ""]);
-  }
-
-  // ---- The end ----------------------------------------------------------------------------------
-
-  async #stop(code: number): Promise<void> {
+  async #stop(code: number = ExitCode.ok): Promise<void> {
     if (this.#isStopping) return;
     this.#isStopping = true;
-    this.#screen.note("stopping all nodes …");
-    await this.#panel?.close();
+    note("stopping all nodes …");
+    await this.#closePanel?.();
     await Promise.all(this.#nodes.map((node) => node.stop()));
     this.#writeFile();
-    this.#stopListening?.();
-    this.#control?.close();
-    this.#screen.note("all nodes have stopped; the data stays for the next run");
+    this.#releaseKeys?.();
     this.#done.resolve(code);
   }
 
-  async #killAll(): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.kill()));
+  #killAll(): void {
+    for (const node of this.#nodes) void node.kill();
   }
 }

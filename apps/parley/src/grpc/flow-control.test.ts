@@ -3,9 +3,9 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { RaftService } from "@parley/protocol/services";
 import { afterEach, expect, test } from "vitest";
 import { eventually } from "../../test/support/running-server.ts";
+import { PeerNetwork } from "../peers/transport.ts";
+import { type DuplexCall, rawService } from "./calls.ts";
 import { widenWindows } from "./flow-control.ts";
-import { GrpcPeerTransport, type PeerCall } from "./peer-transport.ts";
-import { rawService } from "./raw-service.ts";
 
 const cleanUp: (() => void)[] = [];
 afterEach(() => {
@@ -38,7 +38,7 @@ async function relayTo(port: number): Promise<{ readonly address: string; mute()
 
 test("a copy on a long way gets on with megabytes before it hears that the first were read", async () => {
   widenWindows();
-  const transport = new GrpcPeerTransport();
+  const transport = new PeerNetwork();
   let bytesRead = 0;
   transport.listenForCopies((link) => ({
     onFrame: (frame) => {
@@ -50,7 +50,7 @@ test("a copy on a long way gets on with megabytes before it hears that the first
   const server = new Server();
   cleanUp.push(() => server.forceShutdown());
   const none = () => {};
-  const installCopy = (call: PeerCall) => transport.onCall(call, "installCopy");
+  const installCopy = (call: DuplexCall) => transport.onCall(call, "installCopy");
   server.addService(rawService(RaftService), { peer: none, installCopy });
   const port = await new Promise<number>((resolve) => {
     const credentials = ServerCredentials.createInsecure();

@@ -1,17 +1,17 @@
-// How much a caller may send before it hears that it was read. HTTP/2 begins with 64 KiB, which over a round trip of 50 ms are
-// 1.3 MB/s. grpc-js lets clients choose that and servers not, so this takes the servers' sessions from Node itself.
+// HTTP/2's default window of 64 KiB allows only 1.3 MB/s at a round trip of 50 ms. grpc-js has no
+// server option for it, so this gets the sessions from Node itself.
 import diagnostics from "node:diagnostics_channel";
 import type { Http2Session, ServerHttp2Stream } from "node:http2";
 
 /**
- * Of a connection, and of each stream on it: what a peer's link lets wait. It takes no more memory than before: what comes is read at
- * once, and what unfinished messages may take is bounded elsewhere (P11).
+ * For a connection and for each stream; equal to a peer link's backlog. It costs no memory: data is
+ * read at once, and unfinished messages are bounded elsewhere (P11).
  */
 const WINDOW_BYTES = 8 * 1024 * 1024;
 
 const widened = new WeakSet<Http2Session>();
 
-/** Gives the sessions of all HTTP/2 servers in this process wide windows, with their first stream. */
+/** Applies to every HTTP/2 server session in this process, from its first stream on. */
 export function widenWindows(): void {
   diagnostics.subscribe("http2.server.stream.created", widen);
 }

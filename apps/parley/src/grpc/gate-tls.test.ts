@@ -10,8 +10,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { eventually } from "../../test/support/running-server.ts";
 import { TestAuthority } from "../../test/support/test-authority.ts";
 import { NodeTls } from "../tls/node-tls.ts";
-import { Gate } from "./gate.ts";
-import { HTTP2_PREFACE } from "./preface.ts";
+import { Gate, HTTP2_PREFACE } from "./gate.ts";
 
 const CONNECTIONS_MAX = 3;
 const quiet = () => {};
@@ -32,8 +31,7 @@ beforeAll(async () => {
 });
 afterEach(() => {
   for (const gate of gates.splice(0)) {
-    gate.stopListening();
-    gate.destroyAll();
+    gate.close();
   }
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

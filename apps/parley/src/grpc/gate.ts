@@ -1,7 +1,5 @@
-// The listening socket in front of the gRPC engine. A connection is counted, has a moment to say that
-// it speaks HTTP/2, and only then costs a session: idle, half-open and garbage connections cost a
-// socket each, for a bounded time and in bounded number (P11). With TLS the handshake comes between,
-// within the same bounds; who the other end is by its certificate is kept beside the socket.
+// The listening socket in front of gRPC. A connection gets a session only after its TLS handshake
+// and its preface. Until then it costs one socket, for a bounded time and in bounded numbers (P11).
 import { createServer, type Server, type Socket } from "node:net";
 import {
   createServer as createTlsServer,
@@ -11,17 +9,19 @@ import {
 import type { CallerCertificate } from "@parley/chat/server";
 import { type Logger, RareWarnings } from "@parley/cluster";
 import { isLoopback } from "../config/addresses.ts";
+import { PEER_PREFACE } from "../peers/socket-link.ts";
+import { isOwnSocket } from "../peers/socket-owner.ts";
 import { systemClock } from "../platform/clock.ts";
+import { codeOf } from "../platform/errors.ts";
+import { listenOn } from "../platform/listen.ts";
 import { callerCertificate } from "../tls/caller.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import { judgePreface, PEER_PREFACE } from "./preface.ts";
-import { isOwnSocket } from "./socket-owner.ts";
 
 export interface GateOptions {
-  /** Connections at once, of peers and clients together; those beyond are for peers, operators and health checks alone. */
+  /** Beyond this, only peers, operators and health checks are served. */
   readonly connectionsMax: number;
   /** How long a new connection may take to send the HTTP/2 preface. */
-  readonly prefaceTimeoutMs: number;
+  readonly prefaceTimeoutMs?: number;
   readonly logger: Logger;
   /** Left out: plain text. */
   readonly tls?: NodeTls | undefined;
@@ -29,8 +29,25 @@ export interface GateOptions {
   readonly accept: (socket: Socket, speaks: "http2" | "peer") => void;
 }
 
-/** Record with a fatal alert "protocol_version": a caller in TLS learns that there is none here (RFC 8446, 6). */
+const PREFACE_TIMEOUT_MS = 10_000;
+/** RFC 9113, section 3.4. */
+export const HTTP2_PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
+/** The first byte of a TLS handshake (RFC 8446, 5.1). */
+const TLS_HANDSHAKE = 0x16;
+const HTTP1_START = /^(GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|TRACE|CONNECT) /;
+/** The fatal alert "protocol_version" tells a TLS client there is no TLS here (RFC 8446, 6). */
 const NO_TLS_ALERT = Buffer.from([0x15, 0x03, 0x01, 0x00, 0x02, 0x02, 0x46]);
+
+/** What a connection speaks, by its first bytes. */
+function protocolOf(bytes: Buffer) {
+  const length = Math.min(bytes.length, HTTP2_PREFACE.length);
+  const isWhole = length === HTTP2_PREFACE.length;
+  const begins = (preface: Buffer) => bytes.subarray(0, length).equals(preface.subarray(0, length));
+  if (begins(HTTP2_PREFACE)) return isWhole ? "http2" : "incomplete";
+  if (begins(PEER_PREFACE)) return isWhole ? "peer" : "incomplete";
+  if (bytes[0] === TLS_HANDSHAKE) return "tls";
+  return HTTP1_START.test(bytes.toString("latin1", 0, 8)) ? "http1" : "garbage";
+}
 
 function wrongPort(protocol: string): string {
   const text = `This is Parley's gRPC port; it speaks HTTP/2 (${protocol}).\r\n`;
@@ -43,14 +60,14 @@ export function peerOf(socket: Socket): string {
   return `${socket.remoteAddress}:${socket.remotePort}`;
 }
 
-/** A connection, and who is at the other end of it. */
 interface Connection {
-  /** The outermost one: it ends what is inside. */
+  /** The TLS socket, once there is one. Closing it closes the raw one too. */
   readonly socket: Socket;
   readonly certificate: CallerCertificate | undefined;
   /** It came when there were `connectionsMax` already. */
   readonly isSurplus: boolean;
-  /** Whose program is at the other end; asked for when it matters. */
+  /** Closes a connection whose handshake and preface take too long. */
+  readonly timer: NodeJS.Timeout;
   isOwn?: Promise<boolean>;
 }
 
@@ -65,8 +82,6 @@ export class Gate {
   /** By `remote address:remote port`, as grpc-js names a caller. */
   readonly #connections = new Map<string, Connection>();
   readonly #tlsServer: TlsServer | undefined;
-  /** What follows on the handshakes that are under way, by the caller's name. */
-  readonly #handshakes = new Map<string, (socket: Socket) => void>();
   readonly #warnings: RareWarnings;
 
   constructor(options: GateOptions) {
@@ -88,29 +103,22 @@ export class Gate {
     return this.#connections.get(peer)?.certificate;
   }
 
-  /** Whether the caller is on this machine: over loopback, or from the very address that it called, which nobody else can have. */
+  /** Over loopback, or from the address that was called, which no other machine can have. */
   isLocal(peer: string): boolean {
     const { remoteAddress = "", localAddress } = this.#connections.get(peer)?.socket ?? {};
     if (remoteAddress === "") return false;
     return remoteAddress === localAddress || isLoopback(remoteAddress.replace(/^::ffff:/, ""));
   }
 
-  /** Rejects when the address is taken or is not one of this machine's. Resolves with the port. */
-  listen(host: string, port: number): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen({ host, port, backlog: 4_096 }, () => {
-        this.#server.removeListener("error", reject);
-        this.#server.on("error", ({ message }) =>
-          this.#warnings.warn("accept", { error: message }, "cannot accept gRPC connections"),
-        );
-        const address = this.#server.address();
-        resolve(typeof address === "object" && address !== null ? address.port : port);
-      });
-    });
+  async listen(host: string, port: number): Promise<number> {
+    const bound = await listenOn(this.#server, { host, port, backlog: 4_096 });
+    this.#server.on("error", ({ message }) =>
+      this.#warnings.warn("accept", { error: message }, "cannot accept gRPC connections"),
+    );
+    return bound;
   }
 
-  /** `isOwnSocket` of the caller, looked up once for each connection: that takes long where the machine has many. */
+  /** Cached for each connection: the lookup is slow on a machine with many sockets. */
   async isOwn(peer: string): Promise<boolean> {
     const connection = this.#connections.get(peer);
     if (connection === undefined) return false;
@@ -118,21 +126,16 @@ export class Gate {
     return connection.isOwn;
   }
 
-  /** Takes no more connections; those that are open stay. */
-  stopListening(): void {
+  close(): void {
     if (this.#server.listening) this.#server.close();
-  }
-
-  destroyAll(): void {
     for (const { socket } of this.#connections.values()) socket.destroy();
   }
 
-  /** Ends the connection of a caller that takes nothing off its streams any more. */
   destroyConnection(peer: string): void {
     this.#connections.get(peer)?.socket.destroy();
   }
 
-  /** Whether the caller is a connection too many for clients. Whoever asks tells it so: it has a moment to read that. */
+  /** Whether this client is over the limit. If so, it has a moment to read the refusal. */
   turnsAway(peer: string): boolean {
     const { socket, isSurplus = false } = this.#connections.get(peer) ?? {};
     if (isSurplus) setTimeout(() => socket?.destroy(), FAREWELL_MS).unref();
@@ -150,39 +153,26 @@ export class Gate {
     const peer = peerOf(socket);
     const isSurplus = this.#connections.size >= this.#options.connectionsMax;
     if (isSurplus) this.#warnOfLimit();
-    this.#connections.set(peer, { socket, certificate: undefined, isSurplus });
-    const timer = setTimeout(() => socket.destroy(), this.#options.prefaceTimeoutMs);
-    const forget = (of: Socket) => {
-      if (this.#connections.get(peer)?.socket !== of) return;
-      this.#connections.delete(peer);
-      this.#handshakes.delete(peer);
-    };
-    socket.once("close", () => {
-      clearTimeout(timer);
-      forget(socket);
-    });
-    // A reset is an ordinary end; without a listener it would end the process.
-    socket.on("error", () => {});
-    const admit: GateOptions["accept"] = (opened, speaks) => {
-      clearTimeout(timer);
-      this.#options.accept(opened, speaks);
-    };
-    if (this.#tlsServer === undefined) {
-      this.#awaitPreface(socket, "h2c", admit);
-      return;
-    }
-    this.#awaitHandshake(socket, (opened) => {
-      opened.on("error", () => {});
-      opened.once("close", () => forget(opened));
-      this.#awaitPreface(opened, "h2", admit);
-    });
+    const { prefaceTimeoutMs = PREFACE_TIMEOUT_MS } = this.#options;
+    const timer = setTimeout(() => socket.destroy(), prefaceTimeoutMs);
+    socket.once("close", () => clearTimeout(timer));
+    this.#track(peer, { socket, certificate: undefined, isSurplus, timer });
+    if (this.#tlsServer === undefined) this.#awaitPreface(socket, "h2c", timer);
+    else this.#awaitHandshake(socket);
   }
 
-  // ---- TLS -------------------------------------------------------------------------------------
+  #track(peer: string, connection: Connection): void {
+    this.#connections.set(peer, connection);
+    connection.socket.once("close", () => {
+      if (this.#connections.get(peer) === connection) this.#connections.delete(peer);
+    });
+    // A reset is an ordinary end. Without a listener it would crash the process.
+    connection.socket.on("error", () => {});
+  }
 
   /**
-   * It listens to nothing itself; sockets are handed to it. Every caller is asked for a certificate and none needs one to
-   * talk: a client has a token. What does need one looks at `certificateOf`.
+   * This server never listens; sockets are handed to it. A certificate is requested but optional,
+   * since clients have tokens. Code that needs one checks `certificateOf`.
    */
   #tlsServerFor(tls: NodeTls): TlsServer {
     const server = createTlsServer({
@@ -191,12 +181,12 @@ export class Gate {
       rejectUnauthorized: false,
       ALPNProtocols: ["h2", "http/1.1"],
     });
-    // A context of its own also means tickets of its own: no session from before is resumed.
+    // A new context has new ticket keys, so no earlier session can resume.
     tls.onChange((options) => server.setSecureContext(options));
     server.on("tlsClientError", (error, socket) => {
       const fields = { remote: socket.remoteAddress, error: error.message };
-      // A connection that just ends is no news: probes do that, and whoever does not trust this node.
-      const isNews = "code" in error && String(error.code).startsWith("ERR_SSL_");
+      // Probes just hang up, and so do clients that don't trust this node.
+      const isNews = codeOf(error).startsWith("ERR_SSL_");
       if (isNews) this.#warnings.warn("handshake", fields, "a TLS handshake failed");
       else this.#options.logger.debug(fields, "a TLS handshake was not finished");
       socket.destroy();
@@ -205,15 +195,14 @@ export class Gate {
     return server;
   }
 
-  #awaitHandshake(socket: Socket, opened: (socket: Socket) => void): void {
+  #awaitHandshake(socket: Socket): void {
     const onReadable = () => {
       const bytes: Buffer | null = socket.read();
       if (bytes === null) return;
       socket.removeListener("readable", onReadable);
-      const { kind } = judgePreface(bytes);
+      const kind = protocolOf(bytes);
       if (kind === "tls") {
         socket.unshift(bytes);
-        this.#handshakes.set(peerOf(socket), opened);
         this.#tlsServer?.emit("connection", socket);
         return;
       }
@@ -227,11 +216,9 @@ export class Gate {
 
   #onSecure(socket: TLSSocket, tls: NodeTls): void {
     const peer = peerOf(socket);
-    const opened = this.#handshakes.get(peer);
-    this.#handshakes.delete(peer);
     const connection = this.#connections.get(peer);
-    // Gone already: its end has taken it off the books.
-    if (opened === undefined || connection === undefined) {
+    // It closed during the handshake.
+    if (connection === undefined) {
       socket.destroy();
       return;
     }
@@ -240,38 +227,26 @@ export class Gate {
       const message = `a certificate does not count: ${certificate.why}`;
       this.#warnings.warn("certificate", { remote: socket.remoteAddress }, message);
     }
-    this.#connections.set(peer, { ...connection, socket, certificate });
-    opened(socket);
+    this.#track(peer, { ...connection, socket, certificate });
+    this.#awaitPreface(socket, "h2", connection.timer);
   }
 
-  // ---- HTTP/2 ----------------------------------------------------------------------------------
-
-  #awaitPreface(socket: Socket, protocol: "h2" | "h2c", admit: GateOptions["accept"]): void {
-    // Held here, not put back: bytes that are put back count as new ones, again and again.
+  #awaitPreface(socket: Socket, protocol: "h2" | "h2c", timer: NodeJS.Timeout): void {
+    // Bytes that were put back would trigger "readable" again, forever.
     let held: Buffer = Buffer.alloc(0);
     const onReadable = () => {
       const bytes: Buffer | null = socket.read();
       if (bytes === null) return;
       held = Buffer.concat([held, bytes]);
-      const verdict = judgePreface(held);
-      switch (verdict.kind) {
-        case "incomplete":
-          return;
-        case "http2":
-        case "peer":
-          socket.removeListener("readable", onReadable);
-          socket.unshift(verdict.kind === "peer" ? held.subarray(PEER_PREFACE.length) : held);
-          admit(socket, verdict.kind);
-          return;
-        case "http1":
-          socket.end(wrongPort(protocol), () => socket.destroy());
-          return;
-        case "tls":
-          socket.end(NO_TLS_ALERT, () => socket.destroy());
-          return;
-        case "garbage":
-          socket.destroy();
-          return;
+      const kind = protocolOf(held);
+      if (kind === "http1") socket.end(wrongPort(protocol), () => socket.destroy());
+      else if (kind === "tls") socket.end(NO_TLS_ALERT, () => socket.destroy());
+      else if (kind === "garbage") socket.destroy();
+      else if (kind !== "incomplete") {
+        socket.removeListener("readable", onReadable);
+        socket.unshift(kind === "peer" ? held.subarray(PEER_PREFACE.length) : held);
+        clearTimeout(timer);
+        this.#options.accept(socket, kind);
       }
     };
     socket.on("readable", onReadable);

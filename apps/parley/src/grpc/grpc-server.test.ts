@@ -385,7 +385,7 @@ describe("what is no gRPC", () => {
 });
 
 describe("many connections", () => {
-  /** More with PARLEY_TEST_CONNECTIONS=10000; the test's own process needs that many descriptors too. */
+  /** PARLEY_TEST_CONNECTIONS=10000 tries more, given that many file descriptors. */
   const COUNT = Number(process.env.PARLEY_TEST_CONNECTIONS ?? 2_000);
 
   async function connectAll(count: number, bytes: Buffer | undefined): Promise<Socket[]> {
@@ -552,7 +552,7 @@ describe("beyond loopback (P10)", () => {
       });
       const first = await attempt(open.address, REGISTER, register("ann", secret));
       expect(RegisterResponse.decode(first.reply).account?.owner).toBe(true);
-      // The next one needs an invite, as soon as the state has that: beyond loopback nothing else is the preset.
+      // Beyond loopback, registration becomes invite-only as soon as the state supports it.
       let strangers = 0;
       await eventually("a stranger needs an invite", async () => {
         strangers += 1;

@@ -1,5 +1,4 @@
 // grpc.health.v1.Health: SERVING while the node can serve requests.
-import type { EventEmitter } from "node:events";
 import {
   type Server,
   type ServerUnaryCall,
@@ -13,11 +12,13 @@ import {
   HealthService,
   HealthCheckResponse_ServingStatus as ServingStatus,
 } from "@parley/protocol/services";
+import { whenGone } from "./calls.ts";
 
 /** The services that are asked for by name; the empty name is the whole server. */
 const SERVICES: ReadonlySet<string> = new Set(["", "parley.v1.Chat", "parley.v1.Cluster"]);
 const WATCHERS_MAX = 1_024;
 
+type CheckCall = ServerUnaryCall<HealthCheckRequest, HealthCheckResponse>;
 type WatchCall = ServerWritableStream<HealthCheckRequest, HealthCheckResponse>;
 
 export class Health {
@@ -27,10 +28,7 @@ export class Health {
 
   addTo(server: Server): void {
     server.addService(HealthService, {
-      check: (
-        call: ServerUnaryCall<HealthCheckRequest, HealthCheckResponse>,
-        callback: sendUnaryData<HealthCheckResponse>,
-      ) => {
+      check: (call: CheckCall, callback: sendUnaryData<HealthCheckResponse>) => {
         if (SERVICES.has(call.request.service)) callback(null, this.#response(call.request));
         else callback({ code: status.NOT_FOUND, details: "no such service is served here" });
       },
@@ -38,7 +36,7 @@ export class Health {
     });
   }
 
-  /** Watchers are told when it changes. `servesChat`: a witness does not. */
+  /** `servesChat` is false on a witness. */
   set(serving: boolean, servesChat = true): void {
     if (serving === this.#serving) return;
     this.#serving = serving;
@@ -53,7 +51,7 @@ export class Health {
 
   #watch(call: WatchCall): void {
     if (!SERVICES.has(call.request.service)) {
-      // It stays open: the service might come, says the protocol. Here none does.
+      // The protocol keeps the call open, in case the service appears later.
       call.write({ status: ServingStatus.SERVICE_UNKNOWN });
       return;
     }
@@ -64,7 +62,7 @@ export class Health {
     }
     if (call.cancelled) return;
     this.#watchers.add(call);
-    (call as EventEmitter).once("cancelled", () => this.#watchers.delete(call));
+    whenGone(call, () => this.#watchers.delete(call));
     call.write(this.#response(call.request));
   }
 }

@@ -1,38 +1,29 @@
-// HTTP: for programs that look after the node `/livez` (the process answers), `/readyz` (it can serve requests) and `/metrics`
-// (for Prometheus); for browsers the page, and the session, a WebSocket at `/session`.
+// HTTP: `/livez`, `/readyz` and `/metrics` for probes; the page and `/session` for browsers.
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer as createHttpsServer, type Server as HttpsServer } from "node:https";
 import type { Socket } from "node:net";
 import { type Logger, RareWarnings } from "@parley/cluster";
-import { callerOf } from "../config/caller.ts";
-import type { Networks } from "../config/networks.ts";
+import { callerOf, type Networks } from "../config/networks.ts";
 import { systemClock } from "../platform/clock.ts";
+import { listenOn } from "../platform/listen.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import type { MemberOrigins } from "./member-origins.ts";
 import { SESSION_PATH, type SessionSockets } from "./session-socket.ts";
 import type { WebApp } from "./web-app.ts";
 
-// An import of node:http would load Node's fetch and WebSocket, too, which takes as long as a good part of a node's start.
+// Importing node:http would also load fetch and WebSocket, which slows a node's start.
 const { createServer } = process.getBuiltinModule("node:http");
 
-export interface Readiness {
-  readonly ready: boolean;
-  /** Shown as JSON; why not, and what the node knows of its cluster. */
-  readonly detail: object;
-}
-
 export interface HttpParts {
-  readonly readiness: () => Readiness;
-  /** The exposition, and its content type. */
+  readonly readiness: () => { readonly ready: boolean; readonly detail: object };
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
-  /** Who gets them, and the details of readiness. Left out: everybody. */
+  /** Who gets metrics and readiness details. Default: everyone. */
   readonly metricsFor?: Networks | undefined;
   readonly origins: MemberOrigins;
-  /** Believed for whom they ask. */
+  /** Trusted to say whom they call for. */
   readonly proxies: Networks;
-  /** Of browsers. */
   readonly sessions: SessionSockets;
-  /** Connections at once; beyond them only programs that look after the node are answered. */
+  /** Beyond this, only probes are answered. */
   readonly connectionsMax: number;
   readonly logger: Logger;
   /** Left out: it was not built, or this node serves no clients. */
@@ -41,7 +32,7 @@ export interface HttpParts {
   readonly tls?: NodeTls | undefined;
 }
 
-/** Room beyond `connectionsMax` for those who look after the node. */
+/** Room beyond `connectionsMax`. */
 const PROBE_CONNECTIONS = 128;
 const HEADERS_TIMEOUT_MS = 5_000;
 
@@ -49,7 +40,7 @@ const SERVER_OPTIONS = {
   maxHeaderSize: 16 * 1024,
   headersTimeout: HEADERS_TIMEOUT_MS,
   requestTimeout: 10_000,
-  // Load balancers keep idle connections for 60 s: closed earlier here, one would now and then carry a request that nobody answers.
+  // Longer than load balancers' 60 s, or they would sometimes reuse a closing connection.
   keepAliveTimeout: 72_000,
   connectionsCheckingInterval: 1_000,
 } as const;
@@ -72,7 +63,7 @@ function answerText(response: ServerResponse, code: number, type: string, text: 
   response.end(text);
 }
 
-/** Without the query. Programs that go through a proxy name the host here, too. */
+/** Clients of a proxy send a whole URL. */
 function pathOf({ url = "/" }: IncomingMessage): string {
   return URL.parse(url, "http://node")?.pathname ?? "/";
 }
@@ -91,18 +82,17 @@ export class HttpServer {
     const { origins, sessions, tls } = parts;
     const options = {
       ...SERVER_OPTIONS,
-      // Everything else that asks for an upgrade is answered as if it had not: with what it wants, or why it can't be.
+      // Other upgrade requests get an ordinary answer, which can explain the refusal.
       shouldUpgradeCallback: (request: IncomingMessage) =>
         pathOf(request) === SESSION_PATH &&
         !this.#surplus.has(request.socket) &&
         origins.sessionProblem(request.headers) === undefined,
     };
-    const onRequest = (request: IncomingMessage, response: ServerResponse) =>
-      this.#answer(request, response);
+    const onRequest = this.#answer.bind(this);
     if (tls === undefined) {
       this.#server = createServer(options, onRequest);
     } else {
-      // A browser that is asked for a certificate asks its user: nobody needs one here.
+      // No client certificate is requested: a browser would prompt its user.
       const secure = { ...options, handshakeTimeout: HEADERS_TIMEOUT_MS, ...tls.contextOptions };
       const server = createHttpsServer(secure, onRequest);
       tls.onChange((changed) => server.setSecureContext(changed));
@@ -123,18 +113,11 @@ export class HttpServer {
     return this.#connections;
   }
 
-  /** Rejects when the address is taken. */
-  listen(host: string, port: number): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen({ host, port }, () => {
-        this.#server.removeListener("error", reject);
-        this.#server.on("error", ({ message }) =>
-          this.#warnings.warn("accept", { error: message }, "cannot accept HTTP connections"),
-        );
-        resolve();
-      });
-    });
+  async listen(host: string, port: number): Promise<void> {
+    await listenOn(this.#server, { host, port });
+    this.#server.on("error", ({ message }) =>
+      this.#warnings.warn("accept", { error: message }, "cannot accept HTTP connections"),
+    );
   }
 
   close(): void {
@@ -179,35 +162,20 @@ export class HttpServer {
     const isBusy = this.#connections > this.#parts.connectionsMax / 2;
     if (isBusy) response.setHeader("connection", "close");
     const path = pathOf(request);
-    if (this.#answerProbe(request, response, path)) return;
-    if (this.#surplus.has(request.socket)) {
+    const { readiness, metricsFor } = this.#parts;
+    const seesDetails = () => metricsFor?.has(this.#callerOf(request)) !== false;
+    // Probes are answered under any host name, and even when the node is full.
+    if (path === "/livez") answer(response, 200, { live: true });
+    else if (path === "/readyz") {
+      const { ready, detail } = readiness();
+      answer(response, ready ? 200 : 503, seesDetails() ? { ready, ...detail } : { ready });
+    } else if (path === "/metrics") {
+      if (seesDetails()) void this.#answerMetrics(response);
+      else answer(response, 403, { error: "http.metrics_for does not name your address" });
+    } else if (this.#surplus.has(request.socket)) {
       response.setHeader("retry-after", "5");
       answer(response, 503, { error: "this node is full; try again soon, or another node" });
-      return;
-    }
-    this.#answerBrowser(request, response, path);
-  }
-
-  /** Under whatever name: programs that look after a node have names of their own for it. */
-  #answerProbe(request: IncomingMessage, response: ServerResponse, path: string): boolean {
-    const { readiness, metricsFor } = this.#parts;
-    const isTold = () => metricsFor?.has(this.#callerOf(request)) !== false;
-    switch (path) {
-      case "/livez":
-        answer(response, 200, { live: true });
-        return true;
-      case "/readyz": {
-        const { ready, detail } = readiness();
-        answer(response, ready ? 200 : 503, isTold() ? { ready, ...detail } : { ready });
-        return true;
-      }
-      case "/metrics":
-        if (isTold()) this.#answerMetrics(response);
-        else answer(response, 403, { error: "http.metrics_for does not name your address" });
-        return true;
-      default:
-        return false;
-    }
+    } else this.#answerBrowser(request, response, path);
   }
 
   async #answerMetrics(response: ServerResponse): Promise<void> {

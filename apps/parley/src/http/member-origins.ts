@@ -1,12 +1,12 @@
-// Where browsers reach the members. Browsers write hosts and origins in one form (small letters, no default port, short IPv6 addresses), people
-// in many: all are compared in that one.
+// Where browsers reach the members. Addresses are compared in the form browsers use: lower case, no
+// default port, short IPv6.
 import type { IncomingHttpHeaders } from "node:http";
 import { isLoopback } from "../config/addresses.ts";
 
 export interface MemberOriginsParts {
   /** Of all members: host:port each, or an origin. */
   readonly httpAddresses: () => readonly string[];
-  /** This node's own host:port, under which it is reached without its public URL too; empty: none. */
+  /** This node's host:port, which works alongside its public URL; may be empty. */
   readonly ownAddress: () => string;
   readonly isSecure: boolean;
 }
@@ -18,7 +18,7 @@ export class MemberOrigins {
     this.#parts = parts;
   }
 
-  /** What is wrong with asking for `host`; undefined: a member is called so. A stranger can point a name of theirs here, to have their page read the answer. */
+  /** Refuses names that are no member's, against DNS rebinding. */
   hostProblem(host = ""): string | undefined {
     const known = this.#all();
     const isKnown = ["http", "https"].some((scheme) => known.has(originOf(`${scheme}://${host}`)));
@@ -29,15 +29,15 @@ export class MemberOrigins {
     );
   }
 
-  /** Why a page may open no session; undefined: it may, since a member served it. WebSockets know no other protection against pages of strangers. */
+  /** Refuses pages that no member served. WebSockets have no other cross-origin protection. */
   sessionProblem({ host, origin }: IncomingHttpHeaders): string | undefined {
     const problem = this.hostProblem(host);
-    // What is no browser says no origin, and could say any.
+    // Only browsers send an origin, and other clients could fake one anyway.
     if (problem !== undefined || origin === undefined || this.#all().has(origin)) return problem;
     return `the page comes from ${origin}, which is no member of this cluster`;
   }
 
-  /** What a page of this cluster may connect to, for its policy: each member, by request and by WebSocket. */
+  /** For the page's content security policy: each member, over HTTP and WebSocket. */
   connectSources(): readonly string[] {
     const origins = new Set(this.#originsOf(this.#parts.httpAddresses()));
     return [...origins].flatMap((origin) => [origin, origin.replace(/^http/, "ws")]);
@@ -57,7 +57,7 @@ export class MemberOrigins {
   }
 }
 
-/** Empty for what is no address. */
+/** Empty if it is malformed. */
 function originOf(url: string): string {
   return URL.parse(url)?.origin ?? "";
 }

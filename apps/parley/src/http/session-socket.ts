@@ -1,4 +1,4 @@
-// The session for browsers: the same frames as on the gRPC stream, one in each binary message of a WebSocket at `/session`.
+// Sessions for browsers: the gRPC stream's frames, one in each binary WebSocket message.
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { FrameSink, NodeServices } from "@parley/chat/server";
@@ -27,7 +27,7 @@ export class SessionSockets {
     this.#services = services;
   }
 
-  /** For the HTTP server's `upgrade`. `caller`: the address that has to pause when it guesses passwords too often. */
+  /** `caller` is the address to throttle after failed logins. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, caller: string): void {
     this.#server.handleUpgrade(request, socket, head, (opened) => this.#serve(opened, caller));
   }

@@ -54,7 +54,7 @@ describe("/metrics", () => {
     expect(value("parley_leaders_seen_total")).toBe(1);
     expect(value('parley_queue_depth{queue="proposals"}')).toBe(0);
     expect(value("parley_copies_sent_total")).toBe(0);
-    // The first term, an account, a room and its messages: at least one sync each, since none overlapped.
+    // At least one sync each for the first term, the account, the room and every message.
     expect(value("parley_log_sync_seconds_count")).toBeGreaterThanOrEqual(8);
     expect(value("parley_log_sync_seconds_sum")).toBeGreaterThan(0);
     expect(value("parley_disk_free_bytes")).toBeGreaterThan(0);
@@ -106,7 +106,6 @@ it("before the node is a member, there is no index, term or majority to tell of"
     certificateExpiresAtMs: () => undefined,
   });
   const samples = new Set((await metrics.text()).match(/^parley_\w+/gm));
-  metrics.close();
   expect(samples).toContain("parley_disk_free_bytes");
   for (const name of ["commit_index", "applied_index", "term", "leader_id", "quorum", "sessions"]) {
     expect(samples).not.toContain(`parley_${name}`);

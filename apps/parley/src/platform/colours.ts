@@ -1,4 +1,4 @@
-// Colours where somebody sees them: each output is asked itself whether it is a terminal.
+// Colours, decided for each output separately.
 import picocolors from "picocolors";
 
 type Environment = Readonly<Record<string, string | undefined>>;

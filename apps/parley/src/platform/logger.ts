@@ -2,8 +2,9 @@
 import type { Logger } from "@parley/cluster";
 import { pino } from "pino";
 import type { LogLevel } from "../config/schema.ts";
+import { attempt } from "./errors.ts";
 
-/** Fields that are replaced wherever they stand at the top or one level down. */
+/** Redacted at the top level and one level down. */
 const SECRET_FIELDS = ["password", "newPassword", "token", "body", "authorization", "passwordHash"];
 
 /** What may wait for a slow reader of the logs; older lines win, newer ones are dropped (P11). */
@@ -27,7 +28,7 @@ function standardOutput(): LogDestination {
   return destination;
 }
 
-/** `base` stands in every line (the node's id). */
+/** `base` is added to every line. */
 export function createLogger(
   level: LogLevel,
   base: object,
@@ -46,13 +47,8 @@ export function createLogger(
     },
     destination,
   );
-  const flush = () => {
-    try {
-      destination.flushSync?.();
-    } catch {
-      // Nobody reads the logs any more; there is nothing left to tell.
-    }
-  };
+  // This fails if the reader of the logs is gone, and then there is nobody to tell.
+  const flush = () => attempt(() => destination.flushSync?.());
   return {
     debug: (fields, message) => logger.debug(fields, message),
     info: (fields, message) => logger.info(fields, message),

@@ -1,6 +1,7 @@
 // argon2id on OpenSSL's implementation, off the main loop, few at a time.
 import { argon2, randomBytes, timingSafeEqual } from "node:crypto";
 import { availableParallelism } from "node:os";
+import { promisify } from "node:util";
 import type { PasswordHasher } from "@parley/chat/server";
 import { ParleyError } from "@parley/protocol";
 import { type Argon2Cost, formatPhc, parsePhc } from "./phc.ts";
@@ -9,29 +10,17 @@ import { type Argon2Cost, formatPhc, parsePhc } from "./phc.ts";
 export const DEFAULT_COST: Argon2Cost = { memoryKib: 19_456, passes: 2, parallelism: 1 };
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
-/** Hashes that wait for a turn at the most; more are refused, so that logins cannot fill memory (P11). */
+/** More are refused, so that logins can't fill memory (P11). */
 const WAITING_MAX = 256;
 const RETRY_AFTER_MS = 1_000;
 
-function derive(password: string, salt: Uint8Array, cost: Argon2Cost, tagLength: number) {
-  return new Promise<Buffer>((resolve, reject) => {
-    const parameters = {
-      message: password,
-      nonce: salt,
-      parallelism: cost.parallelism,
-      tagLength,
-      memory: cost.memoryKib,
-      passes: cost.passes,
-    };
-    argon2("argon2id", parameters, (error, key) => {
-      if (error === null) resolve(key);
-      else reject(error);
-    });
-  });
+function derive(message: string, nonce: Uint8Array, cost: Argon2Cost, tagLength: number) {
+  const { memoryKib: memory, passes, parallelism } = cost;
+  return promisify(argon2)("argon2id", { message, nonce, parallelism, tagLength, memory, passes });
 }
 
 /** Runs at most `concurrency` tasks at once and lets at most `WAITING_MAX` wait. */
-class Turns {
+class Semaphore {
   readonly #waiting: (() => void)[] = [];
   readonly #concurrency: number;
   #running = 0;
@@ -62,19 +51,19 @@ class Turns {
 }
 
 /**
- * Hashes and checks passwords, one core at least left for the chat. `verify` is false, not an error,
- * for a string that is no argon2id hash; both reject with OVERLOADED when too many wait.
+ * Leaves a core free for the chat. `verify` returns false for a malformed hash. Both methods reject
+ * with OVERLOADED when too many are waiting.
  */
 export function createPasswordHasher(cost: Argon2Cost = DEFAULT_COST): PasswordHasher {
-  const turns = new Turns(Math.max(1, Math.min(4, availableParallelism() - 1)));
+  const slots = new Semaphore(Math.max(1, Math.min(4, availableParallelism() - 1)));
   return {
     hash: (password) =>
-      turns.run(async () => {
+      slots.run(async () => {
         const salt = randomBytes(SALT_BYTES);
         return formatPhc({ ...cost, salt, hash: await derive(password, salt, cost, HASH_BYTES) });
       }),
     verify: (password, phc) =>
-      turns.run(async () => {
+      slots.run(async () => {
         const stored = parsePhc(phc);
         if (stored === undefined) return false;
         const actual = await derive(password, stored.salt, stored, stored.hash.length);

@@ -14,7 +14,7 @@ export interface PhcHash extends Argon2Cost {
 const PATTERN =
   /^\$argon2id\$v=19\$m=(\d{1,8}),t=(\d{1,4}),p=(\d{1,3})\$([A-Za-z0-9+/]{11,88})\$([A-Za-z0-9+/]{16,176})$/;
 
-/** What a stored hash may ask for at the most; above it the string is not one of ours (P11). */
+/** A stored hash that asks for more is not one of ours (P11). */
 const MEMORY_KIB_MAX = 1024 * 1024;
 const PASSES_MAX = 64;
 const PARALLELISM_MAX = 16;

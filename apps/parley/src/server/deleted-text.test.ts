@@ -1,4 +1,4 @@
-// What people delete leaves the disk, found by looking for it in all files. A day passes here in a second.
+// Deleted text leaves the disk, as a search of all files shows. A day passes in a second here.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

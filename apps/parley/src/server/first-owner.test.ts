@@ -32,7 +32,7 @@ function configOf(nodes: readonly string[], ports: readonly number[], extra = ""
   return parseConfig(join(folder, "config.yaml"), `${extra}\nnodes:\n${lines.join("\n")}\n`);
 }
 
-/** All nodes of a configuration, in this process; resolves with what each has logged, once they serve. */
+/** Runs all nodes in this process. Resolves with their logs once they serve. */
 async function start(config: ClusterConfig) {
   const logs = config.nodes.map((): string[] => []);
   const servers = config.nodes.map((self, at) => {

@@ -1,20 +1,18 @@
-// The first account of an instance that other machines can reach becomes its owner, so it takes more
-// than being quick: a token that the node which makes the cluster prints (P10). The cluster's bootstrap
-// record has its hash, so every node asks for the same one.
-
+// The first account owns the instance. If other machines can reach it, that account needs a token
+// which the founding node prints (P10). Its hash is in the bootstrap record, so all nodes agree.
 import type { Node } from "@parley/chat/server";
-import { founderOf, type Logger } from "@parley/cluster";
+import { founderOf } from "@parley/cluster";
 import { isLoopback } from "../config/addresses.ts";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
 import { forgetSetupToken, type SetupToken, setupToken } from "./secrets.ts";
+import type { ServerOptions } from "./server.ts";
 
-/** Whether browsers of other machines reach the node through a proxy, which its public URL then names. */
+/** Whether its public URL names a proxy that other machines can reach. */
 export function isProxied({ httpAddress }: ServerNode): boolean {
   if (!httpAddress.includes("://")) return false;
   return !isLoopback(new URL(httpAddress).hostname.replace(/^\[(.*)\]$/, "$1"));
 }
 
-/** Whether any node of the instance can be reached from other machines, by itself or through a proxy. */
 export function reachesBeyondLoopback({ nodes }: ClusterConfig): boolean {
   return nodes.some(
     (node) => !isLoopback(node.host) || !isLoopback(node.listenHost) || isProxied(node),
@@ -27,14 +25,13 @@ export function setupTokenFor(config: ClusterConfig, self: ServerNode): SetupTok
   return setupToken(self.dbPath);
 }
 
-/** Says what the first account needs while it is awaited, and forgets the token when it has come. */
+/** Logs what the first account needs, and deletes the token once there is an owner. */
 export function announceSetup(
   node: Node,
   own: SetupToken | undefined,
-  { nodes }: ClusterConfig,
-  dbPath: string,
-  logger: Logger,
+  { config: { nodes }, self: { dbPath }, logger }: ServerOptions,
 ): void {
+  const say = (message: string) => logger.info({ event: "setup" }, message);
   const awaited = node.awaitedSetupHash;
   if (awaited === undefined) {
     forgetSetupToken(dbPath);
@@ -52,18 +49,14 @@ export function announceSetup(
   let isTold = isOwn;
   let isOver = false;
   const look = () => {
-    // One that joins, or whose disk was lost, has yet to learn whether there is an owner.
+    // A new or wiped node doesn't know yet whether there is an owner.
     if (isOver || replica?.appliedRevision === 0) return;
     isOver = node.awaitedSetupHash === undefined;
     if (isOver) forgetSetupToken(dbPath);
     if (isOver && isTold) {
-      logger.info(
-        { event: "setup" },
-        "the instance has an owner; the set-up token counts no longer",
-      );
+      say("the instance has an owner; the set-up token counts no longer");
     } else if (!isOver && !isTold) {
-      logger.info(
-        { event: "setup" },
+      say(
         `nobody owns this instance yet; its first account needs the set-up token that node ${founderOf(nodes)} has printed`,
       );
     }

@@ -1,9 +1,10 @@
 // Secrets that a node makes for itself and keeps beside its data, for whoever has the machine: the
 // operator token, and the token that the first account needs (P10). Files are their owner's (0600).
 import { randomBytes } from "node:crypto";
-import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { syncDirectoryOf } from "@parley/store/files";
+import { codeOf, reasonOf } from "../platform/errors.ts";
 import { sha256 } from "../platform/random.ts";
 
 export const OPERATOR_TOKEN_FILE = "operator.token";
@@ -22,31 +23,27 @@ export function readSecret(path: string): string | undefined {
   try {
     text = readFileSync(path, "utf8").trim();
   } catch (cause) {
-    if (cause instanceof Error && "code" in cause && cause.code === "ENOENT") return undefined;
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new SecretError(`${path} cannot be read (${why})`);
+    if (codeOf(cause) === "ENOENT") return undefined;
+    throw new SecretError(`${path} cannot be read (${reasonOf(cause)})`);
   }
   if (SHAPE.test(text)) return text;
   throw new SecretError(`${path} holds no token; remove it, and the node makes a new one`);
 }
 
-/** Durable when it returns: a token that was printed must count after a power cut too. */
-function store(path: string, secret: string): void {
-  writeFileSync(path, `${secret}\n`, { mode: SECRET_MODE, flush: true });
-}
-
 /** The secret at `path`, made now if there is none. */
-function secretAt(path: string): string {
+export function secretAt(path: string): string {
   const known = readSecret(path);
   if (known !== undefined) return known;
   const scratch = `${path}.${process.pid}.tmp`;
   try {
-    store(scratch, randomBytes(SECRET_BYTES).toString("base64url"));
+    const secret = randomBytes(SECRET_BYTES).toString("base64url");
+    // A token that was printed must survive a power cut.
+    writeFileSync(scratch, `${secret}\n`, { mode: SECRET_MODE, flush: true });
     // Nodes that share a folder share the token: the first link wins, and is whole from the start.
     linkSync(scratch, path);
     syncDirectoryOf(path);
   } catch (cause) {
-    const exists = cause instanceof Error && "code" in cause && cause.code === "EEXIST";
+    const exists = codeOf(cause) === "EEXIST";
     if (!exists) throw new SecretError(`${path} cannot be written (${String(cause)})`);
   } finally {
     rmSync(scratch, { force: true });
@@ -59,14 +56,6 @@ function secretAt(path: string): string {
 /** The operator token of the nodes whose data is in `folder`, made at the first start. */
 export function operatorToken(folder: string): string {
   return secretAt(join(folder, OPERATOR_TOKEN_FILE));
-}
-
-export function writeOperatorToken(folder: string, token: string): void {
-  const path = join(folder, OPERATOR_TOKEN_FILE);
-  const scratch = `${path}.${process.pid}.tmp`;
-  store(scratch, token);
-  renameSync(scratch, path);
-  syncDirectoryOf(path);
 }
 
 function setupTokenPath(dbPath: string): string {

@@ -1,4 +1,6 @@
-// `parley server`: one node with its real clock, disks and sockets.
+// `parley server`: one node with its real clock, disks and sockets, in the order of its start.
+import { flushCompileCache } from "node:module";
+import { resolve } from "node:path";
 import { Node, type Replica } from "@parley/chat/server";
 import type { PeerTransport } from "@parley/cluster";
 import {
@@ -8,32 +10,38 @@ import {
   SqliteChatStore,
   WitnessStore,
 } from "@parley/store";
+import type { ServerFlags } from "../cli/process-commands.ts";
+import { UsageError } from "../cli/usage-error.ts";
 import { formatAddress, isLoopback, parseAddress } from "../config/addresses.ts";
 import { browserProblem } from "../config/browsers.ts";
 import { CERTS_FOLDER, defaultHttpPort } from "../config/defaults.ts";
-import type { ClusterConfig, ServerNode } from "../config/load.ts";
+import {
+  type ClusterConfig,
+  loadConfig,
+  ownNode,
+  parseConfig,
+  type ServerNode,
+} from "../config/load.ts";
 import { GrpcServer } from "../grpc/grpc-server.ts";
-import { GrpcPeerTransport } from "../grpc/peer-transport.ts";
-import { HttpServer, type Readiness } from "../http/http-server.ts";
+import { HttpServer } from "../http/http-server.ts";
 import { MemberOrigins } from "../http/member-origins.ts";
 import { SessionSockets } from "../http/session-socket.ts";
 import { WebApp } from "../http/web-app.ts";
 import { Metrics } from "../metrics/metrics.ts";
+import { PeerNetwork } from "../peers/transport.ts";
 import { systemClock } from "../platform/clock.ts";
-import type { ProcessLogger } from "../platform/logger.ts";
+import { reasonOf } from "../platform/errors.ts";
+import { writePrivately } from "../platform/files.ts";
+import { createLogger, type ProcessLogger } from "../platform/logger.ts";
 import { createPasswordHasher } from "../platform/password.ts";
 import { sha256, systemRandom } from "../platform/random.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import { connectionsWithinLimit } from "./fd-limit.ts";
 import { announceSetup, isProxied, reachesBeyondLoopback, setupTokenFor } from "./first-owner.ts";
-import { listenAddress } from "./listen-address.ts";
+import { ListenError, listenAddress, listenFor } from "./listen-address.ts";
 import { logRoleChanges } from "./role-log.ts";
 import { operatorTokenHash, type SetupToken } from "./secrets.ts";
-
-/** The address is taken or is not this machine's. */
-export class ListenError extends Error {
-  override readonly name = "ListenError";
-}
+import { watchProcess } from "./shutdown.ts";
 
 export interface ServerOptions {
   readonly config: ClusterConfig;
@@ -41,13 +49,60 @@ export interface ServerOptions {
   readonly logger: ProcessLogger;
   /** The node cannot go on; called at most once. The process must end. */
   readonly onFatal: (error: unknown) => void;
-  /** What its links to peers go through; left out: nothing. */
+  /** Wraps the links to peers. */
   readonly around?: ((own: PeerTransport) => PeerTransport) | undefined;
   /** See NodeConfig. */
   readonly isFirstStart?: boolean | undefined;
 }
 
-type Phase = "starting" | "serving" | "stopping";
+/** Runs until a signal or a fatal error ends the process. Only `parley dev` passes `more`. */
+export async function runServer(flags: ServerFlags, more: Partial<ServerOptions> = {}) {
+  writePrivately();
+  const config = configOf(flags);
+  const self = selfIn(config, flags);
+  const logger = createLogger(config.logLevel, { node: self.id });
+  for (const warning of config.warnings) logger.warn({ event: "configuration" }, warning);
+  const { onFatal, stopOnSignals } = watchProcess(logger);
+  try {
+    const server = new ParleyServer({ config, self, logger, onFatal, ...more });
+    stopOnSignals(server);
+    await server.start();
+    // A process that gets killed would leave no cache for the next start.
+    flushCompileCache();
+  } catch (error) {
+    onFatal(error);
+  }
+  await new Promise<never>(() => {});
+}
+
+function configOf({ config, join, data, insecure }: ServerFlags): ClusterConfig {
+  if (config !== undefined) {
+    const loaded = loadConfig(resolve(config), { insecure });
+    const dataFolder = data === undefined ? loaded.dataFolder : resolve(data);
+    return join === undefined ? { ...loaded, dataFolder } : { ...loaded, join, dataFolder };
+  }
+  if (join === undefined || data === undefined) {
+    throw new UsageError(
+      "Name the cluster: --config FILE, or --join host:port,… with --data FOLDER for a server that joins one.",
+    );
+  }
+  const text = JSON.stringify({ join, data_dir: resolve(data) });
+  return parseConfig(resolve(data, "(command line)"), text, { insecure });
+}
+
+function selfIn(config: ClusterConfig, flags: ServerFlags): ServerNode {
+  const own = ownNode(config, flags.id);
+  if (own === undefined) {
+    const ids = config.nodes.map((node) => node.id).join(", ");
+    throw new UsageError(`${flags.config} has no node ${flags.id}; its nodes are ${ids}.`);
+  }
+  if (flags.witness && config.join.length === 0) {
+    throw new UsageError(
+      "--witness is for a server that joins; for the first nodes of a cluster write `role: witness` in the file, the same for all.",
+    );
+  }
+  return flags.witness ? { ...own, isWitness: true } : own;
+}
 
 export class ParleyServer {
   readonly #options: ServerOptions;
@@ -56,42 +111,65 @@ export class ParleyServer {
   readonly #setupToken: SetupToken | undefined;
   readonly #grpc: GrpcServer;
   readonly #http: HttpServer;
-  readonly #metrics: Metrics;
-  #phase: Phase = "starting";
-  #isOfUse = false;
-  /** Empty until a server that joins was told. */
+  #phase: "starting" | "serving" | "stopping" = "starting";
+  #isHealthy = false;
+  /** Empty until a joining server learns its address. */
   #listenHost: string;
 
-  /** Throws a CertificateError or SecretError when the node's certificates or tokens cannot be used. */
+  /** Throws a CertificateError or a SecretError for unusable files. */
   constructor(options: ServerOptions) {
     const { config, self, logger } = options;
     this.#options = options;
     const owner = { nodeId: self.id, host: self.host };
-    this.#tls =
-      config.tls === undefined
-        ? undefined
-        : new NodeTls(config.tls.filesOf(self.id), owner, logger);
-    const tls = this.#tls;
+    const tls = config.tls && new NodeTls(config.tls.filesOf(self.id), owner, logger);
+    this.#tls = tls;
     preparePlace(self.dbPath);
     this.#setupToken = setupTokenFor(config, self);
-    const transport = new GrpcPeerTransport(config.insecure ? undefined : { tls, logger });
-    this.#metrics = new Metrics({
+    const transport = new PeerNetwork(config.insecure ? undefined : { tls, logger });
+    const metrics = new Metrics({
       dbPath: self.dbPath,
       node: () => this.#node.metrics(),
       connections: () => this.#grpc.connectionCount,
       httpConnections: () => this.#http.connectionCount,
       certificateExpiresAtMs: () => tls?.material.expiresAtMs,
     });
-    const onSync = (syncMs: number) => this.#metrics.synced(syncMs);
+    this.#listenHost = self.listenHost;
+    this.#node = this.#createNode(options.around?.(transport) ?? transport, metrics);
+    const services = () => (this.#phase === "starting" ? undefined : this.#node.services);
+    const connectionsMax = connectionsWithinLimit(config.connectionsMax);
+    if (connectionsMax < config.connectionsMax) {
+      const message = `the limit of open files leaves room for ${connectionsMax} connections on each port`;
+      logger.info({ connectionsMax }, message);
+    }
+    const shared = { proxies: config.proxies, connectionsMax, logger, tls };
+    this.#grpc = new GrpcServer({ ...shared, services, transport, clock: systemClock });
+    const origins = new MemberOrigins({
+      httpAddresses: () => this.#httpAddresses(),
+      ownAddress: () =>
+        self.httpPort === 0 ? "" : formatAddress({ ...self, port: self.httpPort }),
+      isSecure: tls !== undefined,
+    });
+    this.#http = new HttpServer({
+      ...shared,
+      readiness: () => this.#readiness(),
+      metrics,
+      metricsFor: config.metricsFor,
+      origins,
+      sessions: new SessionSockets(services),
+      webApp: self.isWitness ? undefined : WebApp.load(),
+    });
+  }
+
+  #createNode(transport: PeerTransport, { onSync }: Metrics): Node {
+    const { config, self, logger, isFirstStart, onFatal } = this.#options;
     const logStore = logStoreAt(self.dbPath, onSync);
     const isOpen = () => !isLoopback(this.#listenHost) || isProxied(self);
-    this.#listenHost = self.listenHost;
-    this.#node = new Node(
+    return new Node(
       {
         nodeId: self.id,
         nodes: config.nodes,
         join: config.join,
-        isFirstStart: options.isFirstStart,
+        isFirstStart,
         isWitness: self.isWitness,
         priority: self.priority,
         tuning: config.tuning,
@@ -113,65 +191,25 @@ export class ParleyServer {
         chatStore: self.isWitness
           ? new WitnessStore(logStore)
           : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore, logger }),
-        transport: options.around?.(transport) ?? transport,
+        transport,
         hasher: createPasswordHasher(),
         sha256,
         logger,
         listen: (address) => this.#listenWhereTold(address),
-        onFatal: options.onFatal,
+        onFatal,
       },
     );
-    const services = () => (this.#phase === "starting" ? undefined : this.#node.services);
-    const connectionsMax = connectionsWithinLimit(config.connectionsMax);
-    if (connectionsMax < config.connectionsMax) {
-      const message = `the limit of open files leaves room for ${connectionsMax} connections on each port`;
-      logger.info({ connectionsMax }, message);
-    }
-    const { proxies, metricsFor } = config;
-    this.#grpc = new GrpcServer({
-      services,
-      transport,
-      clock: systemClock,
-      logger,
-      proxies,
-      connectionsMax,
-      tls,
-    });
-    const origins = new MemberOrigins({
-      httpAddresses: () => this.#httpAddresses(),
-      ownAddress: () => this.#ownHttpAddress(),
-      isSecure: tls !== undefined,
-    });
-    this.#http = new HttpServer({
-      readiness: () => this.#readiness(),
-      metrics: this.#metrics,
-      metricsFor,
-      origins,
-      proxies,
-      sessions: new SessionSockets(services),
-      connectionsMax,
-      logger,
-      webApp: self.isWitness ? undefined : WebApp.load(),
-      tls,
-    });
   }
 
-  /**
-   * Listens, and resolves when the node belongs to its cluster and serves. Rejects with a ListenError, or with what kept the
-   * node from starting.
-   */
+  /** Resolves when the node belongs to its cluster and serves. */
   async start(): Promise<void> {
     const { config, self, logger } = this.#options;
-    // The port comes first: a second process on the same files stops here, before it opens them. (A server that
-    // joins is told its port later; there the lock on the files has to do.)
+    // The port comes first, so a second process stops here before it opens the files. A joining
+    // server learns its port later, and relies on the file lock.
     if (self.port !== 0) {
       const host = await this.#listenAddress(self.listenHost);
-      await this.#listen("gRPC", host, self.port, () => this.#grpc.listen(host, self.port));
-      if (self.httpPort !== 0) {
-        await this.#listen("HTTP", host, self.httpPort, () =>
-          this.#http.listen(host, self.httpPort),
-        );
-      }
+      await listenFor("gRPC", this.#grpc, { host, port: self.port });
+      if (self.httpPort !== 0) await listenFor("HTTP", this.#http, { host, port: self.httpPort });
       const tls = this.#tls !== undefined;
       const fields = { grpc: self.address, http: self.httpAddress, dbPath: self.dbPath, tls };
       logger.info(fields, "listening");
@@ -192,21 +230,21 @@ export class ParleyServer {
       logger.warn({ event: "insecure" }, message);
     }
     await this.#node.start();
-    if (this.#isStopping()) return;
+    if (this.#phase === "stopping") return;
     this.#phase = "serving";
     const replica = this.#node.replica;
     if (replica !== undefined) {
       logRoleChanges(replica, self.id, logger);
-      replica.onViewChanged(() => this.#lookForUse(replica));
-      this.#lookForUse(replica);
+      replica.onViewChanged(() => this.#updateHealth(replica));
+      this.#updateHealth(replica);
     }
-    announceSetup(this.#node, this.#setupToken, config, self.dbPath, logger);
+    announceSetup(this.#node, this.#setupToken, this.#options);
     logger.info({ event: "serving", witness: self.isWitness }, "serving");
   }
 
   /** Hands leadership over, drains, flushes, closes; at most a little more than `graceMs`. */
   async stop(graceMs: number): Promise<void> {
-    if (this.#isStopping()) return;
+    if (this.#phase === "stopping") return;
     this.#phase = "stopping";
     this.#grpc.health.set(false);
     this.#options.logger.info({ event: "stopping" }, "stopping");
@@ -215,24 +253,19 @@ export class ParleyServer {
     } finally {
       this.#grpc.close();
       this.#http.close();
-      this.#metrics.close();
       this.#tls?.close();
     }
   }
 
   /**
-   * Clients are sent here once the node has been in touch with a majority: whoever restarts servers one after the other waits for that. Later
-   * on reads are served without one, too (P6), and only a removal ends it.
+   * A node is healthy once it has reached a majority; rolling restarts wait for that. It stays
+   * healthy until removed, since it serves reads without a majority too (P6).
    */
-  #lookForUse(replica: Replica): void {
+  #updateHealth(replica: Replica): void {
     const { hasQuorum, removed } = replica.status();
-    this.#isOfUse = (this.#isOfUse || hasQuorum) && !removed;
-    if (!this.#isStopping()) this.#grpc.health.set(this.#isOfUse, !this.#options.self.isWitness);
-  }
-
-  #ownHttpAddress(): string {
-    const { host, httpPort } = this.#options.self;
-    return httpPort === 0 ? "" : formatAddress({ host, port: httpPort });
+    this.#isHealthy = (this.#isHealthy || hasQuorum) && !removed;
+    if (this.#phase === "stopping") return;
+    this.#grpc.health.set(this.#isHealthy, !this.#options.self.isWitness);
   }
 
   /** Where a page of this cluster may come from, this node first. */
@@ -242,11 +275,7 @@ export class ParleyServer {
     return all.filter((address) => address !== "");
   }
 
-  #isStopping(): boolean {
-    return this.#phase === "stopping";
-  }
-
-  /** The cluster says where this server is to be reached. Rejects when it can't be there, or must not (P10). */
+  /** Listens at the address that the cluster gave. Rejects if it can't, or must not (P10). */
   async #listenWhereTold(address: string): Promise<string> {
     const { config, self, logger } = this.#options;
     if (self.port !== 0) return self.httpAddress;
@@ -261,15 +290,14 @@ export class ParleyServer {
       );
     }
     const listenHost = await this.#listenAddress(host);
-    await this.#listen("gRPC", listenHost, port, () => this.#grpc.listen(listenHost, port));
+    await listenFor("gRPC", this.#grpc, { host: listenHost, port });
     this.#listenHost = host;
     const httpPort = defaultHttpPort(port);
     let httpAddress = formatAddress({ host, port: httpPort });
     try {
       await this.#http.listen(listenHost, httpPort);
     } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
-      logger.warn({ http: httpAddress }, `no HTTP: ${why}`);
+      logger.warn({ http: httpAddress }, `no HTTP: ${reasonOf(cause)}`);
       httpAddress = "";
     }
     logger.info({ grpc: address, http: httpAddress, dbPath: self.dbPath }, "listening");
@@ -292,19 +320,10 @@ export class ParleyServer {
     return address;
   }
 
-  async #listen(what: string, host: string, port: number, listen: () => Promise<unknown>) {
-    try {
-      await listen();
-    } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
-      throw new ListenError(`cannot listen for ${what} on ${host}:${port} (${why})`);
-    }
-  }
-
-  #readiness(): Readiness {
+  #readiness() {
     // A witness is no place to send clients to.
     const { isWitness } = this.#options.self;
-    const ready = this.#phase === "serving" && this.#isOfUse && !isWitness;
+    const ready = this.#phase === "serving" && this.#isHealthy && !isWitness;
     const view = this.#node.replica?.view();
     return {
       ready,

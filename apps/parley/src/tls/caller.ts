@@ -1,14 +1,13 @@
-// What a handshake has shown of the other end: nothing, a certificate of this cluster, or one that
-// does not count, with the reason. Who may do what with it is decided above.
+// Identifies a caller by its certificate. Authorization happens elsewhere.
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import type { CallerCertificate } from "@parley/chat/server";
+import { codeOf } from "../platform/errors.ts";
 import { certifiedNameOf } from "./certified-name.ts";
 import { issuerOf, untimely } from "./reading.ts";
 
 /** OpenSSL's verdict on a chain as a sentence, for logs and for the one who is refused. */
-export function verdictText(code: string, certificate: X509Certificate | undefined): string {
-  if (certificate === undefined) return `the certificate was not accepted (${code})`;
+export function verdictText(code: string, certificate: X509Certificate): string {
   const late = untimely(certificate, Date.now());
   if (late !== undefined) return `the certificate ${late}`;
   switch (code) {
@@ -26,12 +25,6 @@ export function verdictText(code: string, certificate: X509Certificate | undefin
   }
 }
 
-/** `authorizationError` holds the code as text in practice, an Error by its type. */
-export function codeOf(error: unknown): string {
-  if (error instanceof Error) return "code" in error ? String(error.code) : error.message;
-  return String(error);
-}
-
 /** Of a finished handshake on the listening side, in the cluster that is called `cluster`. */
 export function callerCertificate(socket: TLSSocket, cluster: string): CallerCertificate {
   const certificate = socket.getPeerX509Certificate();
@@ -47,10 +40,8 @@ export function callerCertificate(socket: TLSSocket, cluster: string): CallerCer
     return { kind: "refused", why: "the certificate names nobody of a Parley cluster" };
   }
   if (name.cluster !== cluster) {
-    return {
-      kind: "refused",
-      why: `the certificate is of cluster ${name.cluster}, and this is ${cluster}`,
-    };
+    const why = `the certificate is of cluster ${name.cluster}, and this is ${cluster}`;
+    return { kind: "refused", why };
   }
   return { kind: "trusted", role: name.role, name: name.name };
 }

@@ -1,10 +1,8 @@
-// Whom a certificate names. Nodes, operators and clients of a cluster carry a URI among their
-// alternative names that says cluster, role and name: `parley://lab/node/3`. Host names stand beside
-// it, for clients; peers go by the URI alone, because a node keeps its id when it moves.
+// A certificate names its owner by a URI among its alternative names: `parley://lab/node/3`. Host
+// names are for clients. Peers use only the URI, because a node keeps its id when it moves.
 import type { X509Certificate } from "node:crypto";
 
-export const ROLES = ["node", "operator", "client"] as const;
-export type CertifiedRole = (typeof ROLES)[number];
+export type CertifiedRole = "node" | "operator" | "client";
 
 export interface CertifiedName {
   readonly cluster: string;
@@ -13,7 +11,7 @@ export interface CertifiedName {
   readonly name: string;
 }
 
-/** Clusters and people in certificates: short, and nothing that an URI or a file name would bend. */
+/** Names of clusters and people: short, and safe in URIs and file names. */
 export const NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 const URI = /^parley:\/\/([A-Za-z0-9._-]{1,63})\/(node|operator|client)\/([A-Za-z0-9._-]{1,63})$/;

@@ -1,19 +1,17 @@
-// Why a connection does not come about, asked by a handshake of its own: the sentence must not rest
-// on the wording of another library's error message.
+// Diagnoses TLS failures with a separate handshake, instead of parsing a library's messages.
 import { X509Certificate } from "node:crypto";
-import { type ConnectionOptions, connect, type PeerCertificate, type TLSSocket } from "node:tls";
+import { once } from "node:events";
+import { type ConnectionOptions, connect, type PeerCertificate } from "node:tls";
 import { parseAddress } from "../config/addresses.ts";
-import { codeOf, verdictText } from "./caller.ts";
+import type { DialledPeer } from "../peers/problems.ts";
+import { codeOf } from "../platform/errors.ts";
+import { verdictText } from "./caller.ts";
 import { certifiedNameOf, describeName } from "./certified-name.ts";
 import type { NodeTls } from "./node-tls.ts";
 
-/** Why a peer's certificate, which the authority has vouched for, is not that of node `nodeId` (0 = any). */
-export function nodeMismatch(
-  certificate: Pick<PeerCertificate, "raw">,
-  cluster: string,
-  nodeId: number,
-): Error | undefined {
-  const name = certifiedNameOf(new X509Certificate(certificate.raw));
+/** Why a trusted certificate is not that of node `nodeId` (0 = any node). */
+function nodeMismatch(certificate: X509Certificate, cluster: string, nodeId: number) {
+  const name = certifiedNameOf(certificate);
   if (name?.role !== "node") {
     const whose = name === undefined ? "no node of a Parley cluster" : describeName(name);
     return new Error(`its certificate names ${whose}`);
@@ -25,59 +23,50 @@ export function nodeMismatch(
   return new Error(`its certificate is that of node ${name.name}`);
 }
 
-export type Handshake =
-  | { readonly kind: "done"; readonly socket: TLSSocket }
-  /** Something answers, but not in TLS. */
-  | { readonly kind: "no-tls" }
-  /** Nothing answers. */
-  | { readonly kind: "unreachable" };
+/** Peers are known by the id in their certificate, which they keep when they move. */
+export function expectNode(tls: NodeTls, nodeId: number) {
+  const { cluster } = tls.material.own;
+  const checkServerIdentity = (_: string, { raw }: PeerCertificate) =>
+    nodeMismatch(new X509Certificate(raw), cluster, nodeId);
+  return { checkServerIdentity };
+}
 
-/** One handshake whose outcome `look` sees before it is closed. The other end's certificate is not judged. */
-export function handshake<T>(
+type Handshake =
+  | "unreachable"
+  | "no-tls"
+  | { readonly certificate: X509Certificate | undefined; readonly errorCode: string | undefined };
+
+/** One handshake, whatever the certificate. `errorCode` says why that would be rejected. */
+export async function handshake(
   address: string,
   options: ConnectionOptions,
   timeoutMs: number,
-  look: (outcome: Handshake) => T,
-): Promise<T> {
+): Promise<Handshake> {
   const target = parseAddress(address);
-  if (target === undefined) return Promise.resolve(look({ kind: "unreachable" }));
-  return new Promise((resolve) => {
-    const socket = connect({
-      ...target,
-      ALPNProtocols: ["h2"],
-      ...options,
-      rejectUnauthorized: false,
-    });
-    const finish = (outcome: Handshake) => {
-      clearTimeout(timer);
-      resolve(look(outcome));
-      socket.destroy();
-    };
-    const timer = setTimeout(() => finish({ kind: "unreachable" }), timeoutMs);
-    socket.once("secureConnect", () => finish({ kind: "done", socket }));
-    socket.on("error", (error) => {
-      // An answer that is not TLS, or an alert; a reset may as well be a process that died just now.
-      finish({ kind: codeOf(error).startsWith("ERR_SSL_") ? "no-tls" : "unreachable" });
-    });
-    socket.once("close", () => finish({ kind: "unreachable" }));
-  });
+  if (target === undefined) return "unreachable";
+  const lenient = { ALPNProtocols: ["h2"], rejectUnauthorized: false };
+  const socket = connect({ ...target, ...options, ...lenient }).on("error", () => {});
+  try {
+    await once(socket, "secureConnect", { signal: AbortSignal.timeout(timeoutMs) });
+    const errorCode = socket.authorized ? undefined : codeOf(socket.authorizationError);
+    return { certificate: socket.getPeerX509Certificate(), errorCode };
+  } catch (error) {
+    // A reset proves nothing: the process may have just died.
+    return codeOf(error).startsWith("ERR_SSL_") ? "no-tls" : "unreachable";
+  } finally {
+    socket.destroy();
+  }
 }
 
-/** Why the node at `address` is not spoken to; undefined when TLS is not what keeps it. */
-export function inspectNode(
-  { address, nodeId }: { readonly address: string; readonly nodeId: number },
-  tls: NodeTls,
-  timeoutMs: number,
-): Promise<string | undefined> {
-  // Peers are not known by their hosts.
-  const options = { secureContext: tls.dialContext, checkServerIdentity: () => undefined };
-  return handshake(address, options, timeoutMs, (outcome) => {
-    if (outcome.kind === "no-tls") return "it does not answer in TLS";
-    if (outcome.kind === "unreachable") return undefined;
-    const certificate = outcome.socket.getPeerX509Certificate();
-    if (certificate === undefined) return "it shows no certificate";
-    const { authorized, authorizationError } = outcome.socket;
-    if (!authorized) return verdictText(codeOf(authorizationError), certificate);
-    return nodeMismatch({ raw: certificate.raw }, tls.material.own.cluster, nodeId)?.message;
-  });
+/** Why TLS keeps this node from a peer; undefined if TLS is not the cause. */
+export async function inspectNode(peer: DialledPeer, tls: NodeTls | undefined, timeoutMs: number) {
+  const options = tls && { secureContext: tls.dialContext, checkServerIdentity: () => undefined };
+  const outcome = await handshake(peer.address, options ?? {}, timeoutMs);
+  if (outcome === "unreachable") return undefined;
+  if (outcome === "no-tls") return tls && "it does not answer in TLS";
+  if (tls === undefined) return "it speaks TLS, and this node has no certificates";
+  const { certificate, errorCode } = outcome;
+  if (certificate === undefined) return "it shows no certificate";
+  if (errorCode !== undefined) return verdictText(errorCode, certificate);
+  return nodeMismatch(certificate, tls.material.own.cluster, peer.nodeId)?.message;
 }

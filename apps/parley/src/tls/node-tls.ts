@@ -1,8 +1,9 @@
-// The certificates that a node works with now. Changed files are taken up without a restart: new
-// handshakes use the new ones, connections that stand stay. Files that cannot be used change nothing.
+// A node's current certificates. Changed files apply to new handshakes without a restart, and open
+// connections stay. Unusable files change nothing.
 import { stat } from "node:fs/promises";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import type { Logger } from "@parley/cluster";
+import { reasonOf } from "../platform/errors.ts";
 import {
   CertificateError,
   day,
@@ -12,12 +13,12 @@ import {
   type TlsMaterial,
 } from "./reading.ts";
 
-/** Looked at by the clock and not by notification: that works on every file system, and for links too. */
+/** Polling works on every file system and for symbolic links, unlike notifications. */
 const LOOK_EVERY_MS = 1_000;
 const EXPIRY_WARNING_MS = 30 * 24 * 60 * 60_000;
 const EXPIRY_REPEAT_MS = 24 * 60 * 60_000;
 
-/** What identifies the content of the files without reading them; off the loop, since a disk may hang. */
+/** Changes when the files do. Asynchronous, since a disk may hang. */
 async function signatureOf(files: TlsFiles): Promise<string> {
   const parts = [files.ca, files.cert, files.key].map(async (file) => {
     const found = await stat(file, { bigint: true }).catch(() => undefined);
@@ -46,7 +47,7 @@ export class NodeTls {
     this.#logger = logger;
     this.#material = readTlsMaterial(files, owner, Date.now());
     this.#dialContext = createSecureContext(this.contextOptions);
-    this.#report(this.#material);
+    this.#report();
   }
 
   get material(): TlsMaterial {
@@ -78,7 +79,7 @@ export class NodeTls {
     clearInterval(this.#timer);
   }
 
-  /** Takes up files that have changed. Never rejects. */
+  /** Reloads changed files. Never rejects. */
   async look(): Promise<void> {
     if (this.#isLooking) return;
     this.#isLooking = true;
@@ -101,14 +102,12 @@ export class NodeTls {
           `${this.#files.cert}: it is of cluster ${own.cluster}, but this node belongs to ${this.#material.own.cluster}`,
         );
       }
-      const context = createSecureContext({ ca, cert, key, minVersion: "TLSv1.2" });
+      this.#dialContext = createSecureContext({ ca, cert, key, minVersion: "TLSv1.2" });
       this.#material = material;
-      this.#dialContext = context;
     } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause);
       this.#logger.error(
         { event: "certificates" },
-        `the certificates have changed but cannot be used, so those from before stay: ${why}`,
+        `the certificates have changed but cannot be used, so those from before stay: ${reasonOf(cause)}`,
       );
       return;
     }
@@ -117,10 +116,11 @@ export class NodeTls {
       { event: "certificates", expires: new Date(this.#material.expiresAtMs).toISOString() },
       "the certificates have changed; new connections use the new ones",
     );
-    this.#report(this.#material);
+    this.#report();
   }
 
-  #report({ warnings }: TlsMaterial): void {
+  #report(): void {
+    const { warnings } = this.#material;
     for (const warning of warnings) this.#logger.warn({ event: "certificates" }, warning);
     this.#warnedAtMs = Number.NEGATIVE_INFINITY;
     this.#warnOfExpiry();

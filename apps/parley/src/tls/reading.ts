@@ -1,7 +1,8 @@
-// Certificates as they lie in files: read, and judged before anything is trusted to them.
+// Reads and validates a node's certificate files.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
+import { attempt, reasonOf } from "../platform/errors.ts";
 import { type CertifiedName, certifiedNameOf, describeName } from "./certified-name.ts";
 
 /** Files that cannot be used; the message names the file, what is wrong with it and what to do. */
@@ -13,7 +14,7 @@ export class CertificateError extends Error {
 export interface TlsFiles {
   /** The authority of the cluster; several certificates while one replaces another. */
   readonly ca: string;
-  /** This node's own, with whatever stands between it and the authority after it. */
+  /** This node's certificate, followed by any intermediates. */
   readonly cert: string;
   readonly key: string;
 }
@@ -26,7 +27,6 @@ export interface TlsMaterial {
   /** Whom the certificate names. */
   readonly own: CertifiedName;
   readonly expiresAtMs: number;
-  /** Things that work and should still be put right. */
   readonly warnings: readonly string[];
 }
 
@@ -40,29 +40,23 @@ function readPem(file: string, what: string): string {
     if (size > FILE_BYTES_MAX) throw new Error(`it has ${size} bytes`);
     return readFileSync(file, "utf8");
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new CertificateError(`${file}: ${what} cannot be read (${why})`);
+    throw new CertificateError(`${file}: ${what} cannot be read (${reasonOf(cause)})`);
   }
 }
 
 function certificatesIn(file: string, pem: string): readonly X509Certificate[] {
   const parts = (pem.match(CERTIFICATE) ?? []).slice(0, CERTIFICATES_MAX);
   if (parts.length === 0) throw new CertificateError(`${file}: there is no certificate in it`);
-  return parts.map((part) => {
-    try {
-      return new X509Certificate(part);
-    } catch {
-      throw new CertificateError(`${file}: a certificate in it is damaged`);
-    }
-  });
+  const certificates = attempt(() => parts.map((part) => new X509Certificate(part)));
+  if (certificates !== undefined) return certificates;
+  throw new CertificateError(`${file}: a certificate in it is damaged`);
 }
 
-/** The day, for people. */
 export function day(date: Date): string {
   return date.toISOString().slice(0, 10);
 }
 
-/** Why a certificate does not count at `nowMs`; undefined when it does. */
+/** Why a certificate is not valid at `nowMs`, if it isn't. */
 export function untimely(certificate: X509Certificate, nowMs: number): string | undefined {
   const { validFromDate, validToDate } = certificate;
   const asOf = `and this machine's clock says ${day(new Date(nowMs))}`;
@@ -73,7 +67,6 @@ export function untimely(certificate: X509Certificate, nowMs: number): string | 
   return undefined;
 }
 
-/** A certificate's authority by its name, for sentences. */
 export function issuerOf(certificate: X509Certificate): string {
   return certificate.issuer.split("\n").join(", ");
 }
@@ -91,12 +84,12 @@ function isVouchedFor(chain: readonly X509Certificate[], ca: readonly X509Certif
 
 export interface ExpectedOwner {
   readonly nodeId: number;
-  /** As clients dial it; the certificate should stand for it. */
+  /** As clients dial it. The certificate should name it. */
   readonly host: string;
 }
 
 function hostWarning(certificate: X509Certificate, host: string): readonly string[] {
-  // One that joins without a line of its own is told later where it listens.
+  // A joining server learns its host later.
   if (host === "") return [];
   const names = isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
   if (names !== undefined) return [];
@@ -108,7 +101,6 @@ function keyWarning(file: string): readonly string[] {
   return [`${file} can be read by others than its owner: chmod 600 it`];
 }
 
-/** Reads and judges the files of one node. Throws a CertificateError. */
 export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: number): TlsMaterial {
   const ca = readPem(files.ca, "the cluster's authority");
   const cert = readPem(files.cert, `the certificate of node ${owner.nodeId}`);
@@ -136,19 +128,11 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
         "they belong to different clusters, or one of them was made anew",
     );
   }
-  let fits: boolean;
-  try {
-    fits = own.checkPrivateKey(createPrivateKey(key));
-  } catch {
+  const fits = attempt(() => own.checkPrivateKey(createPrivateKey(key)));
+  if (fits === undefined) {
     throw new CertificateError(`${files.key}: there is no usable private key in it`);
   }
   if (!fits) throw new CertificateError(`${files.key}: it is not the key of ${files.cert}`);
-  return {
-    ca,
-    cert,
-    key,
-    own: name,
-    expiresAtMs: own.validToDate.getTime(),
-    warnings: [...hostWarning(own, owner.host), ...keyWarning(files.key)],
-  };
+  const warnings = [...hostWarning(own, owner.host), ...keyWarning(files.key)];
+  return { ca, cert, key, own: name, expiresAtMs: own.validToDate.getTime(), warnings };
 }

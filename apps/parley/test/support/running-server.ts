@@ -22,7 +22,7 @@ export interface RunningServer {
 
 const given = new Set<number>();
 
-/** A port that nothing listened on a moment ago, and another one each time: the system may offer the last one again. */
+/** A port that was free a moment ago. Never the same one twice, though the system may offer it. */
 export async function freePort(): Promise<number> {
   const port = await offeredPort();
   if (given.has(port)) return await freePort();
@@ -42,9 +42,7 @@ function offeredPort(): Promise<number> {
   });
 }
 
-/**
- * `extra`: further YAML; `prepare` puts more beside it. Serves, with itself as the leader, when it resolves.
- */
+/** Resolves once it leads. `extra` is more YAML, and `prepare` adds files to its folder. */
 export async function startServer(
   extra = "",
   listenHost = "127.0.0.1",

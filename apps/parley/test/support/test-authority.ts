@@ -40,7 +40,7 @@ export class TestAuthority {
     return await issue(this.#authority, { role, name }, hosts, validity);
   }
 
-  /** `ca.crt` and the pairs of these nodes, as `parley certs` leaves them; what was there is replaced. */
+  /** Writes `ca.crt` and these nodes' pairs as `parley certs` does, replacing any old ones. */
   async equip(folder: string, nodeIds: readonly number[]): Promise<void> {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "ca.crt"), this.ca);

@@ -1,5 +1,5 @@
-// As much of a terminal as is needed to see what a person would see: text, line feeds, cursor moves,
-// and clearing. Anything else that is written to it is an error.
+// Just enough of a terminal to see what a person would: text, line feeds, cursor moves and
+// clearing. Anything else is an error.
 import { PassThrough, Writable } from "node:stream";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one

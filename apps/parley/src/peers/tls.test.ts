@@ -11,10 +11,10 @@ import { EXPIRED, TestAuthority } from "../../test/support/test-authority.ts";
 import { writePair } from "../certs/folder.ts";
 import type { Issued } from "../certs/issue.ts";
 import { Networks } from "../config/networks.ts";
+import { GrpcServer } from "../grpc/grpc-server.ts";
 import { systemClock } from "../platform/clock.ts";
 import { NodeTls } from "../tls/node-tls.ts";
-import { GrpcServer } from "./grpc-server.ts";
-import { GrpcPeerTransport } from "./peer-transport.ts";
+import { PeerNetwork } from "./transport.ts";
 
 const cleanUp: (() => void)[] = [];
 afterEach(() => {
@@ -38,7 +38,7 @@ class Peer {
   readonly frames: string[] = [];
   readonly id: number;
   tls: NodeTls | undefined;
-  transport = new GrpcPeerTransport();
+  transport = new PeerNetwork();
   address = "";
 
   constructor(id: number) {
@@ -56,7 +56,7 @@ class Peer {
       const files = { ca: at("ca.crt"), cert: at(`node-${id}.crt`), key: at(`node-${id}.key`) };
       const tls = new NodeTls(files, { nodeId: id, host: "127.0.0.1" }, logger);
       peer.tls = tls;
-      peer.transport = new GrpcPeerTransport({ tls, logger });
+      peer.transport = new PeerNetwork({ tls, logger });
     }
     const { transport, tls } = peer;
     transport.listen((link) => {

@@ -1,15 +1,15 @@
-// What keeps this node from its peers, for operators. The node takes any failed dial for a passing one and dials again within a second;
-// a wrong certificate stays until somebody replaces it. So each problem is told when it is new, and now and then while it lasts.
+// Logs why peers can't be reached. The node redials within a second, but a wrong certificate stays
+// wrong. So a problem is logged when it is new, and rarely after that.
 import type { Logger } from "@parley/cluster";
 
 const REPEAT_MS = 10 * 60_000;
-/** More peers than any cluster has; beyond that something is told once too often (P11). */
+/** More than any cluster has. Going over only repeats a warning (P11). */
 const PEERS_MAX = 256;
 
 export interface DialledPeer {
   /** host:port. */
   readonly address: string;
-  /** 0 = any of the cluster. */
+  /** 0 = any member. */
   readonly nodeId: number;
 }
 
@@ -34,7 +34,7 @@ export class PeerProblems {
     this.#logger.warn({ peer: nodeId, address }, `no link to ${who}: ${problem}`);
   }
 
-  /** The peer was reached: whatever keeps this node from it later is news. */
+  /** The peer was reached, so its next problem is new. */
   forget(address: string): void {
     this.#told.delete(address);
   }

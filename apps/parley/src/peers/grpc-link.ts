@@ -9,45 +9,32 @@ import {
 } from "@grpc/grpc-js";
 import { closeClient, DIRECT_CHANNEL } from "@parley/client/grpc";
 import type { LinkEnd, OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
-import { LIMITS } from "@parley/protocol";
 import { RaftService } from "@parley/protocol/services";
-import { handshake, inspectNode, nodeMismatch } from "../tls/inspect.ts";
+import { asBuffer, MESSAGE_LIMITS, StreamOutbox } from "../grpc/calls.ts";
+import { expectNode, inspectNode } from "../tls/inspect.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import { StreamOutbox } from "./outbox.ts";
-import type { DialledPeer, PeerProblems } from "./peer-problems.ts";
 import { probe } from "./probe.ts";
-import { rawService } from "./raw-service.ts";
+import type { DialledPeer, PeerProblems } from "./problems.ts";
 import { isOwnSocket } from "./socket-owner.ts";
 
-/** Frames that wait for the network at the most; what goes over is refused (P11). */
+/** Sends beyond this backlog are refused (P11). */
 export const LINK_BACKLOG_BYTES_MAX = 8 * 1024 * 1024;
-/** Room for the length and tag around a frame. */
-const MESSAGE_SLACK_BYTES = 1024;
 const PROBE_TIMEOUT_MS = 500;
 
-/** Sent as the name, because an address may not be (RFC 6066, 3), and peers are not known by their hosts. */
+/** For SNI, which forbids IP addresses (RFC 6066, 3). Peers aren't identified by host anyway. */
 export const PEER_NAME = "peer.invalid";
 
 const CHANNEL_OPTIONS = {
-  // With a fresh connection: its state says what is true now, not before.
+  // A fresh connection, so that its state is never stale.
   ...DIRECT_CHANNEL,
   "grpc.ssl_target_name_override": PEER_NAME,
   "grpc.keepalive_time_ms": 5_000,
   "grpc.keepalive_timeout_ms": 5_000,
-  "grpc.max_receive_message_length": LIMITS.peerFrameBytesMax + MESSAGE_SLACK_BYTES,
-  "grpc.max_send_message_length": LIMITS.peerFrameBytesMax + MESSAGE_SLACK_BYTES,
+  ...MESSAGE_LIMITS,
 } as const;
-
-const methods = rawService(RaftService);
 
 /** The streams of parley.v1.Raft. */
 export type RaftStream = "peer" | "installCopy";
-
-function methodOf(stream: RaftStream) {
-  const method = methods[stream];
-  if (method === undefined) throw new Error(`parley.v1.Raft has no ${stream}`);
-  return method;
-}
 
 /** How peers are told from strangers. */
 export interface PeerSecurity {
@@ -65,22 +52,19 @@ export interface DialTarget extends DialledPeer {
 }
 
 function credentialsFor({ nodeId, security }: DialTarget): ChannelCredentials {
-  if (security?.tls === undefined) return credentials.createInsecure();
-  const { material, dialContext } = security.tls;
-  return credentials.createFromSecureContext(dialContext, {
-    // A node is known by the id in its certificate, and keeps it when it moves to another host.
-    checkServerIdentity: (_, certificate) =>
-      nodeMismatch(certificate, material.own.cluster, nodeId),
-  });
+  const tls = security?.tls;
+  if (tls === undefined) return credentials.createInsecure();
+  return credentials.createFromSecureContext(tls.dialContext, expectNode(tls, nodeId));
 }
 
-/** Why a link did not come about. `detail`: left out = what gRPC says. */
+/** Why a link failed to open. `detail` defaults to gRPC's message. */
 interface Failure {
   readonly why: LinkEnd;
   readonly detail?: string;
 }
 
-class DialledLink implements OutgoingLink {
+/** `onEnd` is called once, unless the owner closes the link itself. */
+export class GrpcLink implements OutgoingLink {
   readonly #target: DialTarget;
   readonly #events: OutgoingLinkEvents;
   readonly #client: GrpcClient;
@@ -93,12 +77,7 @@ class DialledLink implements OutgoingLink {
     this.#target = target;
     this.#events = events;
     this.#client = new GrpcClient(target.address, credentialsFor(target), CHANNEL_OPTIONS);
-    const method = methodOf(stream);
-    this.#stream = this.#client.makeBidiStreamRequest(
-      method.path,
-      method.requestSerialize,
-      method.responseDeserialize,
-    );
+    this.#stream = this.#client.makeBidiStreamRequest(RaftService[stream].path, asBuffer, asBuffer);
     this.#outbox = new StreamOutbox(this.#stream, () => this.#onTaken());
     this.#stream.once("metadata", () => void this.#onOpen());
     this.#stream.on("data", (frame: Uint8Array) => {
@@ -111,22 +90,18 @@ class DialledLink implements OutgoingLink {
 
   send(frame: Uint8Array): boolean {
     if (this.#state === "ended") return false;
-    const backlog = this.#outbox.backlogBytes;
+    const backlog = this.#outbox.backlogBytes();
     if (backlog > 0 && backlog + frame.length > LINK_BACKLOG_BYTES_MAX) {
       this.#refusedSend = true;
       return false;
     }
-    this.#outbox.write(frame);
+    this.#outbox.send(frame);
     return true;
   }
 
   close(): void {
     if (this.#state === "ended") return;
     this.#state = "ended";
-    this.#release();
-  }
-
-  #release(): void {
     this.#outbox.discard();
     this.#stream.cancel();
     closeClient(this.#client);
@@ -139,8 +114,7 @@ class DialledLink implements OutgoingLink {
     if (this.#state !== "dialing") return;
     if (isStranger) {
       security.problems.tell(this.#target, NOT_OUR_USER);
-      this.close();
-      this.#events.onEnd("rejected", NOT_OUR_USER);
+      this.#end("rejected", NOT_OUR_USER);
       return;
     }
     this.#state = "open";
@@ -149,7 +123,7 @@ class DialledLink implements OutgoingLink {
   }
 
   #onTaken(): void {
-    if (!this.#refusedSend || this.#outbox.backlogBytes > LINK_BACKLOG_BYTES_MAX / 2) return;
+    if (!this.#refusedSend || this.#outbox.backlogBytes() > LINK_BACKLOG_BYTES_MAX / 2) return;
     this.#refusedSend = false;
     if (this.#state !== "ended") this.#events.onDrain();
   }
@@ -160,15 +134,14 @@ class DialledLink implements OutgoingLink {
     const { why, detail = end.details }: Failure = wasOpen
       ? { why: "closed" }
       : await this.#whyNotOpened(end);
-    // Closed by its owner while the probe was under way.
-    if (this.#isEnded()) return;
-    this.#state = "ended";
-    this.#release();
-    this.#events.onEnd(why, detail);
+    this.#end(why, detail);
   }
 
-  #isEnded(): boolean {
-    return this.#state === "ended";
+  #end(why: LinkEnd, detail: string): void {
+    // The owner may have closed the link during a probe.
+    if (this.#state === "ended") return;
+    this.close();
+    this.#events.onEnd(why, detail);
   }
 
   async #whyNotOpened(end: StatusObject): Promise<Failure> {
@@ -180,29 +153,10 @@ class DialledLink implements OutgoingLink {
     }
     const why = await probe(address, PROBE_TIMEOUT_MS);
     if (why !== "closed") return { why };
-    // Something listens there and no stream came about: perhaps it is not who it should be.
-    const problem =
-      security?.tls === undefined
-        ? await speaksTls(address)
-        : await inspectNode(this.#target, security.tls, PROBE_TIMEOUT_MS);
+    // Something listens but no stream opened, so TLS may be the cause.
+    const problem = await inspectNode(this.#target, security?.tls, PROBE_TIMEOUT_MS);
     if (problem === undefined) return { why };
     security?.problems.tell(this.#target, problem);
     return { why: "rejected", detail: problem };
   }
-}
-
-/** What keeps a node without certificates from one that has them; undefined = it has none either. */
-function speaksTls(address: string): Promise<string | undefined> {
-  return handshake(address, {}, PROBE_TIMEOUT_MS, ({ kind }) =>
-    kind === "done" ? "it speaks TLS, and this node has no certificates" : undefined,
-  );
-}
-
-/** Dials once. `onEnd` is called once, unless the caller closes the link itself. */
-export function dialPeer(
-  target: DialTarget,
-  stream: RaftStream,
-  events: OutgoingLinkEvents,
-): OutgoingLink {
-  return new DialledLink(target, stream, events);
 }

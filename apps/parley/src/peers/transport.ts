@@ -1,10 +1,9 @@
-// Links to and from peers: sockets of their own, or calls of Raft.Peer where one end knows only
-// those. Copies of the chat file are calls of Raft.InstallCopy.
+// Links to and from peers: plain sockets, or Raft.Peer calls if one end has only gRPC. Snapshots
+// use Raft.InstallCopy.
 import type { Socket } from "node:net";
-import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
+import { Metadata } from "@grpc/grpc-js";
 import type { CallerCertificate } from "@parley/chat/server";
 import type {
-  Attempt,
   IncomingLink,
   IncomingLinkEvents,
   Logger,
@@ -13,48 +12,37 @@ import type {
   PeerTransport,
 } from "@parley/cluster";
 import { ParleyError } from "@parley/protocol";
+import { type DuplexCall, failStream, StreamOutbox, whenGone } from "../grpc/calls.ts";
+import { type Gate, peerOf } from "../grpc/gate.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import { whenGone } from "./calls.ts";
-import { type Gate, peerOf } from "./gate.ts";
-import { StreamOutbox } from "./outbox.ts";
-import { dialPeer, NOT_OUR_USER, type PeerSecurity, type RaftStream } from "./peer-dial.ts";
-import { PeerProblems } from "./peer-problems.ts";
-import { PeerDialler, PeerSocket } from "./peer-socket.ts";
-import { PEER_ACCEPTED } from "./preface.ts";
+import { GrpcLink, NOT_OUR_USER, type PeerSecurity, type RaftStream } from "./grpc-link.ts";
 import { knock } from "./probe.ts";
-import { toStatusError } from "./status.ts";
+import { PeerProblems } from "./problems.ts";
+import { PEER_ACCEPTED, PeerDialler, PeerSocket } from "./socket-link.ts";
 
 /** The answering direction carries a hello and a refusal, nothing else. */
 const ANSWER_BACKLOG_BYTES_MAX = 1024 * 1024;
-/** Streams at once: the node itself keeps 256, and ends the oldest that has not greeted for a new one. */
+/** A backstop: the node itself keeps 256, and evicts the oldest that has not said hello. */
 const INCOMING_LINKS_MAX = 1_024;
 const RETRY_AFTER_MS = 100;
 
-export type PeerCall = ServerDuplexStream<Uint8Array, Uint8Array>;
-
-/** What is known of who calls. */
 type Callers = Pick<Gate, "certificateOf" | "isOwn">;
 
-/** The node that may speak here by its certificate; a refusal for anybody else. */
+/** The id in a node's certificate, or a refusal. */
 function certifiedId(certificate: CallerCertificate): number | ParleyError {
   const refuse = (why: string) =>
     new ParleyError("CERTIFICATE_REFUSED", `this node takes peers of its own cluster only: ${why}`);
-  switch (certificate.kind) {
-    case "none":
-      return refuse("there was no certificate");
-    case "refused":
-      return refuse(certificate.why);
-    case "trusted": {
-      if (certificate.role === "node") return Number(certificate.name);
-      return refuse(`the certificate names ${certificate.role} ${certificate.name}, not a node`);
-    }
-  }
+  if (certificate.kind === "none") return refuse("there was no certificate");
+  if (certificate.kind === "refused") return refuse(certificate.why);
+  if (certificate.role === "node") return Number(certificate.name);
+  return refuse(`the certificate names ${certificate.role} ${certificate.name}, not a node`);
 }
 
-export class GrpcPeerTransport implements PeerTransport {
+export class PeerNetwork implements PeerTransport {
   readonly #security: PeerSecurity | undefined;
   readonly #accept = new Map<RaftStream, (link: IncomingLink) => IncomingLinkEvents>();
   readonly #dialler = new PeerDialler();
+  readonly knock = knock;
   #incoming = 0;
 
   /** `security` left out: anybody who reaches this node may be a peer. */
@@ -64,17 +52,13 @@ export class GrpcPeerTransport implements PeerTransport {
     this.#security = { tls, problems: new PeerProblems(logger) };
   }
 
-  /** The node that may speak here, where a certificate says which; a refusal for anybody who may not. */
+  /** The caller's certified id, undefined if it needs none, or a refusal. */
   async #callerOf(peer: string, callers?: Callers): Promise<number | undefined | ParleyError> {
     const certificate = callers?.certificateOf(peer);
     if (certificate !== undefined) return certifiedId(certificate);
     if (this.#security === undefined || (await callers?.isOwn(peer))) return undefined;
     this.#security.problems.tell({ address: "a caller", nodeId: 0 }, NOT_OUR_USER);
     return new ParleyError("CERTIFICATE_REFUSED", NOT_OUR_USER);
-  }
-
-  knock(address: string, onAnswer: () => void): Attempt {
-    return knock(address, onAnswer);
   }
 
   dial(address: string, events: OutgoingLinkEvents, nodeId = 0): OutgoingLink {
@@ -86,7 +70,7 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   dialCopy(address: string, events: OutgoingLinkEvents, nodeId = 0): OutgoingLink {
-    return dialPeer({ address, nodeId, security: this.#security }, "installCopy", events);
+    return new GrpcLink({ address, nodeId, security: this.#security }, "installCopy", events);
   }
 
   listenForCopies(accept: (link: IncomingLink) => IncomingLinkEvents): void {
@@ -117,21 +101,15 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   /** Handler of Raft.Peer and Raft.InstallCopy. */
-  async onCall(call: PeerCall, stream: RaftStream, callers?: Callers): Promise<void> {
+  async onCall(call: DuplexCall, stream: RaftStream, callers?: Callers): Promise<void> {
     call.on("error", () => {});
     const id = await this.#callerOf(call.getPeer(), callers);
-    if (id instanceof ParleyError) {
-      call.emit("error", toStatusError(id));
-      return;
-    }
+    if (id instanceof ParleyError) return failStream(call, id);
     const accept = this.#accept.get(stream);
     if (accept === undefined || this.#incoming >= INCOMING_LINKS_MAX) {
       const reason = accept === undefined ? "NOT_READY" : "OVERLOADED";
-      const error = new ParleyError(reason, "this node takes no link now", {
-        retryAfterMs: RETRY_AFTER_MS,
-      });
-      call.emit("error", toStatusError(error));
-      return;
+      const options = { retryAfterMs: RETRY_AFTER_MS };
+      return failStream(call, new ParleyError(reason, "this node takes no link now", options));
     }
     this.#incoming += 1;
     const outbox = new StreamOutbox(call);
@@ -143,14 +121,14 @@ export class GrpcPeerTransport implements PeerTransport {
       outbox.discard();
       events.onEnd();
     };
-    // Tells the dialler that the stream stands, before anything is said on it.
+    // Tells the dialler that the stream is open, before any frame.
     call.sendMetadata(new Metadata());
     const events = accept({
       remote: call.getPeer(),
       certifiedId: id,
       send: (frame) => {
-        if (ended || outbox.backlogBytes + frame.length > ANSWER_BACKLOG_BYTES_MAX) return false;
-        outbox.write(frame);
+        if (ended || outbox.backlogBytes() + frame.length > ANSWER_BACKLOG_BYTES_MAX) return false;
+        outbox.send(frame);
         return true;
       },
       close: () => {

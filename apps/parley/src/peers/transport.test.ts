@@ -6,17 +6,16 @@ import { RaftService } from "@parley/protocol/services";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually, freePort } from "../../test/support/running-server.ts";
 import { Networks } from "../config/networks.ts";
+import { type DuplexCall, rawService } from "../grpc/calls.ts";
+import { GrpcServer } from "../grpc/grpc-server.ts";
 import { systemClock } from "../platform/clock.ts";
-import { GrpcServer } from "./grpc-server.ts";
-import { LINK_BACKLOG_BYTES_MAX } from "./peer-dial.ts";
-import { KEEPALIVE_MS, SILENT_TURNS_MAX } from "./peer-socket.ts";
-import { GrpcPeerTransport, type PeerCall } from "./peer-transport.ts";
-import { PEER_ACCEPTED, PEER_PREFACE } from "./preface.ts";
-import { rawService } from "./raw-service.ts";
+import { LINK_BACKLOG_BYTES_MAX } from "./grpc-link.ts";
+import { KEEPALIVE_MS, PEER_ACCEPTED, PEER_PREFACE, SILENT_TURNS_MAX } from "./socket-link.ts";
+import { PeerNetwork } from "./transport.ts";
 
 /** A peer that takes links, keeps what it gets, and can be killed with all its connections. */
 class Peer {
-  readonly transport = new GrpcPeerTransport();
+  readonly transport = new PeerNetwork();
   readonly frames: Buffer[] = [];
   readonly links: IncomingLink[] = [];
   readonly server = new Server({ "grpc.max_receive_message_length": 16 * 1024 * 1024 });
@@ -49,7 +48,7 @@ class Peer {
       return `127.0.0.1:${this.port}`;
     }
     this.server.addService(rawService(RaftService), {
-      peer: (call: PeerCall) => this.transport.onCall(call, "peer"),
+      peer: (call: DuplexCall) => this.transport.onCall(call, "peer"),
     });
     this.port = await new Promise<number>((resolve, reject) => {
       const credentials = ServerCredentials.createInsecure();
@@ -70,7 +69,7 @@ interface Dialled {
   end: LinkEnd | undefined;
 }
 
-const transport = new GrpcPeerTransport();
+const transport = new PeerNetwork();
 const cleanUp: (() => void)[] = [];
 afterEach(() => {
   vi.useRealTimers();

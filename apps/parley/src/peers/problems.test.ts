@@ -1,6 +1,6 @@
 import type { Logger } from "@parley/cluster";
 import { expect, test } from "vitest";
-import { PeerProblems } from "./peer-problems.ts";
+import { PeerProblems } from "./problems.ts";
 
 test("P11: a problem is told when it is new, and seldom while it lasts", () => {
   const lines: string[] = [];

@@ -2,17 +2,19 @@ import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
 import { expect, test } from "vitest";
 import { LOOPBACK, Networks } from "../config/networks.ts";
 import { systemClock } from "../platform/clock.ts";
-import { type ChatAdapterParts, contextOf } from "./chat-adapter.ts";
+import { contextOf, type ServiceParts } from "./services.ts";
 
 test("who calls through a proxy has to pause alone, as over HTTP", () => {
-  const parts: ChatAdapterParts = {
+  const parts: ServiceParts = {
     services: () => undefined,
     clock: systemClock,
     proxies: new Networks(LOOPBACK),
-    destroyConnection: () => {},
-    turnsAway: () => false,
-    certificateOf: () => undefined,
-    isLocal: () => true,
+    gate: {
+      destroyConnection: () => {},
+      turnsAway: () => false,
+      certificateOf: () => undefined,
+      isLocal: () => true,
+    },
   };
   const metadata = new Metadata();
   const call = {

@@ -1,13 +1,13 @@
-// Whose process is at the other end of a connection on this machine. Where there are no certificates, nothing else tells a node from the program of
-// somebody else who has an account there.
+// Who owns the other end of a local connection. Without certificates, nothing else tells a node
+// from another user's program.
 import { readFile } from "node:fs/promises";
 import { isIPv4 } from "node:net";
 import { isLoopback } from "../config/addresses.ts";
 
-/** Linux lists all sockets there, one a line: number, own address, other address, state, queues, timer, retransmits, user; see proc(5). */
+/** Columns: number, local and remote address, state, queues, timer, retransmits, uid (proc(5)). */
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"];
 
-/** Whether this node's user, or root, has the socket at `end`, host:port. True of other machines, and where the system does not tell. */
+/** Whether this user or root owns the socket at host:port. True if remote or unknowable. */
 export async function isOwnSocket(end: string): Promise<boolean> {
   const [, host = "", port = ""] = /^\[?(.+?)\]?:(\d+)$/.exec(end) ?? [];
   const own = process.getuid?.();
@@ -21,7 +21,7 @@ export async function isOwnSocket(end: string): Promise<boolean> {
   return owners.every((uid) => uid === own || uid === 0);
 }
 
-/** In hexadecimal digits, the last four bytes of the address from the last one to the first. */
+/** The last four bytes of the address, reversed, in hexadecimal. */
 function addressInTable(host: string, port: number): string {
   const bytes = isIPv4(host) ? host.split(".").map(Number) : [0, 0, 0, 1];
   const address = Buffer.from(bytes.reverse()).toString("hex");

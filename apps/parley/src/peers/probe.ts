@@ -1,13 +1,11 @@
-// Why a dial failed, asked of the kernel itself: the death notice must not rest on the wording of an
-// error message (P7).
+// Asks the kernel why a dial failed. Declaring a peer dead must not rest on an error's text (P7).
 import { connect } from "node:net";
 import type { Attempt, LinkEnd } from "@parley/cluster";
 import { parseAddress } from "../config/addresses.ts";
+import { codeOf } from "../platform/errors.ts";
 
 function codesOf(error: unknown): readonly string[] {
-  if (error instanceof AggregateError) return error.errors.flatMap(codesOf);
-  const code = error instanceof Error && "code" in error ? error.code : undefined;
-  return typeof code === "string" ? [code] : [];
+  return error instanceof AggregateError ? error.errors.flatMap(codesOf) : [codeOf(error)];
 }
 
 /** Every address of the host has answered with a reset. */
@@ -30,7 +28,7 @@ export function probe(address: string, timeoutMs: number): Promise<LinkEnd> {
       socket.destroy();
       resolve(end);
     };
-    // If this process was held up, the answer has come, and is read before it counts as missing.
+    // If this process stalled, the answer may be waiting. Read it first.
     const timer = setTimeout(() => setImmediate(finish, "timeout"), timeoutMs);
     socket.once("connect", () => finish("closed"));
     socket.on("error", (error) => {
@@ -40,7 +38,7 @@ export function probe(address: string, timeoutMs: number): Promise<LinkEnd> {
   });
 }
 
-/** Calls `onAnswer` once the machine at `address` has taken a connection, which is closed at once. */
+/** Calls `onAnswer` if `address` accepts a connection, which is then closed. */
 export function knock(address: string, onAnswer: () => void): Attempt {
   const target = parseAddress(address);
   if (target === undefined) return { close: () => {} };

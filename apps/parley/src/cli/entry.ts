@@ -1,0 +1,130 @@
+// A command is one entry: its help, its inputs and its action. The action's types follow from the
+// inputs, and what several commands share (options, a connection) comes from their kind.
+import { Argument, type Command, Option } from "commander";
+
+/** An argument or an option whose value has the type `T`. */
+class Input<T> {
+  readonly declared: Argument | Option;
+  readonly read: (parsed: unknown) => T | Promise<T>;
+
+  constructor(declared: Argument | Option, read: Input<T>["read"] = (parsed) => parsed as T) {
+    this.declared = declared;
+    this.read = read;
+  }
+
+  or(fallback: NonNullable<T>): Input<NonNullable<T>> {
+    return new Input(this.declared.default(fallback));
+  }
+
+  oneOf<const N extends string>(names: readonly N[]): Input<N | Extract<T, undefined>> {
+    return new Input(this.declared.choices(names));
+  }
+
+  /** `convert` runs after secrets are read from standard input, and before connecting. */
+  map<U>(convert: (value: T) => U | Promise<U>): Input<U> {
+    return new Input(this.declared, async (parsed) => convert(await this.read(parsed)));
+  }
+}
+
+type Parse<T> = (text: string, before: T | undefined) => T;
+type Given<Name, T> = Name extends `<${string}>` ? T : T | undefined;
+
+export function argument<Name extends string, T = string>(name: Name, help = "", parse?: Parse<T>) {
+  const declared = new Argument(name, help);
+  return new Input<Given<Name, NoInfer<T>>>(parse ? declared.argParser(parse) : declared);
+}
+
+/** All remaining arguments. */
+export function rest<T = string>(name: string, help: string, parse = (text: string) => text as T) {
+  const collect = (text: string, before: T[] = []) => [...before, parse(text)];
+  return new Input<readonly NoInfer<T>[]>(new Argument(name, help).argParser(collect));
+}
+
+export function option<T = string>(flags: string, help = "", parse?: Parse<T>) {
+  const declared = new Option(flags, help);
+  return new Input<NoInfer<T> | undefined>(parse ? declared.argParser(parse) : declared);
+}
+
+export function required<T>(flags: string, help: string, parse: Parse<T>): Input<T> {
+  return new Input(new Option(flags, help).argParser(parse).makeOptionMandatory());
+}
+
+export function flag(name: string, help: string): Input<boolean> {
+  const declared = new Option(name, help);
+  return new Input(declared.negate ? declared : declared.default(false));
+}
+
+type Inputs = Readonly<Record<string, Pick<Input<unknown>, "declared" | "read">>>;
+type Value<I> = I extends Input<infer T> ? T : never;
+type Optional<I> = { [K in keyof I]: undefined extends Value<I[K]> ? K : never }[keyof I];
+export type Values<I> = { readonly [K in Exclude<keyof I, Optional<I>>]: Value<I[K]> } & {
+  readonly [K in Optional<I>]?: NonNullable<Value<I[K]>>;
+};
+
+export type Action<Context> = (context: Context) => Promise<void>;
+
+interface Entry<I, All, Context> {
+  readonly help: string;
+  readonly takes?: I;
+  /** Runs when its group is named without a subcommand. */
+  readonly isDefault?: boolean;
+  /** Runs before connecting, and throws on inputs that don't go together. */
+  check?(values: All): unknown;
+  run(values: All, context: Context): Promise<void>;
+}
+
+/** By name, in the order of the help. */
+export type Commands = Readonly<Record<string, (parent: Command, name: string) => void>>;
+
+export function addCommands(parent: Command, commands: Commands): void {
+  for (const [name, add] of Object.entries(commands)) add(parent, name);
+}
+
+export function group(help: string, commands: Commands): Commands[string] {
+  return (parent, name) => addCommands(parent.command(name).description(help), commands);
+}
+
+async function valuesOf(command: Command, inputs: Inputs): Promise<unknown> {
+  const values: Record<string, unknown> = {};
+  const args = [...command.processedArgs];
+  for (const [key, { declared, read }] of Object.entries(inputs)) {
+    const isOption = declared instanceof Option;
+    const value = await read(isOption ? command.opts()[declared.attributeName()] : args.shift());
+    if (value !== undefined) values[key] = value;
+  }
+  return values;
+}
+
+/** Commands that take the `shared` inputs, and run inside `around`. */
+export function commandKind<Shared extends Inputs, Context>(
+  shared: Shared,
+  around: (values: Values<Shared>, run: Action<Context>) => Promise<void>,
+  preAction?: (command: Command) => Promise<void>,
+) {
+  return <I extends Inputs = Shared>(entry: Entry<I, Values<Shared> & Values<I>, Context>) =>
+    (parent: Command, name: string): void => {
+      const command = parent.command(name, { isDefault: entry.isDefault ?? false });
+      const inputs: Inputs = { ...shared, ...entry.takes };
+      for (const { declared } of Object.values(inputs)) {
+        if (declared instanceof Option) command.addOption(declared);
+        else command.addArgument(declared);
+      }
+      if (preAction !== undefined) command.hook("preAction", preAction);
+      command.description(entry.help).action(async () => {
+        const values = (await valuesOf(command, inputs)) as Values<Shared> & Values<I>;
+        await entry.check?.(values);
+        await around(values, (context) => entry.run(values, context));
+      });
+    };
+}
+
+export const plain = commandKind({}, (_, run) => run(undefined));
+export const YES = flag("--yes", "do not ask");
+export const AS_JSON = flag("--json", "print JSON");
+
+/** Lines of output. `false` stands for a line that does not apply. */
+export type Lines = readonly (string | false | readonly string[])[];
+
+export function printLines(lines: Lines, to: NodeJS.WritableStream = process.stdout): void {
+  for (const line of lines.flat()) if (line !== false) to.write(`${line}\n`);
+}

@@ -1,0 +1,8 @@
+import { once } from "node:events";
+import type { AddressInfo, ListenOptions, Server } from "node:net";
+
+/** Resolves with the port. Rejects if the address is taken or is not this machine's. */
+export async function listenOn(server: Server, options: ListenOptions): Promise<number> {
+  await once(server.listen(options), "listening");
+  return (server.address() as AddressInfo).port;
+}

@@ -1,0 +1,61 @@
+// How a server's process ends: on a signal, or on a fatal error.
+import { StartupError } from "@parley/cluster";
+import { StorageError } from "@parley/store";
+import { ExitCode } from "../cli/exit-codes.ts";
+import { reasonOf } from "../platform/errors.ts";
+import { onStopSignals } from "../platform/hang-up.ts";
+import type { ProcessLogger } from "../platform/logger.ts";
+import { stackInSources } from "../platform/stack.ts";
+import { CertificateError } from "../tls/reading.ts";
+import { ListenError } from "./listen-address.ts";
+import { SecretError } from "./secrets.ts";
+import type { ParleyServer } from "./server.ts";
+
+/** How long a stop may take to hand over and drain. */
+const STOP_GRACE_MS = 3_000;
+/** When even that hangs, the process ends anyway. */
+const STOP_FORCED_MS = 6_000;
+
+/** Failures whose message says it all, with their exit codes. Others are logged with a stack. */
+const EXPECTED = [
+  [ListenError, ExitCode.addressInUse],
+  [CertificateError, ExitCode.usage],
+  [SecretError, ExitCode.usage],
+  [StorageError, ExitCode.failure],
+  [StartupError, ExitCode.failure],
+] as const;
+
+function exitWith(logger: ProcessLogger, error: unknown): never {
+  const [, code] = EXPECTED.find(([kind]) => error instanceof kind) ?? [];
+  const stack = code === undefined && error instanceof Error ? stackInSources(error) : undefined;
+  const name = error instanceof Error ? error.name : "Error";
+  logger.fatal({ event: "fatal", error: name, stack }, reasonOf(error));
+  process.exit(code ?? ExitCode.failure);
+}
+
+export function watchProcess(logger: ProcessLogger) {
+  let isStopping = false;
+  const onFatal = (error: unknown): void => {
+    if (!isStopping) exitWith(logger, error);
+  };
+  const stop = async (server: ParleyServer, why: string) => {
+    isStopping = true;
+    logger.info({ event: "signal", why }, `asked to stop: ${why}`);
+    setTimeout(() => {
+      logger.fatal({ event: "fatal" }, "the stop took too long; ended without finishing it");
+      process.exit(ExitCode.failure);
+    }, STOP_FORCED_MS);
+    await server.stop(STOP_GRACE_MS).catch((error) => exitWith(logger, error));
+    logger.info({ event: "stopped" }, "stopped");
+    logger.flush();
+    process.exit(ExitCode.ok);
+  };
+  const stopOnSignals = (server: ParleyServer): void => {
+    const force = () => process.exit(ExitCode.failure);
+    const signal = onStopSignals((why) => void stop(server, why), force);
+    // Without its supervisor, nobody would ever stop this process.
+    process.on("disconnect", () => signal("the supervisor is gone"));
+  };
+  process.on("uncaughtException", onFatal).on("unhandledRejection", onFatal);
+  return { onFatal, stopOnSignals };
+}
