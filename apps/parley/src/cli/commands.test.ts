@@ -62,7 +62,9 @@ const MODULE_SPY = `data:text/javascript,${encodeURIComponent(`
 it.each([{ args: ["--version"] }, { args: ["dev", "--nodes", "many"] }])(
   "$args is answered without the client and the server's packages",
   async ({ args }) => {
-    const { err } = await run(args, { env: { NODE_OPTIONS: `--import=${MODULE_SPY}` } });
+    // From the sources: a bundle hides how many modules it holds.
+    const env = { NODE_OPTIONS: `--import=${MODULE_SPY}`, PARLEY_SOURCES: "1" };
+    const { err } = await run(args, { env });
     const loaded = err.split("\n").filter((line) => line.startsWith("loaded "));
     expect(loaded.join()).toContain("commander");
     // All of them together are some hundreds.

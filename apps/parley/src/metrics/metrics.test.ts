@@ -130,7 +130,7 @@ it("files are told apart by what they hold; others beside them do not count", as
 });
 
 it("the version is the package's", () => {
-  const manifest = readFileSync(new URL("../../package.json", import.meta.url), "utf8");
+  const manifest = readFileSync(new URL("../../../../package.json", import.meta.url), "utf8");
   expect(JSON.parse(manifest)).toMatchObject({ version: VERSION });
 });
 
