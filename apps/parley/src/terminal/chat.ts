@@ -82,7 +82,7 @@ export class Chat {
     this.#options = options;
     this.#leaving.promise.catch(() => {});
     this.#outbox = new OutboxSlot(signIn.key, (why) =>
-      this.note(`unsent messages can't be kept here and end with this chat: ${why}`),
+      this.note(`unsent messages can't be kept on disk and will be lost when you quit: ${why}`),
     );
     this.client = new ParleyClient({
       ...signIn,
@@ -109,7 +109,7 @@ export class Chat {
     this.#typists.subscribe(this.showStatus);
     this.client.onOutbox((change) => this.waiting.take(change));
     this.client.onSignedOut(() => {
-      this.warn("Your sign-in has ended. Start `parley chat` again to sign in.");
+      this.warn("You were signed out. Run `parley chat` to sign in again.");
       this.#ended.resolve("signed-out");
     });
     await this.client.start();
@@ -181,7 +181,7 @@ export class Chat {
   /** Reports a message that the outbox refuses. `WaitingSends` reports later failures. */
   send(text: string, options: SendOptions = {}, roomId = this.roomId): void {
     this.client.enqueue(roomId, text, options).stored.catch((cause: unknown) => {
-      const hint = this.#options.isPlain ? "" : "  (↑ brings it back)";
+      const hint = this.#options.isPlain ? "" : "  (press ↑ to edit it)";
       this.warn(`Not sent: ${ParleyError.from(cause).message}`, hint);
     });
   }
@@ -240,7 +240,7 @@ export class Chat {
     const { pendingSends } = this.client.state;
     if (pendingSends > 0) {
       const messages = pendingSends === 1 ? "1 message is" : `${pendingSends} messages are`;
-      const fate = this.#outbox.isDurable ? "kept for the next chat, which sends them" : "lost";
+      const fate = this.#outbox.isDurable ? "kept, to be sent when you next open the chat" : "lost";
       this.note(`${messages} unsent: ${fate}`);
     }
     // An unsaved sign-in would only clutter the list of sessions.
@@ -262,7 +262,7 @@ export class Chat {
       if (input.kind === "text") this.send(input.text);
       else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
       else if (input.kind === "unknown") {
-        this.print(pc.yellow(`There is no /${printable(input.word)}. /help lists what there is.`));
+        this.print(pc.yellow(`There is no /${printable(input.word)}. Type /help for commands.`));
       }
     } catch (cause) {
       this.warn(ParleyError.from(cause).message);
@@ -277,7 +277,7 @@ export class Chat {
     const done = run(this, new Args(usage, rest));
     const slow = setTimeout(() => {
       const { phase, hasQuorum } = this.client.state;
-      const why = phase !== "online" || !hasQuorum ? " for a majority of the nodes" : "";
+      const why = phase !== "online" || !hasQuorum ? " for servers to come back" : "";
       this.note(`waiting${why} …`);
     }, WAITING_SHOWN_AFTER_MS);
     // A script may run any number of commands, and each race with `#leaving` would leak memory.
@@ -288,6 +288,6 @@ export class Chat {
   /** Closes the room too: later lines may be meant for the room that the command was opening. */
   #abandonCommand(): void {
     if (this.isHandling) this.open.close();
-    this.#leaving.reject(new ParleyError("CANCELLED", "given up"));
+    this.#leaving.reject(new ParleyError("CANCELLED", "Cancelled."));
   }
 }

@@ -8,12 +8,12 @@ import type { Chat } from "./chat.ts";
 export async function greet(chat: Chat): Promise<void> {
   const { book, client } = chat;
   const name = client.account === undefined ? "" : ` as ${printable(client.account.username)}`;
-  chat.print(`Signed in${name}. ${pc.dim("/help lists the commands.")}`);
+  chat.print(`Signed in${name}. ${pc.dim("Type /help for commands.")}`);
   const unread = book.rooms.filter(({ id }) => book.waiting(id) > 0);
   const among = unread.length > 0 ? unread : book.rooms;
   const [first] = among.toSorted((a, b) => b.lastSeq - a.lastSeq || a.id - b.id);
   if (first === undefined) return suggestRooms(chat);
-  if (unread.length === 0) chat.note("nothing unread");
+  if (unread.length === 0) chat.note("no unread messages");
   else {
     const each = unread.map(({ id }) => `${book.title(id)} ${book.waiting(id)}`);
     const mentionCount = unread.reduce((sum, room) => sum + unreadOf(room).mentions, 0);
@@ -26,6 +26,6 @@ export async function greet(chat: Chat): Promise<void> {
 async function suggestRooms(chat: Chat): Promise<void> {
   const { rooms } = await listRooms(chat.client, { public: true });
   const names = rooms.slice(0, 10).map((room) => printable(room.name));
-  if (names.length === 0) chat.note("there is no room yet: /create lobby makes one");
-  else chat.note(`you are in no room yet; /join one of ${names.join(", ")}, or /create one`);
+  if (names.length === 0) chat.note("no rooms yet; start one with /create lobby");
+  else chat.note(`/create a room, or /join one of these: ${names.join(", ")}`);
 }

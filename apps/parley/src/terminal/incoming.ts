@@ -46,7 +46,7 @@ export class Incoming {
   /** Reopens the room, or the messages we missed would count as read with the next one. */
   async #resync(): Promise<void> {
     const chat = this.#chat;
-    chat.note("caught up anew");
+    chat.note("rooms reloaded");
     await chat.loadRooms();
     const room = chat.book.get(chat.open.id);
     if (room !== undefined && room.unreadCount > 0) await chat.open.open(room);
@@ -76,7 +76,7 @@ export class Incoming {
         const { room } = event.value;
         // A command shows its own result, and a direct room appears with its first message.
         if (room === undefined || chat.isHandling || room.id === open.id || room.peer) return;
-        chat.note(`you are in ${book.title(room.id)} now`);
+        chat.note(`you joined ${book.title(room.id)}`);
         return;
       }
       case "roomRemoved":
@@ -85,12 +85,12 @@ export class Incoming {
         open.close();
         return;
       case "roomChanged":
-        if (event.value.id === open.id) chat.note(`this room is ${open.heading}`);
+        if (event.value.id === open.id) chat.note(`room updated: ${open.heading}`);
         return;
       case "roomWriting": {
         const { roomId, forbidden, untilMs } = event.value;
         const muted = `${mutedText({ writeForbiddenUntilMs: untilMs })} by an admin`;
-        chat.note(`you are ${forbidden ? muted : "free to write again"}: ${book.title(roomId)}`);
+        chat.note(`you are ${forbidden ? muted : "no longer muted"}: ${book.title(roomId)}`);
         return;
       }
       case "membershipChanged": {

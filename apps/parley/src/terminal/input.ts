@@ -7,16 +7,12 @@ import { MESSAGE_COMMANDS } from "./commands/messages.ts";
 import { READING_COMMANDS } from "./commands/reading.ts";
 import { ROOM_COMMANDS } from "./commands/rooms.ts";
 
-const help = command(
-  "/help [all]",
-  "what one needs first; with all, every command",
-  (chat, args) => {
-    chat.print(...helpLines(args.is("all")));
-    chat.note("anything else is sent to the open room; // sends a text that starts with a slash");
-    if (args.is("all")) return;
-    chat.note("N is the number before a message; Tab completes commands and names");
-  },
-);
+const help = command("/help [all]", "show basic commands, or all of them", (chat, args) => {
+  chat.print(...helpLines(args.is("all")));
+  chat.note("anything else is sent as a message; type // to start one with a slash");
+  if (args.is("all")) return;
+  chat.note("N is a message number; Tab completes commands and names");
+});
 
 export const CHAT_COMMANDS: readonly Command[] = [
   help,

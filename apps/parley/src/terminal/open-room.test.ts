@@ -110,7 +110,7 @@ describe("the open room (P5)", () => {
     room.stop();
     const all = Array.from({ length: 224 }, (_, at) => at + 1);
     expect(shown()).toEqual([...all.slice(174), ...all.slice(0, 174)]);
-    expect(printed.slice(-2)).toEqual(["-- nothing new is further up", "-- that is all"]);
+    expect(printed.slice(-2)).toEqual(["-- no older unread messages", "-- no older messages"]);
   });
 
   it("says where the new ones begin to who goes back to them", async () => {
@@ -120,7 +120,7 @@ describe("the open room (P5)", () => {
     await room.open(ROOM);
     for (let page = 0; page < 3; page += 1) await room.showHistory(20);
     room.stop();
-    const line = "── new from here on ──";
+    const line = "── new messages ──";
     expect(printed.filter((one) => one === line)).toHaveLength(1);
     expect(printed[printed.indexOf(line) + 1]).toContain("text 121");
   });
@@ -204,7 +204,7 @@ describe("the open room (P5)", () => {
       "text 4",
       "── earlier: #2 to #2, Tuesday 24 November 2026 ──",
       "text 2",
-      "── back to now ──",
+      "── end of older messages ──",
       "text 5",
     ]);
   });

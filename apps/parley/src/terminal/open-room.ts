@@ -7,7 +7,7 @@ import { pc } from "../platform/colours.ts";
 import { Quotes } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
 
-const HIDDEN = "what was said before you came in is not shown to you";
+const HIDDEN = "messages from before you joined are hidden";
 const MARKED = "── marked unread ──";
 const MARK_READ_DELAY_MS = 500;
 const HISTORY_ON_OPEN = 15;
@@ -193,20 +193,20 @@ export class OpenRoom {
     if (message === undefined) return;
     this.#parts.print(pc.yellow(MARKED));
     this.#print(message);
-    this.#rule("/history shows what came between");
+    this.#rule("type /history for the messages in between");
   }
 
   /** `count` messages before those that have been shown. */
   async showHistory(count: number): Promise<void> {
     const messages = await this.#fetchInRoom(count);
     if (messages.length === 0) {
-      this.#parts.print(pc.dim(`-- ${this.#isHidden ? HIDDEN : "that is all"}`));
+      this.#parts.print(pc.dim(`-- ${this.#isHidden ? HIDDEN : "no older messages"}`));
       return;
     }
     const from = this.#newsAbove?.from ?? 0;
     const isWhereNewsBegin = this.#newsAbove !== undefined && this.#oldestShown <= from + 1;
     if (isWhereNewsBegin) this.#newsAbove = undefined;
-    this.#showEarlier(messages, "back to now", isWhereNewsBegin ? from : undefined);
+    this.#showEarlier(messages, "end of older messages", isWhereNewsBegin ? from : undefined);
   }
 
   /** Shows the next page of the unread messages that did not fit when the room opened. */
@@ -224,8 +224,9 @@ export class OpenRoom {
       }
     }
     const isMore = this.#newsAbove !== undefined;
-    if (messages.length === 0) this.#parts.print(pc.dim("-- nothing new is further up"));
-    else this.#showEarlier(messages, isMore ? "there are more: /history new" : "back to now");
+    if (messages.length === 0) this.#parts.print(pc.dim("-- no older unread messages"));
+    else
+      this.#showEarlier(messages, isMore ? "type /history new for more" : "end of older messages");
   }
 
   /** Older messages are printed below newer ones, so rules mark where they start and end. */
@@ -238,7 +239,7 @@ export class OpenRoom {
     this.#day = dayName(first.sentAtMs);
     const firstNew = messages.find(({ seq }) => seq > newFrom);
     for (const message of messages) {
-      if (message === firstNew) this.#parts.print(pc.yellow("── new from here on ──"));
+      if (message === firstNew) this.#parts.print(pc.yellow("── new messages ──"));
       this.#print(message);
     }
     this.#rule(end);

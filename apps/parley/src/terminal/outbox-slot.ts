@@ -35,7 +35,7 @@ export class OutboxSlot implements OutboxStore {
         if (reason !== "LIMIT_REACHED") this.#lose(message);
       }
     }
-    this.#lose("many chats of this account run here");
+    this.#lose("too many chats are open for this account");
     return [];
   }
 

@@ -102,11 +102,11 @@ it("a room that is marked unread waits on all devices, and opens where it was ma
   chat.enter("/unread 4");
   await shows(/There is no message 4/);
   chat.enter("/unread 2");
-  await shows(/opens at #2 the next time, on all your devices/);
+  await shows(/opens at #2 on all your devices/);
   await eventually("the rest is read", () => chat.book.get(lobby)?.unreadCount === 0);
   chat.enter("/join attic");
   chat.enter("/unread");
-  await shows(/marked: lobby, from #2 on/);
+  await shows(/marked: lobby, unread from #2/);
   expect(chat.book.waitingExcept(chat.open.id)).toBe(1);
   const marked = async () =>
     (await ann.call("listRooms")).rooms.find(({ id }) => id === lobby)?.markedSeq;
@@ -165,7 +165,7 @@ it("an emoji is given, its givers are named, and it is taken back", async () => 
   await bob.send(lobby, "cake");
   await shows(/#1 bob: cake/);
   chat.enter("/react 1");
-  await shows(/nobody has reacted to #1/);
+  await shows(/no reactions to #1/);
   await bob.call("react", { roomId: lobby, seq: 1, emoji: "🍰", add: true });
   await shows(/^-- bob reacted 🍰 to #1$/);
   chat.enter("/react 1 nonsense");
@@ -224,12 +224,12 @@ it("the bell rings for direct messages and mentions, or as one has chosen", asyn
   expect(await rings("by the way")).toBe(false);
   expect(await rings("@ann, by the way")).toBe(true);
   chat.enter("/notify never");
-  await shows(/It goes like this: \/notify/);
+  await shows(/Usage: \/notify/);
   chat.enter("/notify all");
   await shows(/rings for every message/);
   expect(await rings("to whom it concerns")).toBe(true);
   chat.enter("/notify none");
-  await shows(/does not ring/);
+  await shows(/bell is off/);
   expect(await rings("@ann, hello?")).toBe(false);
   expect(notifyChoice()).toBe("none");
 });
@@ -257,7 +257,7 @@ it("how far others have read is shown, until one turns it off", async () => {
   chat.enter("/receipts off");
   await shows(/nobody sees how far you have read/);
   chat.enter("/seen");
-  await shows(/nobody shows how far/);
+  await shows(/no read receipts/);
 });
 
 it("a muted member's message fails and says why; their admin mutes and unmutes by name", async () => {
@@ -275,13 +275,13 @@ it("a muted member's message fails and says why; their admin mutes and unmutes b
   await bob.call("joinRoom", { roomId: made.room?.id ?? 0 });
   chat.enter("/join study");
   chat.enter("/mute-member bob soon");
-  await shows(/It goes like this: \/mute-member/);
+  await shows(/Usage: \/mute-member/);
   chat.enter("/mute-member bob 2h");
-  await shows(/bob can't write here/);
+  await shows(/bob can't post here/);
   chat.enter("/who");
   await shows(/bob.*muted until/);
   chat.enter("/mute-member bob off");
-  await shows(/bob can write here/);
+  await shows(/bob can post here/);
 });
 
 it("an admin finds whom they have banned, and lets them in again", async () => {
@@ -293,7 +293,7 @@ it("an admin finds whom they have banned, and lets them in again", async () => {
   const roomId = room?.id ?? 0;
   chat.enter("/join study");
   chat.enter("/banned");
-  await shows(/nobody is banned here/);
+  await shows(/no one is banned/);
   chat.enter("/kick bob ban");
   chat.enter("/banned");
   await shows(/^ {2}bob/);
@@ -301,7 +301,7 @@ it("an admin finds whom they have banned, and lets them in again", async () => {
   lines.length = 0;
   chat.enter("/invite bob");
   chat.enter("/banned");
-  await shows(/nobody is banned here/);
+  await shows(/no one is banned/);
   expect((await bob.call("listMembers", { roomId })).members).toHaveLength(2);
 });
 
@@ -313,9 +313,9 @@ it("an owner renames a room, gives roles by name, and deletes it when its name i
   await bob.call("joinRoom", { roomId });
   chat.enter("/join study");
   chat.enter("/role bob chief");
-  await shows(/A role is one of member, admin, owner/);
+  await shows(/Choose a role: member, admin, owner/);
   chat.enter("/role bob admin");
-  await shows(/bob is admin here/);
+  await shows(/bob now has the admin role/);
   chat.enter("/rename studio one");
   await eventually("its name", () => chat.book.get(roomId)?.name === "studio one");
   chat.enter("/topic brushes");
@@ -323,26 +323,26 @@ it("an owner renames a room, gives roles by name, and deletes it when its name i
   chat.enter("/topic off");
   await eventually("no topic", () => chat.book.get(roomId)?.topic === "");
   chat.enter("/topic");
-  await shows(/nothing is said of this room/);
+  await shows(/no topic set/);
   chat.enter("/private");
-  await shows(/only who is invited finds/);
+  await shows(/this room is now private/);
   const found = async () => (await bob.call("listRooms", {})).rooms.find(({ id }) => id === roomId);
   expect((await found())?.visibility).toBe(RoomVisibility.ROOM_VISIBILITY_PRIVATE);
   chat.enter("/private off");
-  await shows(/everybody finds this room/);
+  await shows(/this room is now public/);
   expect((await found())?.visibility).toBe(RoomVisibility.ROOM_VISIBILITY_PUBLIC);
   chat.enter("/delete-room study");
-  await shows(/for ever: \/delete-room studio one does it/);
+  await shows(/to confirm, type \/delete-room studio one/);
   expect(lines.some((line) => line.includes("is gone"))).toBe(false);
   chat.enter("/delete-room studio one");
-  await shows(/studio one is gone/);
+  await shows(/studio one was deleted/);
   await expect(bob.call("history", { roomId })).rejects.toMatchObject({ reason: "ROOM_NOT_FOUND" });
 });
 
 it("others see the display name that one chooses; a sign-in that is forgotten elsewhere is ended by its number", async () => {
   const { ann, bob, chat, lines, shows } = await annAndBob();
   chat.enter("/name Ann of the attic");
-  await shows(/others see you as Ann of the attic/);
+  await shows(/your display name is Ann of the attic/);
   const { accounts } = await bob.call("listAccounts", { pattern: "ann" });
   expect(accounts[0]?.displayName).toBe("Ann of the attic");
   const elsewhere = new ParleyClient({ servers: server.address, transport: grpcTransport() });
@@ -355,8 +355,8 @@ it("others see the display name that one chooses; a sign-in that is forgotten el
   await shows(/a library/);
   expect(lines.some((line) => line.includes("this one"))).toBe(true);
   chat.enter("/sessions begin 3");
-  await shows(/It goes like this: \/sessions/);
+  await shows(/Usage: \/sessions/);
   chat.enter(`/sessions end ${id}`);
-  await shows(/it is signed out/);
+  await shows(/session signed out/);
   await eventually("the end", () => elsewhere.token === "");
 });

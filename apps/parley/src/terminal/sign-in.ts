@@ -56,16 +56,16 @@ async function chooseUsername(flags: ChatFlags, saved: string | undefined): Prom
   const known = flags.username ?? saved;
   if (known !== undefined) return known;
   if (!isInteractive()) {
-    throw new UsageError("Name the account with --username, or run `parley login` first.");
+    throw new UsageError("Specify an account with --username, or run `parley login` first.");
   }
   const typed = await ask("Username: ");
-  if (typed === "") throw new UsageError("A username is needed.");
+  if (typed === "") throw new UsageError("Enter a username.");
   return typed;
 }
 
 /** Waits for a quorum rather than make the user type everything again. */
 async function patiently<T>(action: () => Promise<T>): Promise<T> {
-  const notice = "Too few servers are in touch to sign in. Trying on; Ctrl-C gives up.";
+  const notice = "Can't sign in yet: too many servers are down. Retrying; press Ctrl-C to cancel.";
   const timer = setTimeout(() => tell(notice), QUORUM_PATIENCE_MS);
   const retry = (cause: unknown): Promise<T> => {
     if (ParleyError.from(cause).reason !== "DEADLINE_EXCEEDED") throw cause;
@@ -137,7 +137,7 @@ async function enterByDialog(flags: ChatFlags, suggested: string, auth: Auth): P
       if (!(cause instanceof ParleyError) || !isFixable || attempt >= ATTEMPTS_MAX) throw cause;
       tell(message);
     }
-    if (attempt >= ATTEMPTS_MAX) throw new UsageError("Nobody was signed in.");
+    if (attempt >= ATTEMPTS_MAX) throw new UsageError("Couldn't sign in.");
     username = flags.username ?? ((await ask(`Username [${username}]: `)) || username);
   }
 }
@@ -152,7 +152,7 @@ async function logInOrRegister(username: string, password: string, auth: Auth): 
     const wrong = cause instanceof ParleyError && cause.reason === "WRONG_CREDENTIALS";
     if (!wrong) throw cause;
   }
-  tell("The password is wrong, or there is no account of that name.");
+  tell("Wrong username or password.");
   const mode = await auth.mode();
   const { REGISTRATION_MODE_OPEN, REGISTRATION_MODE_INVITE_ONLY } = RegistrationMode;
   const mayRegister =
@@ -161,18 +161,18 @@ async function logInOrRegister(username: string, password: string, auth: Auth): 
     tell(registrationText(mode));
     return undefined;
   }
-  if (!/^y(es)?$/i.test(await ask(`Make a new account "${username}"? [y/N] `))) return undefined;
+  if (!/^y(es)?$/i.test(await ask(`Create the account "${username}"? [y/N] `))) return undefined;
   return await registerTwiceTyped(username, password, auth);
 }
 
 async function registerTwiceTyped(username: string, password: string, auth: Auth): Attempt {
   const isFromTheEnvironment = process.env.PARLEY_PASSWORD !== undefined;
-  if (!isFromTheEnvironment && (await askHidden("Password once more: ")) !== password) {
-    tell("The two passwords differ.");
+  if (!isFromTheEnvironment && (await askHidden("Confirm password: ")) !== password) {
+    tell("The passwords don't match.");
     return undefined;
   }
   const reply = await auth.register(username, password);
-  if (reply.account?.owner === true) tell("You are the first here, so you own this instance.");
+  if (reply.account?.owner === true) tell("You're the first user, so you own this instance.");
   return reply;
 }
 

@@ -45,7 +45,7 @@ export class WaitingSends {
     const where = book.get(roomId) && roomId !== open.id ? ` to ${book.title(roomId)}` : "";
     const refusal = client.whyUnsent(clientMessageId);
     const why = refusal === undefined ? "" : ` (${refusal.message})`;
-    this.#chat.print(pc.dim(`      waits to be sent${where}${why}: ${printable(body)}`));
+    this.#chat.print(pc.dim(`      waiting to send${where}${why}: ${printable(body)}`));
   }
 
   #cancel(clientMessageId: string): void {

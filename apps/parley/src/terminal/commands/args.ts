@@ -52,7 +52,7 @@ export class Args {
   }
 
   fail(): never {
-    throw new ParleyError("INVALID_ARGUMENT", `It goes like this: ${this.#usage}`);
+    throw new ParleyError("INVALID_ARGUMENT", `Usage: ${this.#usage}`);
   }
 }
 

@@ -15,15 +15,15 @@ import { memberLine } from "../../cli/room-commands.ts";
 import { command, splitFirst } from "./args.ts";
 
 export const MEMBER_COMMANDS = [
-  command("/who", "who is in this room", async (chat) =>
+  command("/who", "list this room's members", async (chat) =>
     chat.list((await chat.members()).map((member) => memberLine(member))),
   ),
-  command("/invite ACCOUNT", "bring somebody into this room", (chat, { username }) =>
+  command("/invite ACCOUNT", "add someone to this room", (chat, { username }) =>
     chat.inRoom("inviteMember", { username }),
   ),
   command(
     "/invite-link [DAYS] [USES]",
-    "a link by which others come into this room; 0 = for ever, for any number",
+    "create an invite link; 0 = no limit",
     async (chat, args) => {
       const days = args.first ? args.number(args.first, INVITE_DAYS_MAX, 0) : INVITE_DAYS_DEFAULT;
       const uses = args.number(splitFirst(args.rest)[0] || "0", LIMITS.inviteUsesMax, 0);
@@ -31,49 +31,39 @@ export const MEMBER_COMMANDS = [
       chat.print(...inviteLines(chat.client, path, chat.signIn.tls !== undefined));
     },
   ),
-  command(
-    "/invite-links [revoke ID]",
-    "the links into this room; with revoke, end one",
-    async (chat, args) => {
-      if (args.choice(["revoke"])) {
-        await chat.client.call("revokeInvite", { inviteId: args.number(args.rest) });
-        chat.note("it admits nobody any more");
-      } else chat.print(...inviteTable((await chat.inRoom("listInvites")).invites));
-    },
-  ),
-  command("/kick ACCOUNT [ban]", "remove somebody; with ban, for good", (chat, args) =>
+  command("/invite-links [revoke ID]", "list or revoke invite links", async (chat, args) => {
+    if (args.choice(["revoke"])) {
+      await chat.client.call("revokeInvite", { inviteId: args.number(args.rest) });
+      chat.note("invite link revoked");
+    } else chat.print(...inviteTable((await chat.inRoom("listInvites")).invites));
+  }),
+  command("/kick ACCOUNT [ban]", "remove or ban someone", (chat, args) =>
     chat.inRoom("removeMember", { username: args.username, ban: args.is("ban", args.rest) }),
   ),
-  command(
-    "/banned",
-    "for admins: who is banned from this room; /invite lets somebody in again",
-    async (chat) => {
-      const lines = (await bannedFrom(chat.client, chat.roomId)).map((member) =>
-        memberLine(member),
-      );
-      chat.list(lines, "nobody is banned here");
-    },
-  ),
+  command("/banned", "list banned people; /invite lifts a ban (admins)", async (chat) => {
+    const lines = (await bannedFrom(chat.client, chat.roomId)).map((member) => memberLine(member));
+    chat.list(lines, "no one is banned");
+  }),
   command(
     "/mute-member ACCOUNT [TIME|off]",
-    "for admins: forbid somebody to write here, for 90m, 2h, 7d or until off",
+    "mute someone, e.g. for 90m, 2h or 7d (admins)",
     async (chat, args) => {
       const { username, rest: time } = args;
       const muted = time !== "off";
       const forMs = muted && time !== "" ? (durationMs(time, LIMITS.muteMsMax) ?? args.fail()) : 0;
       await chat.inRoom("muteMember", { username, muted, durationMs: forMs });
-      chat.note(`${username} ${muted ? "can't" : "can"} write here`);
+      chat.note(`${username} ${muted ? "can't" : "can"} post here`);
     },
   ),
   command(
     "/role ACCOUNT member|admin|owner",
-    "for owners: what somebody is in this room",
+    "change someone's role (owners)",
     async (chat, args) => {
       const { username } = args;
       const name = ROLE_NAMES.find((one) => args.is(one, args.rest));
-      if (name === undefined) return chat.warn(`A role is one of ${ROLE_NAMES.join(", ")}.`);
+      if (name === undefined) return chat.warn(`Choose a role: ${ROLE_NAMES.join(", ")}.`);
       await chat.inRoom("setRole", { username, role: roleOf(name) });
-      chat.note(`${printable(username)} is ${name} here`);
+      chat.note(`${printable(username)} now has the ${name} role`);
     },
   ),
 ];

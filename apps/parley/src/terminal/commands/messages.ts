@@ -11,51 +11,43 @@ import { emojiOf, noSuchEmoji } from "../emoji.ts";
 import { command, splitQuoted } from "./args.ts";
 
 export const MESSAGE_COMMANDS = [
-  command("/reply N TEXT", "answer message N", (chat, args) =>
+  command("/reply N TEXT", "reply to message N", (chat, args) =>
     chat.send(args.rest || args.fail(), { replyToSeq: args.seq }),
   ),
-  command(
-    "/attach FILE [TEXT]",
-    "send a file of this machine; quotes around a name with spaces",
-    async (chat, args) => {
-      const [path, text] = splitQuoted(args.all || args.fail());
-      const { roomId } = chat;
-      chat.send(text, { files: [await uploadPath(chat.client, path)] }, roomId);
-    },
-  ),
-  command(
-    "/save N [FOLDER]",
-    "save the files of message N, here or in a folder",
-    async (chat, { seq, rest }) => {
-      for (const file of await filesOf(chat.client, chat.roomId, seq)) {
-        chat.note(`saved as ${printable(await saveFile(chat.client, file, rest || "."))}`);
-      }
-    },
-  ),
+  command("/attach FILE [TEXT]", "send a file; quote names with spaces", async (chat, args) => {
+    const [path, text] = splitQuoted(args.all || args.fail());
+    const { roomId } = chat;
+    chat.send(text, { files: [await uploadPath(chat.client, path)] }, roomId);
+  }),
+  command("/save N [FOLDER]", "download the files of message N", async (chat, { seq, rest }) => {
+    for (const file of await filesOf(chat.client, chat.roomId, seq)) {
+      chat.note(`saved as ${printable(await saveFile(chat.client, file, rest || "."))}`);
+    }
+  }),
   command(
     "/thread N [TEXT]",
-    "the replies in the thread of message N; with a text, one more",
+    "show the thread of message N, or reply in it",
     async (chat, args) => {
       const threadRootSeq = args.seq;
       if (args.rest !== "") return chat.send(args.rest, { threadRootSeq });
       const { root, messages, followed } = await chat.inRoom("thread", { threadRootSeq });
       for (const message of [root, ...messages]) if (message) chat.print(messageLine(message));
       const seq = messages.at(-1)?.seq ?? 0;
-      if (followed === undefined) chat.note(`/follow ${threadRootSeq} tells you of what comes`);
+      if (followed === undefined) chat.note(`type /follow ${threadRootSeq} to get new replies`);
       else if (seq > followed.readSeq) await chat.inRoom("markRead", { threadRootSeq, seq });
     },
   ),
-  command("/follow N [off]", "be told of the replies in a thread, or not", (chat, args) =>
+  command("/follow N [off]", "follow or unfollow a thread", (chat, args) =>
     chat.inRoom("followThread", { seq: args.seq, follow: !args.is("off", args.rest) }),
   ),
-  command("/edit N TEXT", "change what message N says", async (chat, args) => {
+  command("/edit N TEXT", "edit message N", async (chat, args) => {
     const edit = { seq: args.seq, body: args.rest || args.fail() };
     const expectedVersion = await versionOf(chat.client, chat.roomId, edit.seq);
     await chat.inRoom("edit", { ...edit, expectedVersion });
   }),
   command(
     "/react N [EMOJI]",
-    "give message N an emoji; again takes it back; alone, who gave which",
+    "toggle a reaction, or see who reacted",
     async (chat, { seq, rest }) => {
       const { reactions = [] } = (await messageOf(chat.client, chat.roomId, seq)) ?? {};
       if (rest === "") return showReactions(chat, seq, reactions);
@@ -67,7 +59,7 @@ export const MESSAGE_COMMANDS = [
       await chat.inRoom("react", { seq, emoji, add });
     },
   ),
-  command("/pin N [off]", "pin message N for everybody to find; with off, unpin it", (chat, args) =>
+  command("/pin N [off]", "pin or unpin message N", (chat, args) =>
     chat.inRoom("pin", { seq: args.seq, pinned: !args.is("off", args.rest) }),
   ),
   command("/delete N …", "delete messages", (chat, args) =>
@@ -75,7 +67,7 @@ export const MESSAGE_COMMANDS = [
   ),
   command(
     "/unsent [cancel|drop]",
-    "messages on their way; with cancel, take them back; with drop, forget the failed ones",
+    "list unsent messages, cancel them, or drop failed ones",
     (chat, args) => {
       const { client, book } = chat;
       for (const { clientMessageId } of client.outbox()) {
@@ -87,13 +79,13 @@ export const MESSAGE_COMMANDS = [
         const state = unsentState(item, client.whyUnsent(item.clientMessageId));
         return `${where}${printable(item.body)}  ${state}`;
       });
-      chat.list(lines, "nothing waits");
+      chat.list(lines, "no unsent messages");
     },
   ),
 ];
 
 async function showReactions(chat: Chat, seq: number, reactions: Reaction[]): Promise<void> {
-  if (reactions.length === 0) return chat.note(`nobody has reacted to #${seq}`);
+  if (reactions.length === 0) return chat.note(`no reactions to #${seq}`);
   const members = await chat.members();
   const names = new Map(members.map(({ account }) => [account?.id, account?.username ?? ""]));
   for (const { emoji, count, accountIds } of reactions) {
@@ -106,6 +98,6 @@ async function showReactions(chat: Chat, seq: number, reactions: Reaction[]): Pr
 function unsentState({ failure, withdrawal }: OutboxItem, refusal?: ParleyError): string {
   const waits = refusal === undefined ? "waits" : `waits: ${refusal.message}`;
   if (withdrawal === undefined) return failure === undefined ? waits : pc.red(failure.message);
-  if (failure === undefined) return "will be deleted, once it is committed";
+  if (failure === undefined) return "will be deleted after delivery";
   return pc.red(`can't be deleted: ${failure.message}`);
 }

@@ -18,51 +18,41 @@ const HISTORY_MAX = 200;
 const SEARCH_PAGE = 10;
 
 export const READING_COMMANDS = [
-  command(
-    "/history [N|new]",
-    "N earlier messages; again for those before; new: unread ones further up",
-    ({ open }, args) => {
-      if (args.is("new")) return open.showNews();
-      return open.showHistory(
-        args.all === "" ? HISTORY_DEFAULT : args.number(args.all, HISTORY_MAX),
-      );
-    },
-  ),
+  command("/history [N|new]", "show older messages, or older unread ones", ({ open }, args) => {
+    if (args.is("new")) return open.showNews();
+    return open.showHistory(args.all === "" ? HISTORY_DEFAULT : args.number(args.all, HISTORY_MAX));
+  }),
   command(
     "/search WORDS",
-    "find messages, also by from:@name in:#room before: after: has:link; alone, earlier ones",
+    "search; filters: from:@name in:#room before: after: has:link",
     async (chat, args) => {
       const page = args.all === "" ? (chat.nextSearch ?? args.fail()) : { query: args.all };
       const { hits, nextPageToken } = await chat.client.search({ ...page, pageSize: SEARCH_PAGE });
       chat.nextSearch = nextPageToken === "" ? undefined : { ...page, pageToken: nextPageToken };
-      if (hits.length === 0) chat.note("nothing is found");
+      if (hits.length === 0) chat.note("no results");
       // The newest hit comes last, next to the input.
       for (const hit of hits.toReversed()) {
         const room = chat.book.get(hit.message?.roomId ?? 0);
         chat.print(searchLine(hit, room === undefined ? "" : roomTitle(room)));
       }
-      if (nextPageToken !== "") chat.note("there are more: /search");
+      if (nextPageToken !== "") chat.note("type /search for older results");
     },
   ),
-  command("/show N", "message N, whoever it is from", async (chat, { seq }) => {
+  command("/show N", "show message N, even if you blocked its author", async (chat, { seq }) => {
     const message = await messageOf(chat.client, chat.roomId, seq);
     if (message !== undefined) chat.print(messageLine(message));
   }),
-  command("/pins", "what is pinned in this room", async (chat) => {
+  command("/pins", "list pinned messages", async (chat) => {
     const { messages } = await chat.inRoom("listPins");
-    if (messages.length === 0) chat.note("nothing is pinned here");
+    if (messages.length === 0) chat.note("no pinned messages");
     for (const message of messages) chat.print(messageLine(message));
   }),
-  command(
-    "/unread [N]",
-    "what waits where; with N, come back to message N when this room is opened again",
-    async (chat, args) => {
-      if (args.all === "") return showUnread(chat);
-      const markedSeq = args.number(args.all);
-      await chat.inRoom("setRoomPreference", { markedSeq });
-      chat.note(`the room opens at #${markedSeq} the next time, on all your devices`);
-    },
-  ),
+  command("/unread [N]", "list unread rooms, or mark unread from message N", async (chat, args) => {
+    if (args.all === "") return showUnread(chat);
+    const markedSeq = args.number(args.all);
+    await chat.inRoom("setRoomPreference", { markedSeq });
+    chat.note(`next time, this room opens at #${markedSeq} on all your devices`);
+  }),
   command("/read", "mark this room as read; /read all marks every room", async (chat, args) => {
     const { client, book, open } = chat;
     for (const { id: roomId, markedSeq } of args.is("all") ? book.rooms : [open.require()]) {
@@ -74,11 +64,11 @@ export const READING_COMMANDS = [
         await client.call("markRead", { roomId, threadRootSeq, seq: room.lastSeq });
       }
     }
-    chat.note("read");
+    chat.note("marked as read");
   }),
-  command("/seen", "how far the others in this room have read", async (chat) => {
+  command("/seen", "show how far others have read", async (chat) => {
     const lines = seenLines(await chat.members(), chat.ownId);
-    chat.list(lines, "nobody shows how far they have read here");
+    chat.list(lines, "no read receipts in this room");
   }),
 ];
 
@@ -93,6 +83,6 @@ async function showUnread(chat: Chat): Promise<void> {
     for (const line of threadNews(room)) chat.print(pc.dim(" ".repeat(BODY_INDENT + 1) + line));
   }
   for (const { id, markedSeq } of chat.book.rooms) {
-    if (markedSeq > 0) chat.note(`marked: ${chat.book.title(id)}, from #${markedSeq} on`);
+    if (markedSeq > 0) chat.note(`marked: ${chat.book.title(id)}, unread from #${markedSeq}`);
   }
 }

@@ -7,93 +7,75 @@ import type { Chat } from "../chat.ts";
 import { command } from "./args.ts";
 
 export const ROOM_COMMANDS = [
-  command("/rooms", "your rooms, and the public ones you can join", async (chat) => {
+  command("/rooms", "list your rooms and those you can join", async (chat) => {
     const { book } = chat;
     await chat.loadRooms();
-    if (book.rooms.length === 0) chat.print("You are in no room.");
+    if (book.rooms.length === 0) chat.print("You haven't joined any rooms yet.");
     else chat.print(...roomLines(book.rooms, (id) => book.unread(id)));
     const { rooms } = await listRooms(chat.client, { public: true });
     if (rooms.length > 0) chat.print("You can join:", ...roomLines(rooms, () => 0));
   }),
-  command(
-    "/join ROOM",
-    "open a room; joins it first where you are not in it; an invite's link does as well",
-    (chat, args) => {
-      const name = args.all || args.fail();
-      if (name.startsWith("@")) return switchToDirect(chat, name.slice(1));
-      const known = chat.book.find(name);
-      return switchTo(chat, async () => known ?? (await joinByReference(chat.client, name)).room);
-    },
-  ),
-  command("/create ROOM [private]", "make a room", (chat, args) => {
+  command("/join ROOM", "open or join a room, by name or invite link", (chat, args) => {
+    const name = args.all || args.fail();
+    if (name.startsWith("@")) return switchToDirect(chat, name.slice(1));
+    const known = chat.book.find(name);
+    return switchTo(chat, async () => known ?? (await joinByReference(chat.client, name)).room);
+  }),
+  command("/create ROOM [private]", "create a room", (chat, args) => {
     const name = args.all.replace(/\s+private$/i, "") || args.fail();
     const request = { name, visibility: visibilityOf(name !== args.all) };
     return switchTo(chat, async () => (await chat.client.call("createRoom", request)).room);
   }),
-  command(
-    "/dm ACCOUNT [TEXT]",
-    "open the conversation with somebody",
-    async (chat, { username, rest }) => {
-      await switchToDirect(chat, username);
-      if (rest !== "") chat.send(rest);
-    },
-  ),
-  command("/star [off]", "this room stands first; on all your devices", (chat, args) =>
+  command("/dm ACCOUNT [TEXT]", "send a direct message", async (chat, { username, rest }) => {
+    await switchToDirect(chat, username);
+    if (rest !== "") chat.send(rest);
+  }),
+  command("/star [off]", "keep this room at the top of your list", (chat, args) =>
     prefer(chat, { starred: !args.is("off", args.first) }),
   ),
-  command(
-    "/mute [off]",
-    "be shown and told of what mentions you here only; on all your devices",
-    (chat, args) => prefer(chat, { muted: !args.is("off", args.first) }),
+  command("/mute [off]", "mute this room, except for mentions", (chat, args) =>
+    prefer(chat, { muted: !args.is("off", args.first) }),
   ),
-  command(
-    "/topic [TEXT|off]",
-    "what this room is about; with a text: change it; off: say nothing of it",
-    async (chat, args) => {
-      const { topic } = chat.open.require();
-      if (args.all === "") chat.note(printable(topic || "nothing is said of this room"));
-      else if (!args.is("off")) await chat.inRoom("updateRoom", { topic: args.all });
-      else if (topic !== "") await chat.inRoom("updateRoom", { clearTopic: true });
-    },
-  ),
+  command("/topic [TEXT|off]", "show, set or clear the topic", async (chat, args) => {
+    const { topic } = chat.open.require();
+    if (args.all === "") chat.note(printable(topic || "no topic set"));
+    else if (!args.is("off")) await chat.inRoom("updateRoom", { topic: args.all });
+    else if (topic !== "") await chat.inRoom("updateRoom", { clearTopic: true });
+  }),
   command(
     "/private [off]",
-    "for owners: only who is invited finds this room; off: everybody, and reads it from its beginning",
+    "make this room private; off makes it and its history public (owners)",
     async (chat, args) => {
       const isPrivate = args.choice(["on", "off"]) !== "off";
       await chat.inRoom("updateRoom", { visibility: visibilityOf(isPrivate) });
-      if (isPrivate) chat.note("only who is invited finds this room");
-      else chat.note("everybody finds this room, and can read it from its beginning");
+      if (isPrivate) chat.note("this room is now private");
+      else chat.note("this room is now public; anyone can read its full history");
     },
   ),
   command(
     "/open-history [off]",
-    "for owners of a private room: who comes in, and who is in it, sees what was said before; off: who comes from now on does not",
+    "let members of a private room see messages from before they joined (owners)",
     async (chat, args) => {
       const isOpen = args.choice(["on", "off"]) !== "off";
       const history = isOpen
         ? RoomHistory.ROOM_HISTORY_OPEN
         : RoomHistory.ROOM_HISTORY_FROM_JOINING;
       await chat.inRoom("updateRoom", { history });
-      chat.note(`whoever comes in ${isOpen ? "sees" : "does not see"} what was said before`);
+      chat.note(`new members ${isOpen ? "can" : "can't"} see earlier messages`);
     },
   ),
-  command("/rename NAME", "for admins: give this room another name", (chat, args) =>
+  command("/rename NAME", "rename this room (admins)", (chat, args) =>
     chat.inRoom("updateRoom", { name: args.all || args.fail() }),
   ),
-  command(
-    "/delete-room NAME",
-    "for owners: delete this room, for everybody",
-    async (chat, args) => {
-      const { name } = chat.open.require();
-      if (args.all !== name) {
-        const warning = "this deletes the room and all its messages, for everybody and for ever";
-        return chat.note(`${warning}: /delete-room ${printable(name)} does it`);
-      }
-      await chat.inRoom("deleteRoom");
-      chat.note(`${printable(name)} is gone`);
-    },
-  ),
+  command("/delete-room NAME", "delete this room for everyone (owners)", async (chat, args) => {
+    const { name } = chat.open.require();
+    if (args.all !== name) {
+      const warning = "this permanently deletes the room and its messages for everyone";
+      return chat.note(`${warning}; to confirm, type /delete-room ${printable(name)}`);
+    }
+    await chat.inRoom("deleteRoom");
+    chat.note(`${printable(name)} was deleted`);
+  }),
   command("/leave", "leave this room", async (chat) => {
     await chat.inRoom("leaveRoom");
     chat.open.close();
@@ -121,5 +103,5 @@ async function prefer(chat: Chat, wanted: Partial<Pick<Room, "starred" | "muted"
   await chat.inRoom("setRoomPreference", wanted);
   const room = { ...chat.book.get(chat.open.id), ...wanted };
   const flags = (["starred", "muted"] as const).filter((flag) => room[flag]);
-  chat.note(flags.join(" and ") || "neither starred nor muted");
+  chat.note(flags.join(" and ") || "not starred or muted");
 }
