@@ -1,35 +1,97 @@
-// Generates packages/protocol/src/generated from proto/ with buf and ts-proto, if the contract still keeps
-// what the last release promised to clients and to nodes of that release (rolling upgrades).
-// `--check` compares instead, and fails when the committed code is not current.
-// `--release` makes the contract as it stands the one that later changes must keep.
+// Generates packages/protocol/src/generated from proto/, unless that breaks the last release.
+// `--check` only compares, and fails when the committed code is not current.
+// `--release` makes the present contract the one that later changes must keep.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
-const target = join(root, "packages/protocol/src/generated");
-const buf = join(root, "node_modules/.bin/buf");
-/** The contract of the last release, as buf compiled it: no network and no history is needed to compare. */
+const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const GENERATED = "packages/protocol/src/generated";
+/** The last release's contract, compiled, so that comparing needs neither network nor history. */
 const RELEASED = "proto/released.binpb";
+/** In the comment on a request: anybody may call the operation. */
+const OPEN_MARK = "Needs no token.";
+const isCheck = process.argv.includes("--check");
 
-/** `hint`: what to do when it fails. */
-function run(args, hint) {
-  const result = spawnSync(buf, args, { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
-  if (result.status === 0) return;
-  if (hint !== undefined) console.error(hint);
-  process.exit(result.status ?? 1);
+function fail(message) {
+  console.error(message);
+  process.exit(1);
 }
 
-function filesOf(folder) {
-  const names = readdirSync(folder, { recursive: true, withFileTypes: true });
-  return new Map(
-    names
-      .filter((entry) => entry.isFile())
-      .map((entry) => join(entry.parentPath, entry.name))
-      .map((path) => [path.slice(folder.length), readFileSync(path, "utf8")]),
-  );
+function buf(args, hint = "") {
+  const options = { cwd: ROOT, encoding: "utf8", maxBuffer: 2 ** 26 };
+  const { status, stdout, stderr } = spawnSync(join(ROOT, "node_modules/.bin/buf"), args, options);
+  if (status !== 0) fail(stdout + stderr + hint);
+  return stdout;
+}
+
+/** Every message by name, with its file, fields and comment. */
+function readMessages() {
+  const messages = new Map();
+  for (const file of JSON.parse(buf(["build", "-o", "-#format=json"])).file) {
+    for (const { path = [], leadingComments = "" } of file.sourceCodeInfo.location) {
+      // 4 is the field `message_type` of a FileDescriptorProto.
+      if (path.length !== 2 || path[0] !== 4) continue;
+      const { name, field = [] } = file.messageType[path[1]];
+      messages.set(name, { file: file.name, fields: field, comment: leadingComments });
+    }
+  }
+  return messages;
+}
+
+/** An operation is a request and a response in chat_messages.proto. Reads have `min_revision`. */
+function operationsOf(messages) {
+  return [...messages].flatMap(([name, { file, fields, comment }]) => {
+    const rpc = name.replace(/Request$/, "");
+    const isRequest = rpc !== name && messages.has(`${rpc}Response`);
+    if (!isRequest || !file.endsWith("chat_messages.proto")) return [];
+    const field = messages.get("Request").fields.find((one) => one.typeName?.endsWith(`.${name}`));
+    const kind = fields.some((one) => one.name === "min_revision") ? "read" : "write";
+    const auth = comment.includes(OPEN_MARK) ? "none" : "account";
+    return { rpc, number: field?.number, kind, auth };
+  });
+}
+
+/** Inserts a line into a .proto file, after what `before` matches. */
+function insert(file, before, line) {
+  const path = join(ROOT, "proto/parley/v1", file);
+  writeFileSync(path, readFileSync(path, "utf8").replace(before, `$&\n${line}`));
+}
+
+/** Gives each new operation its RPC, its session fields and, for a write, its command field. */
+function wire(operations, messages) {
+  const taken = ["Request", "Command"].flatMap((name) => messages.get(name).fields);
+  let last = Math.max(...taken.map(({ number }) => number));
+  for (const operation of operations.filter(({ number }) => number === undefined)) {
+    const { rpc, kind } = operation;
+    if (isCheck) fail(`${rpc} is not wired yet. Run: npm run generate`);
+    operation.number = ++last;
+    const field = `${rpc.replace(/\B[A-Z]/g, "_$&").toLowerCase()} = ${last};`;
+    const method = `  rpc ${rpc}(${rpc}Request) returns (${rpc}Response);`;
+    insert("chat.proto", /.*Response\);/s, method);
+    insert("session.proto", /oneof op [^}]*;/, `    ${rpc}Request ${field}`);
+    insert("session.proto", /oneof result [^}]*;/, `    ${rpc}Response ${field}`);
+    const command = messages.has(`${rpc}Command`) ? `${rpc}Command` : `${rpc}Request`;
+    if (kind === "write") insert("command.proto", /oneof op [^}]*;/, `    ${command} ${field}`);
+  }
+}
+
+function tableOf(operations) {
+  const lines = operations.map(({ rpc, number, kind, auth }) => {
+    const name = rpc[0].toLowerCase() + rpc.slice(1);
+    const codecs = `chat.${rpc}Request, chat.${rpc}Response`;
+    return `  ${name}: operation(${number}, "${rpc}", "${kind}", "${auth}", ${codecs}),\n`;
+  });
+  return `// Code generated by scripts/generate.mjs. DO NOT EDIT.
+import { operation } from "../operation.ts";
+import * as chat from "./parley/v1/chat_messages.ts";
+
+/** Keyed by the \`$case\` of Request.op and Reply.result. */
+export const OPERATIONS = {
+${lines.join("")}} as const;
+`;
 }
 
 const WIRE = 'import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";\n';
@@ -45,46 +107,40 @@ function withOwnUint64(source) {
     .replace(/function longToNumber[\s\S]*?\n\}\n\n/, "");
 }
 
-function amend(folder) {
-  for (const [name, source] of filesOf(folder)) {
-    writeFileSync(join(folder, name), withOwnUint64(source));
-  }
+function generatedIn(root) {
+  const names = globSync(`${GENERATED}/**/*.ts`, { cwd: root });
+  return new Map(names.map((name) => [name, readFileSync(join(root, name), "utf8")]));
 }
 
-run(["lint"]);
-if (process.argv.includes("--release")) {
-  run(["build", "--exclude-source-info", "-o", RELEASED]);
+function generate(root, operations) {
+  buf(["generate", "--output", root]);
+  for (const [name, source] of generatedIn(root)) {
+    writeFileSync(join(root, name), withOwnUint64(source));
+  }
+  writeFileSync(join(root, GENERATED, "operations.ts"), tableOf(operations));
 }
-run(
+
+const messages = readMessages();
+const operations = operationsOf(messages);
+wire(operations, messages);
+buf(["lint"]);
+if (process.argv.includes("--release")) buf(["build", "--exclude-source-info", "-o", RELEASED]);
+buf(
   ["breaking", "--against", RELEASED],
   "This breaks clients and nodes of the last release. Add fields instead of changing them; what is not " +
     "released yet may change: npm run generate -- --release",
 );
-if (process.argv.includes("--check")) {
+if (isCheck) {
   const scratch = mkdtempSync(join(tmpdir(), "parley-generate-"));
-  try {
-    const template = readFileSync(join(root, "buf.gen.yaml"), "utf8").replace(
-      "packages/protocol/src/generated",
-      scratch,
-    );
-    const templatePath = join(scratch, "..", `${scratch.split("/").pop()}.gen.yaml`);
-    writeFileSync(templatePath, template);
-    run(["generate", "--template", templatePath]);
-    rmSync(templatePath);
-    amend(scratch);
-    const committed = filesOf(target);
-    const current = filesOf(scratch);
-    const stale = [...new Set([...committed.keys(), ...current.keys()])].filter(
-      (name) => committed.get(name) !== current.get(name),
-    );
-    if (stale.length > 0) {
-      console.error(`Generated code is not current: ${stale.join(", ")}. Run: npm run generate`);
-      process.exit(1);
-    }
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
+  process.on("exit", () => rmSync(scratch, { recursive: true }));
+  generate(scratch, operations);
+  const [committed, current] = [generatedIn(ROOT), generatedIn(scratch)];
+  const stale = [...new Set([...committed.keys(), ...current.keys()])].filter(
+    (name) => committed.get(name) !== current.get(name),
+  );
+  if (stale.length > 0) {
+    fail(`Generated code is not current: ${stale.join(", ")}. Run: npm run generate`);
   }
 } else {
-  run(["generate"]);
-  amend(target);
+  generate(ROOT, operations);
 }

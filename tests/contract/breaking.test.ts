@@ -1,4 +1,4 @@
-// The guard of the wire contract: `npm run check` compares it with the last release. Here, that the guard bites.
+// `npm run check` compares the wire contract with the last release. This tests that guard.
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

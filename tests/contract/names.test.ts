@@ -1,5 +1,4 @@
-// The names that outside tools rely on, as the .proto files have them. This is a contract: a field that is
-// missing here, or has become another type, breaks programs that this project will never see.
+// The names in the .proto files that outside tools rely on. Changing one breaks those tools.
 import { fileURLToPath } from "node:url";
 import { loadSync } from "@grpc/proto-loader";
 import { OPERATIONS, REASONS } from "@parley/protocol";

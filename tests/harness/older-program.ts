@@ -1,22 +1,19 @@
-// Makes the program that is loaded after this an older one, from before messages could be edited: it knows the first state version
-// only, and has no such operation. Given to a server process with `--import`; it runs in each of its threads.
+// Turns the program into an older one, which knows only the first state version and no `edit`.
+// Pass it to a server with `--import`, so that it runs in every thread.
 import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 
 const ROOT = new URL("../../packages/", import.meta.url).href;
 
-/** What stands exactly once in its file, and what stands there in the older program. Later operations are left in: it never takes them. */
+/** Each text occurs once in its file. Later operations stay in, since it never accepts them. */
 const EDITS: Readonly<
   Record<string, readonly (readonly [newer: string | RegExp, older: string])[]>
 > = {
   "chat/src/state-version.ts": [
     [/export const STATE_VERSION = \d+;/, "export const STATE_VERSION = 1;"],
-    ["  edit: 2,\n", ""],
   ],
-  "chat/src/apply/apply-command.ts": [
-    ['    case "edit":\n      return editMessage(context, account, op.value);\n', ""],
-  ],
+  "chat/src/features/messages.ts": [["export const edit = write(", "const edit = () => write("]],
   "protocol/src/generated/parley/v1/command.ts": [
     [
       'message.op = { $case: "edit", value: EditCommand.decode(reader, reader.uint32()) };',
@@ -29,9 +26,7 @@ const EDITS: Readonly<
       "reader.skip(tag & 7);",
     ],
   ],
-  "protocol/src/operations.ts": [
-    ['  edit: operation(37, "Edit", "write", "account", EditRequest, EditResponse),\n', ""],
-  ],
+  "protocol/src/generated/operations.ts": [[/ {2}edit: .*\n/, ""]],
 };
 
 registerHooks({

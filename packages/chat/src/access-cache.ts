@@ -1,35 +1,28 @@
-// The mirror of the replicated state that the node's main loop keeps in memory: who a token belongs
-// to, who is in which room. Fed with the snapshot at the start and with every change after it.
-//
-// What a mirror may refuse by itself. A node can be behind, and every write can be the retry of one
-// that succeeded (P2) and must then get its first result, so `refusal` is for
-//  - what is invalid by itself (`checkCommand`), and
-//  - whose account or session has ended, or can never have been there: ids are revisions, so an id at or
-//    below the mirror's own revision that it does not know never comes to be.
-// Everything else is for apply to decide. So it is with rooms that are not there, too: an answer that came sooner for
-// them than for private ones would tell which is which.
-import { type Command, LIMITS, ParleyError } from "@parley/protocol";
-import { checkCommand, needsActor } from "./check-command.ts";
-import type { FileUse } from "./file-table.ts";
+// What the node's main loop keeps of the replicated state: tokens, accounts and memberships. It
+// starts from a snapshot and follows every change.
+import { LIMITS, type ParleyError } from "@parley/protocol";
+import { sessionEnded } from "./checks.ts";
+import { RoomMap, SetMap } from "./collections.ts";
+import type { FileUse } from "./state/file-store.ts";
+import { type ChatTime, timeOf } from "./state/time.ts";
 import { STATE_VERSION_FIRST } from "./state-version.ts";
-import { type ChatTime, timeOf } from "./time.ts";
-import type { AccessChange, AccessSnapshot, AppliedEntry } from "./types.ts";
+import type { AccessChange, AccessSnapshot, Actor, AppliedEntry } from "./types.ts";
 
 type ChangeOf<K extends AccessChange["kind"]> = Extract<AccessChange, { kind: K }>;
-export type AdmittedAccount = ChangeOf<"account">;
-export type AdmittedRoom = ChangeOf<"room">;
-export type AdmittedMember = ChangeOf<"member">;
+type CachedAccount = ChangeOf<"account">;
+type CachedRoom = ChangeOf<"room">;
+type CachedMember = ChangeOf<"member">;
 
 export class AccessCache {
-  readonly #accounts = new Map<number, AdmittedAccount>();
+  readonly #accounts = new Map<number, CachedAccount>();
   readonly #accountIdByKey = new Map<string, number>();
   readonly #sessions = new Map<number, ChangeOf<"session">>();
   readonly #sessionIdByToken = new Map<string, number>();
-  readonly #sessionsByAccount = new Map<number, Set<number>>();
-  readonly #rooms = new Map<number, AdmittedRoom>();
-  readonly #members = new Map<number, Map<number, AdmittedMember>>();
-  readonly #roomsByAccount = new Map<number, Set<number>>();
-  /** By who has blocked them. */
+  readonly #sessionsByAccount = new SetMap<number>();
+  readonly #rooms = new Map<number, CachedRoom>();
+  readonly #members = new RoomMap<CachedMember>();
+  readonly #roomsByAccount = new SetMap<number>();
+  /** Blocked accounts, by their blocker. */
   readonly #blocked = new Map<number, ReadonlySet<number>>();
   #fileUse: FileUse = { bytes: 0, quotaBytes: LIMITS.fileQuotaBytesDefault };
   #ownerId = 0;
@@ -37,17 +30,14 @@ export class AccessCache {
   #stateVersion = STATE_VERSION_FIRST;
   #time = timeOf(0, 0);
 
-  /** Of all files together. */
   get fileUse(): FileUse {
     return this.#fileUse;
   }
 
-  /** Whether the instance has an owner. */
   get hasOwner(): boolean {
     return this.#ownerId !== 0;
   }
 
-  /** The revision that the mirror stands at. */
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
@@ -57,7 +47,7 @@ export class AccessCache {
     return this.#stateVersion;
   }
 
-  /** Replicated time, as of the last second that the mirror was told of. */
+  /** Replicated time, as of the last second that the cache was told of. */
   get time(): ChatTime {
     return this.#time;
   }
@@ -79,7 +69,6 @@ export class AccessCache {
     this.#appliedIndex = snapshot.appliedIndex;
   }
 
-  /** All changes of an entry, and its index. */
   applyEntry(entry: AppliedEntry): void {
     for (const change of entry.changes) this.apply(change);
     this.#appliedIndex = entry.index;
@@ -91,36 +80,26 @@ export class AccessCache {
       case "account":
         this.#setAccount(change);
         return;
-      case "session": {
+      case "session":
         this.#endSession(change.sessionId);
         this.#sessions.set(change.sessionId, change);
         this.#sessionIdByToken.set(change.tokenHash, change.sessionId);
-        addTo(this.#sessionsByAccount, change.accountId, change.sessionId);
+        this.#sessionsByAccount.add(change.accountId, change.sessionId);
         return;
-      }
       case "session-ended":
         this.#endSession(change.sessionId);
         return;
       case "room":
         this.#rooms.set(change.roomId, change);
         return;
-      case "member": {
-        let members = this.#members.get(change.roomId);
-        if (members === undefined) {
-          members = new Map();
-          this.#members.set(change.roomId, members);
-        }
-        members.set(change.accountId, change);
-        addTo(this.#roomsByAccount, change.accountId, change.roomId);
+      case "member":
+        this.#members.add(change);
+        this.#roomsByAccount.add(change.accountId, change.roomId);
         return;
-      }
-      case "member-removed": {
-        const members = this.#members.get(change.roomId);
-        members?.delete(change.accountId);
-        if (members?.size === 0) this.#members.delete(change.roomId);
-        removeFrom(this.#roomsByAccount, change.accountId, change.roomId);
+      case "member-removed":
+        this.#members.remove(change.roomId, change.accountId);
+        this.#roomsByAccount.remove(change.accountId, change.roomId);
         return;
-      }
       case "blocked":
         this.#blocked.set(change.accountId, new Set(change.blockedIds));
         return;
@@ -138,7 +117,7 @@ export class AccessCache {
     }
   }
 
-  #setAccount(account: AdmittedAccount): void {
+  #setAccount(account: CachedAccount): void {
     const before = this.#accounts.get(account.accountId);
     if (before !== undefined && this.#accountIdByKey.get(before.usernameKey) === before.accountId) {
       this.#accountIdByKey.delete(before.usernameKey);
@@ -154,13 +133,11 @@ export class AccessCache {
     if (session === undefined) return;
     this.#sessions.delete(sessionId);
     this.#sessionIdByToken.delete(session.tokenHash);
-    removeFrom(this.#sessionsByAccount, session.accountId, sessionId);
+    this.#sessionsByAccount.remove(session.accountId, sessionId);
   }
 
-  /** Whose the token is; undefined when no session has it, or that has ended. */
-  authenticate(
-    tokenHashHex: string,
-  ): { readonly accountId: number; readonly sessionId: number } | undefined {
+  /** Undefined if the token is unknown or has expired. */
+  authenticate(tokenHashHex: string): Actor | undefined {
     const sessionId = this.#sessionIdByToken.get(tokenHashHex);
     const session = sessionId === undefined ? undefined : this.#sessions.get(sessionId);
     if (session === undefined || session.expiresAtMs <= this.#time.ageMs) return undefined;
@@ -171,22 +148,21 @@ export class AccessCache {
     return this.#sessions.get(sessionId);
   }
 
-  /** The live sessions of an account. */
   sessionsOf(accountId: number): Iterable<number> {
     return this.#sessionsByAccount.get(accountId) ?? [];
   }
 
-  account(accountId: number): AdmittedAccount | undefined {
+  account(accountId: number): CachedAccount | undefined {
     return this.#accounts.get(accountId);
   }
 
-  /** The account that has the username now; the key is `normaliseUsername`'s. */
-  accountByKey(usernameKey: string): AdmittedAccount | undefined {
+  /** The account that has the username now; the key is `foldName`'s. */
+  accountByKey(usernameKey: string): CachedAccount | undefined {
     const id = this.#accountIdByKey.get(usernameKey);
     return id === undefined ? undefined : this.#accounts.get(id);
   }
 
-  room(roomId: number): AdmittedRoom | undefined {
+  room(roomId: number): CachedRoom | undefined {
     return this.#rooms.get(roomId);
   }
 
@@ -194,7 +170,7 @@ export class AccessCache {
     return this.#members.get(roomId)?.has(accountId) === true;
   }
 
-  membership(roomId: number, accountId: number): AdmittedMember | undefined {
+  membership(roomId: number, accountId: number): CachedMember | undefined {
     return this.#members.get(roomId)?.get(accountId);
   }
 
@@ -220,11 +196,14 @@ export class AccessCache {
     return this.#roomsByAccount.get(accountId) ?? [];
   }
 
-  /** Why apply would refuse the command wherever and whenever it is applied; see the head of this file. */
-  refusal(command: Command): ParleyError | undefined {
-    const problem = checkCommand(command);
-    const { op, accountId, sessionId } = command;
-    if (problem !== undefined || op === undefined || !needsActor(op.$case)) return problem;
+  /**
+   * Refuses a command whose account or session has ended. Ids are revisions, so an unknown id at or
+   * below the applied index will never exist. Everything else is left to apply: this node may be
+   * behind, and the write may be a retry (P2). That includes missing rooms, since a faster answer
+   * would tell them from private ones.
+   */
+  refusal({ accountId, sessionId }: Actor): ParleyError | undefined {
+    if (accountId === 0) return undefined;
     const account = this.#accounts.get(accountId);
     const session = this.#sessions.get(sessionId);
     // One that this node has not reached yet may be there by the time the command is applied.
@@ -233,19 +212,6 @@ export class AccessCache {
       session === undefined
         ? sessionId === 0 || sessionId > this.#appliedIndex
         : session.accountId === accountId;
-    if (hasAccount && hasSession) return undefined;
-    return new ParleyError("UNAUTHENTICATED", "The session has ended; log in again.");
+    return hasAccount && hasSession ? undefined : sessionEnded();
   }
-}
-
-function addTo(sets: Map<number, Set<number>>, key: number, value: number): void {
-  const set = sets.get(key);
-  if (set === undefined) sets.set(key, new Set([value]));
-  else set.add(value);
-}
-
-function removeFrom(sets: Map<number, Set<number>>, key: number, value: number): void {
-  const set = sets.get(key);
-  set?.delete(value);
-  if (set?.size === 0) sets.delete(key);
 }

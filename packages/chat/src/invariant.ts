@@ -5,10 +5,7 @@ export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation";
 }
 
-/**
- * What was met can only come from a newer program. Nothing is wrong with it, so whoever stops here leaves everything as it is; `found`: what needs
- * the newer one.
- */
+/** `found` came from a newer program. It is not damaged, so it must be left as it is. */
 export class ProgramTooOldError extends Error {
   override readonly name = "ProgramTooOldError";
   /** Tells it from damage, also to who does not know this class. */
@@ -22,10 +19,4 @@ export class ProgramTooOldError extends Error {
 /** Throws an InvariantViolation that names what should have held. */
 export function invariant(holds: boolean, what: string): asserts holds {
   if (!holds) throw new InvariantViolation(what);
-}
-
-/** The value, which by the named invariant is there. */
-export function present<T>(value: T | undefined, what: string): T {
-  if (value === undefined) throw new InvariantViolation(what);
-  return value;
 }

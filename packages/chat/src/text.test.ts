@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { matchesGlob } from "./glob.ts";
 import { isUuidV7, uuidV7TimeMs } from "./request-id.ts";
+import { matchesGlob } from "./state/paging.ts";
 import {
-  normaliseUsername,
+  foldName,
   utf8Length,
   validateBody,
   validateDisplayName,
@@ -24,14 +24,14 @@ test("UTF-8 is measured as it is encoded", () => {
 
 test("usernames fold to one form, and folding again changes nothing", () => {
   const forms = ["Ángel", "ÁNGEL", "a\u0301ngel", "ángel"];
-  expect(new Set(forms.map(normaliseUsername)).size).toBe(1);
-  expect(normaliseUsername("ΣΊΣΥΦΟΣ")).toBe(normaliseUsername("σίσυφος"));
-  expect(normaliseUsername("Straße")).toBe("strasse");
-  expect(normaliseUsername("ﬁsh")).toBe("fish");
+  expect(new Set(forms.map(foldName)).size).toBe(1);
+  expect(foldName("ΣΊΣΥΦΟΣ")).toBe(foldName("σίσυφος"));
+  expect(foldName("Straße")).toBe("strasse");
+  expect(foldName("ﬁsh")).toBe("fish");
   fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (text) => {
-      const folded = normaliseUsername(text);
-      expect(normaliseUsername(folded)).toBe(folded);
+      const folded = foldName(text);
+      expect(foldName(folded)).toBe(folded);
     }),
     { numRuns: 500 },
   );

@@ -1,6 +1,14 @@
 // What goes into the chat state and what comes out: plain data, so that it crosses threads.
 import type { RoomRole, RoomVisibility, Error as WireError } from "@parley/protocol";
-import type { ChatTime } from "./time.ts";
+import type { ChatTime } from "./state/time.ts";
+
+/** Who asks, by the bearer token. `sessionId` 0 = through no session. */
+export interface Actor {
+  readonly accountId: number;
+  readonly sessionId: number;
+}
+
+export const NOBODY: Actor = { accountId: 0, sessionId: 0 };
 
 /** A committed log entry. `command` is an encoded `parley.v1.Command`; empty = nothing to apply. */
 export interface CommittedEntry {
@@ -15,13 +23,13 @@ export type Audience =
       readonly kind: "room";
       readonly roomId: number;
       readonly exceptAccountId: number;
-      /** The message of before that it is about: not for members who don't see that; 0 = for all of them. */
+      /** The older message that it is about, for members who can see it; 0 = for all. */
       readonly ofSeq: number;
     }
   | {
       readonly kind: "account";
       readonly accountId: number;
-      /** What is said of this room is for a member: who has left it since is not told; 0 = for whoever it is. */
+      /** Delivered only while the account is in this room; 0 = always. */
       readonly roomId: number;
     }
   | { readonly kind: "everyone" };
@@ -79,9 +87,9 @@ export type AccessChange =
       readonly role: RoomRole;
       /** The revision of joining: what a subscription shows of the room comes after it. */
       readonly joinedRevision: number;
-      /** The number of the last message from before, if it entered without seeing those; see `historyFloor`. */
+      /** See `historyFloor`. */
       readonly hiddenUpToSeq: number;
-      /** An admin has forbidden it to write until then, milliseconds since the Unix epoch; 0 = none has. */
+      /** The date at which an admin's mute ends; 0 = not muted. */
       readonly writeForbiddenUntilMs: number;
     }
   | { readonly kind: "member-removed"; readonly roomId: number; readonly accountId: number }
@@ -91,14 +99,14 @@ export type AccessChange =
       readonly accountId: number;
       readonly blockedIds: readonly number[];
     }
-  /** A member of a small room who shows it has read on. The tables don't keep it: it is for whom to tell of it. */
+  /** For read receipts. The cache does not keep it. */
   | {
       readonly kind: "read";
       readonly roomId: number;
       readonly accountId: number;
       readonly seq: number;
     }
-  /** What all files together count for, and what they may. */
+  /** The space that all files take, and their quota. */
   | { readonly kind: "files"; readonly bytes: number; readonly quotaBytes: number }
   /** Replicated time has passed: told once a second, and when the clocks were set. */
   | { readonly kind: "time"; readonly time: ChatTime }
@@ -119,7 +127,7 @@ export interface AppliedBatch {
   readonly entries: readonly AppliedEntry[];
 }
 
-/** Where the tables start from: the changes that lead from nothing to the state at `appliedIndex`. */
+/** The changes that bring an empty access cache to the state at `appliedIndex`. */
 export interface AccessSnapshot {
   readonly appliedIndex: number;
   readonly appliedTerm: number;
@@ -138,7 +146,7 @@ export type ChatQuery =
     }
   /** What a password is checked against. */
   | { readonly kind: "credentials"; readonly usernameKey: string }
-  /** Events for a subscriber after a cursor, one page; see CatchUpPage. */
+  /** Events for a subscriber after a cursor, one page. */
   | {
       readonly kind: "catch-up";
       readonly accountId: number;
@@ -181,7 +189,7 @@ export type ChatAnswer =
       readonly revision: number;
       /** Encoded events in revision order; a revision is never split between pages. */
       readonly events: readonly { readonly revision: number; readonly event: Uint8Array }[];
-      /** Everything visible up to here is in the pages so far; equals `revision` on the last page. */
+      /** The pages so far are complete up to here; `revision` on the last page. */
       readonly upToRevision: number;
     }
   | { readonly kind: "count"; readonly revision: number; readonly count: number }
@@ -193,3 +201,5 @@ export type ChatAnswer =
       /** What apply kept; another one means that the file was damaged. */
       readonly keptHash: string;
     };
+
+export type QueryOf<Kind extends ChatQuery["kind"]> = Extract<ChatQuery, { kind: Kind }>;

@@ -1,13 +1,13 @@
 // What a node's mirror may refuse by itself.
-
 import { DatabaseSync } from "node:sqlite";
-import type { Command } from "@parley/protocol";
-import { Command as CommandCodec } from "@parley/protocol";
+import { type Command, Command as CommandCodec } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { AccessCache, deleteAccountCommand, endSessionCommand } from "../src/index.ts";
-import { ChatMachine } from "../src/machine.ts";
+import { AccessCache } from "../src/access-cache.ts";
+import { checkCommand } from "../src/commands.ts";
+import { ChatMachine } from "../src/state/machine.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
+import { deleteAccountCommand, endSessionCommand } from "./commands.ts";
 import { World } from "./world.ts";
 
 const refusal = (world: World, command: Command) => world.accessCache.refusal(command)?.reason;
@@ -26,7 +26,7 @@ test("what never will be right is refused; rooms are for apply to judge, whether
   const never = { accountId: roomId, sessionId: 0 };
   expect(refusal(world, world.sendOf(never, roomId, "x"))).toBe("UNAUTHENTICATED");
   const invalid = { ...world.sendOf(anna, roomId, "x"), version: 0 };
-  expect(refusal(world, invalid)).toBe("PROTOCOL_VERSION");
+  expect(checkCommand(invalid)?.reason).toBe("PROTOCOL_VERSION");
 });
 
 test("an ended session and a deleted account are refused for good", () => {
@@ -57,9 +57,8 @@ test("a mirror that is behind never refuses what apply accepts, over random logs
         const command = CommandCodec.decode(log[behindAt + i]?.command ?? new Uint8Array(0));
         accepted += 1;
         const refused = mirror.refusal(command);
-        // Names in random logs need not be normalised, which is checked before proposing only; and
-        // the session of a repeated request may have ended since it was first answered.
-        if (refused === undefined || refused.reason === "INVALID_ARGUMENT") continue;
+        // The session of a repeated request may have ended since it was first answered.
+        if (refused === undefined) continue;
         expect(refused.reason).toBe("UNAUTHENTICATED");
         expect(entry.changes).toEqual([]);
         expect(entry.deliveries).toEqual([]);

@@ -1,10 +1,10 @@
-// Random logs for the property tests: mostly commands that hit something, because ids and names come
-// from small pools; some with absurd values; some bytes that are no command at all.
+// Random logs for property tests. Ids and names come from small pools, so most commands hit
+// something. Some have absurd values, and some are no commands at all.
 import { Command, LIMITS } from "@parley/protocol";
 import fc from "fast-check";
-import { needsActor } from "../src/check-command.ts";
-import { raiseStateVersionCommand, STATE_VERSION, stampCommand } from "../src/index.ts";
-import { type Op, versionOf } from "../src/state-version.ts";
+import { raiseStateVersionCommand, rulesOf, stampCommand, versionOf } from "../src/commands.ts";
+import type { Op } from "../src/operation.ts";
+import { STATE_VERSION } from "../src/state-version.ts";
 import { HOUR_MS, START_MS, TTL_MS, tokenHash, uuid } from "./world.ts";
 
 /** Ids are log indices, so small numbers name what the log has made. */
@@ -253,7 +253,7 @@ const command: fc.Arbitrary<Uint8Array> = fc
     hasVersion: fc.oneof({ weight: 40, arbitrary: fc.constant(true) }, fc.constant(false)),
   })
   .map(({ op: made, hasVersion, ...rest }) => {
-    const hasActor = needsActor(made.$case);
+    const hasActor = "apply" in rulesOf(made);
     const whole: Command = {
       ...rest,
       version: hasVersion ? versionOf(made) : 0,
@@ -273,7 +273,7 @@ function encoded(whole: Command): Uint8Array {
   }
 }
 
-/** Four accounts (1–4), four rooms (5–8) and a direct one (9), with some people and talk in them; the newest state version. */
+/** Accounts 1–4, rooms 5–8 and direct room 9, with messages, at the newest state version. */
 export function prologue(): Uint8Array[] {
   const names = ["anna", "bob", "carol", "dave"];
   const accounts = names.map((name, i) =>

@@ -1,5 +1,4 @@
 // P5: what a subscriber sees by catching up equals what it would have seen live.
-
 import { DatabaseSync } from "node:sqlite";
 import {
   Event,
@@ -10,24 +9,23 @@ import {
 } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { AccessCache } from "../src/access-cache.ts";
+import { deleteCommand, joinRoomCommand } from "../src/builders.ts";
+import { ChatMachine } from "../src/state/machine.ts";
+import { ChatReader } from "../src/state/reader.ts";
+import type { AppliedEntry } from "../src/types.ts";
+import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import {
-  AccessCache,
-  type AppliedEntry,
-  deleteCommand,
   deleteRoomCommand,
   editCommand,
   inviteMemberCommand,
-  joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
   removeMemberCommand,
   setRoleCommand,
   updateProfileCommand,
   updateRoomCommand,
-} from "../src/index.ts";
-import { ChatMachine } from "../src/machine.ts";
-import { ChatReader } from "../src/read/reader.ts";
-import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
+} from "./commands.ts";
 import { World } from "./world.ts";
 
 /** All pages of a catch-up, with the rules that every page keeps checked on the way. */
@@ -289,7 +287,7 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
         if (counted.kind !== "response") throw new Error("no counts");
         expect(UnreadResponse.decode(counted.response).rooms).toEqual(always[i]?.counts());
         expect(subscriber.counts()).toEqual(always[i]?.counts());
-        // A page later a message that was new may come again as changed, so more pages can have more.
+        // A new message may come again as changed on a later page.
         const whole = catchUp(reader, accountId, splitAt, 1_000_000);
         expect(events.length).toBeGreaterThanOrEqual(whole.length);
         const query = { kind: "catch-up-count", accountId, afterRevision: splitAt } as const;

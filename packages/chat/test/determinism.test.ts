@@ -2,9 +2,10 @@
 import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { AccessCache, type AppliedEntry } from "../src/index.ts";
-import { ChatMachine } from "../src/machine.ts";
-import { ChatReader } from "../src/read/reader.ts";
+import { AccessCache } from "../src/access-cache.ts";
+import { ChatMachine } from "../src/state/machine.ts";
+import { ChatReader } from "../src/state/reader.ts";
+import type { AppliedEntry } from "../src/types.ts";
 import { arbitraryCuts, arbitraryLog, asEntries, cut, type LogEntry } from "./arbitrary-log.ts";
 import { dump } from "./world.ts";
 

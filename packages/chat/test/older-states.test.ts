@@ -1,14 +1,14 @@
-// Rolling upgrades: while servers of two versions run side by side, this program must make of a log what older ones make of it. For each
-// state version a log and the state hash after it were recorded with the last program that had no newer one.
+// In a rolling upgrade, this program must apply a log exactly as older ones do. Each state version
+// has a log and a hash, recorded by the last program of that version.
 import { readFileSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { FULL_CHAT_SINCE, raiseStateVersionCommand, STATE_VERSION } from "../src/index.ts";
-import { ChatMachine } from "../src/machine.ts";
-import { versionNeeded } from "../src/state-version.ts";
+import { raiseStateVersionCommand } from "../src/commands.ts";
+import { ChatMachine } from "../src/state/machine.ts";
+import { FULL_CHAT_SINCE, STATE_VERSION, versionNeeded } from "../src/state-version.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 
 /** By state version: the commands, and the hash of the state that they lead to. */
@@ -37,7 +37,7 @@ function hashAfter(logs: readonly Uint8Array[][]): string {
   return logs.map((commands) => applied(commands).hash).join(" ");
 }
 
-/** Of many random logs, as a cluster of that state version may have them, those in which most is done. */
+/** The busiest of many random logs that this state version allows. */
 function logsOf(stateVersion: number): Uint8Array[][] {
   const raise = Command.encode(raiseStateVersionCommand(stateVersion)).finish();
   const isRaise = (bytes: Uint8Array) => {

@@ -15,19 +15,19 @@ import {
   RoomRole,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { joinRoomCommand } from "../src/builders.ts";
+import type { Actor } from "../src/types.ts";
 import {
-  type Actor,
   deleteAccountCommand,
   endSessionCommand,
   inviteMemberCommand,
-  joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
   muteMemberCommand,
   openDirectCommand,
   removeMemberCommand,
   setRoleCommand,
-} from "../src/index.ts";
+} from "./commands.ts";
 import { World } from "./world.ts";
 
 function operation(world: World, actor: Actor, name: string, request: Uint8Array): Uint8Array {

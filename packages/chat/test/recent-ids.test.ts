@@ -3,8 +3,8 @@ import { DatabaseSync, StatementSync } from "node:sqlite";
 import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ChatMachine } from "../src/machine.ts";
-import { RECENT_IDS_MAX } from "../src/recent-ids.ts";
+import { ChatMachine } from "../src/state/machine.ts";
+import { RECENT_IDS_MAX } from "../src/state/message-store.ts";
 import { START_MS, uuid, World } from "./world.ts";
 
 function writer() {

@@ -1,4 +1,4 @@
-// Clocks that are set: forward, back, by years. Nobody is locked out, nothing ends by it, and dates are right as soon as the clocks are.
+// Setting the clocks, even by years, locks nobody out and expires nothing.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,15 +13,11 @@ import {
   SearchResponse,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
-import {
-  type Actor,
-  joinRoomCommand,
-  muteMemberCommand,
-  raiseStateVersionCommand,
-  registerCommand,
-  STATE_VERSION,
-  updateProfileCommand,
-} from "../src/index.ts";
+import { joinRoomCommand, registerCommand } from "../src/builders.ts";
+import { raiseStateVersionCommand } from "../src/commands.ts";
+import { STATE_VERSION } from "../src/state-version.ts";
+import type { Actor } from "../src/types.ts";
+import { muteMemberCommand, updateProfileCommand } from "./commands.ts";
 import { HOUR_MS, START_MS, TTL_MS, uuid, World } from "./world.ts";
 
 const DAY_MS = 24 * HOUR_MS;
@@ -83,7 +79,7 @@ test("a chat that was struck before heals with the new state version", () => {
 test("a chat that the released program left struck heals, too", () => {
   const folder = mkdtempSync(join(tmpdir(), "parley-struck-"));
   try {
-    // Version 19 of the state: written to by a server whose clock was 400 days ahead, then by one that was right.
+    // A version 19 state, written under a clock 400 days ahead and then under a right one.
     const packed = readFileSync(new URL("struck-chat.db.gz", import.meta.url));
     const path = join(folder, "chat.db");
     writeFileSync(path, gunzipSync(packed));

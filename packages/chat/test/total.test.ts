@@ -1,17 +1,11 @@
 // No command, however malformed, stops a node or leaves a trace; what must stop one does.
-
 import { DatabaseSync } from "node:sqlite";
 import { Command, messageOf, SendCommand } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { COMMAND_BYTES_MAX } from "../src/check-command.ts";
-import {
-  checkCommand,
-  InvariantViolation,
-  ProgramTooOldError,
-  STATE_VERSION,
-  stampCommand,
-} from "../src/index.ts";
-import { ChatMachine } from "../src/machine.ts";
+import { COMMAND_BYTES_MAX, checkCommand, stampCommand } from "../src/commands.ts";
+import { InvariantViolation, ProgramTooOldError } from "../src/invariant.ts";
+import { ChatMachine } from "../src/state/machine.ts";
+import { STATE_VERSION } from "../src/state-version.ts";
 import { dump, START_MS, World } from "./world.ts";
 
 const send = (fields: Partial<SendCommand>): Command => {

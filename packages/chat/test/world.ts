@@ -1,22 +1,15 @@
 // A machine on a database in memory, with the least that it takes to put commands through it.
 import { DatabaseSync } from "node:sqlite";
 import { Command, Event, type Message, ParleyError, SendResponse } from "@parley/protocol";
-import {
-  AccessCache,
-  type Actor,
-  type AppliedEntry,
-  type ChatQuery,
-  createRoomCommand,
-  createSessionCommand,
-  mentionsIn,
-  raiseStateVersionCommand,
-  registerCommand,
-  STATE_VERSION,
-  sendCommand,
-  stampCommand,
-} from "../src/index.ts";
-import { ChatMachine } from "../src/machine.ts";
-import { ChatReader } from "../src/read/reader.ts";
+import { AccessCache } from "../src/access-cache.ts";
+import { createRoomCommand, registerCommand, sendCommand } from "../src/builders.ts";
+import { raiseStateVersionCommand, stampCommand } from "../src/commands.ts";
+import { mentionsIn } from "../src/features/mentions.ts";
+import { ChatMachine } from "../src/state/machine.ts";
+import { ChatReader } from "../src/state/reader.ts";
+import { STATE_VERSION } from "../src/state-version.ts";
+import type { Actor, AppliedEntry, ChatQuery } from "../src/types.ts";
+import { createSessionCommand } from "./commands.ts";
 
 /** Noon of some day; the tests' replicated time starts here. */
 export const START_MS = 1_800_000_000_000;

@@ -72,7 +72,7 @@ test("P11: too many bytes, or too many parts at any depth, are TOO_LARGE", () =>
   const { bytesMax, partsMax } = CLIENT_FRAME_BOUNDS;
   expect(failure(ClientFrame, new Uint8Array(bytesMax + 1)).reason).toBe("TOO_LARGE");
   const half = Math.floor(bytesMax / 2) - 16;
-  // Half a million empty requests; as many hellos, of which the last would count; fields that nobody knows.
+  // Half a million empty requests, as many hellos, and unknown fields.
   for (const pair of [Uint8Array.of(0x12, 0), Uint8Array.of(0x0a, 0), Uint8Array.of(0x78, 0)]) {
     expect(failure(ClientFrame, repeated(half, pair)).reason).toBe("TOO_LARGE");
   }
@@ -92,7 +92,7 @@ test("P11: what is no message is MALFORMED, whatever it is", () => {
     Uint8Array.of(0x0a),
     Uint8Array.of(0x0a, 5),
     Uint8Array.of(0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f),
-    // A varint that never ends, a field 0, the wire types that do not exist, a group that never ends.
+    // An endless varint, field 0, invalid wire types, an endless group.
     new Uint8Array(20).fill(0xff),
     Uint8Array.of(0x00, 0x01),
     Uint8Array.of(0x0e),

@@ -1,5 +1,5 @@
-// Decoding what came from outside (P11). The size of a message bounds what it may carry, but not what it costs: a
-// megabyte can be a hundred thousand sentences or half a million empty messages, each an object.
+// Decodes outside input (P11). Size alone does not bound the cost: a megabyte can hold half a
+// million empty messages, each an object.
 import { BinaryReader } from "@bufbuild/protobuf/wire";
 import { ParleyError } from "./errors.ts";
 
@@ -14,14 +14,14 @@ export interface DecodeBounds {
   readonly partsMax: number;
 }
 
-/** Gives up after so many varints, which is what fields begin with and packed numbers consist of. */
+/** Limits the varints that it reads. Every field and packed number starts with one. */
 class BoundedReader extends BinaryReader {
   #partsLeft: number;
 
   constructor(bytes: Uint8Array, partsMax: number) {
     super(bytes);
     this.#partsLeft = partsMax;
-    // Not methods but fields of each reader, which the library's other methods and readUint64 go through.
+    // These are instance fields. The library's other methods and readUint64 call them.
     const state = this as unknown as { uint32(): number; varint64(): void };
     const { uint32, varint64 } = state;
     state.uint32 = () => {

@@ -1,5 +1,4 @@
-// Encoding on the hot path: one writer for all, which keeps its buffer, where `Message.encode(m).finish()`
-// allocates one, grows it, and copies the result out.
+// Encodes with one shared writer. `encode(m).finish()` would allocate, grow and copy each time.
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { allocate } from "./slab.ts";
 
@@ -8,13 +7,10 @@ export interface Encoder<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
 }
 
-/** A writer that grew beyond this is replaced, so that one large message does not pin its size for ever. */
+/** A larger writer is replaced, so that one big message does not hold memory for ever. */
 const KEPT_BYTES_MAX = 512 * 1024;
 
-/**
- * The part of the library's writer that `finish` would copy and reset. It is private there; the version is
- * pinned, and encode.test.ts notices when it is not as expected any more.
- */
+/** Private fields of the library's writer. Its version is pinned, and a test guards them. */
 interface WriterState {
   readonly buffer: Uint8Array;
   pos: number;
@@ -22,7 +18,7 @@ interface WriterState {
 
 let writer = new BinaryWriter();
 
-/** The encoded message, in a piece of a shared buffer: see {@link allocate} for what must not be done with it. */
+/** The result lies in a shared buffer; see {@link allocate} for the rules. */
 export function encode<T>(encoder: Encoder<T>, message: T): Uint8Array {
   const state = writer as unknown as WriterState;
   try {

@@ -24,7 +24,7 @@ export const StatusCode = {
 } as const;
 export type StatusCode = (typeof StatusCode)[keyof typeof StatusCode];
 
-/** Every reason that an operation can fail with, and its status code. Stable: programs match on it. */
+/** Every reason for failure, with its status code. Stable: programs match on it. */
 export const REASONS = {
   // The request itself.
   MALFORMED: StatusCode.INVALID_ARGUMENT,
@@ -62,7 +62,7 @@ export const REASONS = {
   // Registering: nobody may at present, or only with an invite.
   REGISTRATION_CLOSED: StatusCode.PERMISSION_DENIED,
   INVITE_REQUIRED: StatusCode.PERMISSION_DENIED,
-  // An invite that does not count: unknown, revoked, expired, used up, or its maker has lost the right.
+  // Unknown, revoked, expired or used up, or its maker lost the right to invite.
   INVITE_NOT_FOUND: StatusCode.NOT_FOUND,
   // A password link that does not count: unknown, used, expired, or the password was set since.
   PASSWORD_LINK_NOT_FOUND: StatusCode.NOT_FOUND,
@@ -102,10 +102,10 @@ export const REASONS = {
   RATE_LIMITED: StatusCode.RESOURCE_EXHAUSTED,
   OVERLOADED: StatusCode.RESOURCE_EXHAUSTED,
   SLOW_SUBSCRIBER: StatusCode.RESOURCE_EXHAUSTED,
-  // Bytes that are not what was promised: a copy or a backup that was damaged on its way or on a disk.
+  // A snapshot or backup was damaged in transit or on disk.
   CORRUPT: StatusCode.DATA_LOSS,
   DISK_FULL: StatusCode.RESOURCE_EXHAUSTED,
-  // A data node has been away for so long that the logs, which are kept for it, are as long as they may be.
+  // The logs that are kept for an absent data node have reached their limit.
   WITNESS_LOG_FULL: StatusCode.RESOURCE_EXHAUSTED,
   // The node that was asked is a witness: it has no chat state.
   WITNESS: StatusCode.UNAVAILABLE,
@@ -118,9 +118,9 @@ export const REASONS = {
 } as const satisfies Record<string, StatusCode>;
 export type Reason = keyof typeof REASONS;
 
-/** What an error is about, where its reason leaves that open; `limit` is in the unit in parentheses. Stable, as the reasons are. */
+/** What an error is about. The unit of `limit` is in parentheses. Stable, like the reasons. */
 export const SUBJECTS = [
-  // What was written: INVALID_ARGUMENT or TOO_LARGE (bytes; of a password that is too short, the fewest).
+  // Input: INVALID_ARGUMENT or TOO_LARGE (bytes; the minimum for a short password).
   "username",
   "password",
   // A room's, a person's, a device's or a file's; also a topic.
@@ -225,7 +225,7 @@ export class ParleyError extends Error {
     };
   }
 
-  /** The error that a peer or server sent; an unknown reason of a newer version becomes INTERNAL, with that reason before its message. */
+  /** An unknown reason from a newer version becomes INTERNAL, and prefixes the message. */
   static fromWire(error: WireError): ParleyError {
     const known = Object.hasOwn(REASONS, error.reason);
     const reason = known ? (error.reason as Reason) : "INTERNAL";

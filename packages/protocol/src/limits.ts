@@ -21,9 +21,9 @@ export const LIMITS = {
   downloadBytesMax: 256 * 1024,
   fileNameBytesMax: 255,
   filesPerMessageMax: 8,
-  /** Of all files of one account that a message names or will name; each counts as a whole piece at least, so this bounds their number too. */
+  /** Each file counts as at least one chunk, so this also bounds their number. */
   fileBytesPerAccountMax: 256 * 1024 * 1024,
-  /** Of all files there are, until the instance's owner has chosen, and what they may choose; the least is room for one file. */
+  /** For all files together. The instance's owner can choose between the two bounds. */
   fileQuotaBytesDefault: 8 * 1024 * 1024 * 1024,
   fileQuotaBytesMin: 8 * 1024 * 1024,
   fileQuotaBytesMax: 2 ** 50,
@@ -38,7 +38,7 @@ export const LIMITS = {
   mentionsMax: 50,
   /** In a larger room, `@room` is for its admins and owners. */
   roomMentionMembersMax: 50,
-  /** Threads that an account follows, in all rooms together: what counting its unread messages costs. */
+  /** Per account, over all rooms. It bounds the cost of counting unread messages. */
   threadsFollowedMax: 1_000,
   /** Accounts that a message shows of those who replied in its thread. */
   threadParticipantsShownMax: 3,
@@ -92,7 +92,7 @@ export const LIMITS = {
   tokenTtlMs: 30 * 24 * 60 * 60 * 1000,
   /** A client's frame and a unary request. */
   clientFrameBytesMax: 1024 * 1024,
-  /** Tags, lengths and numbers in one of them: a thousand requests to delete a hundred messages each fit. */
+  /** Its tags, lengths and numbers: enough for 1,000 deletions of 100 messages each. */
   clientFramePartsMax: 128 * 1024,
   requestsPerFrameMax: 1_000,
   unansweredRequestsPerSessionMax: 4_096,
@@ -104,7 +104,7 @@ export const LIMITS = {
   sessionBacklogBytesMax: 4 * 1024 * 1024,
   requestTimeoutMsMax: 60_000,
   requestTimeoutMsDefault: 10_000,
-  /** Signals that an account types: of one room no closer than this, of any rooms no closer than that. */
+  /** Between an account's typing signals: in one room, and across rooms. */
   typingGapMsMin: 2_000,
   typingElsewhereGapMsMin: 500,
   /** It has ended when nothing was said of it for so long: the loss of one signal does not show. */

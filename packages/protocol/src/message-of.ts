@@ -1,6 +1,6 @@
 const NOTHING = new Uint8Array(0);
 
-/** A message of `type` with these fields; what is not given, or is undefined, has the default of the wire format. */
+/** A message with these fields. Missing and undefined ones get the wire format's defaults. */
 export function messageOf<T extends object>(
   type: { decode(bytes: Uint8Array): T },
   fields: { [K in keyof T]?: T[K] | undefined },

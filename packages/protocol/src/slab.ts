@@ -1,6 +1,5 @@
-// Small arrays of bytes, cut from larger ones. A message on its way is encoded, wrapped and joined a dozen
-// times, and a backing store of its own for each step costs more than the step: the allocator and the
-// collector of backing stores were a tenth of a server's work.
+// Small byte arrays, cut from larger ones. A message is wrapped and joined a dozen times, and a
+// backing store for each step would cost a tenth of a server's time.
 
 const SLAB_BYTES = 64 * 1024;
 /** Larger arrays get a store of their own, so that they don't pin a slab with others in it. */
@@ -10,8 +9,8 @@ let slab = new ArrayBuffer(SLAB_BYTES);
 let used = 0;
 
 /**
- * `length` bytes, all zero. Others live in the same buffer: never transfer it to another thread, nor post a
- * view of it (a structured clone copies the whole buffer).
+ * Zeroed bytes in a shared buffer. Never transfer it or post it to another thread: a structured
+ * clone copies the whole buffer.
  */
 export function allocate(length: number): Uint8Array {
   if (length > PIECE_BYTES_MAX) return new Uint8Array(length);

@@ -1,5 +1,4 @@
-// Makes decoding refuse invalid UTF-8 instead of replacing it: what was sent is what is stored, or an
-// error (P11). Imported for its effect before any message is decoded.
+// Makes decoding refuse invalid UTF-8 instead of replacing it (P11). Imported for this effect.
 import { configureTextEncoding } from "@bufbuild/protobuf/wire";
 
 const encoder = new TextEncoder();

@@ -1,10 +1,10 @@
-// 64-bit numbers of the wire as JavaScript's, which hold 53 bits. The library goes through BigInt, and the generated code from there
-// through a string, for each of the dozen in a raft message. What is generated is made to call these instead (scripts/generate.mjs).
+// Reads and writes uint64 as plain numbers, where the library goes through BigInt and strings.
+// scripts/generate.mjs makes the generated code call these.
 import type { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
 const HIGH = 2 ** 32;
 
-/** What the library's reader keeps of the last 64-bit varint. It is not public there; the version is pinned, and uint64.test.ts looks. */
+/** Private fields of the library's reader. Its version is pinned, and a test guards them. */
 interface ReaderState {
   varint64(): void;
   readonly varint64Lo: number;

@@ -1,4 +1,4 @@
-// Characters that are not seen: no name may hide one, but some are needed for the others to look as they should.
+// Invisible characters. Names must not hide any, except those that shape the visible ones.
 
 /** Turns of direction, zero-width and other invisible characters. */
 const UNSEEN = [

@@ -1,5 +1,4 @@
-// Small pieces of the protobuf wire format, for building frames out of parts that are encoded once
-// and sent to many: a length-delimited field is tag, length, bytes, and fields may simply be joined.
+// Builds frames from parts that are encoded once and sent to many. Protobuf fields can be joined.
 import { allocate } from "./slab.ts";
 
 const NO_BYTES = new Uint8Array(0);

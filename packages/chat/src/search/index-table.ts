@@ -1,22 +1,61 @@
-// The full-text index over the messages. Derived: it is in the chat file, so that copies carry it, but in no hash, and nothing that is
-// applied ever depends on it. Written in slices between the batches: a segment of FTS5 for every few messages would cost more than
-// applying them. What the index does not cover yet is known exactly, and a search looks through that part itself:
+// The full-text index. It lives in the chat file, so copies carry it, but it is not hashed and
+// apply never depends on it. It is written in slices between batches, because an FTS5 segment per
+// batch would cost more than applying. A search scans whatever the index lacks:
 //
-//   messages up to `indexed`, except those in `search_changed`   are in the index as they are
-//   messages in `search_changed`                                 are in the index as they were, which that table says
-//   messages after `indexed`                                     are not in it
+//   messages up to `indexed`       are in the index
+//   messages in `search_changed`   are in the index with the old text, which that table keeps
+//   messages after `indexed`       are not in it
 //
-// FTS5 keeps no texts here (`content=''`), so taking a message out needs the text that was put in; with `secure-delete` its words then
-// leave the file, as bodies do.
+// FTS5 keeps no texts here, so removing a message needs the text that was put in. With
+// `secure-delete` its words then leave the file, as bodies do.
 import { MentionList } from "@parley/protocol";
-import { type ChatDatabase, prepare, prepareArrays, type Statement } from "../database.ts";
-import type { MessageRow } from "../message-rows.ts";
-import { allArrays, firstArray } from "../schema.ts";
-import { OLDER_INDEX } from "./tables.ts";
+import { type Connection, query, scalar } from "../state/database.ts";
+import type { MetaRow } from "../state/meta.ts";
+import type { MessageRow } from "../state/tables.ts";
 import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
 import { ASCII, wordsOf } from "./words.ts";
 
-/** Messages and bytes of text in one slice: milliseconds for whoever waits behind it. */
+export const SEARCH_OBJECTS = [
+  {
+    // Texts come as ASCII, or as the words that words.ts makes of them. FTS5 merges in proportion
+    // to what it flushes, so small pages and a small buffer keep its pauses short.
+    name: "search_words",
+    sql: `CREATE VIRTUAL TABLE search_words USING fts5(
+        body, tags, content = '', columnsize = 0, tokenize = 'ascii'
+      );
+      INSERT INTO search_words (search_words, rank)
+      VALUES ('secure-delete', 1), ('automerge', 8), ('pgsz', 1000), ('hashsize', 400000)`,
+  },
+  {
+    name: "search_changed",
+    sql: `CREATE TABLE search_changed (
+      id INTEGER PRIMARY KEY,
+      body TEXT NOT NULL,
+      tags TEXT NOT NULL
+    ) STRICT`,
+  },
+] as const;
+
+type Indexed = [
+  id: number,
+  roomId: number,
+  authorId: number,
+  body: string,
+  Uint8Array | null,
+  0 | 1,
+];
+const INDEXED = "SELECT id, room_id, author_id, body, mentions, deleted FROM messages";
+const AFTER = query<Indexed>(`${INDEXED} WHERE id > ? ORDER BY id LIMIT ?`);
+const BY_ID = query<Indexed>(`${INDEXED} WHERE id = ?`);
+const CHANGED = query<[number, string, string]>(
+  "SELECT id, body, tags FROM search_changed WHERE id > 0 LIMIT ?",
+);
+const NOTE_CHANGED = "INSERT OR IGNORE INTO search_changed (id, body, tags) VALUES (?, ?, ?)";
+const PUT = "INSERT INTO search_words (rowid, body, tags) VALUES (?, ?, ?)";
+const TAKE =
+  "INSERT INTO search_words (search_words, rowid, body, tags) VALUES ('delete', ?, ?, ?)";
+
+/** A slice holds up apply for a few milliseconds. */
 const SLICE_MESSAGES = 256;
 const SLICE_CHARACTERS = 256 * 1024;
 /** Taking a message out looks for each of its words. */
@@ -37,12 +76,11 @@ function lagOf(body: string): number {
 
 const LINK = /https?:\/\/\S/i;
 
-/** What of a message is indexed beside its body. */
 export type Tagged = Pick<MessageRow, "roomId" | "authorId" | "body" | "mentions">;
 
 /**
- * The words of the second column, by which messages are filtered: room, author, whom it mentions, whether it has a link. Another
- * choice of them, as of what words.ts makes of a body, needs a table of another name: messages are taken out of this one by them.
+ * The words by which messages are filtered. Messages are also removed by them, so changing them
+ * (or words.ts) needs a table of another name.
  */
 export function tagsOf({ roomId, authorId, body, mentions }: Tagged): string {
   const tags = [`r${roomId}`, `a${authorId}`];
@@ -55,17 +93,10 @@ export function tagsOf({ roomId, authorId, body, mentions }: Tagged): string {
   return tags.join(" ");
 }
 
-/** Where the index stands, as the meta row has it. */
-export interface SearchPosition {
-  /** Messages up to this revision are in the index. */
-  readonly indexed: number;
-  /** Up to where changes were noted, see followedTo; another value than the state's: a program without this index has applied. */
-  readonly followed: number;
-}
-
 /**
- * Negative, so that programs with an older index, who note the applied index itself, never take theirs for whole. Of one version of Unicode: what was put
- * in as another one's words would stay behind when it is taken out.
+ * Marks up to where changes were noted. Any other stored value means that the index is stale. It is
+ * negative, so that older programs never trust their own index. It includes the Unicode version,
+ * since words indexed under another version could not be removed.
  */
 export function followedTo(appliedIndex: number): number {
   return -1 - appliedIndex * UNICODE_MARKS - unicodeMark();
@@ -74,53 +105,29 @@ const NOTHING_FOLLOWED = 0;
 
 /** The writing side; the transactions are the machine's. */
 export class SearchIndex {
-  readonly #noteChanged: Statement;
-  readonly #changed: Statement;
-  readonly #forgetChanged: Statement;
-  readonly #forgetAllChanged: Statement;
-  readonly #after: Statement;
-  readonly #byId: Statement;
-  readonly #put: Statement;
-  readonly #take: Statement;
-  readonly #takeAll: Statement;
-  readonly #dropOlder: Statement;
+  readonly #db: Connection;
   #indexed: number;
-  /** Nothing that is in the index counts. */
+  /** The index is stale. */
   #mustStartOver: boolean;
   #changes: number;
   /** Of the messages after `indexed`; infinite = not known. */
   #lagCharacters = 0;
 
-  constructor(db: ChatDatabase, { indexed, followed }: SearchPosition, appliedIndex: number) {
-    this.#noteChanged = prepare(
-      db,
-      "INSERT OR IGNORE INTO search_changed (id, body, tags) VALUES (?, ?, ?)",
-    );
-    this.#changed = prepareArrays(db, "SELECT id, body, tags FROM search_changed LIMIT ?");
-    this.#forgetChanged = prepare(db, "DELETE FROM search_changed WHERE id = ?");
-    this.#forgetAllChanged = prepare(db, "DELETE FROM search_changed");
-    const columns = "SELECT id, room_id, author_id, body, mentions, deleted FROM messages";
-    this.#after = prepareArrays(db, `${columns} WHERE id > ? ORDER BY id LIMIT ?`);
-    this.#byId = prepareArrays(db, `${columns} WHERE id = ?`);
-    this.#put = prepare(db, "INSERT INTO search_words (rowid, body, tags) VALUES (?, ?, ?)");
-    this.#take = prepare(
-      db,
-      "INSERT INTO search_words (search_words, rowid, body, tags) VALUES ('delete', ?, ?, ?)",
-    );
-    this.#takeAll = prepare(db, "INSERT INTO search_words (search_words) VALUES ('delete-all')");
-    this.#dropOlder = prepare(db, `DROP TABLE IF EXISTS ${OLDER_INDEX}`);
-    this.#mustStartOver = followed !== followedTo(appliedIndex);
-    this.#indexed = this.#mustStartOver ? 0 : indexed;
-    const changes = firstArray(prepareArrays(db, "SELECT count(*) FROM search_changed"));
-    this.#changes = this.#mustStartOver ? 0 : (changes?.[0] as number);
+  constructor(db: Connection, { searchIndexed, searchFollowed, appliedIndex }: MetaRow) {
+    this.#db = db;
+    this.#mustStartOver = searchFollowed !== followedTo(appliedIndex);
+    this.#indexed = this.#mustStartOver ? 0 : searchIndexed;
+    this.#changes = this.#mustStartOver
+      ? 0
+      : db.number(scalar("SELECT count(*) FROM search_changed"));
     if (this.isDue(appliedIndex)) this.#lagCharacters = Number.POSITIVE_INFINITY;
   }
 
   /** To be stored with the state as of `appliedIndex`. */
-  position(appliedIndex: number): SearchPosition {
+  position(appliedIndex: number): Pick<MetaRow, "searchIndexed" | "searchFollowed"> {
     return {
-      indexed: this.#indexed,
-      followed: this.#mustStartOver ? NOTHING_FOLLOWED : followedTo(appliedIndex),
+      searchIndexed: this.#indexed,
+      searchFollowed: this.#mustStartOver ? NOTHING_FOLLOWED : followedTo(appliedIndex),
     };
   }
 
@@ -143,42 +150,41 @@ export class SearchIndex {
     this.#lagCharacters += lagOf(body);
   }
 
-  /** The message `before` has become another one. */
   replaced(before: MessageRow, after: MessageRow): void {
     if (before.id > this.#indexed) {
       this.#lagCharacters += lagOf(after.body) - lagOf(before.body);
       return;
     }
     if (before.body === after.body && before.deleted === after.deleted) return;
-    // As it is in the index: a second change before the next slice is none of it.
-    const { changes } = this.#noteChanged.run(before.id, before.body, tagsOf(before));
-    this.#changes += Number(changes);
+    // Only the first change before a slice is noted: that text is the one in the index.
+    this.#changes += this.#db.run(NOTE_CHANGED, before.id, before.body, tagsOf(before));
   }
 
   /** One slice: changes first, then messages in their order. Returns how many of these. */
   advance(appliedIndex: number): number {
     if (this.#mustStartOver) {
-      this.#takeAll.run();
-      this.#dropOlder.run();
-      this.#forgetAllChanged.run();
+      this.#db.run("INSERT INTO search_words (search_words) VALUES ('delete-all')");
+      // The index of older programs. They rebuild it when they find none.
+      this.#db.run("DROP TABLE IF EXISTS search_index");
+      this.#db.run("DELETE FROM search_changed");
       this.#mustStartOver = false;
     }
-    for (const [id, body, tags] of allArrays(this.#changed, SLICE_CHANGES)) {
-      this.#take.run(id as number, wordsOf(body as string), tags as string);
-      const now = firstArray(this.#byId, id as number);
+    for (const [id, body, tags] of this.#db.all(CHANGED, SLICE_CHANGES)) {
+      this.#db.run(TAKE, id, wordsOf(body), tags);
+      const now = this.#db.get(BY_ID, id);
       if (now !== undefined) this.#putRow(now);
-      this.#forgetChanged.run(id as number);
+      this.#db.run("DELETE FROM search_changed WHERE id = ?", id);
       this.#changes -= 1;
     }
-    const rows = allArrays(this.#after, this.#indexed, SLICE_MESSAGES);
+    const rows = this.#db.all(AFTER, this.#indexed, SLICE_MESSAGES);
     let characters = 0;
     let taken = 0;
     for (const row of rows) {
-      characters += (row[3] as string).length;
+      characters += row[3].length;
       if (taken > 0 && characters > SLICE_CHARACTERS) break;
       this.#putRow(row);
-      this.#indexed = row[0] as number;
-      this.#lagCharacters = Math.max(0, this.#lagCharacters - lagOf(row[3] as string));
+      this.#indexed = row[0];
+      this.#lagCharacters = Math.max(0, this.#lagCharacters - lagOf(row[3]));
       taken += 1;
     }
     if (taken === rows.length && rows.length < SLICE_MESSAGES) this.#indexed = appliedIndex;
@@ -186,18 +192,10 @@ export class SearchIndex {
     return taken;
   }
 
-  #putRow(row: readonly unknown[]): void {
-    const [id, roomId, authorId, body, mentions, isDeleted] = row as [
-      number,
-      number,
-      number,
-      string,
-      Uint8Array | null,
-      number,
-    ];
+  #putRow([id, roomId, authorId, body, mentions, isDeleted]: Indexed): void {
     if (isDeleted !== 0) return;
     // In ASCII the tokenizer finds the same words by itself.
     const words = ASCII.test(body) ? body : wordsOf(body);
-    this.#put.run(id, words, tagsOf({ roomId, authorId, body, mentions }));
+    this.#db.run(PUT, id, words, tagsOf({ roomId, authorId, body, mentions }));
   }
 }

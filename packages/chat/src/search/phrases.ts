@@ -1,4 +1,4 @@
-// What must stand in a message: in the language of FTS5, and looked for in a text at hand. Both compare words.ts' words.
+// Phrases of a search: as FTS5 expressions, and matched against a text.
 import { LIMITS, type TextRange } from "@parley/protocol";
 import { placesOf, wordsOf } from "./words.ts";
 

@@ -1,6 +1,6 @@
 // What somebody searches for, out of what they typed; see SearchRequest.
 import { LIMITS, ParleyError, type ParleyErrorDetails } from "@parley/protocol";
-import { LINES, lineProblem } from "../text.ts";
+import { checkLine, LINES } from "../text.ts";
 import type { Phrase } from "./phrases.ts";
 import { isUnspaced, wordsOf } from "./words.ts";
 
@@ -36,8 +36,7 @@ function refused(part: Part | "", sentence: string, details?: ParleyErrorDetails
 
 /** Reads a query. Throws a ParleyError whose sentence says what is wrong with it. */
 export function parseSearch(query: string): SearchQuery {
-  const problem = lineProblem(LINES.search, query, 0, LIMITS.searchQueryBytesMax);
-  if (problem !== undefined) throw problem;
+  checkLine(LINES.search, query, 0);
   const { searchTermsMax: limit } = LIMITS;
   const terms: Term[] = [];
   for (const term of termsOf(query)) {
@@ -119,7 +118,7 @@ class Draft implements SearchQuery {
     this.phrases.push({ words, isBegun: isPrefix || isBegun });
   }
 
-  /** The words that begin so are all looked up: bounded by how many such beginnings there are, and by their length. */
+  /** Every word with the prefix is looked up, so prefixes are few and not too short. */
   #checkPrefix(words: string): void {
     this.#prefixes += 1;
     if (this.#prefixes > LIMITS.searchPrefixesMax) {
@@ -170,7 +169,7 @@ function hasOf(value: string): Has {
   throw refused("has", `After has: one of ${named} must follow.`, { named });
 }
 
-/** When a day of the Gregorian calendar begins in UTC. Reckoned here, because nothing in this package may ask a clock. */
+/** When a day begins in UTC. Computed by hand, because `Date` is banned in this package. */
 function dayStartMs(filter: string, text: string): number {
   const match = /^(\d{4})-(\d{2})-(\d{2})$/.exec(text);
   const [year, month, day] = (match ?? []).slice(1).map(Number);

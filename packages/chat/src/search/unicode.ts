@@ -1,4 +1,4 @@
-// Which version of Unicode this program's tables are of; they come with Node. What is a letter, and which letters are the same, depends on them.
+// Identifies the version of Node's Unicode tables, on which the words of a text depend.
 
 const ASSIGNED = /\P{Cn}/u;
 const CHARACTERS = 0x40000;

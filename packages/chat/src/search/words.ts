@@ -1,13 +1,13 @@
-// The words of a text as search knows them. What is indexed, what is asked for and what is looked through all come from here, without letter
-// case, marks and composition, so that a word is found however somebody writes it. FTS5's own tokenizers do that for Latin letters alone.
+// Splits text into words, for the index, the query and the scan alike. Case, marks and composition
+// are folded away. FTS5's own tokenizers do that only for Latin letters.
 import type { TextRange } from "@parley/protocol";
 
 /**
- * Scripts that are written without spaces between words, and Korean, where endings are written onto them. Each letter is a word here, and a
- * word is a phrase, found wherever it stands: to tell where words end takes a dictionary, and it would have to be the same everywhere.
+ * Scripts without spaces, and Korean with its attached endings. Each letter counts as a word, and a
+ * word as a phrase. Finding word ends would need the same dictionary on every node.
  */
 const UNSPACED = String.raw`\p{sc=Han}\p{sc=Hira}\p{sc=Kana}ー\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}`;
-/** What belongs to the letter before it: marks, the rest of a Korean syllable, half-width voicing, and the vowel am of Thai and Lao. */
+/** Part of the letter before: marks, Korean syllable ends, half-width voicing, Thai and Lao am. */
 const ATTACHED = String.raw`\p{M}\u1160-\u11ff\uff9e\uff9f\u0e33\u0eb3`;
 /** Letters to Unicode, which others write as apostrophes. */
 const APOSTROPHES = String.raw`\u02b9-\u02bf`;
@@ -28,17 +28,17 @@ const SYMBOLS = /\p{S}+/gu;
 /** Korean ones that stand alone, as in ㅠㅠ. Not to become syllables. */
 const LONE_LETTERS = /[\u3131-\u318e\uffa0-\uffdc]/g;
 /**
- * Letters of these scripts are taken apart, and Korean syllables, of which a half typed one is the beginning of others. With other scripts
- * that makes other letters: и of й, は of ぱ.
+ * These scripts are decomposed, so a half-typed Korean syllable is a prefix. In other scripts that
+ * would change the letter: й to и, ぱ to は.
  */
 const COMPOSED = /[[\p{sc=Latn}\p{sc=Grek}\p{sc=Arab}\p{sc=Hang}]--[a-zA-Z]]+/gv;
-/** Marks that people leave out, which those of Hindi and Thai are not but for the nukta; and the stroke that stretches Arabic words. */
+/** Marks that people omit (in Hindi only the nukta), and the Arabic stretching stroke. */
 const OPTIONAL = new RegExp(
   String.raw`[[\p{sc=Zinh}\p{sc=Cyrl}\p{sc=Arab}\p{sc=Hebr}\u093c]&&\p{M}]|[\u0640${UNSEEN}]`,
   "gv",
 );
 
-/** Letters that Unicode does not take apart, and what stands for them where people leave marks out or lack the key. */
+/** Letters that Unicode does not decompose, with what people type instead. */
 const PLAIN = new Map([
   ...["ßss", "æae", "œoe", "øo", "łl", "đd", "ðd", "þth", "ħh", "ŧt", "ŋn", "əe"].map(pair),
   ...["ςσ", "ёе", "ѐе", "ѝи", "ґг", "ँं"].map(pair),

@@ -1,5 +1,5 @@
-// Who may do what, and who sees what: every operation, asked by every kind of person, in every kind of room. The two tables are what
-// holds; an operation that stands in neither fails here. No answer and no refusal may hold a text that is not for whoever asks.
+// Every operation, by every kind of person, in every kind of room. An operation that is in neither
+// table fails here. No answer or refusal may leak a text that the caller must not see.
 import {
   OPERATIONS,
   type OperationName,
@@ -56,8 +56,8 @@ function rows<Column extends string>(columns: readonly Column[]) {
   };
 }
 
-// The last column is a direct conversation with somebody who has blocked the caller. Message 2 is by the owner, or by the blocker; paul is a
-// member, and nina is not.
+// The last column is a direct room with somebody who blocked the caller. Message 2 is by the owner
+// or the blocker. Paul is a member, and nina is not.
 const inRoom = rows(["stranger", "banned", "muted", "member", "admin", "owner", "blocked"]);
 // biome-ignore format: a table
 const IN_ROOMS = [

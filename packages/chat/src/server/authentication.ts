@@ -1,16 +1,17 @@
 // From a bearer token to an identity, out of memory. Only an unknown token costs a wait: the node
 // may be behind the one that gave the token out (P4).
-import { validateSecret } from "@parley/chat";
-import { ParleyError } from "@parley/protocol";
+import { LIMITS, ParleyError } from "@parley/protocol";
+import { invalid } from "../checks.ts";
+import { NO_BYTES } from "../operation.ts";
+import { hexOf } from "../state/hash.ts";
+import { foldName, validateSecret } from "../text.ts";
 import type { Identity } from "./context.ts";
-import { toHex } from "./encoding.ts";
 import { becomeCurrent, type Patience } from "./freshness.ts";
 import type { Clock, Sha256 } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
 /** A token has 43 bytes; anything much longer is not one. */
 const TOKEN_LENGTH_MAX = 256;
-const NO_HASH = new Uint8Array(0);
 const utf8 = new TextEncoder();
 
 export class Authentication {
@@ -28,9 +29,9 @@ export class Authentication {
     return this.#sha256(utf8.encode(token));
   }
 
-  /** Of the secret of a link; nothing of an empty one. Throws INVALID_ARGUMENT for what can't be one. */
+  /** An empty secret has an empty hash. Throws INVALID_ARGUMENT for a malformed one. */
   hashOfSecret(secret: string): Uint8Array {
-    return secret === "" ? NO_HASH : this.hashOf(validateSecret(secret));
+    return secret === "" ? NO_BYTES : this.hashOf(validateSecret(secret));
   }
 
   /** What this node knows of the token now; undefined = nothing, or it has expired. */
@@ -41,16 +42,13 @@ export class Authentication {
 
   byHash(tokenHash: Uint8Array): Identity | undefined {
     const { accessCache } = this.#replica;
-    const found = accessCache.authenticate(toHex(tokenHash));
-    const session = found === undefined ? undefined : accessCache.session(found.sessionId);
-    if (session === undefined) return undefined;
-    const { accountId, sessionId, expiresAtMs } = session;
-    return { accountId, sessionId, expiresAtMs };
+    const found = accessCache.authenticate(hexOf(tokenHash));
+    return found && accessCache.session(found.sessionId);
   }
 
   /**
-   * Looks again after catching up with the cluster, then rejects with UNAUTHENTICATED. When that fails
-   * its error stands: UNAUTHENTICATED would make a client forget a token that another node knows.
+   * Looks again after catching up with the cluster. If catching up fails, its error stands:
+   * UNAUTHENTICATED would make a client forget a token that another node knows.
    */
   async lookUpCurrent(token: string, patience: Patience): Promise<Identity> {
     if (token === "" || token.length > TOKEN_LENGTH_MAX) throw unauthenticated();
@@ -69,4 +67,13 @@ export class Authentication {
 
 export function unauthenticated(): ParleyError {
   return new ParleyError("UNAUTHENTICATED", "the token is missing, unknown or expired");
+}
+
+/** The form under which a username is unique; INVALID_ARGUMENT for what can't be one. */
+export function usernameKeyOf(username: string): string {
+  // A UTF-16 unit has at least one byte: this bounds the work of folding.
+  if (username === "" || username.length > LIMITS.usernameBytesMax) {
+    throw invalid("that can't be a username", "username");
+  }
+  return foldName(username);
 }

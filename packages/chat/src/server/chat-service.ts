@@ -9,21 +9,19 @@ import {
   type OperationName,
   ParleyError,
   type Reason,
-  type RequestOf,
   SubscribeRequest,
 } from "@parley/protocol";
+import type { Authentication } from "./authentication.ts";
 import type { CallContext, Identity, ServiceParts } from "./context.ts";
-import { EventStream } from "./event-stream.ts";
 import { FanOut } from "./fan-out.ts";
 import { FlushScheduler } from "./flush-scheduler.ts";
-import { withLeader } from "./leader-hint.ts";
-import { Operations } from "./operations.ts";
 import type { FrameSink } from "./ports.ts";
-import { Presence } from "./presence.ts";
-import { PresenceWatch } from "./presence-watch.ts";
+import { Presence, PresenceWatch } from "./presence.ts";
 import { ReadReceipts } from "./read-receipts.ts";
+import { Server } from "./server.ts";
 import { Session, type SessionHandler, type SessionParts } from "./session.ts";
-import { SessionRegistry } from "./session-registry.ts";
+import { SessionRegistry, shuttingDown } from "./session-registry.ts";
+import { EventStream } from "./subscription.ts";
 import { Typing } from "./typing.ts";
 import { witnessError } from "./witness-error.ts";
 
@@ -42,7 +40,7 @@ export interface ServiceLoad {
 
 export class ChatService {
   readonly #parts: ServiceParts;
-  readonly #operations: Operations;
+  readonly #server: Server;
   readonly #fanOut: FanOut;
   readonly #presence: Presence;
   readonly #receipts: ReadReceipts;
@@ -54,7 +52,7 @@ export class ChatService {
   constructor(parts: ServiceParts) {
     const { replica, chatStore, clock, logger, tuning, nodeId } = parts;
     this.#parts = parts;
-    this.#operations = new Operations(parts);
+    this.#server = new Server(parts);
     this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
     this.#presence = new Presence(replica, clock);
     this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
@@ -71,7 +69,7 @@ export class ChatService {
       logger,
       flushScheduler,
       fanOut: this.#fanOut,
-      operations: this.#operations,
+      server: this.#server,
       presence: this.#presence,
       presenceWatch: this.#presenceWatch,
       typing: new Typing({ replica, clock, fanOut: this.#fanOut }),
@@ -100,8 +98,8 @@ export class ChatService {
   }
 
   /** Checks tokens; the operators' service shares it. */
-  get authentication() {
-    return this.#operations.authentication;
+  get authentication(): Authentication {
+    return this.#server.authentication;
   }
 
   get load(): ServiceLoad {
@@ -110,8 +108,8 @@ export class ChatService {
       eventStreams: this.#streams.size,
       subscribers: this.#fanOut.liveCount,
       pendingWrites: this.#parts.replica.pendingWrites,
-      pendingReads: this.#operations.reads.pending,
-      refusals: this.#operations.refusals.byReason,
+      pendingReads: this.#server.reads.pending,
+      refusals: this.#server.refusals.byReason,
     };
   }
 
@@ -121,14 +119,14 @@ export class ChatService {
     return this.#parts.replica.view().hasQuorum;
   }
 
-  /** One unary call: an encoded request in, the encoded response out. Rejects with a ParleyError. */
+  /** One unary call, encoded both ways. Rejects with a ParleyError. */
   call(
     operation: OperationName,
     requestBytes: Uint8Array,
     context: CallContext,
   ): Promise<Uint8Array> {
     return this.#call(operation, requestBytes, context).catch((cause: unknown) => {
-      throw this.#refused(cause);
+      throw this.#server.refused(cause);
     });
   }
 
@@ -141,7 +139,7 @@ export class ChatService {
     const session = new Session(this.#sessionParts, sink, remote);
     if (refusal === undefined) this.#registry.add(session);
     else {
-      this.#operations.refusals.count(refusal);
+      this.#server.refusals.count(refusal);
       session.leave(refusal.reason, refusal.retryAfterMs);
     }
     return session;
@@ -184,7 +182,7 @@ export class ChatService {
       stream.start();
     };
     open().catch((cause: unknown) => {
-      const error = this.#refused(cause);
+      const error = this.#server.refused(cause);
       if (!cancelled) sink.end(error);
     });
     return {
@@ -195,21 +193,12 @@ export class ChatService {
     };
   }
 
-  /** Counted, and with what helps the caller. */
-  #refused(cause: unknown): ParleyError {
-    const error = withLeader(cause, this.#parts.replica);
-    this.#operations.refusals.count(error);
-    return error;
-  }
-
   /**
    * Sends everybody away: sessions as soon as they have their answers, all of them after `graceMs`.
    * Resolves when nobody is left.
    */
   async close(graceMs: number): Promise<void> {
-    const error = new ParleyError("SHUTTING_DOWN", "the node is shutting down", {
-      retryAfterMs: RETRY_AFTER_MS,
-    });
+    const error = shuttingDown();
     for (const stream of [...this.#streams]) stream.fail(error);
     await this.#registry.close(graceMs);
     this.#presence.close();
@@ -223,13 +212,14 @@ export class ChatService {
     context: CallContext,
   ): Promise<Uint8Array> {
     this.#refuseWhenClosing();
-    const request = decodeRequest(operation, requestBytes);
+    const codec: Codec<object> = OPERATIONS[operation].request;
+    const request = decodeUntrusted(codec, requestBytes, CLIENT_FRAME_BOUNDS);
     const deadlineMs = this.#boundedDeadline(context);
     const identity =
       OPERATIONS[operation].auth === "none"
         ? undefined
         : await this.#authenticate({ ...context, deadlineMs });
-    return this.#operations.execute(operation, request, {
+    return this.#server.execute(operation, request, {
       identity,
       remote: context.remote,
       deadlineMs,
@@ -240,14 +230,12 @@ export class ChatService {
   #refuseWhenClosing(): void {
     if (this.#parts.isWitness === true) throw witnessError();
     if (this.#registry.isClosing) {
-      throw new ParleyError("SHUTTING_DOWN", "the node is shutting down", {
-        retryAfterMs: RETRY_AFTER_MS,
-      });
+      throw shuttingDown();
     }
   }
 
   async #authenticate(context: CallContext): Promise<Identity> {
-    const { authentication } = this.#operations;
+    const { authentication } = this.#server;
     return (
       authentication.lookUp(context.token) ?? authentication.lookUpCurrent(context.token, context)
     );
@@ -273,10 +261,4 @@ export class ChatService {
       }
     }
   }
-}
-
-function decodeRequest<N extends OperationName>(operation: N, bytes: Uint8Array): RequestOf<N> {
-  // The table pairs names with requests; the compiler can't follow the pairing through N.
-  const codec = OPERATIONS[operation].request as Codec<unknown>;
-  return decodeUntrusted(codec, bytes, CLIENT_FRAME_BOUNDS) as RequestOf<N>;
 }

@@ -22,9 +22,9 @@ export interface ServiceParts {
   readonly logger: Logger;
   readonly tuning: NodeTuning;
   readonly nodeId: number;
-  /** SHA-256 of the set-up token, as in the bootstrap record; left out or empty = none is needed. */
+  /** SHA-256 of the setup token; missing or empty = none is needed. */
   readonly setupTokenHash?: Uint8Array | undefined;
-  /** Other machines can reach the instance: until its owner has chosen who may register, that takes an invite (P10). */
+  /** Other machines can reach the instance, so registering needs an invite by default (P10). */
   readonly inviteOnlyByDefault?: boolean | undefined;
   /** This node has no chat: it refuses every client. */
   readonly isWitness?: boolean;

@@ -1,53 +1,57 @@
-// Checking passwords: throttled, in the same time whether or not the account exists, and with a
-// second look on a node that may be behind (P4).
-import { normalisePassword } from "@parley/chat";
-import { LIMITS, ParleyError } from "@parley/protocol";
-import type { ServiceParts } from "./context.ts";
-import { becomeCurrent, type Patience } from "./freshness.ts";
-import { LoginThrottle } from "./login-throttle.ts";
-import { Passwords } from "./passwords.ts";
-import type { Reads } from "./reads.ts";
+// Checks passwords: throttled, equally slow whether or not the account exists, and a second time
+// on a node that may be behind (P4).
+import { type Command, ParleyError, type Reason } from "@parley/protocol";
+import type { ChatAnswer } from "../types.ts";
+import { unauthenticated } from "./authentication.ts";
+import type { Caller } from "./context.ts";
+import { becomeCurrent } from "./freshness.ts";
+import { LoginThrottle } from "./limits.ts";
+import type { PasswordHasher } from "./ports.ts";
+import { expectAnswer } from "./reads.ts";
+import type { Server } from "./server.ts";
 
-/** An account whose password was right at `credentialsRevision`. */
-export interface Verified {
-  readonly accountId: number;
-  readonly credentialsRevision: number;
-}
+/** Each of these refusals cost a hash and a log entry, so it counts as a failed attempt. */
+const UNWELCOME: ReadonlySet<Reason> = new Set([
+  "REGISTRATION_CLOSED",
+  "INVITE_REQUIRED",
+  "INVITE_NOT_FOUND",
+  "PASSWORD_LINK_NOT_FOUND",
+  "SETUP_TOKEN_REQUIRED",
+]);
 
-interface Stored extends Verified {
-  readonly passwordHash: string;
-}
-
-export interface Attempt extends Patience {
-  readonly remote: string;
-}
+type Stored = Extract<ChatAnswer, { kind: "credentials" }>;
 
 export class Credentials {
-  readonly #parts: ServiceParts;
-  readonly #reads: Reads;
+  readonly throttle: LoginThrottle;
+  readonly #server: Server;
   readonly #passwords: Passwords;
-  readonly #throttle: LoginThrottle;
 
-  constructor(parts: ServiceParts, reads: Reads) {
-    this.#parts = parts;
-    this.#reads = reads;
-    this.#passwords = new Passwords(parts.hasher);
-    this.#throttle = new LoginThrottle(parts.clock, parts.tuning);
+  constructor(server: Server) {
+    const { hasher, clock, tuning } = server.parts;
+    this.#server = server;
+    this.#passwords = new Passwords(hasher);
+    this.throttle = new LoginThrottle(clock, tuning);
+  }
+
+  /** Submits a command for a caller without an account. Resolves with the response. */
+  async submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array> {
+    try {
+      return (await this.#server.submit(command, caller)).response;
+    } catch (cause) {
+      if (UNWELCOME.has(ParleyError.from(cause).reason)) this.throttle.remoteFailed(caller.remote);
+      throw cause;
+    }
+  }
+
+  async verifyOwn(passwords: readonly string[], caller: Caller): Promise<Stored> {
+    const account = this.#server.accessCache.account(caller.identity?.accountId ?? 0);
+    if (account === undefined || account.deleted) throw unauthenticated();
+    return this.verify(account.usernameKey, passwords, caller);
   }
 
   /** A PHC string. The password must have been validated. */
   hash(password: string): Promise<string> {
-    return this.#passwords.hash(normalisePassword(password));
-  }
-
-  /** Throws RATE_LIMITED while the address must pause. */
-  checkRemote(remote: string): void {
-    this.#throttle.checkRemote(remote);
-  }
-
-  /** The address has tried to come in where it may not. */
-  unwelcome(remote: string): void {
-    this.#throttle.remoteFailed(remote);
+    return this.#passwords.hash(password.normalize("NFKC"));
   }
 
   /**
@@ -55,29 +59,25 @@ export class Credentials {
    * NO_QUORUM when this node can't be sure that what it has is current. Several passwords: one of
    * them must be right.
    */
-  async verify(
-    usernameKey: string,
-    passwords: readonly string[],
-    attempt: Attempt,
-  ): Promise<Verified> {
-    // Again when its turn has come: failures of those before it in the queue count too.
-    const guard = () => this.#throttle.check(usernameKey, attempt.remote);
+  async verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Stored> {
+    // Checked again after queueing, since the failures ahead of it count too.
+    const guard = () => this.throttle.check(usernameKey, caller.remote);
     guard();
-    const stored = await this.#read(usernameKey, attempt);
+    const stored = await this.#read(usernameKey, caller);
     if (await this.#matches(stored, passwords, guard)) {
-      this.#throttle.succeeded(usernameKey);
+      this.throttle.succeeded(usernameKey);
       return stored;
     }
     // Counted before anything can fail: without a quorum guessing must not be free.
-    this.#throttle.failed(usernameKey, attempt.remote);
+    this.throttle.failed(usernameKey, caller.remote);
     // Registered, or changed, on another node a moment ago? Only the log can tell.
-    await becomeCurrent(this.#parts.replica, this.#parts.clock, attempt);
-    const current = await this.#read(usernameKey, attempt);
+    await becomeCurrent(this.#server.parts.replica, this.#server.parts.clock, caller);
+    const current = await this.#read(usernameKey, caller);
     const changed =
       current.accountId !== stored.accountId ||
       current.credentialsRevision !== stored.credentialsRevision;
     if (changed && (await this.#matches(current, passwords, guard))) {
-      this.#throttle.succeeded(usernameKey);
+      this.throttle.succeeded(usernameKey);
       return current;
     }
     throw new ParleyError("WRONG_CREDENTIALS", "the username or the password is wrong");
@@ -90,26 +90,64 @@ export class Credentials {
   ): Promise<boolean> {
     const { passwordHash } = stored;
     for (const password of passwords) {
-      const right = await this.#passwords.verify(normalisePassword(password), passwordHash, guard);
+      const right = await this.#passwords.verify(password.normalize("NFKC"), passwordHash, guard);
       if (right && stored.accountId !== 0) return true;
     }
     return false;
   }
 
-  async #read(usernameKey: string, patience: Patience): Promise<Stored> {
-    const answer = await this.#reads.query({ kind: "credentials", usernameKey }, patience);
-    if (answer.kind === "credentials") return answer;
-    throw new ParleyError("INTERNAL", `the chat store answered credentials with ${answer.kind}`);
+  async #read(usernameKey: string, caller: Caller): Promise<Stored> {
+    const answer = await this.#server.reads.query({ kind: "credentials", usernameKey }, caller);
+    return expectAnswer(answer, "credentials", "credentials");
   }
 }
 
-/** A password that is longer than any can be is not worth hashing. */
-export function refuseOversizedPassword(password: string): void {
-  if (password.length > LIMITS.passwordBytesMax) {
-    const { passwordBytesMax: limit } = LIMITS;
-    throw new ParleyError("TOO_LARGE", `a password has at most ${limit} bytes`, {
-      subject: "password",
-      limit,
+const RUNNING_MAX = 4;
+const WAITING_MAX = 256;
+
+/** Bounds how many hashes run and wait. Each takes tens of milliseconds and megabytes (P11). */
+export class Passwords {
+  readonly #hasher: PasswordHasher;
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+
+  constructor(hasher: PasswordHasher) {
+    this.#hasher = hasher;
+  }
+
+  hash(password: string): Promise<string> {
+    return this.#run(() => this.#hasher.hash(password));
+  }
+
+  /**
+   * False as well, after the same work, when there is nothing to verify against (`phc` empty).
+   * `guard` throws if, by the time that it is this one's turn, it should not be done any more.
+   */
+  verify(password: string, phc: string, guard: () => void = () => {}): Promise<boolean> {
+    return this.#run(async () => {
+      guard();
+      if (phc !== "") return this.#hasher.verify(password, phc);
+      await this.#hasher.hash(password);
+      return false;
     });
+  }
+
+  async #run<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#running >= RUNNING_MAX) {
+      if (this.#waiting.length >= WAITING_MAX) {
+        throw new ParleyError("OVERLOADED", "too many logins at once", { retryAfterMs: 1_000 });
+      }
+      // A finished hash hands its slot straight to the next one.
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    } else {
+      this.#running += 1;
+    }
+    try {
+      return await work();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running -= 1;
+      else next();
+    }
   }
 }

@@ -1,12 +1,12 @@
-import type { AccessChange, AppliedEntry, ChatAnswer, ChatQuery, Delivery } from "@parley/chat";
-import { AccessCache } from "@parley/chat";
 import { Event } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import { AccessCache } from "../access-cache.ts";
+import type { AccessChange, AppliedEntry, ChatAnswer, ChatQuery, Delivery } from "../types.ts";
 import { DEFAULT_FAN_OUT_LIMITS, FanOut, type LiveSubscriber } from "./fan-out.ts";
+import type { SharedEvent } from "./outbox.ts";
 import type { ChatReads } from "./ports.ts";
 import type { Replica } from "./replica.ts";
-import type { SharedEvent } from "./shared-event.ts";
 import { Subscription } from "./subscription.ts";
 
 class Listener implements LiveSubscriber {
@@ -25,8 +25,7 @@ class Listener implements LiveSubscriber {
     this.bytes.push(event);
   }
 
-  typing(): void {}
-  readReceipts(): void {}
+  notify(): void {}
 
   fallBack(): void {
     this.fellBack += 1;
@@ -181,8 +180,7 @@ test("a subscription goes on after a gap from where it was, and repeats nothing 
     { accountId: 1, afterRevision: 0, eventsMax: 0, resyncReason: undefined },
     {
       event: (revision) => got.push(revision),
-      typing() {},
-      readReceipts() {},
+      notify() {},
       live() {},
       flush() {},
       backlogBytes: () => 0,

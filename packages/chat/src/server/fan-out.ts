@@ -1,17 +1,15 @@
 // From applied entries to subscribers (P5). The fan-out walks the applied entries in order with a
 // position of its own, so that it can pause between entries when very many sessions listen; a ring
 // of recent entries lets a subscriber that catches up step over to live without a gap or a repeat.
-import {
-  type AccessCache,
-  type AccessChange,
-  type AppliedEntry,
-  type Audience,
-  historyFloor,
-} from "@parley/chat";
 import { LIMITS } from "@parley/protocol";
+import type { AccessCache } from "../access-cache.ts";
+import { SetMap } from "../collections.ts";
+import { historyFloor } from "../state/access.ts";
+import type { AccessChange, AppliedEntry, Audience } from "../types.ts";
+import { SharedEvent } from "./outbox.ts";
 import type { Clock } from "./ports.ts";
 import type { Replica } from "./replica.ts";
-import { SharedEvent } from "./shared-event.ts";
+import type { Outlet } from "./subscription.ts";
 
 /** How much is kept at hand and done at once. */
 export interface FanOutLimits {
@@ -62,10 +60,7 @@ export interface LiveSubscriber {
   /** It has everything up to here already; deliveries at or below are not for it. */
   readonly liveAfter: number;
   deliver(revision: number, event: SharedEvent): void;
-  /** Somebody types: a `typistField`. */
-  typing(field: Uint8Array): void;
-  /** Somebody has read on: a `readReceiptsField`. */
-  readReceipts(field: Uint8Array): void;
+  readonly notify: Outlet["notify"];
   /** The log jumped (a copy was installed): it must catch up from where it is. */
   fallBack(): void;
 }
@@ -75,9 +70,9 @@ export class FanOut {
   readonly #replica: Replica;
   readonly #clock: Clock;
   readonly #live = new Set<LiveSubscriber>();
-  readonly #byAccount = new Map<number, Set<LiveSubscriber>>();
+  readonly #byAccount = new SetMap<LiveSubscriber>();
   /** For each room the accounts with a live subscriber here, as of #dispatched. */
-  readonly #roomAccounts = new Map<number, Set<number>>();
+  readonly #roomAccounts = new SetMap<number>();
   #ring: (Recent | undefined)[] = [];
   #ringStart = 0;
   #ringBytes = 0;
@@ -117,8 +112,8 @@ export class FanOut {
 
   /** Those who are in a room. */
   *liveIn(roomId: number): Generator<LiveSubscriber> {
-    for (const accountId of this.#roomAccounts.get(roomId) ?? []) {
-      yield* this.#byAccount.get(accountId) ?? [];
+    for (const accountId of this.#roomAccounts.of(roomId)) {
+      yield* this.#byAccount.of(accountId);
     }
   }
 
@@ -146,7 +141,7 @@ export class FanOut {
     if (!this.#scheduled) this.#pump();
   }
 
-  /** Whether everything after `revision` is still at hand, so that a subscriber can go live there. */
+  /** Whether the ring has everything after `revision`, so a subscriber can go live there. */
   covers(revision: number): boolean {
     if (revision >= this.applied) return true;
     return this.#applied >= 0 && revision >= this.#floor;
@@ -173,30 +168,23 @@ export class FanOut {
   join(subscriber: LiveSubscriber): void {
     this.#live.add(subscriber);
     const accountId = subscriber.accountId;
-    const others = this.#byAccount.get(accountId);
-    if (others !== undefined) {
-      others.add(subscriber);
-      return;
-    }
-    this.#byAccount.set(accountId, new Set([subscriber]));
+    this.#byAccount.add(accountId, subscriber);
+    if (this.#byAccount.of(accountId).size > 1) return;
     // Rooms as of `applied`: nothing below `liveAfter` goes to it, and the changes of the entries
     // that still wait lead to the same set again.
     for (const roomId of this.#replica.accessCache.roomsOf(accountId)) {
-      this.#addToRoom(roomId, accountId);
+      this.#roomAccounts.add(roomId, accountId);
     }
   }
 
   leave(subscriber: LiveSubscriber): void {
     if (!this.#live.delete(subscriber)) return;
     const accountId = subscriber.accountId;
-    const others = this.#byAccount.get(accountId);
-    if (others === undefined) return;
-    others.delete(subscriber);
-    if (others.size > 0) return;
-    this.#byAccount.delete(accountId);
+    this.#byAccount.remove(accountId, subscriber);
+    if (this.#byAccount.has(accountId)) return;
     // A room that it has left, or entered, in an entry that still waits is settled by that entry.
     for (const roomId of this.#replica.accessCache.roomsOf(accountId)) {
-      this.#removeFromRoom(roomId, accountId);
+      this.#roomAccounts.remove(roomId, accountId);
     }
   }
 
@@ -245,7 +233,7 @@ export class FanOut {
         this.#dispatchTo(audience.accountId, revision, event);
         return;
       case "room":
-        for (const accountId of this.#roomAccounts.get(audience.roomId) ?? []) {
+        for (const accountId of this.#roomAccounts.of(audience.roomId)) {
           if (accountId === audience.exceptAccountId) continue;
           if (audience.ofSeq > 0 && !isShown(this.#replica.accessCache, audience, accountId))
             continue;
@@ -256,28 +244,17 @@ export class FanOut {
   }
 
   #dispatchTo(accountId: number, revision: number, event: SharedEvent): void {
-    for (const subscriber of this.#byAccount.get(accountId) ?? []) {
+    for (const subscriber of this.#byAccount.of(accountId)) {
       deliverTo(subscriber, revision, event);
     }
   }
 
   #follow(change: AccessChange): void {
     if (change.kind === "member" && this.#byAccount.has(change.accountId)) {
-      this.#addToRoom(change.roomId, change.accountId);
+      this.#roomAccounts.add(change.roomId, change.accountId);
     } else if (change.kind === "member-removed") {
-      this.#removeFromRoom(change.roomId, change.accountId);
+      this.#roomAccounts.remove(change.roomId, change.accountId);
     }
-  }
-
-  #addToRoom(roomId: number, accountId: number): void {
-    const accounts = this.#roomAccounts.get(roomId);
-    if (accounts === undefined) this.#roomAccounts.set(roomId, new Set([accountId]));
-    else accounts.add(accountId);
-  }
-
-  #removeFromRoom(roomId: number, accountId: number): void {
-    const accounts = this.#roomAccounts.get(roomId);
-    if (accounts?.delete(accountId) && accounts.size === 0) this.#roomAccounts.delete(roomId);
   }
 
   #remember(recent: Recent): void {
@@ -349,7 +326,7 @@ function isShown(
   return member !== undefined && ofSeq > historyFloor(accessCache.room(roomId), member);
 }
 
-/** Membership as it is now; what a former member saw of a room, History does not show them either. */
+/** By the current membership, like History. */
 function isVisible(
   accessCache: AccessCache,
   audience: Audience,

@@ -15,7 +15,7 @@ function bounded(patience: Patience, clock: Clock): Patience {
   return { deadlineMs: Math.min(patience.deadlineMs, latestMs), signal: patience.signal };
 }
 
-/** Resolves when the node has applied `revision`; rejects with BEHIND, saying what it has, after 1 s. */
+/** Waits until `revision` is applied. Rejects with BEHIND after 1 s. */
 export async function reachRevision(
   replica: Replica,
   clock: Clock,

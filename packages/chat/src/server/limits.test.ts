@@ -2,11 +2,9 @@
 import type { ParleyError } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { drain, VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
-import { BoundedTable } from "./bounded-table.ts";
 import { DEFAULT_TUNING } from "./config.ts";
-import { LoginThrottle, remoteHost } from "./login-throttle.ts";
-import { Passwords } from "./passwords.ts";
-import { SendRate } from "./send-rate.ts";
+import { Passwords } from "./credentials.ts";
+import { BoundedTable, LoginThrottle, remoteHost, SendRate } from "./limits.ts";
 
 function failureOf(action: () => void): ParleyError | undefined {
   try {

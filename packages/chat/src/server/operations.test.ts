@@ -19,7 +19,7 @@ import {
   type TestClient,
   World,
 } from "../../test/support/server-world.ts";
-import { makeRequestId } from "./request-id.ts";
+import { makeRequestId } from "../request-id.ts";
 
 /** Does one operation as somebody, by whichever way; the same script runs over both. */
 type Ask = <N extends OperationName>(

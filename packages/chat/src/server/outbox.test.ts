@@ -1,8 +1,7 @@
 import { Event, LIMITS, lengthDelimitedField, ServerFrame } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { TestSink } from "../../test/support/server-world.ts";
-import { Outbox } from "./outbox.ts";
-import { SharedEvent } from "./shared-event.ts";
+import { Outbox, SharedEvent } from "./outbox.ts";
 
 function eventOf(revision: number, bytes = 0): SharedEvent {
   // An unknown field stands for content of any size.

@@ -2,6 +2,7 @@
 // possible, by joining fields that are already encoded. Knows when its reader is too slow (P11).
 import {
   ClusterView,
+  type Codec,
   GoAway,
   joinBytes,
   LIMITS,
@@ -17,12 +18,12 @@ import {
   Welcome,
 } from "@parley/protocol";
 import type { FrameSink } from "./ports.ts";
-import type { SharedEvent } from "./shared-event.ts";
 
 const FIELD = {
   welcome: 1,
   resync: 2,
   replies: 3,
+  events: 4,
   cursor: 5,
   cluster: 6,
   pong: 7,
@@ -36,28 +37,16 @@ const FIELD = {
 const FRAME_BYTES = 512 * 1024;
 /** Replies are bounded by what the client asked for; past this nobody reads them. */
 const REPLY_BACKLOG_BYTES_MAX = 4 * LIMITS.sessionBacklogBytesMax;
-/** A reader that is behind by so much is not told who types. */
-const TYPING_BACKLOG_BYTES_MAX = 64 * 1024;
 
-/** A view as a field of a ServerFrame: encoded once for all sessions. */
-export function clusterField(view: ClusterView): Uint8Array {
-  return lengthDelimitedField(FIELD.cluster, ClusterView.encode(view).finish());
+/** Encodes a message as a field of a ServerFrame, so that many sessions can share the bytes. */
+function fieldOf<T>(fieldNumber: number, codec: Codec<T>): (message: T) => Uint8Array {
+  return (message) => lengthDelimitedField(fieldNumber, codec.encode(message).finish());
 }
-
-/** Positions as a field of a ServerFrame: encoded once for all sessions. */
-export function positionsField(positions: Positions): Uint8Array {
-  return lengthDelimitedField(FIELD.positions, Positions.encode(positions).finish());
-}
-
-/** Who types as a field of a ServerFrame: encoded once for all who are told. */
-export function typistField(typist: Typist): Uint8Array {
-  return lengthDelimitedField(FIELD.typists, Typist.encode(typist).finish());
-}
-
-/** Who has read on as a field of a ServerFrame: encoded once for all who are told. */
-export function readReceiptsField(receipts: ReadReceipts): Uint8Array {
-  return lengthDelimitedField(FIELD.readReceipts, ReadReceipts.encode(receipts).finish());
-}
+export const clusterField = fieldOf(FIELD.cluster, ClusterView);
+export const positionsField = fieldOf(FIELD.positions, Positions);
+export const typistField = fieldOf(FIELD.typists, Typist);
+export const readReceiptsField = fieldOf(FIELD.readReceipts, ReadReceipts);
+export const presenceField = fieldOf(FIELD.presence, PresenceNews);
 
 export class Outbox {
   readonly #sink: FrameSink;
@@ -115,7 +104,7 @@ export class Outbox {
   reply(requestId: number, resultField: number, result: Uint8Array): void {
     if (this.#partsBytes > FRAME_BYTES) this.#closeFrame(this.#openRevision);
     const id = varintField(1, requestId);
-    this.#part(lengthDelimitedField(FIELD.replies, id, lengthDelimitedField(resultField, result)));
+    this.add(lengthDelimitedField(FIELD.replies, id, lengthDelimitedField(resultField, result)));
   }
 
   /** Events come in revision order; those of one revision stay in one frame. */
@@ -123,7 +112,7 @@ export class Outbox {
     if (this.#partsBytes > FRAME_BYTES && revision !== this.#openRevision) {
       this.#closeFrame(this.#openRevision);
     }
-    this.#part(event.frameField);
+    this.add(event.frameField);
     this.#openRevision = revision;
     this.#hasEvents = true;
   }
@@ -138,22 +127,8 @@ export class Outbox {
     this.#positions = field;
   }
 
-  /** A `typistField`; dropped when the reader is behind: it has better things to read. */
-  typing(field: Uint8Array): void {
-    if (this.backlogBytes < TYPING_BACKLOG_BYTES_MAX) this.#part(field);
-  }
-
-  /** A `readReceiptsField`. */
-  readReceipts(field: Uint8Array): void {
-    this.#part(field);
-  }
-
-  presence(news: PresenceNews): void {
-    this.#part(lengthDelimitedField(FIELD.presence, PresenceNews.encode(news).finish()));
-  }
-
   pong(nonce: number, serverTimeMs: number): void {
-    this.#part(lengthDelimitedField(FIELD.pong, Pong.encode({ nonce, serverTimeMs }).finish()));
+    this.add(lengthDelimitedField(FIELD.pong, Pong.encode({ nonce, serverTimeMs }).finish()));
   }
 
   /**
@@ -162,11 +137,11 @@ export class Outbox {
    */
   flush(cursor: number): void {
     if (this.#cluster !== undefined) {
-      this.#part(this.#cluster);
+      this.add(this.#cluster);
       this.#cluster = undefined;
     }
     if (this.#positions !== undefined) {
-      this.#part(this.#positions);
+      this.add(this.#positions);
       this.#positions = undefined;
     }
     this.#closeFrame(cursor);
@@ -189,7 +164,6 @@ export class Outbox {
     this.#sink.end();
   }
 
-  /** Forgets what was gathered. */
   clear(): void {
     this.#frames = [];
     this.#parts = [];
@@ -204,17 +178,17 @@ export class Outbox {
   /** Fields of a frame are handled in the order of their numbers, so these open a new frame. */
   #control(fieldNumber: number, message: Uint8Array): void {
     this.#closeFrame(this.#openRevision);
-    this.#part(lengthDelimitedField(fieldNumber, message));
+    this.add(lengthDelimitedField(fieldNumber, message));
   }
 
-  #part(part: Uint8Array): void {
+  add(part: Uint8Array): void {
     this.#parts.push(part);
     this.#partsBytes += part.length;
   }
 
   #closeFrame(cursor: number): void {
     if (cursor > this.#cursor) {
-      this.#part(varintField(FIELD.cursor, cursor));
+      this.add(varintField(FIELD.cursor, cursor));
       this.#cursor = cursor;
     }
     this.#openRevision = 0;
@@ -224,5 +198,22 @@ export class Outbox {
     this.#partsBytes = 0;
     this.#frames.push(frame);
     this.#framesBytes += frame.length;
+  }
+}
+
+/** An event for many subscribers. It is wrapped for their frames once. */
+export class SharedEvent {
+  /** An encoded `parley.v1.Event`. */
+  readonly event: Uint8Array;
+  #frameField: Uint8Array | undefined;
+
+  constructor(event: Uint8Array) {
+    this.event = event;
+  }
+
+  /** The event as a field of a ServerFrame; made when first asked for, then shared. */
+  get frameField(): Uint8Array {
+    this.#frameField ??= lengthDelimitedField(FIELD.events, this.event);
+    return this.#frameField;
   }
 }

@@ -1,7 +1,7 @@
 import type { Positions } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
-import { LAG_MS, PositionsPush, PUSH_MS_MIN } from "./positions-push.ts";
+import { LAG_MS, PositionsPush, PUSH_MS_MIN } from "./session-registry.ts";
 
 function world(sessions = 1) {
   const clock = new VirtualClock();

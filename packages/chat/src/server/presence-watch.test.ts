@@ -1,7 +1,7 @@
 import { LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { type TestClient, World } from "../../test/support/server-world.ts";
-import { PRESENCE_PUSH_MS_MIN } from "./presence-watch.ts";
+import { PRESENCE_PUSH_MS_MIN } from "./presence.ts";
 
 const OFFLINE_DELAY_MS = 2_000;
 

@@ -5,7 +5,7 @@ import { World } from "../../test/support/server-world.ts";
 
 const PUBLIC = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
 
-/** All are in the room but `eve`, everybody follows the newest events, and ten messages were said. */
+/** Everybody is subscribed, and all but `eve` are in a room with ten messages. */
 async function room() {
   const world = await World.upgraded();
   const names = ["ann", "bob", "cat", "eve"];

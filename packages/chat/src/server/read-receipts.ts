@@ -1,15 +1,14 @@
-// Who has read how far, told to the others of small rooms. Every node applies every read position, so each tells its own subscribers, with
-// no word between nodes; what moves within a second is told at once, so that however many read, each of them gets one frame a room.
-// Nothing of it is kept: positions as of now are read with ListMembers.
-import type { AppliedEntry } from "@parley/chat";
+// Tells the members of small rooms how far the others have read. Every node applies every read
+// position, so each tells its own subscribers: at most one frame a second for each room.
 import { LIMITS } from "@parley/protocol";
-import { BoundedTable } from "./bounded-table.ts";
+import type { AppliedEntry } from "../types.ts";
 import type { FanOut } from "./fan-out.ts";
+import { BoundedTable } from "./limits.ts";
 import { readReceiptsField } from "./outbox.ts";
 import type { Clock, Timer } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
-/** Rooms in which somebody has read on since the last telling; of further ones the quietest are not told. */
+/** Rooms with untold positions. Beyond this, the quietest are dropped. */
 const ROOMS_MAX = 5_000;
 
 export interface ReadReceiptsParts {
@@ -52,10 +51,7 @@ export class ReadReceipts {
     });
   }
 
-  /**
-   * Members alone, of members alone, none who hides how far they have read, and of two neither to the other when one has blocked the other: as
-   * it is now.
-   */
+  /** Only between current members who show receipts and have not blocked each other. */
   #tell(roomId: number, moved: ReadonlyMap<number, number>): void {
     const { replica, fanOut } = this.#parts;
     const { accessCache } = replica;
@@ -71,9 +67,9 @@ export class ReadReceipts {
       const told = positions.filter(
         ({ accountId }) => !accessCache.areApart(subscriber.accountId, accountId),
       );
-      if (told.length === positions.length) subscriber.readReceipts(field);
+      if (told.length === positions.length) subscriber.notify(field);
       else if (told.length > 0) {
-        subscriber.readReceipts(readReceiptsField({ roomId, positions: told }));
+        subscriber.notify(readReceiptsField({ roomId, positions: told }));
       }
     }
   }

@@ -1,7 +1,7 @@
 import { ParleyError } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { World } from "../../test/support/server-world.ts";
-import { Refusals } from "./refusals.ts";
+import { Refusals } from "./limits.ts";
 
 test("all refusals are counted; the log tells of the node's own limits, once in ten seconds each", async () => {
   const { clock } = await World.start();

@@ -1,16 +1,15 @@
-// All sessions of this node: how many there may be, whose tokens they carry, and what is done to all
-// of them now and then.
+// All sessions of this node: their limit, their tokens, and the periodic work on them.
 import { type ClusterView, ParleyError, type Positions } from "@parley/protocol";
+import { SetMap } from "../collections.ts";
 import type { FlushScheduler } from "./flush-scheduler.ts";
 import { clusterField, positionsField } from "./outbox.ts";
 import type { Clock, Timer } from "./ports.ts";
-import { PositionsPush } from "./positions-push.ts";
 import type { Session } from "./session.ts";
 
 const SWEEP_MS = 1_000;
 /** A connection that has not said hello by then is not a client. */
 const HELLO_MS_MAX = 10_000;
-/** Cursors of idle subscribers move so often at the most, and slower when there are very many. */
+/** Between two cursor updates to idle subscribers; longer with many sessions. */
 const CURSOR_MS_MIN = 500;
 const CURSOR_MS_PER_SESSION = 0.5;
 const RETRY_AFTER_MS = 1_000;
@@ -20,7 +19,7 @@ export class SessionRegistry {
   readonly #flushScheduler: FlushScheduler;
   readonly #sessionsMax: number;
   readonly #sessions = new Set<Session>();
-  readonly #byLoginSession = new Map<number, Set<Session>>();
+  readonly #byLoginSession = new SetMap<Session>();
   #sweepTimer: Timer | undefined;
   #cursorTimer: Timer | undefined;
   #viewTimer: Timer | undefined;
@@ -59,9 +58,7 @@ export class SessionRegistry {
   /** Why no further session is taken; undefined = there is room. */
   refusal(): ParleyError | undefined {
     const retryAfterMs = RETRY_AFTER_MS;
-    if (this.#closing) {
-      return new ParleyError("SHUTTING_DOWN", "the node is shutting down", { retryAfterMs });
-    }
+    if (this.#closing) return shuttingDown();
     if (this.#sessions.size >= this.#sessionsMax) {
       return new ParleyError("OVERLOADED", "the node has too many sessions", { retryAfterMs });
     }
@@ -84,16 +81,11 @@ export class SessionRegistry {
   }
 
   signedIn(session: Session, loginSessionId: number): void {
-    const sessions = this.#byLoginSession.get(loginSessionId);
-    if (sessions === undefined) this.#byLoginSession.set(loginSessionId, new Set([session]));
-    else sessions.add(session);
+    this.#byLoginSession.add(loginSessionId, session);
   }
 
   signedOut(session: Session, loginSessionId: number): void {
-    const sessions = this.#byLoginSession.get(loginSessionId);
-    if (sessions?.delete(session) && sessions.size === 0) {
-      this.#byLoginSession.delete(loginSessionId);
-    }
+    this.#byLoginSession.remove(loginSessionId, session);
   }
 
   get loginSessionIds(): IterableIterator<number> {
@@ -101,7 +93,7 @@ export class SessionRegistry {
   }
 
   loginSessionEnded(loginSessionId: number): void {
-    for (const session of [...(this.#byLoginSession.get(loginSessionId) ?? [])]) session.revoke();
+    for (const session of [...this.#byLoginSession.of(loginSessionId)]) session.revoke();
   }
 
   /** Tells all sessions, once for all the changes of a turn. */
@@ -126,7 +118,7 @@ export class SessionRegistry {
     });
   }
 
-  /** Sends everybody away once what they asked is answered; resolves when all are gone, or after `graceMs`. */
+  /** Ends each session once its requests are answered, and all of them after `graceMs`. */
   async close(graceMs: number): Promise<void> {
     this.#closing = true;
     for (const session of [...this.#sessions]) {
@@ -155,4 +147,80 @@ export class SessionRegistry {
       this.#sweepTimer = this.#clock.after(SWEEP_MS, () => this.#sweep());
     }
   }
+}
+
+export function shuttingDown(): ParleyError {
+  return new ParleyError("SHUTTING_DOWN", "the node is shutting down", {
+    retryAfterMs: RETRY_AFTER_MS,
+  });
+}
+
+/** Between two pushes; longer when there are very many sessions. */
+export const PUSH_MS_MIN = 250;
+const PUSH_MS_PER_SESSION = 0.5;
+/** While a member lags and nothing moves, it is looked at this often. */
+export const LAG_MS = 1_000;
+
+export interface PositionsPushOptions {
+  readonly clock: Clock;
+  readonly positions: () => Positions;
+  readonly sessions: () => number;
+  readonly push: (positions: Positions) => void;
+}
+
+/** Tells sessions how far the members' disks are: a few times a second, not for each message. */
+export class PositionsPush {
+  readonly #options: PositionsPushOptions;
+  #timer: Timer | undefined;
+  #pushed: Positions = { nodes: [] };
+
+  constructor(options: PositionsPushOptions) {
+    this.#options = options;
+  }
+
+  /** A new subscriber needs the positions even if they have not changed. */
+  joined(): void {
+    this.#pushed = { nodes: [] };
+    this.#arm(PUSH_MS_MIN);
+  }
+
+  /** Something was applied: others have it on disk, or will. */
+  moved(): void {
+    this.#arm(PUSH_MS_MIN);
+  }
+
+  #arm(delayMs: number): void {
+    const sessions = this.#options.sessions();
+    if (this.#timer !== undefined || sessions === 0) return;
+    const leastMs = Math.max(delayMs, sessions * PUSH_MS_PER_SESSION);
+    this.#timer = this.#options.clock.after(leastMs, () => {
+      this.#timer = undefined;
+      this.#look();
+    });
+  }
+
+  #look(): void {
+    if (this.#options.sessions() === 0) return;
+    const positions = this.#options.positions();
+    const changed = !samePositions(positions, this.#pushed);
+    if (changed) {
+      this.#pushed = positions;
+      this.#options.push(positions);
+    }
+    if (changed) this.#arm(PUSH_MS_MIN);
+    else if (lags(positions)) this.#arm(LAG_MS);
+  }
+}
+
+function samePositions(one: Positions, other: Positions): boolean {
+  if (one.nodes.length !== other.nodes.length) return false;
+  return one.nodes.every(({ nodeId, revision }, at) => {
+    const twin = other.nodes[at];
+    return twin?.nodeId === nodeId && twin.revision === revision;
+  });
+}
+
+/** A member that is behind another will move without anything being applied here. */
+function lags({ nodes }: Positions): boolean {
+  return new Set(nodes.map(({ revision }) => revision)).size > 1;
 }

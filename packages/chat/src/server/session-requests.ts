@@ -8,44 +8,34 @@ import {
   type Request,
 } from "@parley/protocol";
 import type { Caller } from "./context.ts";
-import { withLeader } from "./leader-hint.ts";
-import type { Operations } from "./operations.ts";
 import type { Outbox } from "./outbox.ts";
-import type { Clock } from "./ports.ts";
-import { ReadQueue } from "./read-queue.ts";
-import type { Replica } from "./replica.ts";
-import type { Answer } from "./writes.ts";
+import type { Clock, Timer } from "./ports.ts";
+import type { Answer, Server } from "./server.ts";
 
 const ERROR_FIELD = 2;
 const RETRY_AFTER_MS = 200;
 
-export interface SessionRequestsParts {
-  readonly replica: Pick<Replica, "view">;
-  readonly clock: Clock;
-  readonly operations: Operations;
-  readonly outbox: Outbox;
-  /** Called when an answer has been gathered in the outbox. */
-  readonly onAnswer: () => void;
-}
-
 export class SessionRequests {
-  readonly #parts: SessionRequestsParts;
+  readonly #server: Server;
+  readonly #outbox: Outbox;
+  readonly #onAnswer: () => void;
   readonly #reads: ReadQueue;
   #unanswered = 0;
   #closed = false;
 
-  constructor(parts: SessionRequestsParts) {
-    this.#parts = parts;
-    this.#reads = new ReadQueue(parts.clock, () => parts.outbox.backlogBytes);
+  /** `onAnswer` is called when a reply is in the outbox. */
+  constructor(server: Server, outbox: Outbox, onAnswer: () => void) {
+    this.#server = server;
+    this.#outbox = outbox;
+    this.#onAnswer = onAnswer;
+    this.#reads = new ReadQueue(server.parts.clock, () => outbox.backlogBytes);
   }
 
   get unanswered(): number {
     return this.#unanswered;
   }
 
-  /**
-   * Writes are proposed before this returns, so that pipelined ones keep their order (P3).
-   */
+  /** Writes are proposed before this returns, so that pipelined ones keep their order (P3). */
   start(request: Request, caller: Caller): void {
     const { id, op } = request;
     if (op === undefined) {
@@ -60,15 +50,14 @@ export class SessionRequests {
       return;
     }
     const { kind, fieldNumber } = OPERATIONS[op.$case];
-    const { operations } = this.#parts;
     const reply = new PendingReply(this, id, fieldNumber);
     this.#unanswered += 1;
     if (op.$case === "send") {
-      operations.send(op.value, caller, reply);
+      this.#server.send(op.value, caller, reply);
       return;
     }
     const run = () =>
-      operations.execute(op.$case, op.value, caller).then(
+      this.#server.execute(op.$case, op.value, caller).then(
         (response) => reply.resolve(response),
         (cause: unknown) => reply.reject(cause),
       );
@@ -77,8 +66,8 @@ export class SessionRequests {
   }
 
   refuse(requestId: number, error: ParleyError): void {
-    this.#parts.outbox.reply(requestId, ERROR_FIELD, this.#encodeError(error));
-    this.#parts.onAnswer();
+    this.#outbox.reply(requestId, ERROR_FIELD, this.#encodeError(error));
+    this.#onAnswer();
   }
 
   /** Nothing is answered any more. */
@@ -88,9 +77,7 @@ export class SessionRequests {
   }
 
   #encodeError(cause: unknown): Uint8Array {
-    const error = withLeader(cause, this.#parts.replica);
-    this.#parts.operations.refusals.count(error);
-    return ErrorCodec.encode(error.toWire()).finish();
+    return ErrorCodec.encode(this.#server.refused(cause).toWire()).finish();
   }
 
   fail(requestId: number, cause: unknown): void {
@@ -100,8 +87,8 @@ export class SessionRequests {
   answer(requestId: number, resultField: number, result: Uint8Array): void {
     this.#unanswered -= 1;
     if (this.#closed) return;
-    this.#parts.outbox.reply(requestId, resultField, result);
-    this.#parts.onAnswer();
+    this.#outbox.reply(requestId, resultField, result);
+    this.#onAnswer();
   }
 }
 
@@ -130,4 +117,52 @@ export function timeoutMsOf(request: Request): number {
   return timeoutMs === 0
     ? LIMITS.requestTimeoutMsDefault
     : Math.min(timeoutMs, LIMITS.requestTimeoutMsMax);
+}
+
+const RUNNING_MAX = 4;
+const BACKLOG_POLL_MS = 20;
+
+/** Runs a few reads at a time, and none during a backlog, so large answers can't pile up (P11). */
+class ReadQueue {
+  readonly #clock: Clock;
+  readonly #backlogBytes: () => number;
+  #waiting: (() => Promise<void>)[] = [];
+  #running = 0;
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, backlogBytes: () => number) {
+    this.#clock = clock;
+    this.#backlogBytes = backlogBytes;
+  }
+
+  /** `read` never rejects. Its bound is the session's bound on unanswered requests. */
+  add(read: () => Promise<void>): void {
+    this.#waiting.push(read);
+    this.#pump();
+  }
+
+  close(): void {
+    this.#waiting = [];
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  #pump(): void {
+    while (this.#running < RUNNING_MAX && this.#waiting.length > 0) {
+      if (this.#backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {
+        this.#timer ??= this.#clock.after(BACKLOG_POLL_MS, () => {
+          this.#timer = undefined;
+          this.#pump();
+        });
+        return;
+      }
+      const read = this.#waiting.shift();
+      if (read === undefined) return;
+      this.#running += 1;
+      void read().then(() => {
+        this.#running -= 1;
+        this.#pump();
+      });
+    }
+  }
 }

@@ -73,7 +73,7 @@ test("P1: subscribers are told how far the members' disks are, together and not 
     { nodeId: 3, revision: 4 },
   ]);
   expect(asks.frames.filter(({ positions }) => positions !== undefined)).toEqual([]);
-  // Whoever comes when nothing moves any more is told all the same, also when they subscribe long after they connected.
+  // A late subscriber is told too, even when nothing moves any more.
   const late = world.connect();
   late.hello({ token: ann.token });
   await world.clock.advance(5_000);

@@ -12,24 +12,21 @@ import {
   type Reason,
   type Request,
 } from "@parley/protocol";
-import { ownAccount } from "./account-message.ts";
 import { unauthenticated } from "./authentication.ts";
 import type { Identity } from "./context.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
-import type { Operations } from "./operations.ts";
-import { Outbox } from "./outbox.ts";
+import { Outbox, presenceField, type SharedEvent } from "./outbox.ts";
 import type { FrameSink, Logger } from "./ports.ts";
-import type { Presence } from "./presence.ts";
-import type { PresenceWatch, PresenceWatcher } from "./presence-watch.ts";
+import type { Presence, PresenceWatch, PresenceWatcher } from "./presence.ts";
+import type { Server } from "./server.ts";
 import type { SessionRegistry } from "./session-registry.ts";
 import { SessionRequests, timeoutMsOf } from "./session-requests.ts";
-import type { SharedEvent } from "./shared-event.ts";
 import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
 import type { Typing } from "./typing.ts";
 
 /** Frames that may wait while a hello is answered, in bytes. */
 const INBOX_BYTES_MAX = 4 * LIMITS.clientFrameBytesMax;
-/** Events that make a frame of this size wait for no others. */
+/** A frame of this size does not wait for more events. */
 const GATHERED_BYTES_MAX = 16 * 1024;
 const RETRY_AFTER_MS = 200;
 /** How long requests under way may delay the farewell of a session whose token ended. */
@@ -46,7 +43,7 @@ export interface SessionHandler {
 export interface SessionParts extends SubscriptionParts {
   readonly nodeId: number;
   readonly logger: Logger;
-  readonly operations: Operations;
+  readonly server: Server;
   readonly presence: Presence;
   readonly typing: Typing;
   readonly presenceWatch: PresenceWatch;
@@ -60,7 +57,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   readonly #remote: string;
   readonly #outbox: Outbox;
   readonly #requests: SessionRequests;
-  /** Whoever registers or logs in over a session that is nobody's is its owner from then on. */
+  /** Registering or logging in signs an anonymous session in. */
   readonly #onSignIn = (identity: Identity) => {
     if (!this.hasEnded && this.#identity === undefined) this.#signIn(identity);
   };
@@ -77,18 +74,10 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#parts = parts;
     this.#remote = remote;
     this.#outbox = new Outbox(sink);
-    this.#requests = new SessionRequests({
-      replica: parts.replica,
-      clock: parts.clock,
-      operations: parts.operations,
-      outbox: this.#outbox,
-      onAnswer: () => parts.flushScheduler.add(this),
-    });
+    this.#requests = new SessionRequests(parts.server, this.#outbox, () =>
+      parts.flushScheduler.add(this),
+    );
     this.openedMs = parts.clock.monotonicMs();
-  }
-
-  get identity(): Identity | undefined {
-    return this.#identity;
   }
 
   get hasEnded(): boolean {
@@ -105,7 +94,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.#take(bytes);
     } catch (cause) {
       this.#parts.logger.error({ err: cause }, "a session failed");
-      this.leave("INTERNAL", 0);
+      this.leave("INTERNAL");
     }
   }
 
@@ -127,7 +116,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     try {
       frame = decodeUntrusted(ClientFrame, bytes, CLIENT_FRAME_BOUNDS);
     } catch (cause) {
-      this.leave(ParleyError.from(cause).reason, 0);
+      this.leave(ParleyError.from(cause).reason);
       return;
     }
     this.#handle(frame);
@@ -135,21 +124,23 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
 
   #handle(frame: ClientFrame): void {
     if (frame.hello !== undefined) {
+      const { registry, replica } = this.#parts;
+      if (frame.hello.protocolVersion !== PROTOCOL_VERSION) this.leave("PROTOCOL_VERSION");
+      else if (registry.isClosing) this.leave("SHUTTING_DOWN", RETRY_AFTER_MS);
+      else if (replica.view().clusterId === "") this.leave("NOT_READY", RETRY_AFTER_MS);
+      if (this.hasEnded) return;
       const greeted = this.#greet(frame.hello);
       if (greeted !== undefined) {
         this.#state = "greeting";
         greeted.then(
           () => this.#greetingDone(frame),
-          (cause: unknown) => {
-            const error = ParleyError.from(cause);
-            this.leave(error.reason, error.retryAfterMs);
-          },
+          (cause: unknown) => this.fail(ParleyError.from(cause)),
         );
         return;
       }
       if (!this.hasEnded) this.#state = "open";
     } else if (this.#state === "new") {
-      this.leave("MALFORMED", 0);
+      this.leave("MALFORMED");
       return;
     }
     this.#handleRest(frame);
@@ -169,7 +160,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   #handleRest(frame: ClientFrame): void {
     if (this.hasEnded) return;
     if (frame.requests.length > LIMITS.requestsPerFrameMax) {
-      this.leave("TOO_LARGE", 0);
+      this.leave("TOO_LARGE");
       return;
     }
     for (const request of frame.requests) {
@@ -180,46 +171,28 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.#outbox.pong(frame.ping.nonce, this.#parts.clock.wallMs());
       this.flush();
     }
-    if (frame.typing !== undefined) this.#types(frame.typing.roomId);
+    if (frame.typing && this.#identity && this.#isServed) {
+      this.#parts.typing.said(frame.typing.roomId, this.#identity.accountId);
+    }
     if (frame.watch !== undefined) this.#watch(frame.watch.accountIds);
   }
 
   #watch(accountIds: readonly number[]): void {
-    if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE", 0);
+    if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE");
     else if (this.#isServed) this.#parts.presenceWatch.watch(this, accountIds);
   }
 
-  /** Somebody is signed in, and still is. */
+  /** Signed in, and neither revoked nor ended. */
   get #isServed(): boolean {
     return this.#identity !== undefined && this.#revokedAtMs === undefined && !this.hasEnded;
   }
 
-  #types(roomId: number): void {
-    if (this.#isServed) this.#parts.typing.said(roomId, this.#identity?.accountId ?? 0);
-  }
-
   /** Resolves when the hello is answered; undefined = it was answered at once. */
   #greet(hello: Hello): Promise<void> | undefined {
-    const { registry, operations } = this.#parts;
-    if (hello.protocolVersion !== PROTOCOL_VERSION) {
-      this.leave("PROTOCOL_VERSION", 0);
-      return undefined;
-    }
-    if (registry.isClosing) {
-      this.leave("SHUTTING_DOWN", RETRY_AFTER_MS);
-      return undefined;
-    }
-    if (this.#parts.replica.view().clusterId === "") {
-      this.leave("NOT_READY", RETRY_AFTER_MS);
-      return undefined;
-    }
+    const { authentication } = this.#parts.server;
     this.#signOut();
-    if (hello.token === "") {
-      this.#welcome(hello, undefined);
-      return undefined;
-    }
-    const identity = operations.authentication.lookUp(hello.token);
-    if (identity !== undefined) {
+    const identity = authentication.lookUp(hello.token);
+    if (hello.token === "" || identity !== undefined) {
       this.#welcome(hello, identity);
       return undefined;
     }
@@ -227,7 +200,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       deadlineMs: this.#parts.clock.monotonicMs() + LIMITS.behindWaitMsMax,
       signal: this.#abort.signal,
     };
-    return operations.authentication.lookUpCurrent(hello.token, patience).then((found) => {
+    return authentication.lookUpCurrent(hello.token, patience).then((found) => {
       if (!this.hasEnded) this.#welcome(hello, found);
     });
   }
@@ -240,7 +213,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#outbox.welcome({
       protocolVersion: PROTOCOL_VERSION,
       nodeId,
-      account: identity === undefined ? undefined : ownAccount(replica, identity.accountId),
+      account: identity && this.#parts.server.ownAccount(identity),
       cluster,
       revision: replica.appliedRevision,
       serverTimeMs: clock.wallMs(),
@@ -265,7 +238,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
 
   #request(request: Request): void {
     if (request.id === 0) {
-      this.leave("MALFORMED", 0);
+      this.leave("MALFORMED");
     } else if (this.#revokedAtMs !== undefined) {
       this.#requests.refuse(request.id, unauthenticated());
     } else if (this.#leaving !== undefined || this.#parts.registry.isClosing) {
@@ -299,15 +272,9 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     else this.#parts.flushScheduler.gather(this);
   }
 
-  typing(field: Uint8Array): void {
+  notify(field: Uint8Array, backlogBytesMax = Number.POSITIVE_INFINITY): void {
     if (this.hasEnded) return;
-    this.#outbox.typing(field);
-    this.#parts.flushScheduler.add(this);
-  }
-
-  readReceipts(field: Uint8Array): void {
-    if (this.hasEnded) return;
-    this.#outbox.readReceipts(field);
+    if (this.#outbox.backlogBytes < backlogBytesMax) this.#outbox.add(field);
     this.#parts.flushScheduler.add(this);
   }
 
@@ -316,9 +283,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   }
 
   presence(news: PresenceNews): void {
-    if (this.hasEnded) return;
-    this.#outbox.presence(news);
-    this.#parts.flushScheduler.add(this);
+    this.notify(presenceField(news));
   }
 
   resync(reason: string, revision: number): void {
@@ -369,11 +334,11 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#revokedAtMs = this.#parts.clock.monotonicMs();
     this.#parts.presenceWatch.end(this);
     this.#subscription?.end();
-    this.leaveWhenAnswered("UNAUTHENTICATED", 0);
+    this.leaveWhenAnswered("UNAUTHENTICATED");
   }
 
   /** Leaves as soon as no request is unanswered; nothing new is taken from now on. */
-  leaveWhenAnswered(reason: Reason, retryAfterMs: number): void {
+  leaveWhenAnswered(reason: Reason, retryAfterMs = 0): void {
     if (this.hasEnded) return;
     this.#leaving ??= { reason, retryAfterMs };
     this.#parts.flushScheduler.add(this);
@@ -383,13 +348,10 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   sweep(nowMs: number, helloMsMax: number): void {
     if (this.hasEnded) return;
     if (this.#state === "new" && nowMs - this.openedMs > helloMsMax) {
-      this.leave("DEADLINE_EXCEEDED", 0);
+      this.leave("DEADLINE_EXCEEDED");
     } else if (this.#revokedAtMs !== undefined && nowMs - this.#revokedAtMs > REVOKED_GRACE_MS) {
-      this.leave("UNAUTHENTICATED", 0);
-    } else if (
-      this.#identity !== undefined &&
-      this.#parts.operations.authentication.isExpired(this.#identity)
-    ) {
+      this.leave("UNAUTHENTICATED");
+    } else if (this.#identity && this.#parts.server.authentication.isExpired(this.#identity)) {
       this.revoke();
     } else if (this.#outbox.tooSlow) {
       this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
@@ -397,7 +359,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   }
 
   /** Says farewell, with the cursor to resume from, and ends. */
-  leave(reason: Reason, retryAfterMs: number): void {
+  leave(reason: Reason, retryAfterMs = 0): void {
     if (this.hasEnded) return;
     const position = this.#subscription?.position ?? 0;
     this.#release();

@@ -3,9 +3,12 @@
 // may see up to `position`, once.
 import { LIMITS, ParleyError } from "@parley/protocol";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
-import type { ChatReads, Clock, Timer } from "./ports.ts";
+import { SharedEvent } from "./outbox.ts";
+import type { ChatReads, Clock, FrameSink, Timer } from "./ports.ts";
+import type { Presence } from "./presence.ts";
+import { expectAnswer } from "./reads.ts";
 import type { Replica } from "./replica.ts";
-import { SharedEvent } from "./shared-event.ts";
+import { withLeader } from "./server.ts";
 
 const BACKLOG_POLL_MS = 10;
 /** A subscriber that takes nothing for so long while it catches up is too slow. */
@@ -14,13 +17,11 @@ const STALL_MS_MAX = 30_000;
 /** Where a subscription's events go: a session or a stream of events. */
 export interface Outlet {
   event(revision: number, event: SharedEvent): void;
-  /** Somebody types: a `typistField`. It may be left out. */
-  typing(field: Uint8Array): void;
-  /** Somebody has read on: a `readReceiptsField`. */
-  readReceipts(field: Uint8Array): void;
-  /** It has caught up: what is told to the live ones alone is told to it from now on. */
+  /** A frame's field that is not an event. It is dropped from this backlog on. */
+  notify(field: Uint8Array, backlogBytesMax?: number): void;
+  /** It has caught up. */
   live(): void;
-  /** A page or a hand-over is complete: write what was gathered, then the subscription's position. */
+  /** Writes what was gathered, then the subscription's position. */
   flush(): void;
   backlogBytes(): number;
   /** The cursor is of no use; events follow from `revision`. */
@@ -86,12 +87,8 @@ export class Subscription implements LiveSubscriber {
     this.#outlet.event(revision, event);
   }
 
-  typing(field: Uint8Array): void {
-    this.#outlet.typing(field);
-  }
-
-  readReceipts(field: Uint8Array): void {
-    this.#outlet.readReceipts(field);
+  notify(field: Uint8Array, backlogBytesMax?: number): void {
+    this.#outlet.notify(field, backlogBytesMax);
   }
 
   fallBack(): void {
@@ -124,13 +121,13 @@ export class Subscription implements LiveSubscriber {
       if (this.#ended) return;
       this.#resync("cursor from the future", this.#parts.fanOut.applied);
     } else if (start.eventsMax > 0 && !this.#ended) {
-      const counted = await this.#parts.chatStore.read({
+      const answer = await this.#parts.chatStore.read({
         kind: "catch-up-count",
         accountId: this.accountId,
         afterRevision: this.#position,
         countMax: start.eventsMax + 1,
       });
-      if (counted.kind !== "count") throw unexpected(counted.kind);
+      const counted = expectAnswer(answer, "count", "a catch-up");
       if (this.#ended) return;
       if (counted.count > start.eventsMax) this.#resync("too many changes", counted.revision);
     }
@@ -138,8 +135,8 @@ export class Subscription implements LiveSubscriber {
   }
 
   /**
-   * Waits, for a bounded time, until this node has applied the cursor's revision (P4). False = no
-   * revision like it exists in the cluster. Rejects with BEHIND when that is not known or takes too long.
+   * Waits until this node has applied the cursor's revision (P4). False if the cluster has no such
+   * revision. Rejects with BEHIND if that is unknown or takes too long.
    */
   async #reachCursor(): Promise<boolean> {
     const { replica, fanOut, clock } = this.#parts;
@@ -170,15 +167,15 @@ export class Subscription implements LiveSubscriber {
     while (!this.#ended && !this.#goLive()) {
       await this.#backlogTaken();
       if (this.#ended) return;
-      const page = await this.#parts.chatStore.read({
+      const answer = await this.#parts.chatStore.read({
         kind: "catch-up",
         accountId: this.accountId,
         afterRevision: this.#position,
         bytesMax: this.#parts.fanOut.limits.pageBytes,
       });
-      if (page.kind !== "page") throw unexpected(page.kind);
-      // The file may be ahead of this loop, and a page leaves out what is overtaken in the state that
-      // it was read from. What follows the page must know at least that state.
+      const page = expectAnswer(answer, "page", "a catch-up");
+      // The file may be ahead of the main loop, and a page omits what its state has superseded. So
+      // what follows the page must know at least that state.
       await this.#reachState(page.revision);
       if (this.#ended) return;
       for (const { revision, event } of page.events) {
@@ -196,7 +193,7 @@ export class Subscription implements LiveSubscriber {
     await replica.waitApplied(revision, { deadlineMs, signal: this.#abort.signal });
   }
 
-  /** Steps over to live if what is missing is at hand and not too much. No await: nothing slips by. */
+  /** Goes live if the ring has the missing events. It is synchronous, so nothing slips by. */
   #goLive(): boolean {
     const { fanOut } = this.#parts;
     if (!fanOut.covers(this.#position)) return false;
@@ -235,6 +232,81 @@ export class Subscription implements LiveSubscriber {
   }
 }
 
-function unexpected(kind: string): ParleyError {
-  return new ParleyError("INTERNAL", `the chat store answered a catch-up with ${kind}`);
+const RETRY_AFTER_MS = 200;
+
+/** The Subscribe RPC: events alone, one by one, for tools that can't use a session. */
+export class EventStream implements Outlet {
+  readonly loginSessionId: number;
+  readonly #sink: FrameSink;
+  readonly #presence: Presence;
+  readonly #replica: Pick<Replica, "view">;
+  readonly #onEnd: (stream: EventStream) => void;
+  readonly #subscription: Subscription;
+  #ended = false;
+
+  constructor(
+    parts: SubscriptionParts,
+    presence: Presence,
+    start: SubscriptionStart & { readonly loginSessionId: number },
+    sink: FrameSink,
+    onEnd: (stream: EventStream) => void,
+  ) {
+    this.loginSessionId = start.loginSessionId;
+    this.#sink = sink;
+    this.#presence = presence;
+    this.#replica = parts.replica;
+    this.#onEnd = onEnd;
+    presence.enter(start.accountId);
+    this.#subscription = new Subscription(parts, start, this);
+  }
+
+  start(): void {
+    this.#subscription.start();
+  }
+
+  event(_revision: number, event: SharedEvent): void {
+    if (this.#ended) return;
+    if (this.#sink.backlogBytes() > LIMITS.sessionBacklogBytesMax) {
+      this.fail(
+        new ParleyError("SLOW_SUBSCRIBER", "events are not taken fast enough", {
+          retryAfterMs: RETRY_AFTER_MS,
+        }),
+      );
+      return;
+    }
+    this.#sink.send(event.event);
+  }
+
+  notify(): void {}
+
+  live(): void {}
+
+  flush(): void {}
+
+  backlogBytes(): number {
+    return this.#sink.backlogBytes();
+  }
+
+  /** There is no frame for it in this stream: the tool must start again, from 0. */
+  resync(reason: string): void {
+    this.fail(new ParleyError("WRONG_CLUSTER", `subscribe again from 0: ${reason}`));
+  }
+
+  fail(error: ParleyError): void {
+    if (this.#release()) this.#sink.end(withLeader(error, this.#replica));
+  }
+
+  /** The reader is gone. */
+  cancel(): void {
+    if (this.#release()) this.#sink.end(new ParleyError("CANCELLED", "the reader has gone"));
+  }
+
+  #release(): boolean {
+    if (this.#ended) return false;
+    this.#ended = true;
+    this.#subscription.end();
+    this.#presence.leave(this.#subscription.accountId);
+    this.#onEnd(this);
+    return true;
+  }
 }

@@ -1,17 +1,19 @@
-// Who is writing in which room, told to those who are in it and here now; of two one of whom has blocked the other, to neither. Ephemeral: it is
-// told, never kept (no log, no disk), it may be lost, and it ends by itself. Nobody's word is taken for it, a peer's neither: who is in a room is
-// looked up here, in what this node has applied.
+// Tells a room's live members who is typing, except between accounts where one blocked the other.
+// Signals are never stored, may be lost, and expire. Membership is checked here, even for a peer's.
 import { LIMITS } from "@parley/protocol";
-import { BoundedTable } from "./bounded-table.ts";
 import type { FanOut } from "./fan-out.ts";
+import { BoundedTable } from "./limits.ts";
 import { typistField } from "./outbox.ts";
 import type { Clock } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
 const ROOMS_MAX = 10_000;
 const ACCOUNTS_MAX = 50_000;
-/** However many write, nobody misses what a node leaves out beyond this. */
+/** Signals beyond this rate are dropped. */
 const TOLD_PER_SECOND_MAX = 1_000;
+
+/** A reader that is this far behind is not told. */
+const BACKLOG_BYTES_MAX = 64 * 1024;
 
 export interface TypingParts {
   readonly replica: Pick<Replica, "accessCache" | "tellTyping" | "onTyping">;
@@ -35,7 +37,7 @@ export class Typing {
     });
   }
 
-  /** A client of this node's says so. There is no answer: what comes too often, or is not allowed, tells nobody. */
+  /** From a client of this node. A signal that is too frequent or not allowed is dropped. */
   said(roomId: number, accountId: number): void {
     const { replica, clock } = this.#parts;
     const nowMs = clock.monotonicMs();
@@ -48,7 +50,7 @@ export class Typing {
     replica.tellTyping(roomId, accountId);
   }
 
-  /** The account sends to the room: that ended, and when it goes on writing that is news again. */
+  /** A send ends the typing, so the next signal is news again. */
   sent(roomId: number, accountId: number): void {
     this.#rooms.get(roomId)?.delete(accountId);
     this.#saidAtMs.delete(accountId);
@@ -69,12 +71,12 @@ export class Typing {
     for (const subscriber of fanOut.liveIn(roomId)) {
       const isOther = subscriber.accountId !== accountId;
       if (isOther && !accessCache.areApart(subscriber.accountId, accountId))
-        subscriber.typing(field);
+        subscriber.notify(field, BACKLOG_BYTES_MAX);
     }
     return true;
   }
 
-  /** False: as many as anybody wants to see write there already. */
+  /** False if the room has too many typists already. */
   #note(roomId: number, accountId: number, nowMs: number): boolean {
     const typists = this.#rooms.get(roomId) ?? new Map<number, number>();
     if (!typists.has(accountId) && typists.size >= LIMITS.typistsPerRoomMax) {

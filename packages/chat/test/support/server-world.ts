@@ -1,7 +1,5 @@
 // A whole service over the single log, and a client of it that speaks real frames.
-
 import { createHash } from "node:crypto";
-import { raiseStateVersionCommand, STATE_VERSION } from "@parley/chat";
 import {
   ClientFrame,
   type Event,
@@ -17,11 +15,13 @@ import {
   ServerFrame,
 } from "@parley/protocol";
 import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import { raiseStateVersionCommand } from "../../src/commands.ts";
 import { ChatService } from "../../src/server/chat-service.ts";
 import { DEFAULT_TUNING, type NodeTuning } from "../../src/server/config.ts";
 import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../../src/server/fan-out.ts";
 import type { FrameSink, Logger, PasswordHasher, Random } from "../../src/server/ports.ts";
 import type { SessionHandler } from "../../src/server/session.ts";
+import { STATE_VERSION } from "../../src/state-version.ts";
 import { SingleLog } from "./single-log.ts";
 
 export const quietLogger: Logger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -2,16 +2,6 @@
 // after a virtual delay, and shown to the service a little later, as on a node whose store is ahead
 // of its loop.
 import { DatabaseSync } from "node:sqlite";
-import {
-  AccessCache,
-  type AppliedBatch,
-  type AppliedEntry,
-  type ChatAnswer,
-  type ChatQuery,
-  type CommittedEntry,
-  STATE_VERSION,
-  stampCommand,
-} from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
 import {
@@ -22,6 +12,8 @@ import {
   type StatusResponse,
 } from "@parley/protocol";
 import type { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import { AccessCache } from "../../src/access-cache.ts";
+import { stampCommand } from "../../src/commands.ts";
 import type { ChatReads } from "../../src/server/ports.ts";
 import type {
   AppliedListener,
@@ -31,6 +23,14 @@ import type {
   Replica,
   TypingListener,
 } from "../../src/server/replica.ts";
+import { STATE_VERSION } from "../../src/state-version.ts";
+import type {
+  AppliedBatch,
+  AppliedEntry,
+  ChatAnswer,
+  ChatQuery,
+  CommittedEntry,
+} from "../../src/types.ts";
 
 interface Waiting {
   readonly revision: number;

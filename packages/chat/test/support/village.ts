@@ -1,5 +1,5 @@
-// A few rooms and all kinds of people in and around them, for tests of who may do what. Built once; after each write that came through a
-// fresh world is made of the same log.
+// Rooms with all kinds of people, for permission tests. Each successful write is undone by
+// replaying the log into a fresh world.
 import {
   OPERATIONS,
   type OperationName,
@@ -20,7 +20,7 @@ export const FILE = {
   data: new Uint8Array(1),
 };
 
-/** The first owns the instance. From `owner` to `removed` each is that in the square and in the attic, where paul is a member as well. */
+/** `root` owns the instance. `owner` to `removed` have that part in the square and the attic. */
 export const PEOPLE = [
   ...["root", "owner", "admin", "member", "muted", "stranger", "banned", "removed"],
   ...["paul", "nina", "blocker", "blocked", "gone"],
@@ -44,7 +44,7 @@ export interface Place {
   readonly inviteId: number;
 }
 
-/** A public room, a private one, two conversations, in the second of which one has blocked the other, and numbers of nothing. */
+/** Public, private, direct, direct with a block, and ids that don't exist. */
 export type PlaceName = "square" | "attic" | "pair" | "apart" | "nowhere";
 
 /** What came of a request. */

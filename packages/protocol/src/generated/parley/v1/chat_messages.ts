@@ -411,7 +411,10 @@ export interface Event {
     | undefined;
 }
 
-/** Who may register; needs no sign-in. */
+/**
+ * Who may register; needs no sign-in.
+ * Needs no token.
+ */
 export interface GetRegistrationRequest {
   consistency: Consistency;
   minRevision: number;
@@ -461,6 +464,7 @@ export interface SetFileQuotaResponse {
 /**
  * The account's name is compared after NFKC and case folding. `request_id` (UUIDv7) makes a retry
  * harmless; when empty the node makes one and a retry may be refused with USERNAME_TAKEN.
+ * Needs no token.
  */
 export interface RegisterRequest {
   username: string;
@@ -488,6 +492,7 @@ export interface RegisterResponse {
   room: Room | undefined;
 }
 
+/** Needs no token. */
 export interface LoginRequest {
   username: string;
   password: string;
@@ -584,7 +589,10 @@ export interface CreatePasswordLinkResponse {
   revision: number;
 }
 
-/** Needs no sign-in, and ends all sign-ins of the account. */
+/**
+ * Needs no sign-in, and ends all sign-ins of the account.
+ * Needs no token.
+ */
 export interface UsePasswordLinkRequest {
   secret: string;
   newPassword: string;

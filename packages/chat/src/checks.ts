@@ -1,0 +1,60 @@
+// The bounds and refusals that many operations share.
+import { ParleyError, type Subject } from "@parley/protocol";
+
+export function invalid(message: string, subject?: Subject): ParleyError {
+  return new ParleyError("INVALID_ARGUMENT", message, { subject });
+}
+
+export function denied(message: string, subject?: Subject): ParleyError {
+  return new ParleyError("PERMISSION_DENIED", message, { subject });
+}
+
+export function tooLarge(message: string, subject?: Subject, limit = 0): ParleyError {
+  return new ParleyError("TOO_LARGE", message, { subject, limit });
+}
+
+export function limitReached(message: string, subject: Subject, limit: number): ParleyError {
+  return new ParleyError("LIMIT_REACHED", message, { subject, limit });
+}
+
+export function accountGone(): ParleyError {
+  return new ParleyError("UNAUTHENTICATED", "The account does not exist.");
+}
+
+export function sessionEnded(): ParleyError {
+  return new ParleyError("UNAUTHENTICATED", "The session has ended; log in again.");
+}
+
+/** Throws INVALID_ARGUMENT unless the condition holds. */
+export function ensure(holds: boolean, message: string, subject?: Subject): void {
+  if (!holds) throw invalid(message, subject);
+}
+
+export function isWhole(value: number, max = Number.MAX_SAFE_INTEGER): boolean {
+  return Number.isInteger(value) && value >= 0 && value <= max;
+}
+
+export function isId(value: number): boolean {
+  return Number.isSafeInteger(value) && value > 0;
+}
+
+export function checkRoomId({ roomId }: { readonly roomId: number }): void {
+  ensure(isId(roomId), "A room's id is a positive number.");
+}
+
+export function checkAccountId({ accountId }: { readonly accountId: number }): void {
+  ensure(isId(accountId), "An account's id is a positive number.");
+}
+
+export function checkSeq(seq: number, min: 0 | 1): void {
+  ensure(isWhole(seq) && seq >= min, "A sequence number is out of bounds.");
+}
+
+export function checkRoomAndSeq(command: { readonly roomId: number; readonly seq: number }): void {
+  checkRoomId(command);
+  checkSeq(command.seq, 1);
+}
+
+export function checkSecretHash(hash: Uint8Array): void {
+  ensure(hash.length === 32, "A secret's hash has 32 bytes.");
+}

@@ -1,0 +1,121 @@
+// Builds, decodes and checks commands by the rules that the features declare.
+import { Command, joinBytes, LIMITS, ParleyError, varintField } from "@parley/protocol";
+import { ensure, isId, isWhole } from "./checks.ts";
+import * as features from "./features/index.ts";
+import type { AnyCommandRules, CommandName, CommandOf, Draft, Entry, Op } from "./operation.ts";
+import { isUuidV7 } from "./request-id.ts";
+import { STATE_VERSION, versionNeeded } from "./state-version.ts";
+import { type Actor, NOBODY } from "./types.ts";
+
+/** The year 2248. A later stamp can only be an error, and would end every session for good. */
+const STAMP_MS_MAX = 2 ** 43;
+/** A file chunk and its other fields. Nothing legitimate is larger. */
+export const COMMAND_BYTES_MAX: number = LIMITS.fileChunkBytesMax + 32 * 1024;
+
+export const ENTRIES: ReadonlyMap<string, Entry> = new Map(
+  Object.values<unknown>(features)
+    .filter((value): value is Entry => Object.hasOwn(Object(value), "entryName"))
+    .map((entry) => [entry.entryName, entry]),
+);
+
+export type CheckedCommand = Command & { readonly op: Op };
+
+export function rulesOf(op: Pick<Op, "$case"> | undefined): AnyCommandRules {
+  const rules = op && ENTRIES.get(op.$case)?.command;
+  if (rules !== undefined) return rules;
+  throw new ParleyError("UNKNOWN_OPERATION", "The command names no known operation.");
+}
+
+export function versionOf(op: Op): number {
+  const { since } = rulesOf(op);
+  return typeof since === "number" ? since : since(op.value);
+}
+
+/** A normalised, checked command that lacks only the leader's stamp. Throws a ParleyError. */
+export function commandOf<N extends CommandName>(
+  name: N,
+  draft: Draft<CommandOf<N>>,
+  { accountId, sessionId }: Actor,
+  requestId = "",
+): Command {
+  const op = { $case: name, value: draft } as unknown as Op;
+  op.value = (rulesOf(op).normalise?.(draft) ?? draft) as Op["value"];
+  const command = { version: versionOf(op), stampMs: 0, accountId, sessionId, requestId, op };
+  checkBounds(command);
+  return command;
+}
+
+/** The leader proposes it once every member knows this version. */
+export function raiseStateVersionCommand(stateVersion: number): Command {
+  return commandOf("raiseStateVersion", { stateVersion }, NOBODY);
+}
+
+/** Appends the leader's stamp without decoding: of a repeated field, the last one counts. */
+export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
+  return joinBytes([command, varintField(2, stampMs)]);
+}
+
+/** The command, or the state version that it needs if this program is too old. Throws MALFORMED. */
+export function decodeCommand(bytes: Uint8Array): Command | number {
+  try {
+    const command = Command.decode(bytes);
+    const { op } = command;
+    const raised = op?.$case === "raiseStateVersion" ? op.value.stateVersion : 0;
+    const version = Math.max(command.version, raised);
+    return version > STATE_VERSION ? version : command;
+  } catch {
+    // What follows the version may be beyond this program.
+    const version = versionNeeded(bytes);
+    if (version > STATE_VERSION) return version;
+    throw new ParleyError("MALFORMED", "The command is not readable.");
+  }
+}
+
+/** The checks that apply repeats. They give the same answer under every version of Unicode. */
+export function checkBounds(command: Command): asserts command is CheckedCommand {
+  const { version, stampMs, accountId, sessionId, requestId, op } = command as CheckedCommand;
+  const rules = rulesOf(op);
+  if (version !== versionOf(op)) {
+    throw new ParleyError(
+      "PROTOCOL_VERSION",
+      `This command is not known here in version ${version}.`,
+    );
+  }
+  ensure(isWhole(stampMs, STAMP_MS_MAX), "The command's time stamp is out of bounds.");
+  const hasRightActor = "apply" in rules ? isId(accountId) : accountId === 0;
+  ensure(hasRightActor, "The command names no account, or one where none belongs.");
+  ensure(isWhole(sessionId), "The session's id is out of bounds.");
+  const hasRightId = rules.retryKey === "idempotent" ? requestId.length <= 64 : isUuidV7(requestId);
+  ensure(hasRightId, "A request id is a UUID of version 7 in lower case.");
+  rules.check?.(op.value);
+}
+
+/** Why a command that another node built must not be proposed. Never throws. */
+export function checkCommand(given: Uint8Array | Command): ParleyError | undefined {
+  if (given instanceof Uint8Array && given.length > COMMAND_BYTES_MAX) {
+    return new ParleyError("TOO_LARGE", `A command has at most ${COMMAND_BYTES_MAX} bytes.`);
+  }
+  try {
+    const command = given instanceof Uint8Array ? decodeCommand(given) : given;
+    if (typeof command === "number") {
+      return new ParleyError(
+        "NOT_YET_SUPPORTED",
+        "The server that leads runs an older version of Parley: this can be done once all servers have been upgraded.",
+      );
+    }
+    checkBounds(command);
+    checkNormalised(command.op);
+    return undefined;
+  } catch (cause) {
+    return ParleyError.from(cause);
+  }
+}
+
+function checkNormalised(op: Op): void {
+  const { normalise, normalised = "The text" } = rulesOf(op);
+  const normal = normalise?.(op.value) ?? op.value;
+  if (normal === op.value) return;
+  for (const [field, value] of Object.entries(normal)) {
+    ensure(Reflect.get(op.value, field) === value, `${normalised} is not in its normalised form.`);
+  }
+}

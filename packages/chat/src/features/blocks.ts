@@ -1,0 +1,42 @@
+// An account's private list of the accounts that it has blocked.
+import { BlockList, LIMITS } from "@parley/protocol";
+import { checkAccountId, ensure, limitReached } from "../checks.ts";
+import { read, write } from "../operation.ts";
+import { accountOf, blockedIds } from "../state/access.ts";
+import { blockedChange } from "../state/context.ts";
+import { accountView, blockedEvent } from "../state/views.ts";
+
+/** Deleted accounts leave the list with its next change. */
+export const block = write("block", {
+  since: 10,
+  check: checkAccountId,
+  retryKey: ({ accountId, blocked }) => [accountId, blocked],
+  apply(context, account, command) {
+    const { state, revision } = context;
+    const target = accountOf(context, command.accountId);
+    ensure(target !== account, "You can't block yourself.");
+    let accountIds = [...blockedIds(account)];
+    if (accountIds.includes(target.id) === command.blocked) return { blocked: { accountIds } };
+    accountIds = accountIds.filter((id) => id !== target.id && state.liveAccount(id));
+    if (command.blocked) accountIds = [...accountIds, target.id].sort((x, y) => x - y);
+    const { blockedPerAccountMax: max } = LIMITS;
+    if (accountIds.length > max)
+      throw limitReached(
+        `You can block at most ${max} accounts: unblock one first.`,
+        "blocks",
+        max,
+      );
+    const blocked = accountIds.length === 0 ? null : BlockList.encode({ accountIds }).finish();
+    state.saveAccount(account, { blocked, blockedRevision: revision });
+    context.changes.push(blockedChange(account));
+    context.toAccount(account.id, blockedEvent(revision, blocked));
+    return { blocked: { accountIds } };
+  },
+});
+
+export const listBlocked = read("listBlocked", {
+  answer(context, account) {
+    const accounts = blockedIds(account).flatMap((id) => context.account(id) ?? []);
+    return { accounts: accounts.map(accountView) };
+  },
+});

@@ -1,0 +1,220 @@
+// Files are uploaded in chunks, then attached to one message. They are part of the state, so a
+// message never names a file that a majority lacks.
+import {
+  AttachmentList,
+  joinBytes,
+  LIMITS,
+  ParleyError,
+  type SendCommand,
+  type UploadCommand,
+} from "@parley/protocol";
+import { denied, ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
+import { NO_BYTES, read, write } from "../operation.ts";
+import { equalBytes } from "../server/encoding.ts";
+import { canSeeMessage } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { query, scalar } from "../state/database.ts";
+import { chargeOf, FILE_BYTES_OF_ACCOUNT } from "../state/file-store.ts";
+import {
+  type AccountRow,
+  FILE_CHUNKS,
+  FILES,
+  type FileRow,
+  type MessageRow,
+  type RoomRow,
+} from "../state/tables.ts";
+import { checkLine, LINES, validateFileName } from "../text.ts";
+
+/** Chunks in flight on one node: 4 MiB. An uploader only sees a slower upload (P11). */
+const UPLOADS_PENDING_MAX = 64;
+const UPLOAD_RETRY_MS = 50;
+const CHUNKS_PER_DOWNLOAD = LIMITS.downloadBytesMax / LIMITS.fileChunkBytesMax;
+
+const BY_CLIENT_ID = FILES.where("account_id = ? AND client_file_id = ?");
+const OF_MESSAGE = FILES.where("message_id > 0 AND room_id = ? AND message_id = ?");
+const OF_ROOM = FILES.where("message_id > 0 AND room_id = ?");
+const UNSENT = FILES.where("message_id = 0 AND dropped = 0 AND account_id = ?");
+const ATTACHED = query<[roomId: number, size: number, seq: number]>(
+  `SELECT f.room_id, f.size, m.seq FROM files f JOIN messages m ON m.id = f.message_id
+   WHERE f.id = ? AND f.dropped = 0`,
+);
+const PREVIEW = scalar<Uint8Array | null>("SELECT preview FROM files WHERE id = ?");
+const CHUNKS_FROM = FILE_CHUNKS.where(
+  `file_id = ?1 AND at >= (SELECT max(at) FROM file_chunks WHERE file_id = ?1 AND at <= ?2)
+   ORDER BY at LIMIT ?3`,
+);
+
+/** A chunk that is not the next one changes nothing. The answer says where to go on. */
+export const upload = write("upload", {
+  since: ({ preview }) => (preview.length > 0 ? 15 : 14),
+  isRateLimited: true,
+  serve(server, request, caller, actor) {
+    const command = server.command("upload", request, actor);
+    if (server.pendingUploads >= UPLOADS_PENDING_MAX) {
+      throw new ParleyError("RATE_LIMITED", "many files are on their way through this node", {
+        retryAfterMs: UPLOAD_RETRY_MS,
+      });
+    }
+    const submitted = server.submit(command, caller).then(({ response }) => response);
+    server.pendingUploads += 1;
+    return submitted.finally(() => {
+      server.pendingUploads -= 1;
+    });
+  },
+  normalise: (draft) => ({ ...draft, name: validateFileName(draft.name) }),
+  normalised: LINES.fileName.what,
+  check({ clientFileId, name, size, sha256, offset, data, preview }) {
+    const { fileBytesMax: max, fileChunkBytesMax, filePreviewBytesMax: previewMax } = LIMITS;
+    const end = offset + data.length;
+    checkLine(LINES.fileId, clientFileId);
+    checkLine(LINES.fileName, name);
+    ensure(sha256.length === 32, "A file's SHA-256 has 32 bytes.");
+    ensure(isId(size), "An empty file can't be sent.", "file");
+    if (size > max) throw tooLarge(`A file has at most ${max / 2 ** 20} MiB.`, "file", max);
+    if (data.length > fileChunkBytesMax)
+      throw tooLarge(`At most ${fileChunkBytesMax} bytes at once.`);
+    ensure(isWhole(offset) && data.length > 0 && end <= size, "The bytes are not of the file.");
+    if (preview.length > previewMax) throw tooLarge(`A preview has at most ${previewMax} bytes.`);
+    ensure(
+      preview.length === 0 || end === size,
+      "A preview comes with the last bytes of its file.",
+    );
+  },
+  retryKey: "idempotent",
+  apply(context, account, command) {
+    const { db, revision } = context;
+    const { clientFileId, name, size, sha256, offset, data, preview } = command;
+    const file = db.get(BY_CLIENT_ID, account.id, clientFileId) ?? begin(context, account, command);
+    if (file.name !== name || file.size !== size || !equalBytes(file.sha256, sha256)) {
+      throw new ParleyError("ID_REUSED", "The file's id was used for another file.");
+    }
+    if (file.dropped) throw new ParleyError("FILE_NOT_FOUND", "The file was deleted.");
+    if (offset !== file.received) return { received: file.received };
+    const received = offset + data.length;
+    db.insert(FILE_CHUNKS, { id: revision, fileId: file.id, at: offset, data });
+    db.update(FILES, file, { received, preview: preview.length > 0 ? preview : null });
+    return { received };
+  },
+});
+
+function begin(context: ApplyContext, account: AccountRow, command: UploadCommand): FileRow {
+  const { state, db, revision, ageMs } = context;
+  const { files } = state;
+  if (command.offset > 0)
+    throw new ParleyError("FILE_NOT_FOUND", "The upload is gone; begin it anew.");
+  const charge = chargeOf(command.size);
+  for (const old of unsentFiles(context, account)) {
+    if (old.createdAtMs + LIMITS.unsentFileTtlMs < ageMs) files.drop([old]);
+  }
+  if (unsentFiles(context, account).length >= LIMITS.unsentFilesPerAccountMax) {
+    throw limitReached(
+      `At most ${LIMITS.unsentFilesPerAccountMax} files wait to be sent: send some first.`,
+      "unsent_files",
+      LIMITS.unsentFilesPerAccountMax,
+    );
+  }
+  if (db.number(FILE_BYTES_OF_ACCOUNT, account.id) + charge > LIMITS.fileBytesPerAccountMax) {
+    const mebibytes = LIMITS.fileBytesPerAccountMax / 1024 / 1024;
+    throw limitReached(
+      `Your files would take more than ${mebibytes} MiB: delete messages with files first.`,
+      "own_files",
+      LIMITS.fileBytesPerAccountMax,
+    );
+  }
+  const { bytes, quotaBytes } = files.use;
+  if (bytes + charge > quotaBytes) {
+    const gibibytes = Number((quotaBytes / 2 ** 30).toFixed(2));
+    throw limitReached(
+      `Everybody's files together take the ${gibibytes} GiB that they may: ask the instance's owner to allow more, or delete messages with files.`,
+      "all_files",
+      quotaBytes,
+    );
+  }
+  const file: FileRow = {
+    ...FILES.blank,
+    id: revision,
+    accountId: account.id,
+    clientFileId: command.clientFileId,
+    name: command.name,
+    size: command.size,
+    sha256: command.sha256,
+    createdAtMs: ageMs,
+  };
+  files.add(file);
+  return file;
+}
+
+/** Files that exist stay, even above the new quota. */
+export const setFileQuota = write("setFileQuota", {
+  since: 20,
+  check({ bytes }) {
+    const { fileQuotaBytesMin: min, fileQuotaBytesMax: max } = LIMITS;
+    ensure(isWhole(bytes, max) && bytes >= min, `All files together may take ${min}–${max} bytes.`);
+  },
+  retryKey: ({ bytes }) => [bytes],
+  apply({ state }, account, { bytes }) {
+    if (!account.owner) {
+      throw denied("Only the instance's owner says how much files may take.", "instance");
+    }
+    state.files.setQuota(bytes);
+    return { bytes, usedBytes: state.files.use.bytes };
+  },
+});
+
+/** Returns whole chunks, so a file uploaded in small ones is read in small ones. */
+export const download = read("download", {
+  answer(context, account, { fileId, offset, preview }) {
+    const { db } = context;
+    const [roomId, size, seq] = db.get(ATTACHED, fileId) ?? [0, 0, 0];
+    if (!canSeeMessage(context, roomId, seq, account))
+      throw new ParleyError("FILE_NOT_FOUND", "There is no such file.");
+    if (preview) {
+      const whole = db.get(PREVIEW, fileId) ?? NO_BYTES;
+      return { data: whole.subarray(offset), size: whole.length };
+    }
+    const chunks = offset < size ? db.all(CHUNKS_FROM, fileId, offset, CHUNKS_PER_DOWNLOAD) : [];
+    const parts = chunks.map(({ at, data }) => data.subarray(Math.max(0, offset - at)));
+    return { data: joinBytes(parts), size };
+  },
+});
+
+export function checkFileIds(ids: readonly string[]): void {
+  const { filesPerMessageMax: max } = LIMITS;
+  if (ids.length > max) throw tooLarge(`At most ${max} files in a message.`, "files", max);
+  ensure(new Set(ids).size === ids.length, "A file is named twice.");
+  for (const id of ids) checkLine(LINES.fileId, id);
+}
+
+/** Attaches the author's complete, unused files to the new message. Returns its AttachmentList. */
+export function attachFiles(
+  { db, revision }: ApplyContext,
+  account: AccountRow,
+  { roomId, clientFileIds }: SendCommand,
+): Uint8Array {
+  const files = clientFileIds.map((id) => {
+    const file = db.get(BY_CLIENT_ID, account.id, id);
+    if (file?.messageId === 0 && !file.dropped && file.received === file.size) return file;
+    throw new ParleyError("FILE_NOT_FOUND", "A file of the message is not here whole.");
+  });
+  for (const file of files) db.update(FILES, file, { roomId, messageId: revision });
+  const attachments = files.map(({ id, name, size, sha256, preview }) => ({
+    fileId: id,
+    name,
+    size,
+    sha256,
+    previewSize: preview?.length ?? 0,
+  }));
+  return AttachmentList.encode({ attachments }).finish();
+}
+
+export function unsentFiles({ db }: ApplyContext, account: AccountRow): FileRow[] {
+  return db.all(UNSENT, account.id);
+}
+
+export function dropFilesOfMessage({ state, db }: ApplyContext, row: MessageRow): void {
+  if (row.attachments !== null) state.files.drop(db.all(OF_MESSAGE, row.roomId, row.id));
+}
+
+export function dropFilesOfRoom({ state, db }: ApplyContext, room: RoomRow): void {
+  state.files.drop(db.all(OF_ROOM, room.id));
+}

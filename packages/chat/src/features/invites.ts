@@ -1,0 +1,175 @@
+// Whoever knows an invite's secret may register, and enters its room. An invite is valid only
+// while its maker still has the right to make it.
+import { type Invite, LIMITS, ParleyError } from "@parley/protocol";
+import { checkSecretHash, denied, ensure, isId, isWhole, limitReached } from "../checks.ts";
+import { read, write } from "../operation.ts";
+import {
+  isAdmin,
+  isDirect,
+  isPublic,
+  membersAreFixed,
+  membershipOf,
+  readableRoom,
+} from "../state/access.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
+import { hexOf } from "../state/hash.ts";
+import { int, rowId, Table, text } from "../state/table.ts";
+import { dateAtAge } from "../state/time.ts";
+import { accountView } from "../state/views.ts";
+import { validateSecret } from "../text.ts";
+
+export const INVITES = new Table("invites", {
+  tag: 11,
+  columns: {
+    id: rowId,
+    /** 0 = it leads to the instance only. */
+    roomId: int,
+    /** Its maker. */
+    accountId: int,
+    /** SHA-256, in hex. */
+    secretHash: text,
+    createdAtMs: int,
+    /** An age; 0 = never. */
+    expiresAtMs: int,
+    /** 0 = no limit. */
+    usesMax: int,
+    useCount: int,
+  },
+  indexes: {
+    invites_by_room: "(room_id)",
+    invites_by_account: "(account_id)",
+    invites_by_secret: "(secret_hash)",
+  },
+});
+export type InviteRow = Readonly<typeof INVITES.blank>;
+const BY_SECRET = INVITES.where("secret_hash = ?");
+const OF_ROOM = INVITES.where("room_id = ? ORDER BY id");
+const OF_MAKER = INVITES.where("account_id = ?1 AND ?2 IN (0, +room_id) ORDER BY id");
+const ANY_ROOM = 0;
+
+export const createInvite = write("createInvite", {
+  since: 8,
+  prepare: ({ secret, ...rest }, server) => ({
+    ...rest,
+    secretHash: server.authentication.hashOf(validateSecret(secret)),
+  }),
+  check({ secretHash, roomId, ttlMs, usesMax }) {
+    const { inviteTtlMsMax, inviteUsesMax } = LIMITS;
+    checkSecretHash(secretHash);
+    ensure(isWhole(roomId), "A room's id is out of bounds.");
+    ensure(isWhole(ttlMs, inviteTtlMsMax), "An invite counts for at most 365 days.");
+    ensure(isWhole(usesMax, inviteUsesMax), `An invite admits at most ${inviteUsesMax}.`);
+  },
+  retryKey: ({ roomId, ttlMs, usesMax, secretHash }) => [roomId, ttlMs, usesMax, secretHash],
+  apply(context, account, { roomId, ttlMs, usesMax, secretHash }) {
+    const { state, db, revision, dateMs, ageMs } = context;
+    if (roomId !== 0 && isDirect(membershipOf(context, roomId, account).room))
+      throw membersAreFixed();
+    if (!mayInvite(state, account.id, roomId)) {
+      if (roomId !== 0)
+        throw denied("Only admins and owners make invites to a private room.", "room");
+      throw denied("Only the instance's owner makes invites that lead to no room.", "instance");
+    }
+    ensure(findInvite(state, hexOf(secretHash)) === undefined, "The secret is in use.");
+    const ofMaker = dropSpent(context, db.all(OF_MAKER, account.id, ANY_ROOM));
+    const ofRoom = dropSpent(context, db.all(OF_ROOM, roomId));
+    checkCount("An account", ofMaker, LIMITS.invitesPerAccountMax);
+    checkCount("A room", ofRoom, LIMITS.invitesPerRoomMax);
+    const invite = {
+      id: revision,
+      roomId,
+      accountId: account.id,
+      secretHash: hexOf(secretHash),
+      createdAtMs: dateMs,
+      expiresAtMs: ttlMs === 0 ? 0 : ageMs + ttlMs,
+      usesMax,
+      useCount: 0,
+    };
+    db.insert(INVITES, invite);
+    return { invite: inviteView(state, invite) };
+  },
+});
+
+export const revokeInvite = write("revokeInvite", {
+  since: 8,
+  check: ({ inviteId }) => ensure(isId(inviteId), "An invite's id is a positive number."),
+  retryKey: ({ inviteId }) => [inviteId],
+  apply({ state, db }, account, { inviteId }) {
+    const invite = db.get(INVITES.byKey, inviteId);
+    const member = invite && state.member(invite.roomId, account.id);
+    if (!invite || !(invite.accountId === account.id || account.owner || isAdmin(member))) {
+      throw new ParleyError("INVITE_NOT_FOUND", "There is no such invite.");
+    }
+    db.delete(INVITES, [invite]);
+  },
+});
+
+/** A room's admins see all of its invites. Others see their own. */
+export const listInvites = read("listInvites", {
+  answer(context, account, { roomId }) {
+    const { db } = context;
+    const seesAll = roomId !== 0 && isAdmin(readableRoom(context, roomId, account));
+    const found = seesAll ? db.all(OF_ROOM, roomId) : db.all(OF_MAKER, account.id, roomId);
+    return { invites: found.map((invite) => inviteView(context, invite)) };
+  },
+});
+
+export function findInvite({ db }: Rows, secretHash: string): InviteRow | undefined {
+  return db.get(BY_SECRET, secretHash);
+}
+
+export function isInviteValid(rows: Rows, invite: InviteRow): boolean {
+  return !isSpent(invite, rows.time.ageMs) && mayInvite(rows, invite.accountId, invite.roomId);
+}
+
+/** The same whatever is wrong, so that guessing reveals nothing. */
+export function noInvite(): ParleyError {
+  return new ParleyError("INVITE_NOT_FOUND", "This invite does not count, or no longer.");
+}
+
+export function spendInvite({ db }: ApplyContext, invite: InviteRow): void {
+  db.update(INVITES, invite, { useCount: invite.useCount + 1 });
+}
+
+export function dropInvitesBy({ db }: ApplyContext, accountId: number, roomId = ANY_ROOM): void {
+  db.delete(INVITES, db.all(OF_MAKER, accountId, roomId));
+}
+
+export function dropInvitesTo({ db }: ApplyContext, roomId: number): void {
+  db.delete(INVITES, db.all(OF_ROOM, roomId));
+}
+
+export function inviteView(rows: Rows, { accountId, secretHash, ...shown }: InviteRow): Invite {
+  const maker = rows.account(accountId);
+  return {
+    ...shown,
+    roomName: rows.room(shown.roomId)?.name ?? "",
+    maker: maker && accountView(maker),
+    expiresAtMs: shown.expiresAtMs === 0 ? 0 : dateAtAge(rows.time, shown.expiresAtMs),
+  };
+}
+
+/** Members of a public room may, and admins of a private one. Without a room, only the owner. */
+function mayInvite(rows: Rows, accountId: number, roomId: number): boolean {
+  if (roomId === 0) return rows.account(accountId)?.owner === true;
+  const [room, member] = [rows.room(roomId), rows.memberRow(roomId, accountId)];
+  if (room === undefined || member === undefined) return false;
+  return isPublic(room) ? member.role !== 0 : isAdmin(member);
+}
+
+function isSpent(invite: InviteRow, ageMs: number): boolean {
+  const isOver = invite.expiresAtMs !== 0 && invite.expiresAtMs <= ageMs;
+  return isOver || (invite.usesMax !== 0 && invite.useCount >= invite.usesMax);
+}
+
+/** Returns how many are left. */
+function dropSpent({ db, ageMs }: ApplyContext, invites: readonly InviteRow[]): number {
+  const spent = invites.filter((invite) => isSpent(invite, ageMs));
+  db.delete(INVITES, spent);
+  return invites.length - spent.length;
+}
+
+function checkCount(holder: string, count: number, max: number): void {
+  if (count < max) return;
+  throw limitReached(`${holder} has at most ${max} invites; revoke one first.`, "invites", max);
+}

@@ -1,0 +1,380 @@
+// Who is in a room, and in which role. Leaving keeps the row as a tombstone, so that catch-up can
+// tell the account of its removal.
+import {
+  LIMITS,
+  ParleyError,
+  type RoomMember,
+  RoomRemovalReason,
+  RoomRole,
+  RoomVisibility,
+} from "@parley/protocol";
+import {
+  checkAccountId,
+  checkRoomId,
+  checkSecretHash,
+  denied,
+  ensure,
+  isWhole,
+  limitReached,
+} from "../checks.ts";
+import { read, write } from "../operation.ts";
+import {
+  accountOf,
+  bannedFromRoom,
+  blockedIds,
+  historyFloor,
+  isAdmin,
+  isDirect,
+  isOwner,
+  isPublic,
+  type Membership,
+  membersAreFixed,
+  membershipOf,
+  noRoom,
+  readableRoom,
+} from "../state/access.ts";
+import { type ApplyContext, memberChange } from "../state/context.ts";
+import { hexOf } from "../state/hash.ts";
+import { cutPage, pageSize, positionOf } from "../state/paging.ts";
+import {
+  ACCOUNTS,
+  type AccountRow,
+  MEMBERS,
+  type MemberRow,
+  type RoomRow,
+} from "../state/tables.ts";
+import {
+  accountView,
+  membershipChangedEvent,
+  roomRemovedEvent,
+  roomResetEvent,
+  writingView,
+} from "../state/views.ts";
+import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
+import { dropInvitesBy, findInvite, isInviteValid, noInvite, spendInvite } from "./invites.ts";
+import { forbidWriting } from "./muting.ts";
+import { closeRoom, ownRoomView } from "./rooms.ts";
+
+const { ROOM_ROLE_MEMBER, ROOM_ROLE_OWNER } = RoomRole;
+const {
+  ROOM_REMOVAL_REASON_LEFT: LEFT,
+  ROOM_REMOVAL_REASON_KICKED: KICKED,
+  ROOM_REMOVAL_REASON_BANNED: BANNED,
+} = RoomRemovalReason;
+
+const peopleWho = (condition: string) =>
+  MEMBERS.join(
+    ACCOUNTS,
+    `ON a.id = m.account_id WHERE m.room_id = ? AND m.account_id > ? AND ${condition}
+     ORDER BY m.account_id LIMIT ?`,
+  );
+const CURRENT_MEMBERS = peopleWho("m.role <> 0");
+// A deleted account can't be invited again.
+const BANNED_PEOPLE = peopleWho("m.banned = 1 AND a.deleted = 0");
+
+/** For a member, joining again succeeds and uses no invite, even a spent one (P2). */
+export const joinRoom = write("joinRoom", {
+  since: ({ inviteHash }) => (inviteHash.length > 0 ? 8 : 1),
+  prepare: ({ roomId, inviteSecret }, server) => ({
+    roomId,
+    inviteHash: server.authentication.hashOfSecret(inviteSecret),
+  }),
+  check(command) {
+    if (command.inviteHash.length === 0) checkRoomId(command);
+    else checkSecretHash(command.inviteHash);
+    ensure(isWhole(command.roomId), "A room's id is out of bounds.");
+  },
+  retryKey: ({ roomId, inviteHash }) => [roomId, inviteHash],
+  apply(context, account, { roomId, inviteHash }) {
+    const { state } = context;
+    const invite = inviteHash.length > 0 && findInvite(state, hexOf(inviteHash));
+    if (invite === undefined) throw noInvite();
+    const room = invite ? state.liveRoom(invite.roomId) : readableRoom(state, roomId, account).room;
+    if (room === undefined || (roomId !== 0 && roomId !== room.id)) throw noRoom();
+    if (state.member(room.id, account.id) === undefined) {
+      if (state.memberRow(room.id, account.id)?.banned) throw bannedFromRoom();
+      if (invite && !isInviteValid(state, invite)) throw noInvite();
+      checkRoomLimits(context, account.id, room);
+      if (invite) spendInvite(context, invite);
+      // An abandoned public room needs an owner again.
+      const role = room.memberCount === 0 ? ROOM_ROLE_OWNER : ROOM_ROLE_MEMBER;
+      admitMember(context, room, account, role);
+    }
+    return { room: ownRoomView(context, room, account) };
+  },
+});
+
+export const leaveRoom = write("leaveRoom", {
+  since: 1,
+  check: checkRoomId,
+  retryKey: ({ roomId }) => [roomId],
+  apply(context, account, { roomId }) {
+    exitRoom(context, groupMembership(context, roomId, account), account, LEFT, account.id);
+  },
+});
+
+/** Any member may add somebody. Only an admin may bring back a banned account. */
+export const inviteMember = write("inviteMember", {
+  since: 1,
+  check: checkMemberIds,
+  retryKey: ({ roomId, accountId }) => [roomId, accountId],
+  apply(context, account, command) {
+    const { state } = context;
+    const { room, member: inviter } = groupMembership(context, command.roomId, account);
+    const invited = accountOf(context, command.accountId);
+    const about = { subject: "account", named: invited.username } as const;
+    const row = state.memberRow(room.id, invited.id);
+    if (row !== undefined && row.role !== 0) {
+      throw new ParleyError("ALREADY_A_MEMBER", `${invited.username} is already a member.`, about);
+    }
+    if (row?.banned === true && !isAdmin(inviter)) {
+      const message = `${invited.username} is banned; an admin can invite them again.`;
+      throw new ParleyError("BANNED", message, about);
+    }
+    const isBlocked = state.blockedBy(invited.id).has(account.id);
+    if (isBlocked && state.stateVersion >= DISCRETION_SINCE) {
+      throw new ParleyError("BLOCKED", `You can't add ${invited.username}.`, about);
+    }
+    checkRoomLimits(context, invited.id, room);
+    const member = admitMember(context, room, invited, ROOM_ROLE_MEMBER);
+    return { member: memberView(invited, member) };
+  },
+});
+
+export const removeMember = write("removeMember", {
+  since: 1,
+  check: checkMemberIds,
+  retryKey: ({ roomId, accountId, ban }) => [roomId, accountId, ban],
+  apply(context, account, { roomId, accountId, ban }) {
+    const { room, member: actor } = groupMembership(context, roomId, account);
+    if (!isAdmin(actor))
+      throw denied("Only admins and owners of the room may remove members.", "room");
+    ensure(accountId !== account.id, "To go yourself, leave the room.");
+    const target = accountOf(context, accountId);
+    const member = memberOrBlank(context, roomId, accountId);
+    if (member.role >= actor.role)
+      throw denied("You may remove members of a lower role only.", "role");
+    if (member.role !== 0)
+      exitRoom(context, { room, member }, target, ban ? BANNED : KICKED, account.id);
+    else if (ban) context.state.saveMember(member, { banned: true });
+    else throw notAMember(target);
+  },
+});
+
+export const setRole = write("setRole", {
+  since: 1,
+  check(command) {
+    checkMemberIds(command);
+    ensure([1, 2, 3].includes(command.role), "A role is member, admin or owner.");
+  },
+  retryKey: ({ roomId, accountId, role }) => [roomId, accountId, role],
+  apply(context, account, command) {
+    const { state } = context;
+    const { room, member: actor } = groupMembership(context, command.roomId, account);
+    if (!isOwner(actor)) {
+      throw denied("Only an owner of the room may change roles.", "room");
+    }
+    const target = accountOf(context, command.accountId);
+    const member = state.member(room.id, target.id);
+    if (member === undefined) {
+      throw notAMember(target);
+    }
+    if (member.role !== command.role) {
+      if (isOwner(member) && state.membersOf(room.id).filter(isOwner).length === 1) {
+        throw new ParleyError(
+          "LAST_OWNER",
+          "A room needs an owner; make somebody else one first.",
+          {
+            subject: "room",
+          },
+        );
+      }
+      setRoleOf(context, room, member, command.role);
+    }
+    return { member: memberView(target, member) };
+  },
+});
+
+export const listMembers = read("listMembers", {
+  answer(context, asker, request) {
+    const { roomId, banned } = request;
+    const size = pageSize(request.pageSize, LIMITS.membersPageDefault, LIMITS.membersPageMax);
+    const list = [banned ? "banned" : "members", roomId];
+    const afterId = Number(positionOf(list, request.pageToken));
+    const { room, role } = readableRoom(context, roomId, asker);
+    if (banned && !isAdmin({ role }))
+      throw denied("Only admins and owners of the room may see who is banned.", "room");
+    const people = banned ? BANNED_PEOPLE : CURRENT_MEMBERS;
+    const found = context.db.all(people, roomId, afterId, size + 1);
+    const [page, nextPageToken] = cutPage(list, found, size, ([, account]) => account.id);
+    // Anybody may list a public room. Only members see read positions and mutes.
+    const isMember = role !== 0;
+    const hasReceipts = isMember && !banned && room.memberCount <= LIMITS.receiptMembersMax;
+    const shows = (one: AccountRow, other: AccountRow) =>
+      !one.readsHidden && !blockedIds(one).includes(other.id);
+    const members = page.map(([member, account]) => {
+      // The position that joining sets is not a receipt.
+      const isShown =
+        hasReceipts && member.readRevision > 0 && shows(asker, account) && shows(account, asker);
+      return {
+        ...memberView(account, member),
+        ...writingView(isMember ? member : undefined),
+        readSeq: isShown || account.id === asker.id ? member.readSeq : 0,
+      };
+    });
+    return { members, nextPageToken };
+  },
+  complete: ({ members }, server) => server.markOnline(members.map(({ account }) => account)),
+});
+
+export function checkMemberIds(command: { roomId: number; accountId: number }): void {
+  checkRoomId(command);
+  checkAccountId(command);
+}
+
+/** The membership in a room that is not a direct one. */
+export function groupMembership(
+  context: ApplyContext,
+  roomId: number,
+  account: AccountRow,
+): Membership {
+  const membership = membershipOf(context, roomId, account);
+  if (isDirect(membership.room)) throw membersAreFixed();
+  return membership;
+}
+
+export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {
+  if (state.roomIdsOf(accountId).size >= LIMITS.roomsPerAccountMax) {
+    const { roomsPerAccountMax: limit } = LIMITS;
+    const message = `Nobody can be in more than ${limit} rooms: one has to be left first.`;
+    throw limitReached(message, "rooms", limit);
+  }
+  if (room !== undefined && room.memberCount >= LIMITS.membersPerRoomMax) {
+    const { membersPerRoomMax: limit } = LIMITS;
+    const message = `A room has at most ${limit} members.`;
+    throw limitReached(message, "members", limit);
+  }
+}
+
+function memberOrBlank({ state }: ApplyContext, roomId: number, accountId: number): MemberRow {
+  return state.memberRow(roomId, accountId) ?? { ...MEMBERS.blank, roomId, accountId };
+}
+
+/** Everything so far counts as read. Of an earlier stay, only a mute is kept. */
+export function enterRoom(
+  context: ApplyContext,
+  room: RoomRow,
+  accountId: number,
+  role: number,
+): MemberRow {
+  const { state, revision, dateMs } = context;
+  const member = memberOrBlank(context, room.id, accountId);
+  const isPrivate = room.visibility === RoomVisibility.ROOM_VISIBILITY_PRIVATE;
+  const hasFloor = isPrivate && !room.historyOpen && state.stateVersion >= FULL_CHAT_SINCE;
+  state.saveMember(member, {
+    ...MEMBERS.blank,
+    roomId: room.id,
+    accountId,
+    role,
+    joinedRevision: revision,
+    joinedAtMs: dateMs,
+    changedRevision: revision,
+    readSeq: room.lastSeq,
+    hiddenUpToSeq: hasFloor ? room.lastSeq : 0,
+    writeForbiddenUntilMs: isAdmin({ role }) ? 0 : member.writeForbiddenUntilMs,
+    writeForbiddenRevision: member.writeForbiddenRevision,
+  });
+  room.memberCount += 1;
+  context.roomActivity(room);
+  context.changes.push(memberChange(member));
+  return member;
+}
+
+/** Enters the room, and tells both the newcomer and the others. */
+export function admitMember(
+  context: ApplyContext,
+  room: RoomRow,
+  account: AccountRow,
+  role: number,
+): MemberRow {
+  const { revision } = context;
+  const member = enterRoom(context, room, account.id, role);
+  context.toMember(member, roomResetEvent(revision, room, member, undefined));
+  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role), account.id);
+  return member;
+}
+
+/** Turns the row into a tombstone. */
+export function endMembership(
+  context: ApplyContext,
+  { room, member }: Membership,
+  removalReason: number,
+  removedBy: number,
+): void {
+  const { state, revision: changedRevision } = context;
+  const banned = removalReason === BANNED;
+  state.saveMember(member, { role: 0, changedRevision, removalReason, removedBy, banned });
+  room.memberCount -= 1;
+  context.roomActivity(room);
+  context.changes.push({ kind: "member-removed", roomId: room.id, accountId: member.accountId });
+}
+
+/** Takes a member out and tells everybody. A room that is not public ends with its last member. */
+export function exitRoom(
+  context: ApplyContext,
+  { room, member }: Membership,
+  account: AccountRow,
+  reason: number,
+  byId: number,
+): void {
+  const { revision } = context;
+  const wasOwner = isOwner(member);
+  endMembership(context, { room, member }, reason, byId);
+  dropInvitesBy(context, account.id, room.id);
+  if (room.memberCount === 0 && !isPublic(room)) closeRoom(context, room);
+  else if (wasOwner) passOwnership(context, room);
+  if (!account.deleted)
+    context.toAccount(account.id, roomRemovedEvent(revision, room.id, reason, byId));
+  if (!room.deleted) context.toRoom(room.id, membershipChangedEvent(revision, room, account, 0));
+}
+
+/** A room without an owner goes to its longest-standing admin, or else member. */
+function passOwnership(context: ApplyContext, room: RoomRow): void {
+  const { state } = context;
+  const [heir] = state
+    .membersOf(room.id)
+    .sort(
+      (x, y) => y.role - x.role || x.joinedRevision - y.joinedRevision || x.accountId - y.accountId,
+    );
+  if (heir === undefined || isOwner(heir)) return;
+  // Nobody has trusted the heir with what was said before they came.
+  if (historyFloor(room, heir) > 0 && state.stateVersion >= DISCRETION_SINCE)
+    state.saveRoom(room, { historySealed: true });
+  setRoleOf(context, room, heir, ROOM_ROLE_OWNER);
+}
+
+function setRoleOf(context: ApplyContext, room: RoomRow, member: MemberRow, role: number): void {
+  const { state, revision } = context;
+  state.saveMember(member, { role, changedRevision: revision });
+  // A mute makes no sense for an admin, since admins lift mutes.
+  if (isAdmin(member)) forbidWriting(context, member, 0);
+  context.roomActivity(room);
+  context.changes.push(memberChange(member));
+  const account = state.account(member.accountId);
+  if (account === undefined) return;
+  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role));
+}
+
+export function notAMember({ username: named }: AccountRow): ParleyError {
+  throw new ParleyError("NOT_A_MEMBER", `${named} is not a member.`, { subject: "account", named });
+}
+
+export function memberView(account: AccountRow, member: MemberRow): RoomMember {
+  return {
+    account: accountView(account),
+    role: member.role as 1 | 2 | 3,
+    joinedAtMs: member.joinedAtMs,
+    readSeq: 0,
+    ...writingView(member),
+  };
+}

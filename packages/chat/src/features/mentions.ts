@@ -1,0 +1,127 @@
+// `@name` mentions an account, and `@room` everybody. The asked node resolves the names, because
+// that depends on Unicode's tables. Apply keeps those who are members. A message shows the same
+// mentions whether or not somebody has blocked its author, so nobody can tell.
+import { LIMITS, MentionList, type SendCommand } from "@parley/protocol";
+import type { AccessCache } from "../access-cache.ts";
+import { isAdmin, type Membership } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { int, Table } from "../state/table.ts";
+import type { MessageRow, RoomRow } from "../state/tables.ts";
+import { readMarkerEvent } from "../state/views.ts";
+import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
+import { foldName } from "../text.ts";
+import { activeFollow, changeFollow } from "./threads.ts";
+import { unreadInRoom } from "./unread.ts";
+
+/** For unread counts. Rows are only added. Account 0 stands for everybody. */
+export const MENTIONS = new Table("mentions", {
+  tag: 9,
+  keyLength: 3,
+  columns: { accountId: int, roomId: int, seq: int, messageId: int, threadRootSeq: int },
+  addedFrom: "threadRootSeq",
+  indexes: {
+    mentions_in_thread: "(account_id, room_id, thread_root_seq, seq) WHERE thread_root_seq > 0",
+  },
+});
+
+export interface Mentions {
+  /** At most 50, each once, in the order of the text. */
+  readonly mentionIds: number[];
+  readonly mentionsRoom: boolean;
+}
+
+export const NO_MENTIONS: Mentions = { mentionIds: [], mentionsRoom: false };
+/** Not inside a word, so email addresses don't count. */
+const MENTION = /(?<![\p{L}\p{M}\p{N}._-])@([\p{L}\p{M}\p{N}._-]+)/gu;
+const ROOM_WORD = "room";
+/** Names that are looked up in one text. */
+const LOOKED_UP_MAX = 200;
+
+/** The name, then the name without the dots and hyphens that may end the sentence instead. */
+function* readings(word: string): Generator<string> {
+  let name = word;
+  for (;;) {
+    yield name;
+    if (!/[._-]$/.test(name)) return;
+    name = name.slice(0, -1);
+  }
+}
+
+/** Finds nobody until the state version has mentions. */
+export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
+  if (accessCache.stateVersion < FULL_CHAT_SINCE) return NO_MENTIONS;
+  const mentionIds = new Set<number>();
+  let mentionsRoom = false;
+  let lookedUp = 0;
+  for (const [, word = ""] of body.matchAll(MENTION)) {
+    for (const reading of readings(word.slice(0, LIMITS.usernameBytesMax + 1))) {
+      const key = foldName(reading);
+      const id = key === ROOM_WORD ? 0 : accessCache.accountByKey(key)?.accountId;
+      lookedUp += 1;
+      if (id === 0) mentionsRoom = true;
+      else if (id !== undefined && mentionIds.size < LIMITS.mentionsMax) mentionIds.add(id);
+      if (id !== undefined || lookedUp >= LOOKED_UP_MAX) break;
+    }
+    if (lookedUp >= LOOKED_UP_MAX) break;
+  }
+  return { mentionIds: [...mentionIds], mentionsRoom };
+}
+
+/**
+ * `said` is what the message shows, and `called` for whom it counts. It does not count for those
+ * who blocked the author, unless an admin addresses a large room.
+ */
+export function mentionsOf(
+  { state }: ApplyContext,
+  { room, member }: Membership,
+  command: SendCommand,
+): { said: MentionList | undefined; called: MentionList } {
+  const isSmall = room.memberCount <= LIMITS.roomMentionMembersMax;
+  const toAll = command.mentionsRoom && (isSmall || isAdmin(member));
+  const isReached = (accountId: number) => !state.blockedBy(accountId).has(member.accountId);
+  const named = [...new Set(command.mentionIds)].filter((id) => state.member(room.id, id));
+  let called: MentionList = { accountIds: named.filter(isReached), room: toAll, silentIds: [] };
+  let silentIds = toAll ? [] : named.filter((id) => !isReached(id));
+  if (toAll && isSmall) {
+    const members = state.membersOf(room.id);
+    const ids = members.map(({ accountId }) => accountId).sort((x, y) => x - y);
+    silentIds = ids.filter((id) => !isReached(id));
+    if (silentIds.length > 0) {
+      // "Everybody but them" has to be spelled out.
+      const accountIds = ids.filter((id) => isReached(id) && id !== member.accountId);
+      called = { accountIds, room: false, silentIds: [] };
+    }
+  }
+  const said =
+    state.stateVersion >= DISCRETION_SINCE ? { accountIds: named, room: toAll, silentIds } : called;
+  const isAnybody = toAll || said.accountIds.length > 0;
+  return { said: isAnybody ? said : undefined, called };
+}
+
+/** The row for everybody replaces the single ones, so that nobody is counted twice. */
+export function addMentions(
+  { db }: ApplyContext,
+  { id: messageId, roomId, seq, threadRootSeq }: MessageRow,
+  { accountIds, room }: MentionList,
+): void {
+  for (const accountId of room ? [0] : accountIds) {
+    db.insert(MENTIONS, { accountId, roomId, seq, messageId, threadRootSeq });
+  }
+}
+
+/** Clients count mentions by what messages show. Those for whom one is silent get fresh counts. */
+export function correctCounts(context: ApplyContext, room: RoomRow, message: MessageRow): void {
+  if (message.mentions === null) return;
+  const { state, revision } = context;
+  for (const accountId of MentionList.decode(message.mentions).silentIds) {
+    const member = state.member(room.id, accountId);
+    if (member === undefined) continue;
+    if (message.threadRootSeq === 0) {
+      const counts = unreadInRoom(state, member, room.lastSeq);
+      context.toMember(member, readMarkerEvent(revision, room.id, member.readSeq, counts));
+    } else {
+      const place = activeFollow(state, member, message.threadRootSeq);
+      if (place !== undefined) changeFollow(context, room, member, place);
+    }
+  }
+}

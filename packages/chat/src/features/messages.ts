@@ -1,0 +1,311 @@
+// Sending, editing, deleting and reading messages. A plain send writes one row.
+import {
+  EditResponse,
+  encode,
+  LIMITS,
+  lengthDelimitedField,
+  MentionList,
+  Message,
+  ParleyError,
+  type SendCommand,
+  type SendRequest,
+} from "@parley/protocol";
+import { checkRoomId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
+import { read, write } from "../operation.ts";
+import {
+  checkNotBlocked,
+  checkNotMuted,
+  historyFloor,
+  isAdmin,
+  type Membership,
+  membershipOf,
+  peerOf,
+  readableRoom,
+  visibleMessage,
+} from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { contentHash } from "../state/hash.ts";
+import { pageSize } from "../state/paging.ts";
+import { messagesWhere } from "../state/queries.ts";
+import { type MessageRow, SENDERS } from "../state/tables.ts";
+import { authorName, messageEvent, messageView } from "../state/views.ts";
+import { EDITS_FORGOTTEN_SINCE } from "../state-version.ts";
+import { checkBody, checkLine, LINES, validateBody } from "../text.ts";
+import { attachFiles, checkFileIds, dropFilesOfMessage } from "./files.ts";
+import { addMentions, correctCounts, type Mentions, mentionsOf } from "./mentions.ts";
+import { dropReactions } from "./reactions.ts";
+import { addReply, liveRoot, summaryWithout } from "./threads.ts";
+import { repliesUpTo } from "./unread.ts";
+
+const BETWEEN = "m.room_id = ? AND m.seq > ? AND m.seq < ? ORDER BY m.seq";
+const ASCENDING = messagesWhere(`${BETWEEN} LIMIT ?`);
+const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
+
+/** Stores the message once (P2), with the room's next number and after its predecessor (P3). */
+export const send = write("send", {
+  since(command) {
+    if (hasFiles(command)) return 14;
+    if (command.threadRootSeq > 0) return 7;
+    return hasMentions(command) ? 5 : 1;
+  },
+  serve: (server, request, caller) =>
+    new Promise((resolve, reject) => server.send(request, caller, { resolve, reject })),
+  normalise(draft) {
+    if (draft.body !== "" || !hasFiles(draft)) validateBody(draft.body);
+    return draft;
+  },
+  check(command) {
+    const { body, mentionIds } = command;
+    checkRoomId(command);
+    checkLine(LINES.messageId, command.clientMessageId);
+    checkLine(LINES.messageId, command.afterClientMessageId, 0);
+    if (body !== "" || !hasFiles(command)) checkBody(body);
+    if (hasFiles(command)) checkFileIds(command.clientFileIds);
+    checkSeq(command.replyToSeq, 0);
+    checkSeq(command.threadRootSeq, 0);
+    const isInRange = mentionIds.length <= LIMITS.mentionsMax && mentionIds.every(isId);
+    ensure(isInRange, "A mention is out of bounds.");
+  },
+  // The message's row remembers its client id, even after deletion.
+  retryKey: "idempotent",
+  recognise(context, accountId, command) {
+    const { state } = context;
+    const row = state.messages.byClientId(accountId, command.clientMessageId);
+    if (row === undefined) return undefined;
+    if (row.contentHash !== sendContentHash(command)) {
+      throw new ParleyError("ID_REUSED", "The message's id was used for another message.");
+    }
+    return sendResponse(encode(Message, ownMessage(context, row)));
+  },
+  apply(context, account, command) {
+    const { state, revision } = context;
+    const { roomId, threadRootSeq, afterClientMessageId: after } = command;
+    const membership = membershipOf(context, roomId, account);
+    const { room } = membership;
+    if (peerOf(state, room, account.id)?.deleted) {
+      const message = "The other account of this conversation was deleted.";
+      throw new ParleyError("ACCOUNT_NOT_FOUND", message, { subject: "peer" });
+    }
+    checkNotMuted(context, membership);
+    checkNotBlocked(context, membership);
+    if (command.replyToSeq > room.lastSeq)
+      throw new ParleyError(
+        "MESSAGE_NOT_FOUND",
+        "The message that this one answers does not exist.",
+      );
+    if (after !== "" && state.messages.roomOf(account.id, after) !== roomId)
+      throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
+    const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
+    const attachments = hasFiles(command) ? attachFiles(context, account, command) : null;
+    const mentions = hasMentions(command) ? mentionsOf(context, membership, command) : undefined;
+    const row = append(context, membership, command, attachments, mentions?.said);
+    const message = encode(Message, messageView(row, account.username));
+    context.toRoom(roomId, messageEvent(revision, message));
+    if (mentions) addMentions(context, row, mentions.called);
+    if (root) addReply(context, membership, root, row, mentions?.called.accountIds ?? []);
+    if (mentions) correctCounts(context, room, row);
+    return sendResponse(message);
+  },
+});
+
+/** Spelled out, because a spread that adds fields is slow. */
+export function sendDraft(request: SendRequest, mentions: Mentions): SendCommand {
+  return {
+    roomId: request.roomId,
+    body: request.body,
+    clientMessageId: request.clientMessageId,
+    replyToSeq: request.replyToSeq,
+    afterClientMessageId: request.afterClientMessageId,
+    mentionIds: mentions.mentionIds,
+    mentionsRoom: mentions.mentionsRoom,
+    threadRootSeq: request.threadRootSeq,
+    clientFileIds: request.clientFileIds,
+  };
+}
+
+function append(
+  context: ApplyContext,
+  { room, member: { roomId, accountId } }: Membership,
+  command: SendCommand,
+  attachments: Uint8Array | null,
+  said: MentionList | undefined,
+): MessageRow {
+  const { state, revision } = context;
+  const { threadRootSeq } = command;
+  const replies = threadRootSeq > 0 ? 1 : 0;
+  const sentAtMs = context.dateMs;
+  const sender = state.sender(roomId, accountId) ?? { ...SENDERS.blank, roomId, accountId };
+  const row: MessageRow = {
+    id: revision,
+    roomId,
+    seq: room.lastSeq + 1,
+    authorId: accountId,
+    clientMessageId: command.clientMessageId,
+    body: command.body,
+    sentAtMs,
+    replyToSeq: command.replyToSeq,
+    deleted: false,
+    changedRevision: 0,
+    contentHash: sendContentHash(command),
+    authorSeq: sender.sentCount + 1,
+    authorPrevSeq: sender.lastSeq,
+    version: 0,
+    editedAtMs: 0,
+    reactions: null,
+    pinnedRevision: 0,
+    mentions: said === undefined ? null : MentionList.encode(said).finish(),
+    threadRootSeq,
+    threadSeq: replies && repliesUpTo(state, command, room.lastSeq) + 1,
+    authorThreadSeq: replies && repliesUpTo(state, command, room.lastSeq, accountId) + 1,
+    repliesSoFar: room.replyCount + replies,
+    authorRepliesSoFar: sender.replyCount + replies,
+    thread: null,
+    attachments,
+  };
+  state.messages.append(row);
+  sender.sentCount = row.authorSeq;
+  sender.lastSeq = row.seq;
+  sender.replyCount = row.authorRepliesSoFar;
+  state.saveSender(sender);
+  room.lastSeq = row.seq;
+  room.replyCount = row.repliesSoFar;
+  room.lastSentAtMs = sentAtMs;
+  context.roomActivity(room);
+  return row;
+}
+
+export const edit = write("edit", {
+  since: 2,
+  normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
+  check(command) {
+    checkRoomId(command);
+    checkBody(command.body);
+    const isInRange = isId(command.seq) && isWhole(command.expectedVersion);
+    ensure(isInRange, "A sequence number or version is out of bounds.");
+  },
+  retryKey: ({ roomId, seq, body, expectedVersion }) => [roomId, seq, body, expectedVersion],
+  remember({ state, revision }, response) {
+    if (state.stateVersion < EDITS_FORGOTTEN_SINCE) return response;
+    return EditResponse.encode({ message: undefined, revision }).finish();
+  },
+  repeat(context, { roomId, seq }, kept) {
+    const row = context.state.messages.bySeq(roomId, seq);
+    return { message: kept.message ?? (row && ownMessage(context, row)) };
+  },
+  apply(context, account, { roomId, seq, body, expectedVersion }) {
+    const membership = membershipOf(context, roomId, account);
+    checkNotMuted(context, membership);
+    checkNotBlocked(context, membership);
+    const row = visibleMessage(context, membership, seq);
+    if (row.authorId !== account.id) throw denied(`Message ${seq} is not yours.`);
+    if (row.version !== expectedVersion)
+      throw new ParleyError(
+        "VERSION_CONFLICT",
+        "The message was edited meanwhile; look at it again.",
+      );
+    const change = { body, version: row.version + 1, editedAtMs: context.dateMs };
+    return { message: context.publishMessage(membership.room, row, change) };
+  },
+});
+
+const TOMBSTONE = {
+  body: "",
+  deleted: true,
+  reactions: null,
+  pinnedRevision: 0,
+  attachments: null,
+};
+
+/**
+ * Deletes all of the messages or none. Admins may delete any that they see. Authors may also delete
+ * their own below the history floor: people must be able to take back what they wrote.
+ */
+export const deleteMessages = write("delete", {
+  since: 1,
+  check(command) {
+    const { deleteSeqsMax: max } = LIMITS;
+    checkRoomId(command);
+    ensure(command.seqs.length > 0, "Name at least one message.");
+    if (command.seqs.length > max) throw tooLarge(`At most ${max} messages at once.`);
+    for (const seq of command.seqs) checkSeq(seq, 1);
+  },
+  retryKey: ({ roomId, seqs }) => [roomId, ...seqs],
+  apply(context, account, command) {
+    const { state, revision } = context;
+    const { room, member } = membershipOf(context, command.roomId, account);
+    const rows: MessageRow[] = [];
+    for (const seq of new Set(command.seqs)) {
+      const row = state.messages.bySeq(room.id, seq);
+      const isOwn = row?.authorId === account.id;
+      if (row === undefined || (!isOwn && seq <= historyFloor(room, member))) {
+        throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${seq}.`);
+      }
+      if (!isOwn && !isAdmin(member)) {
+        throw denied(`Message ${seq} is not yours.`);
+      }
+      if (!row.deleted) rows.push(row);
+    }
+    const changed = new Map<number, MessageRow>();
+    for (const row of rows) {
+      changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, changedRevision: revision }));
+      dropReactions(context, row);
+      dropFilesOfMessage(context, row);
+    }
+    const replies = Map.groupBy(rows, (row) => row.threadRootSeq);
+    for (const rootSeq of replies.keys()) {
+      // An older tombstone must not change: clients lower their unread count for each they see.
+      const root = state.messages.bySeq(room.id, rootSeq);
+      if (root?.deleted === false) changed.set(rootSeq, root);
+    }
+    // One event for each message, even if it was deleted and also lost replies.
+    for (const row of [...changed.values()].sort((x, y) => x.seq - y.seq)) {
+      const lost = replies.get(row.seq);
+      context.publishMessage(room, row, lost ? { thread: summaryWithout(state, row, lost) } : {});
+    }
+    for (const row of rows) correctCounts(context, room, row);
+    return { deletedCount: rows.length };
+  },
+});
+
+/** In ascending order: the first ones with `afterSeq` or `fromStart`, otherwise the last ones. */
+export const history = read("history", {
+  answer(context, account, request) {
+    const limit = pageSize(request.limit, LIMITS.historyPageDefault, LIMITS.historyPageMax);
+    const { room, floor } = readableRoom(context, request.roomId, account);
+    const range = [Math.max(request.afterSeq, floor), request.beforeSeq || Number.MAX_SAFE_INTEGER];
+    const found =
+      request.afterSeq === 0 && !request.fromStart
+        ? context.db.all(DESCENDING, room.id, ...range, limit).reverse()
+        : context.db.all(ASCENDING, room.id, ...range, limit);
+    return { messages: found.map(({ message }) => message), lastSeq: room.lastSeq };
+  },
+});
+
+function hasFiles({ clientFileIds }: SendCommand): boolean {
+  return clientFileIds.length > 0;
+}
+
+function hasMentions({ mentionIds, mentionsRoom }: SendCommand): boolean {
+  return mentionIds.length > 0 || mentionsRoom;
+}
+
+function sendContentHash(command: SendCommand): number {
+  const { roomId, body, replyToSeq, threadRootSeq } = command;
+  // Left out when 0, to match the hashes from before threads.
+  const thread = threadRootSeq === 0 ? [] : [threadRootSeq];
+  const { clientFileIds } = command;
+  return contentHash([roomId, body, replyToSeq, ...thread, ...clientFileIds]);
+}
+
+function sendResponse(message: Uint8Array): Uint8Array {
+  return lengthDelimitedField(1, message);
+}
+
+/** What a retry shows. Others' changes are hidden if the author can no longer see it. */
+function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
+  const member = state.member(row.roomId, row.authorId);
+  const isSeen = member !== undefined && row.seq > historyFloor(state.room(row.roomId), member);
+  const untouched = { changedRevision: 0, reactions: null, pinnedRevision: 0, thread: null };
+  const author = authorName(state.account(row.authorId));
+  return messageView(isSeen ? row : { ...row, ...untouched }, author);
+}

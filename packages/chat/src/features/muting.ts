@@ -1,0 +1,58 @@
+// Admins can forbid a member to write, for a time or until they lift it.
+import { LIMITS } from "@parley/protocol";
+import { denied, ensure, isWhole } from "../checks.ts";
+import { write } from "../operation.ts";
+import { accountOf, isAdmin, UNTIL_LIFTED } from "../state/access.ts";
+import { type ApplyContext, memberChange } from "../state/context.ts";
+import type { MemberRow } from "../state/tables.ts";
+import { roomWritingEvent } from "../state/views.ts";
+import { checkMemberIds, groupMembership, memberView, notAMember } from "./members.ts";
+
+/** A former member's mute can be lifted, but not set. */
+export const muteMember = write("muteMember", {
+  since: 13,
+  check(command) {
+    checkMemberIds(command);
+    const isInRange = isWhole(command.durationMs, LIMITS.muteMsMax);
+    ensure(isInRange, "A member is muted for at most 365 days, or until that is lifted.");
+  },
+  retryKey: ({ roomId, accountId, muted, durationMs }) => [roomId, accountId, muted, durationMs],
+  apply(context, account, command) {
+    const { state, dateMs } = context;
+    const { room, member: actor } = groupMembership(context, command.roomId, account);
+    if (!isAdmin(actor)) {
+      throw denied("Only admins and owners of the room may mute members.", "room");
+    }
+    const target = accountOf(context, command.accountId);
+    const row = state.memberRow(room.id, target.id);
+    if (row === undefined || (row.role === 0 && command.muted)) {
+      throw notAMember(target);
+    }
+    if (row.role >= actor.role) {
+      throw denied("You may mute members of a lower role only.", "role");
+    }
+    const untilMs = command.durationMs === 0 ? UNTIL_LIFTED : dateMs + command.durationMs;
+    forbidWriting(context, row, command.muted ? untilMs : 0);
+    return { member: memberView(target, row) };
+  },
+});
+
+/** 0 lifts the mute. Only the member is told; others see it in the list of members. */
+export function forbidWriting(context: ApplyContext, member: MemberRow, untilMs: number): void {
+  if (member.writeForbiddenUntilMs === untilMs) return;
+  const { state, revision } = context;
+  state.saveMember(member, { writeForbiddenUntilMs: untilMs, writeForbiddenRevision: revision });
+  if (member.role === 0) return;
+  context.changes.push(memberChange(member));
+  context.toMember(member, roomWritingEvent(revision, member));
+}
+
+/** The clocks were set. Timed mutes keep their remaining length. */
+export function moveMutes(context: ApplyContext, byMs: number): void {
+  for (const member of context.state.memberRows()) {
+    const { writeForbiddenUntilMs: untilMs } = member;
+    if (untilMs === 0 || untilMs === UNTIL_LIFTED) continue;
+    // 0 means that nothing is forbidden.
+    forbidWriting(context, member, Math.max(1, untilMs + byMs));
+  }
+}

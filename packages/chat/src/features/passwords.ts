@@ -1,0 +1,162 @@
+// Changing and resetting passwords. For a forgotten one, the instance's owner can make a link that
+// sets it once. Hashes of passwords differ from try to try, so no retry key holds one.
+import { LIMITS, ParleyError, ResetPasswordResponse } from "@parley/protocol";
+import {
+  checkAccountId,
+  checkSecretHash,
+  denied,
+  ensure,
+  isId,
+  isWhole,
+  tooLarge,
+} from "../checks.ts";
+import { logged, served, write } from "../operation.ts";
+import { accountOf } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { hexOf } from "../state/hash.ts";
+import type { AccountRow } from "../state/tables.ts";
+import { dateAtAge } from "../state/time.ts";
+import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
+import { NOBODY } from "../types.ts";
+import { closeSession } from "./sessions.ts";
+
+export const changePassword = served("changePassword", async (server, request, caller, actor) => {
+  const { password, newPassword } = request;
+  const requestId = server.requestId(request.requestId);
+  refuseOversizedPassword(password);
+  validatePassword(newPassword);
+  // If the new password matches already, this is the retry of a change that was made.
+  const verified = await server.credentials.verifyOwn([password, newPassword], caller);
+  const draft = {
+    passwordHash: await server.credentials.hash(newPassword),
+    credentialsRevision: verified.credentialsRevision,
+    targetAccountId: 0,
+    keepSessionId: actor.sessionId,
+  };
+  const command = server.command("setPassword", draft, actor, requestId);
+  return (await server.submit(command, caller)).response;
+});
+
+export const resetPassword = served("resetPassword", async (server, request, caller, actor) => {
+  const requestId = server.requestId(request.requestId);
+  validatePassword(request.newPassword);
+  // Refused before the costly hash. Apply checks it again.
+  if (!server.accessCache.account(actor.accountId)?.owner)
+    throw denied("only the instance's owner resets passwords");
+  const targetAccountId = await server.accountIdOf(request.username, caller);
+  const passwordHash = await server.credentials.hash(request.newPassword);
+  const draft = { passwordHash, credentialsRevision: 0, targetAccountId, keepSessionId: 0 };
+  const command = server.command("setPassword", draft, actor, requestId);
+  return (await server.submit(command, caller)).response;
+});
+
+/** Both operations have the same response on the wire. */
+export const setPassword = logged("setPassword", ResetPasswordResponse, {
+  since: 1,
+  check({ passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
+    checkLine(LINES.passwordHash, passwordHash);
+    for (const id of [keepSessionId, credentialsRevision, targetAccountId]) {
+      ensure(isWhole(id), "An id is out of bounds.");
+    }
+  },
+  retryKey: ({ targetAccountId }) => [targetAccountId],
+  apply(context, actor, { passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
+    if (targetAccountId === 0) checkPasswordUnchanged(actor, credentialsRevision);
+    else if (!actor.owner)
+      throw denied("Only the instance's owner may reset passwords.", "instance");
+    const target = accountOf(context, targetAccountId || actor.id);
+    replacePassword(context, target, passwordHash, keepSessionId);
+  },
+});
+
+/** Replaces the account's previous link. */
+export const createPasswordLink = write("createPasswordLink", {
+  since: 9,
+  serve(server, request, caller) {
+    // Before the username is looked up, which may have to wait.
+    validateSecret(request.secret);
+    return server.write("createPasswordLink", request, caller);
+  },
+  prepare: ({ accountId, secret, ttlMs }, server) => ({
+    accountId,
+    secretHash: server.authentication.hashOf(secret),
+    ttlMs,
+  }),
+  check(command) {
+    checkAccountId(command);
+    checkSecretHash(command.secretHash);
+    const isInRange = isId(command.ttlMs) && command.ttlMs <= LIMITS.passwordLinkTtlMsMax;
+    ensure(isInRange, "A password link counts for at most 7 days.");
+  },
+  normalise: (draft) => ({ ...draft, ttlMs: draft.ttlMs || LIMITS.passwordLinkTtlMsDefault }),
+  retryKey: ({ accountId, ttlMs, secretHash }) => [accountId, ttlMs, secretHash],
+  apply(context, actor, { accountId, secretHash, ttlMs }) {
+    const { state, ageMs } = context;
+    if (!actor.owner) throw denied("Only the instance's owner makes password links.", "instance");
+    const account = accountOf(context, accountId);
+    const linkHash = hexOf(secretHash);
+    ensure(state.accountByLink(linkHash) === undefined, "The secret is in use.");
+    state.saveAccount(account, { linkHash, linkExpiresAtMs: ageMs + ttlMs });
+    return { expiresAtMs: dateAtAge(context, ageMs + ttlMs) };
+  },
+});
+
+export const usePasswordLink = write("usePasswordLink", {
+  since: 9,
+  async serve(server, request, caller) {
+    const { credentials, authentication } = server;
+    const requestId = server.requestId(request.requestId);
+    validatePassword(request.newPassword);
+    const secretHash = authentication.hashOf(validateSecret(request.secret));
+    credentials.throttle.checkRemote(caller.remote);
+    const draft = { secretHash, passwordHash: await credentials.hash(request.newPassword) };
+    const command = server.command("usePasswordLink", draft, NOBODY, requestId);
+    return await credentials.submitAsStranger(command, caller);
+  },
+  check({ secretHash, passwordHash }) {
+    checkSecretHash(secretHash);
+    checkLine(LINES.passwordHash, passwordHash);
+  },
+  retryKey: ({ secretHash }) => [secretHash],
+  applyAnonymous(context, command) {
+    const { state, ageMs } = context;
+    const account = state.accountByLink(hexOf(command.secretHash));
+    if (account === undefined || account.linkExpiresAtMs <= ageMs) {
+      throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link does not count, or no longer.");
+    }
+    replacePassword(context, account, command.passwordHash, 0);
+    return { username: account.username };
+  },
+});
+
+/** The node verified the password as of `revision`. */
+export function checkPasswordUnchanged(
+  account: AccountRow,
+  revision: number,
+  advice = "try again",
+): void {
+  if (revision === account.credentialsRevision) return;
+  throw new ParleyError("CREDENTIALS_CHANGED", `The password was changed meanwhile; ${advice}.`);
+}
+
+/** Also ends the account's password link, and every session but one. */
+function replacePassword(
+  context: ApplyContext,
+  account: AccountRow,
+  passwordHash: string,
+  keepSessionId: number,
+): void {
+  const change = { passwordHash, credentialsRevision: context.revision };
+  context.saveAccount(account, { ...change, linkHash: "", linkExpiresAtMs: 0 });
+  for (const session of context.state.sessionsOf(account.id)) {
+    if (session.id !== keepSessionId) closeSession(context, session);
+  }
+}
+
+/** A password that is longer than any can be is not worth hashing. */
+export function refuseOversizedPassword(password: string): void {
+  if (password.length > LIMITS.passwordBytesMax) {
+    const { passwordBytesMax: limit } = LIMITS;
+    throw tooLarge(`a password has at most ${limit} bytes`, "password", limit);
+  }
+}

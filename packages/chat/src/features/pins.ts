@@ -1,0 +1,64 @@
+// Pins: the few messages that a room's admins want everybody to find.
+import { LIMITS } from "@parley/protocol";
+import { checkRoomAndSeq, denied, limitReached } from "../checks.ts";
+import { read, write } from "../operation.ts";
+import {
+  checkNotBlocked,
+  historyFloor,
+  isAdmin,
+  isDirect,
+  membershipOf,
+  readableRoom,
+  visibleMessage,
+} from "../state/access.ts";
+import { scalar } from "../state/database.ts";
+import { cutPage, pageSize, positionOf } from "../state/paging.ts";
+import { messagesWhere } from "../state/queries.ts";
+import { DISCRETION_SINCE } from "../state-version.ts";
+
+// The plus makes SQLite use the index of pinned messages, not the one of all.
+const PIN_COUNT = scalar(
+  "SELECT count(*) FROM messages WHERE room_id = ? AND +seq > ? AND pinned_revision > 0",
+);
+const PINNED = messagesWhere(
+  `m.room_id = ? AND m.seq > ? AND m.pinned_revision > 0 AND m.pinned_revision < ?
+   ORDER BY m.pinned_revision DESC LIMIT ?`,
+);
+
+export const pin = write("pin", {
+  since: 4,
+  check: checkRoomAndSeq,
+  retryKey: ({ roomId, seq, pinned }) => [roomId, seq, pinned],
+  apply(context, account, { roomId, seq, pinned }) {
+    const membership = membershipOf(context, roomId, account);
+    const { room, member } = membership;
+    if (!isDirect(room) && !isAdmin(member))
+      throw denied("Only admins and owners of the room may pin messages.", "room");
+    if (context.state.stateVersion >= DISCRETION_SINCE) checkNotBlocked(context, membership);
+    const row = visibleMessage(context, membership, seq);
+    if (pinned === row.pinnedRevision > 0) return;
+    const { pinsPerRoomMax: max } = LIMITS;
+    // Only visible pins count, since the member could not unpin the others.
+    if (pinned && context.db.number(PIN_COUNT, roomId, historyFloor(room, member)) >= max) {
+      throw limitReached(
+        `A room has at most ${max} pinned messages: unpin one first.`,
+        "pins",
+        max,
+      );
+    }
+    context.publishMessage(room, row, { pinnedRevision: pinned ? context.revision : 0 });
+  },
+});
+
+/** The latest pin first. */
+export const listPins = read("listPins", {
+  answer(context, account, request) {
+    const size = pageSize(request.pageSize, LIMITS.pinsPageDefault, LIMITS.pinsPageMax);
+    const list = ["pins", request.roomId];
+    const before = Number(positionOf(list, request.pageToken) || Number.MAX_SAFE_INTEGER);
+    const { room, floor } = readableRoom(context, request.roomId, account);
+    const found = context.db.all(PINNED, room.id, floor, before, size + 1);
+    const [page, nextPageToken] = cutPage(list, found, size, ({ row }) => row.pinnedRevision);
+    return { messages: page.map(({ message }) => message), nextPageToken };
+  },
+});

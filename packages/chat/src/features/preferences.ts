@@ -1,0 +1,49 @@
+// An account's settings, shared by its devices.
+import { ParleyError } from "@parley/protocol";
+import { checkRoomId, checkSeq } from "../checks.ts";
+import { write } from "../operation.ts";
+import { historyFloor, membershipOf } from "../state/access.ts";
+import { accountView, roomPreferenceEvent } from "../state/views.ts";
+
+/** Nobody else learns of it. */
+export const setRoomPreference = write("setRoomPreference", {
+  since: ({ markedSeq }) => (markedSeq === undefined ? 11 : 19),
+  check(command) {
+    checkRoomId(command);
+    checkSeq(command.markedSeq ?? 0, 0);
+  },
+  // 2 stands for "unchanged".
+  retryKey: ({ roomId, starred, muted, markedSeq }) => [
+    roomId,
+    starred ?? 2,
+    muted ?? 2,
+    markedSeq,
+  ],
+  apply(context, account, command) {
+    const { state, revision } = context;
+    const { room, member } = membershipOf(context, command.roomId, account);
+    const {
+      starred = member.starred,
+      muted = member.muted,
+      markedSeq = member.markedSeq,
+    } = command;
+    const isMarked = markedSeq !== 0 && markedSeq !== member.markedSeq;
+    if (isMarked && (markedSeq <= historyFloor(room, member) || markedSeq > room.lastSeq)) {
+      throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${markedSeq} in this room.`);
+    }
+    if (starred !== member.starred || muted !== member.muted || markedSeq !== member.markedSeq) {
+      state.saveMember(member, { starred, muted, markedSeq, preferenceRevision: revision });
+      context.toMember(member, roomPreferenceEvent(revision, room.id, member));
+    }
+  },
+});
+
+/** Others are told at once, so that nobody goes on showing receipts that are now hidden. */
+export const setReadReceipts = write("setReadReceipts", {
+  since: 12,
+  retryKey: ({ shown }) => [shown],
+  apply(context, account, { shown }) {
+    if (account.readsHidden === shown) context.publishAccount(account, { readsHidden: !shown });
+    return { account: accountView(account) };
+  },
+});

@@ -1,0 +1,74 @@
+// Reactions change what a message shows, but neither its version nor what is unread.
+import { LIMITS, type Reaction, ReactionList } from "@parley/protocol";
+import { checkRoomAndSeq, limitReached } from "../checks.ts";
+import { write } from "../operation.ts";
+import { checkNotBlocked, checkNotMuted, membershipOf, visibleMessage } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { int, rowId, Table, text } from "../state/table.ts";
+import type { MessageRow } from "../state/tables.ts";
+import { reactionsOf } from "../state/views.ts";
+import { checkLine, LINES, validateEmoji } from "../text.ts";
+
+export const REACTIONS = new Table("reactions", {
+  tag: 8,
+  columns: { id: rowId, messageId: int, emoji: text, accountId: int },
+  unique: { reactions_by_account: "(message_id, emoji, account_id)" },
+  indexes: { reactions_in_order: "(message_id, emoji)" },
+});
+const OF_MESSAGE = REACTIONS.where("message_id = ?");
+const GIVEN = REACTIONS.where("message_id = ? AND emoji = ? AND account_id = ?");
+const NTH = REACTIONS.where("message_id = ? AND emoji = ? ORDER BY id LIMIT 1 OFFSET ?");
+
+export const react = write("react", {
+  since: 3,
+  // The whole room is told, as of a message.
+  isRateLimited: true,
+  normalise: (draft) => ({ ...draft, emoji: validateEmoji(draft.emoji) }),
+  check(command) {
+    checkRoomAndSeq(command);
+    checkLine(LINES.emoji, command.emoji);
+  },
+  retryKey: ({ roomId, seq, emoji, add }) => [roomId, seq, emoji, add],
+  apply(context, account, { roomId, seq, emoji, add }) {
+    const { db, revision } = context;
+    const membership = membershipOf(context, roomId, account);
+    if (add) checkNotMuted(context, membership);
+    checkNotBlocked(context, membership);
+    const row = visibleMessage(context, membership, seq);
+    const all = reactionsOf(row);
+    const given = db.get(GIVEN, row.id, emoji, account.id);
+    if (add === (given !== undefined)) return { reactions: all };
+    const reaction = all.find((one) => one.emoji === emoji) ?? { emoji, count: 0, accountIds: [] };
+    if (given === undefined) {
+      if (reaction.count === 0) all.push(reaction);
+      reaction.count += 1;
+      checkLimits(all);
+      db.insert(REACTIONS, { id: revision, messageId: row.id, emoji, accountId: account.id });
+    } else {
+      reaction.count -= 1;
+      reaction.accountIds = reaction.accountIds.filter((id) => id !== account.id);
+      db.delete(REACTIONS, [given]);
+    }
+    // The earliest accounts are shown, so a free place goes to the next in line.
+    const shown = reaction.accountIds;
+    if (shown.length < Math.min(reaction.count, LIMITS.reactionAccountsShownMax)) {
+      for (const next of db.all(NTH, row.id, emoji, shown.length)) shown.push(next.accountId);
+    }
+    const reactions = all.filter(({ count }) => count > 0);
+    const stored = reactions.length === 0 ? null : ReactionList.encode({ reactions }).finish();
+    context.publishMessage(membership.room, row, { reactions: stored });
+    return { reactions };
+  },
+});
+
+function checkLimits(reactions: readonly Reaction[]): void {
+  const { emojiPerMessageMax: emojiMax, reactionsPerMessageMax: max } = LIMITS;
+  if (reactions.length > emojiMax)
+    throw limitReached(`A message has at most ${emojiMax} different emoji.`, "emoji", emojiMax);
+  if (reactions.reduce((sum, { count }) => sum + count, 0) > max)
+    throw limitReached(`A message has at most ${max} reactions.`, "reactions", max);
+}
+
+export function dropReactions({ db }: ApplyContext, message: MessageRow): void {
+  if (message.reactions !== null) db.delete(REACTIONS, db.all(OF_MESSAGE, message.id));
+}

@@ -1,0 +1,216 @@
+// Who may create an account. The first account owns the instance, and so does any that registers
+// while no owner is left. The command records what the asked node knew: whether the setup token
+// matched, and whether other machines can reach the instance. Apply decides, so there is no race.
+import {
+  GetRegistrationResponse,
+  ParleyError,
+  type RegisterCommand,
+  RegisterResponse,
+  RegistrationMode,
+  RoomRole,
+} from "@parley/protocol";
+import { checkSecretHash, denied, ensure } from "../checks.ts";
+import { served, write } from "../operation.ts";
+import { equalBytes } from "../server/encoding.ts";
+import { expectAnswer } from "../server/reads.ts";
+import type { Server } from "../server/server.ts";
+import type { ApplyContext, ReadContext } from "../state/context.ts";
+import { hexOf } from "../state/hash.ts";
+import { ACCOUNTS } from "../state/tables.ts";
+import { FULL_CHAT_SINCE } from "../state-version.ts";
+import {
+  checkLine,
+  foldName,
+  LINES,
+  validateDisplayName,
+  validatePassword,
+  validateUsername,
+} from "../text.ts";
+import { NOBODY } from "../types.ts";
+import {
+  findInvite,
+  type InviteRow,
+  inviteView,
+  isInviteValid,
+  noInvite,
+  spendInvite,
+} from "./invites.ts";
+import { admitMember, checkRoomLimits } from "./members.ts";
+import { ownRoomView } from "./rooms.ts";
+import {
+  checkToken,
+  handOverToken,
+  newToken,
+  openSession,
+  repeatSignIn,
+  signIn,
+} from "./sessions.ts";
+
+const {
+  REGISTRATION_MODE_OPEN: OPEN,
+  REGISTRATION_MODE_INVITE_ONLY: INVITE_ONLY,
+  REGISTRATION_MODE_CLOSED: CLOSED,
+} = RegistrationMode;
+
+export const register = write("register", {
+  since({ inviteHash, inviteOnlyByDefault }) {
+    if (inviteHash.length > 0) return 8;
+    return inviteOnlyByDefault ? 6 : 1;
+  },
+  async serve(server, request, caller) {
+    const { credentials, authentication } = server;
+    const { password, displayName } = request;
+    const requestId = server.requestId(request.requestId);
+    const username = validateUsername(request.username);
+    validatePassword(password);
+    credentials.throttle.checkRemote(caller.remote);
+    const { token, ...hashed } = newToken(server);
+    const draft = {
+      ...hashed,
+      username,
+      displayName,
+      passwordHash: await credentials.hash(password),
+      device: "",
+      notOwner: !mayOwn(server, request.setupToken),
+      inviteOnlyByDefault: isInviteOnlyByDefault(server),
+      inviteHash: authentication.hashOfSecret(request.inviteSecret),
+    };
+    const command = server.command("register", draft, NOBODY, requestId);
+    const reply = RegisterResponse.decode(await credentials.submitAsStranger(command, caller));
+    const identity = authentication.byHash(hashed.tokenHash);
+    // No identity: an earlier try made the account, and its token is lost. Log in instead.
+    const signedIn = identity
+      ? { identity, token }
+      : await signIn(server, { username, password, device: "" }, server.requestId(""), caller);
+    if (signedIn.identity.accountId !== reply.account?.id) {
+      throw new ParleyError("ID_REUSED", "this request_id registered another account");
+    }
+    return RegisterResponse.encode({
+      ...reply,
+      ...handOverToken(server, signedIn, caller),
+    }).finish();
+  },
+  normalise(draft) {
+    const username = validateUsername(draft.username);
+    const displayName = validateDisplayName(draft.displayName, username);
+    return { ...draft, username, usernameKey: foldName(username), displayName };
+  },
+  normalised: LINES.username.what,
+  check(command) {
+    checkLine(LINES.username, command.username);
+    checkLine(LINES.username, command.usernameKey);
+    checkLine(LINES.displayName, command.displayName);
+    checkLine(LINES.passwordHash, command.passwordHash);
+    checkToken(command);
+    if (command.inviteHash.length > 0) checkSecretHash(command.inviteHash);
+    checkLine(LINES.device, command.device, 0);
+  },
+  retryKey: ({ usernameKey, displayName, inviteHash }) => [usernameKey, displayName, inviteHash],
+  repeat: repeatSignIn,
+  applyAnonymous(context, command) {
+    const { state, revision, dateMs } = context;
+    const { username, usernameKey, displayName, passwordHash } = command;
+    const owner = state.instanceOwnerId === 0;
+    // The setup token is enough for an owner, so whoever runs a closed instance can take it over.
+    const invite = owner ? undefined : admit(context, command);
+    if (state.usernameKeys.has(usernameKey))
+      throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
+    if (state.stateVersion >= FULL_CHAT_SINCE && state.hasConfusable(username)) {
+      const message = `The username ${username} looks like another one, which is taken.`;
+      throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
+    }
+    if (owner && command.notOwner) {
+      throw new ParleyError(
+        "SETUP_TOKEN_REQUIRED",
+        "This instance has no owner yet: its first account needs the set-up token that the node printed at its first start.",
+      );
+    }
+    const account = {
+      ...ACCOUNTS.blank,
+      id: revision,
+      username,
+      usernameKey,
+      displayName,
+      passwordHash,
+      credentialsRevision: revision,
+      owner,
+      createdAtMs: dateMs,
+    };
+    const response = openSession(context, account, command);
+    if (invite === undefined) return response;
+    spendInvite(context, invite);
+    const room = state.room(invite.roomId);
+    if (room === undefined) return response;
+    admitMember(context, room, account, RoomRole.ROOM_ROLE_MEMBER);
+    return { ...response, room: ownRoomView(context, room, account) };
+  },
+});
+
+/** Checks the registration mode. Returns the invite, if the command shows one. */
+function admit(context: ApplyContext, command: RegisterCommand): InviteRow | undefined {
+  const { state } = context;
+  const mode = state.meta.registration || (command.inviteOnlyByDefault ? INVITE_ONLY : OPEN);
+  if (mode === CLOSED)
+    throw new ParleyError("REGISTRATION_CLOSED", "Nobody can make an account here at present.");
+  if (command.inviteHash.length === 0) {
+    if (mode === OPEN) return undefined;
+    throw new ParleyError("INVITE_REQUIRED", "An account here takes an invite.");
+  }
+  const invite = findInvite(state, hexOf(command.inviteHash));
+  if (invite === undefined || !isInviteValid(state, invite)) throw noInvite();
+  checkRoomLimits(context, 0, state.room(invite.roomId));
+  return invite;
+}
+
+export const setRegistration = write("setRegistration", {
+  since: 6,
+  check: ({ mode }) =>
+    ensure([1, 2, 3].includes(mode), "Registration is open, invite-only or closed."),
+  retryKey: ({ mode }) => [mode],
+  apply({ state }, account, { mode }) {
+    if (!account.owner)
+      throw denied("Only the instance's owner says who may register.", "instance");
+    state.meta.registration = mode;
+    return { mode };
+  },
+});
+
+export const getRegistration = served("getRegistration", async (server, request, caller) => {
+  const inviteHash = hexOf(server.authentication.hashOfSecret(request.inviteSecret));
+  await server.reads.freshen(request, caller);
+  const answer = await server.reads.query({ kind: "registration", inviteHash }, caller);
+  const stored = GetRegistrationResponse.decode(
+    expectAnswer(answer, "response", "registration").response,
+  );
+  const { hasOwner } = server.accessCache;
+  const preset = isInviteOnlyByDefault(server) ? INVITE_ONLY : OPEN;
+  return GetRegistrationResponse.encode({
+    ...stored,
+    mode: hasOwner ? stored.mode || preset : OPEN,
+    setupTokenNeeded: !hasOwner && !mayOwn(server, ""),
+    staleMs: Math.ceil(server.parts.replica.staleMs()),
+  }).finish();
+});
+
+/** The stored part of GetRegistration's answer. */
+export function registrationOf(
+  context: ReadContext,
+  inviteHash: string,
+): Partial<GetRegistrationResponse> {
+  const row = findInvite(context, inviteHash);
+  const invite = row && isInviteValid(context, row) ? inviteView(context, row) : undefined;
+  // Strangers may learn who invites them, but not when that person was last here.
+  if (invite?.maker) invite.maker.lastSeenMs = 0;
+  return { mode: context.meta.registration as RegistrationMode, invite };
+}
+
+/** Until every server knows registration modes, the chat stays open. */
+function isInviteOnlyByDefault({ parts, accessCache }: Server): boolean {
+  return parts.inviteOnlyByDefault === true && accessCache.stateVersion >= FULL_CHAT_SINCE;
+}
+
+/** Whether the setup token is right, or none is needed. */
+function mayOwn({ parts, authentication }: Server, setupToken: string): boolean {
+  if (!parts.setupTokenHash?.length) return true;
+  return setupToken !== "" && equalBytes(authentication.hashOf(setupToken), parts.setupTokenHash);
+}

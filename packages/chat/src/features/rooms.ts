@@ -1,0 +1,283 @@
+// Creating, changing, deleting and listing rooms.
+import {
+  LIMITS,
+  type ListRoomsRequest,
+  ParleyError,
+  type Room,
+  RoomHistory,
+  RoomRemovalReason,
+  RoomRole,
+  RoomVisibility,
+  type UpdateRoomCommand,
+} from "@parley/protocol";
+import { checkAccountId, checkRoomId, denied, ensure, invalid } from "../checks.ts";
+import { type Draft, read, write } from "../operation.ts";
+import {
+  accountOf,
+  blockedByPeer,
+  historyFloor,
+  isAdmin,
+  isDirect,
+  isOwner,
+  isPublic,
+  type Membership,
+  membershipOf,
+  peerOf,
+} from "../state/access.ts";
+import { type ApplyContext, type Rows, roomChange } from "../state/context.ts";
+import {
+  cutPage,
+  fitsPattern,
+  foldPattern,
+  pageSize,
+  positionOf,
+  scanPage,
+} from "../state/paging.ts";
+import { OWN_ROOMS } from "../state/queries.ts";
+import { type AccountRow, ROOMS, type RoomRow } from "../state/tables.ts";
+import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../state/views.ts";
+import { FULL_CHAT_SINCE } from "../state-version.ts";
+import { checkLine, foldName, LINES, validateRoomName, validateTopic } from "../text.ts";
+import { dropFilesOfRoom } from "./files.ts";
+import { dropInvitesTo } from "./invites.ts";
+import { checkRoomLimits, endMembership, enterRoom } from "./members.ts";
+import { followedThreads } from "./threads.ts";
+import { unreadInRoom } from "./unread.ts";
+
+const { ROOM_HISTORY_OPEN } = RoomHistory;
+const DIRECTORY = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key > ? ORDER BY name_key");
+
+export const createRoom = write("createRoom", {
+  since: 1,
+  normalise: (draft) => normalTexts(draft, validateRoomName(draft.name)),
+  normalised: LINES.roomName.what,
+  check(command) {
+    checkTexts(command, 1);
+    ensure([1, 2].includes(command.visibility), "A room is public or private.");
+  },
+  retryKey: ({ name, visibility, topic }) => [name, visibility, topic],
+  apply(context, account, { name, nameKey, visibility, topic }) {
+    const fields = { name, nameKey, visibility, topic };
+    checkNameFree(context, { ...ROOMS.blank, ...fields });
+    checkRoomLimits(context, account.id);
+    const room = foundRoom(context, fields, [account.id], RoomRole.ROOM_ROLE_OWNER);
+    return { room: ownRoomView(context, room, account) };
+  },
+});
+
+/** Empty fields stay as they are. */
+export const updateRoom = write("updateRoom", {
+  since({ clearTopic, history }) {
+    if (clearTopic) return 18;
+    return history === 0 ? 1 : 17;
+  },
+  normalise: (draft) => normalTexts(draft, draft.name && validateRoomName(draft.name)),
+  normalised: LINES.roomName.what,
+  check(command) {
+    const { name, nameKey, visibility, history } = command;
+    checkRoomId(command);
+    checkTexts(command, 0);
+    ensure(!name === !nameKey, "The room's name and its normalised form go together.");
+    ensure([0, 1, 2].includes(visibility), "A room is public or private.");
+    ensure([0, 1, 2].includes(history), "A room's history is open, or begins with joining.");
+  },
+  retryKey: (room) => [
+    room.roomId,
+    room.name,
+    room.topic,
+    room.visibility,
+    room.history || undefined,
+  ],
+  apply(context, account, command) {
+    const { state, revision } = context;
+    const { room, member } = membershipOf(context, command.roomId, account);
+    if (isDirect(room))
+      throw new ParleyError("DIRECT_ROOM", "A direct conversation has no name or topic.");
+    if (!isAdmin(member)) throw denied("Only admins and owners of the room may change it.", "room");
+    const next = {
+      ...room,
+      name: command.name || room.name,
+      nameKey: command.nameKey || room.nameKey,
+      topic: command.topic || (command.clearTopic ? "" : room.topic),
+      visibility: command.visibility || room.visibility,
+    };
+    checkReaders(context, { room, member }, next.visibility, command);
+    checkNameFree(context, next);
+    if (isPublic(next)) next.historyOpen = false;
+    else if (command.history !== 0) next.historyOpen = command.history === ROOM_HISTORY_OPEN;
+    const isTurned = next.visibility !== room.visibility;
+    const isOpening =
+      state.stateVersion >= FULL_CHAT_SINCE &&
+      ((next.historyOpen && !room.historyOpen) || (isTurned && isPublic(next)));
+    const shown = ["name", "nameKey", "topic", "visibility", "historyOpen"] as const;
+    if (shown.some((field) => next[field] !== room[field])) {
+      const opened = isOpening && { historyOpenedRevision: revision, historySealed: false };
+      state.saveRoom(room, { ...next, ...opened, infoRevision: revision });
+      context.roomActivity(room);
+      if (isTurned || isOpening) context.changes.push(roomChange(room));
+      context.toRoom(room.id, roomChangedEvent(revision, room));
+    }
+    return { room: ownRoomView(context, room, account) };
+  },
+});
+
+export const deleteRoom = write("deleteRoom", {
+  since: 1,
+  check: checkRoomId,
+  retryKey: ({ roomId }) => [roomId],
+  apply(context, account, { roomId }) {
+    const { room, member: actor } = membershipOf(context, roomId, account);
+    if (isDirect(room))
+      throw new ParleyError("DIRECT_ROOM", "A direct conversation can't be deleted.");
+    if (!isOwner(actor)) throw denied("Only an owner of the room may delete it.", "room");
+    const reason = RoomRemovalReason.ROOM_REMOVAL_REASON_ROOM_DELETED;
+    const removed = roomRemovedEvent(context.revision, roomId, reason, account.id);
+    for (const member of context.state.membersOf(roomId)) {
+      endMembership(context, { room, member }, reason, account.id);
+      context.toAccount(member.accountId, removed);
+    }
+    dropInvitesTo(context, roomId);
+    closeRoom(context, room);
+  },
+});
+
+/** Two accounts have one direct room. An account can also have one with itself. */
+export const openDirect = write("openDirect", {
+  since: 1,
+  check: checkAccountId,
+  retryKey: ({ accountId }) => [accountId],
+  apply(context, account, { accountId }) {
+    const { state } = context;
+    const peer = accountOf(context, accountId);
+    if (state.blockedBy(peer.id).has(account.id)) throw blockedByPeer();
+    const ids = [...new Set([account.id, peer.id])];
+    const [directLow, directHigh] = [Math.min(...ids), Math.max(...ids)];
+    let room = state.directRoom(directLow, directHigh);
+    if (room === undefined) {
+      for (const id of ids) checkRoomLimits(context, id);
+      const fields = { visibility: RoomVisibility.ROOM_VISIBILITY_DIRECT, directLow, directHigh };
+      room = foundRoom(context, fields, ids, RoomRole.ROOM_ROLE_MEMBER);
+    }
+    return { room: ownRoomView(context, room, account) };
+  },
+});
+
+export const listRooms = read("listRooms", {
+  answer(context, account, request) {
+    const size = pageSize(request.pageSize, LIMITS.roomsPageDefault, LIMITS.roomsPageMax);
+    const asked = { ...request, pageSize: size, pattern: foldPattern(request.pattern) };
+    const [rooms, nextPageToken] = (request.public ? publicPage : ownPage)(
+      context,
+      account.id,
+      asked,
+    );
+    return { rooms, nextPageToken };
+  },
+  complete: ({ rooms }, server) => server.markOnline(rooms.map(({ peer }) => peer)),
+});
+
+/** In id order. A direct room goes by its other member's name. */
+function ownPage(rows: Rows, accountId: number, request: ListRoomsRequest): [Room[], string] {
+  const list = ["own rooms", accountId, request.pattern];
+  const afterId = Number(positionOf(list, request.pageToken));
+  const threads = followedThreads(rows, accountId);
+  const rooms: Room[] = [];
+  for (const [member, room] of rows.db.iterate(OWN_ROOMS, accountId, afterId)) {
+    const peer = peerOf(rows, room, accountId);
+    if (!fitsPattern(request.pattern, peer?.usernameKey ?? room.nameKey)) continue;
+    const counts = unreadInRoom(rows, member, room.lastSeq);
+    rooms.push(roomView(room, member, peer, counts, threads.get(room.id)));
+    if (rooms.length > request.pageSize) break;
+  }
+  return cutPage(list, rooms, request.pageSize, ({ id }) => id);
+}
+
+/** The public rooms that the account could join, in name order. */
+function publicPage(rows: Rows, accountId: number, request: ListRoomsRequest): [Room[], string] {
+  const list = ["public rooms", request.pattern];
+  const found = rows.db.iterate(DIRECTORY, positionOf(list, request.pageToken));
+  const isWanted = (room: RoomRow) => {
+    if (!fitsPattern(request.pattern, room.nameKey)) return false;
+    const member = rows.memberRow(room.id, accountId);
+    return !member?.role && !member?.banned;
+  };
+  const [page, token] = scanPage(list, found, request.pageSize, (room) => room.nameKey, isWanted);
+  return [page.map((room) => roomView(room, undefined, undefined)), token];
+}
+
+type Texts = Pick<RoomRow, "name" | "nameKey" | "topic">;
+
+function normalTexts<D extends Draft<Texts>>(draft: D, name: string): D & Texts {
+  const nameKey = foldName(name);
+  // A command from another node has a key already. A wrong one is reported before a bad topic.
+  const isNormal = !("nameKey" in draft) || (draft.name === name && draft.nameKey === nameKey);
+  ensure(isNormal, "The room's name is not in its normalised form.");
+  return { ...draft, name, nameKey, topic: validateTopic(draft.topic) };
+}
+
+function checkTexts({ name, nameKey, topic }: Texts, nameBytesMin: number): void {
+  checkLine(LINES.roomName, name, nameBytesMin);
+  checkLine(LINES.roomName, nameKey, nameBytesMin);
+  checkLine(LINES.topic, topic, 0);
+}
+
+function checkNameFree({ state }: ApplyContext, room: RoomRow): void {
+  const holder = state.publicRoom(room.nameKey);
+  if (!isPublic(room) || holder === undefined || holder.id === room.id) return;
+  throw new ParleyError("ROOM_NAME_TAKEN", `There is a public room ${room.name} already.`);
+}
+
+/** Making a room public shows its past to everybody, so it counts as opening its history. */
+function checkReaders(
+  { state }: ApplyContext,
+  { room, member }: Membership,
+  visibility: number,
+  { history }: UpdateRoomCommand,
+): void {
+  const isTurned = visibility !== room.visibility && state.stateVersion >= FULL_CHAT_SINCE;
+  if ((isTurned || history !== 0) && !isOwner(member)) {
+    const message = "Only owners of the room may say who can read it, and from where on.";
+    throw denied(message, "room");
+  }
+  const isOpening = history === ROOM_HISTORY_OPEN || (isTurned && isPublic({ visibility }));
+  if (isOpening && room.historySealed && historyFloor(room, member) > 0) {
+    const message =
+      "The owner of this room has left, and what was said before you came stays closed.";
+    throw denied(message, "history");
+  }
+  if (history !== 0 && isPublic({ visibility })) {
+    throw invalid("Everybody may read a public room from its beginning.");
+  }
+}
+
+function foundRoom(
+  context: ApplyContext,
+  fields: Partial<RoomRow>,
+  memberIds: readonly number[],
+  role: number,
+): RoomRow {
+  const { state, revision, dateMs } = context;
+  const room = { ...ROOMS.blank, ...fields, id: revision, createdAtMs: dateMs };
+  state.saveRoom(room);
+  context.changes.push(roomChange(room));
+  for (const member of memberIds.map((id) => enterRoom(context, room, id, role))) {
+    const peer = peerOf(state, room, member.accountId);
+    context.toMember(member, roomResetEvent(revision, room, member, peer));
+  }
+  return room;
+}
+
+/** Its files go too: nobody could delete them, and they would count against their senders. */
+export function closeRoom(context: ApplyContext, room: RoomRow): void {
+  context.state.saveRoom(room, { deleted: true });
+  context.changes.push(roomChange(room));
+  dropFilesOfRoom(context, room);
+}
+
+/** Answers are part of the state, so they have counts only once every program gives them. */
+export function ownRoomView({ state }: ApplyContext, room: RoomRow, { id }: AccountRow): Room {
+  const member = state.member(room.id, id);
+  const isCounted = member !== undefined && state.stateVersion >= FULL_CHAT_SINCE;
+  const counts = isCounted ? unreadInRoom(state, member, room.lastSeq) : undefined;
+  return roomView(room, member, peerOf(state, room, id), counts);
+}

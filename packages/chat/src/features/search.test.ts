@@ -1,0 +1,610 @@
+// Search finds exactly the visible matches, however far behind the index is.
+import { readFileSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
+import { gunzipSync } from "node:zlib";
+import {
+  BlockList,
+  Command,
+  LIMITS,
+  MentionList,
+  messageOf,
+  SearchRequest,
+  SearchResponse,
+} from "@parley/protocol";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { arbitraryCuts, arbitraryLog, asEntries, cut } from "../../test/arbitrary-log.ts";
+import {
+  blockCommand,
+  deleteRoomCommand,
+  editCommand,
+  leaveRoomCommand,
+  openDirectCommand,
+  pinCommand,
+  reactCommand,
+  removeMemberCommand,
+} from "../../test/commands.ts";
+import { HOUR_MS, START_MS, World } from "../../test/world.ts";
+import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
+import { ChatMachine } from "../state/machine.ts";
+import { ChatReader } from "../state/reader.ts";
+import type { Actor } from "../types.ts";
+import { mentionsIn } from "./mentions.ts";
+
+function ask(db: DatabaseSync, accountId: number, fields: Partial<SearchRequest>) {
+  const request = SearchRequest.encode(messageOf(SearchRequest, fields)).finish();
+  const query = {
+    kind: "operation",
+    operation: "search",
+    request,
+    accountId,
+    sessionId: 0,
+  } as const;
+  const answer = new ChatReader(db).read(query);
+  if (answer.kind === "refused") return answer.error;
+  if (answer.kind !== "response") throw new Error(`the search is ${answer.kind}`);
+  return SearchResponse.decode(answer.response);
+}
+
+function pageOf(db: DatabaseSync, accountId: number, fields: Partial<SearchRequest>) {
+  const answer = ask(db, accountId, fields);
+  if ("reason" in answer) throw new Error(answer.message);
+  return answer;
+}
+
+/** All pages of a search together. */
+function hitsOf(db: DatabaseSync, accountId: number, query: string, pageSize = 50) {
+  const hits: SearchResponse["hits"] = [];
+  for (let pageToken = "", pages = 0; pages < 1_000; pages += 1) {
+    const page = pageOf(db, accountId, { query, pageSize, pageToken });
+    hits.push(...page.hits);
+    pageToken = page.nextPageToken;
+    if (pageToken === "") return hits;
+  }
+  throw new Error("the pages have no end");
+}
+
+function bodiesOf(world: World, { accountId }: Actor, query: string): string[] {
+  return hitsOf(world.db, accountId, query).map(({ message }) => message?.body ?? "");
+}
+
+function reasonOf(world: World, { accountId }: Actor, query: string): string {
+  const answer = ask(world.db, accountId, { query });
+  return "reason" in answer ? answer.reason : "ok";
+}
+
+function trio() {
+  const world = new World();
+  const anna = world.register("anna");
+  const bob = world.register("bob");
+  const carol = world.register("carol");
+  const roomId = world.room(anna, "General");
+  world.ok(joinRoomCommand({ roomId, requestId: world.id() }, bob));
+  world.upgrade();
+  return { world, anna, bob, carol, roomId };
+}
+
+test("words, phrases, beginnings; letter case and accents do not matter; the newest first", () => {
+  const { world, anna, bob, roomId } = trio();
+  world.send(anna, roomId, "The Café is open");
+  world.send(bob, roomId, "is the cafe open?");
+  world.send(anna, roomId, "opening hours of the café-bar");
+  for (const isIndexed of [false, true]) {
+    if (isIndexed) world.machine.index();
+    expect(bodiesOf(world, bob, "CAFE")).toEqual([
+      "opening hours of the café-bar",
+      "is the cafe open?",
+      "The Café is open",
+    ]);
+    expect(bodiesOf(world, bob, "is open cafe")).toHaveLength(2);
+    expect(bodiesOf(world, bob, '"cafe open"')).toEqual(["is the cafe open?"]);
+    expect(bodiesOf(world, bob, "cafe-bar")).toEqual(["opening hours of the café-bar"]);
+    expect(bodiesOf(world, bob, "open*")).toHaveLength(3);
+    expect(bodiesOf(world, bob, "cafe ope")).toHaveLength(3);
+    expect(bodiesOf(world, bob, "ope cafe")).toEqual([]);
+    expect(bodiesOf(world, bob, '"ope"')).toEqual([]);
+    expect(bodiesOf(world, bob, "r4")).toEqual([]);
+  }
+});
+
+test("a word is found in every script, with and without its marks, and within sentences that have no spaces", () => {
+  const { world, anna, roomId } = trio();
+  const found: Record<string, readonly string[]> = {
+    "Καλημέρα σε όλους": ["καλημερα", "ΚΑΛΗΜΕΡΑ", "ΌΛΟΥΣ", "ολους", "καλημ"],
+    "Ещё раз спасибо": ["еще", "ЕЩЁ", "спас"],
+    "мой за́мок": ["замок", "мой"],
+    "مُحَمَّد كَتَبَ إلى الأســرة ٣٦٩٩": ["محمد", "كتب", "الاسره", "الأسرة", "3699"],
+    "שָׁלוֹם לכולם": ["שלום", "לכו"],
+    "Łódź, Gdańsk": ["lodz", "ŁÓDŹ", "Łódź", "gdan"],
+    smørrebrød: ["smorrebrod", "SMØRREBRØD"],
+    smorrebrod2: ["smørrebrød2"],
+    "Große Straße": ["strasse", "STRASSE", "STRAẞE", "straß", "grosse"],
+    "Đà Nẵng": ["da nang", "đà nẵng"],
+    "İstanbul, Isparta, ılık": ["istanbul", "ISTANBUL", "ısparta", "ilik"],
+    "Ísafjörður, Þór": ["isafjordur", "thor", "þór"],
+    "हिन्दी फ़ाइल हँसना": ["हिन्दी", "फाइल", "हंसना", "हिन्"],
+    "我家在上海东边。": ["上海", "我家", "东边", "海"],
+    "病院は機能していない、コーヒー": ["機能", "ｺｰﾋｰ", "病院 ない"],
+    ภาษาไทยง่ายนิดเดียว: ["ไทย", "ภาษา", "นิด"],
+    "ພາສາລາວ ភាសាខ្មែរ မြန်မာဘာသာ": ["ລາວ", "ខ្មែរ", "ဘာသာ"],
+    "사진파일을 보내": ["파일", "파이", "사진", "파일 보내"],
+    안녕ㅠㅠ: ['"안녕"', "ㅠㅠ"],
+    "ＰＬＴ－３６９９ ＡＢＣ": ["plt-3699", "abc", "3699"],
+  };
+  for (const body of Object.keys(found)) world.send(anna, roomId, body);
+  for (const isIndexed of [false, true]) {
+    if (isIndexed) world.machine.index();
+    for (const [body, queries] of Object.entries(found)) {
+      for (const query of queries) {
+        for (const form of ["NFC", "NFD"] as const) {
+          const bodies = bodiesOf(world, anna, query.normalize(form));
+          expect([query, form, bodies]).toEqual([query, form, expect.arrayContaining([body])]);
+        }
+      }
+    }
+    // Other letters, not the same one with a mark.
+    expect(bodiesOf(world, anna, "мои")).toEqual([]);
+    expect(bodiesOf(world, anna, "海上")).toEqual([]);
+    expect(bodiesOf(world, anna, '"파이"')).toEqual([]);
+  }
+});
+
+test("a hit says where the words are, in UTF-16 code units", () => {
+  const { world, anna, roomId } = trio();
+  const body = "👍 Café, and two words: two\u0301 words";
+  world.send(anna, roomId, body);
+  const marked = (query: string) =>
+    hitsOf(world.db, anna.accountId, query)[0]?.ranges.map(({ start, end }) =>
+      body.slice(start, end),
+    );
+  expect(marked("cafe and")).toEqual(["Café", "and"]);
+  expect(marked('"two words"')).toEqual(["two words", "two\u0301 words"]);
+  expect(marked("wor* from:anna")).toEqual(["words", "words"]);
+  expect(marked("and caf")).toEqual(["Café", "and"]);
+  expect(marked("from:anna")).toEqual([]);
+  expect(marked('ca* café "two words" two')).toEqual(["Café", "two words", "two\u0301 words"]);
+  world.send(anna, roomId, "many ".repeat(100));
+  expect(hitsOf(world.db, anna.accountId, "many")[0]?.ranges).toHaveLength(LIMITS.searchRangesMax);
+});
+
+test("filters: who, where, when, and what a message has", () => {
+  const { world, anna, bob, carol, roomId } = trio();
+  const attic = world.room(bob, "The Attic");
+  world.ok(openDirectCommand({ requestId: world.id() }, anna, bob.accountId));
+  const direct = world.revision;
+  world.send(anna, roomId, "one https://example.org/path");
+  world.send(bob, attic, "two");
+  world.send(bob, direct, "three");
+  world.nowMs += 24 * HOUR_MS;
+  world.send(bob, roomId, "four", {});
+  const mentions = mentionsIn("five @anna", world.accessCache);
+  const parts = {
+    roomId,
+    replyToSeq: 0,
+    threadRootSeq: 0,
+    clientMessageId: "five",
+    afterClientMessageId: "",
+    clientFileIds: [],
+  };
+  world.ok(sendCommand({ ...parts, body: "five @anna" }, bob, mentions));
+  world.ok(pinCommand({ roomId, seq: 2, pinned: true, requestId: world.id() }, anna));
+  const reaction = { roomId, seq: 1, emoji: "👍", add: true, requestId: world.id() };
+  world.ok(reactCommand(reaction, bob));
+  const day = new Date(START_MS).toISOString().slice(0, 10);
+  for (const isIndexed of [false, true]) {
+    if (isIndexed) world.machine.index();
+    expect(bodiesOf(world, bob, "from:@anna")).toEqual(["one https://example.org/path"]);
+    expect(bodiesOf(world, bob, "from:ANNA from:bob")).toHaveLength(5);
+    expect(bodiesOf(world, bob, 'in:"the attic"')).toEqual(["two"]);
+    expect(bodiesOf(world, bob, "in:@anna")).toEqual(["three"]);
+    expect(bodiesOf(world, bob, "in:#general from:bob")).toEqual(["five @anna", "four"]);
+    expect(bodiesOf(world, bob, 'in:@anna in:"The Attic"')).toEqual(["three", "two"]);
+    expect(bodiesOf(world, bob, "has:link")).toEqual(["one https://example.org/path"]);
+    expect(bodiesOf(world, bob, "has:pin")).toEqual(["four"]);
+    expect(bodiesOf(world, bob, "has:reaction one")).toHaveLength(1);
+    expect(bodiesOf(world, anna, "has:mention")).toEqual(["five @anna"]);
+    expect(bodiesOf(world, bob, "has:mention")).toEqual([]);
+    for (const blocked of [true, false]) {
+      world.ok(blockCommand({ blocked, requestId: world.id() }, anna, bob.accountId));
+      expect(bodiesOf(world, anna, "has:mention")).toEqual(blocked ? [] : ["five @anna"]);
+      expect(bodiesOf(world, anna, "five")).toEqual(["five @anna"]);
+    }
+    expect(bodiesOf(world, bob, `after:${day}`)).toEqual(["five @anna", "four"]);
+    expect(bodiesOf(world, bob, `before:${day}`)).toEqual([]);
+    const next = new Date(START_MS + 24 * HOUR_MS).toISOString().slice(0, 10);
+    expect(bodiesOf(world, bob, `before:${next} t*`.replace("t*", "tw*"))).toEqual(["two"]);
+    // Carol is in no room; a public one's messages may be read before joining, where she names it.
+    expect(bodiesOf(world, carol, "one")).toEqual([]);
+    expect(bodiesOf(world, carol, "one in:General")).toHaveLength(1);
+  }
+  expect(reasonOf(world, carol, "in:@bob")).toBe("ROOM_NOT_FOUND");
+  expect(reasonOf(world, bob, "in:nowhere")).toBe("ROOM_NOT_FOUND");
+  expect(reasonOf(world, bob, "from:nobody")).toBe("ACCOUNT_NOT_FOUND");
+  expect(reasonOf(world, bob, `from:${"x".repeat(500)}`)).toBe("ACCOUNT_NOT_FOUND");
+  expect(reasonOf(world, bob, "has:fire")).toBe("INVALID_ARGUMENT");
+});
+
+test("what one may no longer see is no longer found: edited, deleted, left, kicked, banned, room deleted", () => {
+  const { world, anna, bob, roomId } = trio();
+  const secret = world.room(anna, "Secret", 2);
+  world.send(bob, roomId, "early words");
+  world.send(bob, roomId, "late words");
+  world.send(anna, secret, "secret words");
+  world.machine.index();
+  expect(bodiesOf(world, bob, "words")).toEqual(["late words", "early words"]);
+  expect(reasonOf(world, bob, "in:Secret")).toBe("ROOM_NOT_FOUND");
+  const edit = { roomId, seq: 2, body: "other text", expectedVersion: 0, requestId: world.id() };
+  world.ok(editCommand(edit, bob));
+  world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, bob));
+  for (const isIndexed of [false, true]) {
+    if (isIndexed) world.machine.index();
+    expect(bodiesOf(world, bob, "words")).toEqual([]);
+    expect(bodiesOf(world, bob, "text")).toEqual(["other text"]);
+  }
+  const kick = { roomId, username: "bob", ban: false, requestId: world.id() };
+  world.ok(removeMemberCommand(kick, anna, bob.accountId));
+  expect(bodiesOf(world, bob, "text")).toEqual([]);
+  // It is a public room, and its history too may be read again.
+  expect(bodiesOf(world, bob, "text in:General")).toEqual(["other text"]);
+  world.ok(removeMemberCommand({ ...kick, ban: true, requestId: world.id() }, anna, bob.accountId));
+  expect(reasonOf(world, bob, "text in:General")).toBe("BANNED");
+  world.ok(deleteRoomCommand({ roomId, requestId: world.id() }, anna));
+  expect(bodiesOf(world, anna, "text")).toEqual([]);
+  expect(bodiesOf(world, anna, "words")).toEqual(["secret words"]);
+  const leave = leaveRoomCommand({ roomId: secret, requestId: world.id() }, anna);
+  if (world.reason(leave) === "ok") expect(bodiesOf(world, anna, "words")).toEqual([]);
+});
+
+test("a deleted message's words leave the file with the next slice of the index", () => {
+  const { world, anna, roomId } = trio();
+  const has = (text: string) => Buffer.from(world.db.serialize()).includes(text);
+  world.db.exec("PRAGMA secure_delete = ON");
+  for (let n = 0; n < 40; n += 1) world.send(anna, roomId, `ordinary talk ${n}`);
+  world.send(anna, roomId, "the xylophone");
+  world.machine.index();
+  expect(has("xylophone")).toBe(true);
+  world.ok(deleteCommand({ roomId, seqs: [41], requestId: world.id() }, anna));
+  expect(world.machine.indexingDue).toBe(true);
+  world.machine.index();
+  expect(world.machine.indexingDue).toBe(false);
+  expect(has("xylophone")).toBe(false);
+  expect(bodiesOf(world, anna, "talk")).toHaveLength(40);
+});
+
+test("pages continue where the last one ended, whatever is written meanwhile; a token fits its search alone", () => {
+  const { world, anna, bob, roomId } = trio();
+  for (let n = 1; n <= 7; n += 1) world.send(anna, roomId, `message ${n}`);
+  world.machine.index();
+  for (let n = 8; n <= 10; n += 1) world.send(anna, roomId, `message ${n}`);
+  const seqs = (page: SearchResponse) => page.hits.map(({ message }) => message?.seq);
+  const first = pageOf(world.db, anna.accountId, { query: "message", pageSize: 4 });
+  expect(seqs(first)).toEqual([10, 9, 8, 7]);
+  world.send(anna, roomId, "message 11");
+  const fields = { query: "message", pageSize: 6, pageToken: first.nextPageToken };
+  const second = pageOf(world.db, anna.accountId, fields);
+  expect(seqs(second)).toEqual([6, 5, 4, 3, 2, 1]);
+  expect(second.nextPageToken).toBe("");
+  const refusal = (accountId: number, more: Partial<SearchRequest>) => {
+    const answer = ask(world.db, accountId, { ...fields, ...more });
+    return "reason" in answer ? answer.reason : "ok";
+  };
+  expect(refusal(anna.accountId, {})).toBe("ok");
+  expect(refusal(bob.accountId, {})).toBe("INVALID_ARGUMENT");
+  expect(refusal(anna.accountId, { query: "messages" })).toBe("INVALID_ARGUMENT");
+  expect(refusal(anna.accountId, { pageToken: "7" })).toBe("INVALID_ARGUMENT");
+  expect(refusal(anna.accountId, { pageSize: 51 })).toBe("INVALID_ARGUMENT");
+});
+
+test("P11: a page looks at so many messages and no more, and the search goes on with the next one", () => {
+  const { world, anna, bob, roomId } = trio();
+  const alone = world.room(bob, "Alone");
+  world.send(anna, roomId, "needle");
+  const bytes = world.sendOf(bob, alone, "hay 🌾");
+  for (let n = 0; n < 5_100; n += 1)
+    world.apply({
+      ...bytes,
+      op: {
+        ...bytes.op,
+        value: { ...bytes.op?.value, clientMessageId: `h${n}` },
+      } as typeof bytes.op,
+    });
+  const page = pageOf(world.db, bob.accountId, { query: "needle" });
+  expect(page.hits).toEqual([]);
+  expect(page.nextPageToken).not.toBe("");
+  expect(bodiesOf(world, bob, "needle")).toEqual(["needle"]);
+  while (world.machine.indexingDue) world.machine.index();
+  expect(pageOf(world.db, bob.accountId, { query: "needle" })).toMatchObject({
+    nextPageToken: "",
+    hits: [{ message: { body: "needle" } }],
+  });
+  // What everybody says, where the searcher is not.
+  expect(pageOf(world.db, anna.accountId, { query: "hay" })).toMatchObject({
+    hits: [],
+    nextPageToken: "",
+  });
+});
+
+test("a file that a program without an index has written gets one, whole, in slices", () => {
+  const { world, anna, roomId } = trio();
+  for (let n = 1; n <= 600; n += 1) world.send(anna, roomId, `message ${n}`);
+  while (world.machine.indexingDue) world.machine.index();
+  // As such a program leaves it: what it applies is not noted.
+  const kept = world.db.prepare("SELECT search_indexed, search_followed FROM meta").get();
+  world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
+  const edit = { roomId, seq: 2, body: "edited", expectedVersion: 0, requestId: world.id() };
+  world.ok(editCommand(edit, anna));
+  world.send(anna, roomId, "message 601");
+  world.db.exec(
+    `UPDATE meta SET search_indexed = ${kept?.search_indexed}, search_followed = ${kept?.search_followed};
+     DELETE FROM search_changed`,
+  );
+  world.machine = ChatMachine.open(world.db);
+  const check = () => {
+    expect(bodiesOf(world, anna, "message")).toHaveLength(599);
+    expect(bodiesOf(world, anna, "message 2")).toEqual([]);
+    expect(bodiesOf(world, anna, "edited")).toEqual(["edited"]);
+  };
+  check();
+  world.send(anna, roomId, "another");
+  check();
+  let slices = 0;
+  for (; world.machine.indexingDue; slices += 1) {
+    world.machine.index();
+    check();
+    if (slices === 1) world.machine = ChatMachine.open(world.db);
+  }
+  expect(slices).toBeGreaterThan(1);
+  // And one whose tables are older than the index.
+  const older = new DatabaseSync(":memory:");
+  older.deserialize(world.db.serialize());
+  older.exec(`DROP TABLE search_words; DROP TABLE search_changed;
+    UPDATE meta SET search_followed = applied_index`);
+  const machine = ChatMachine.open(older);
+  expect(machine.indexingDue).toBe(true);
+  while (machine.indexingDue) {
+    expect(hitsOf(older, anna.accountId, "message")).toHaveLength(599);
+    machine.index();
+  }
+  expect(hitsOf(older, anna.accountId, "message")).toHaveLength(599);
+  expect(machine.stateHash(0)).toEqual(world.machine.stateHash(0));
+});
+
+test("a file of a program with the older index gets this one, and that program makes its own anew when it comes back", () => {
+  // A file with the older index, in which one message was then deleted and one edited. Both lanes
+  // of its hash are negative, as in one file of four.
+  const db = new DatabaseSync(":memory:");
+  db.deserialize(
+    gunzipSync(readFileSync(new URL("../../test/older-index.db.gz", import.meta.url))),
+  );
+  const has = (text: string) => Buffer.from(db.serialize()).includes(text);
+  const ANNA = 1;
+  const check = () => {
+    const found = ["καλημερα", "上海", "lodz", "CAFE", "καλησπερα", "message", "xylophone"].map(
+      (query) => hitsOf(db, ANNA, query).length,
+    );
+    expect(found).toEqual([1, 1, 1, 1, 1, 2, 0]);
+  };
+  db.exec("PRAGMA secure_delete = ON");
+  const machine = ChatMachine.open(db);
+  const hash = machine.stateHash(0);
+  expect(has("xylophone")).toBe(true);
+  check();
+  expect(machine.indexingDue).toBe(true);
+  machine.index();
+  expect(machine.indexingDue).toBe(false);
+  check();
+  expect(has("xylophone")).toBe(false);
+  expect(machine.stateHash(0)).toEqual(hash);
+  // It trusts an index that reached the applied index, and creates missing tables.
+  const names = db.prepare("SELECT name FROM sqlite_schema WHERE name GLOB 'search_index*'");
+  expect(names.all()).toEqual([]);
+  const meta = db.prepare("SELECT search_followed <> applied_index AS isOther FROM meta");
+  expect(meta.get()).toEqual({ isOther: 1 });
+});
+
+test("an index that Node made with another version of Unicode is made anew: no word of the deleted stays", () => {
+  const world = new World();
+  const anna = world.register("anna");
+  const roomId = world.room(anna, "General");
+  world.send(anna, roomId, "secret");
+  world.machine.index();
+  const countOf = (word: string) =>
+    world.db.prepare("SELECT count(*) AS n FROM search_words WHERE search_words MATCH ?").get(word)
+      ?.n;
+  // To that version the text had another word, and its mark is another one.
+  world.db.exec(`INSERT INTO search_words (rowid, body, tags) VALUES (${world.revision}, 'older', '');
+    UPDATE meta SET search_followed = search_followed + 1`);
+  world.reopen();
+  world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
+  while (world.machine.indexingDue) world.machine.index();
+  expect([countOf("secret"), countOf("older")]).toEqual([0, 0]);
+});
+
+test("P11: the index may lag far behind plain texts, and little behind those that cost a search more", () => {
+  const { world, anna, bob, roomId } = trio();
+  world.machine.index();
+  world.send(anna, roomId, "A NEEDLE, @bob: HTTPS://example.org");
+  for (let n = 0; n < 5_100; n += 1) world.send(bob, roomId, "hay");
+  expect([world.machine.indexingDue, world.machine.indexingOverdue]).toEqual([true, false]);
+  for (const query of ["needle", "nee*", '"a needle"', "from:@anna", "has:link", "has:mention"]) {
+    const { hits, nextPageToken } = pageOf(world.db, bob.accountId, { query });
+    expect([hits.length, nextPageToken], query).toEqual([1, ""]);
+  }
+  for (let n = 0; n < 300; n += 1) world.send(bob, roomId, "сено ".repeat(200));
+  expect(world.machine.indexingOverdue).toBe(true);
+  world.reopen();
+  expect(world.machine.indexingOverdue).toBe(true);
+  while (world.machine.indexingOverdue) world.machine.index();
+  expect(world.machine.indexingDue).toBe(false);
+});
+
+test("a begun word is found once in each message, among the newest and in the index before them", () => {
+  const { world, anna, roomId } = trio();
+  const bodies: string[] = [];
+  for (let n = 0; n < 8_500; n += 1) {
+    // Texts that are not plain are candidates, whatever they say.
+    const { body } = world.send(
+      anna,
+      roomId,
+      n % 100 === 0 ? `needle ${n}` : n % 9 ? "hay" : "сено",
+    );
+    if (n % 100 === 0) bodies.unshift(body);
+  }
+  while (world.machine.indexingDue) world.machine.index();
+  expect(bodiesOf(world, anna, "need")).toEqual(bodies);
+});
+
+test("a member of many rooms finds each message once, however much others say the same", () => {
+  const { world, anna, bob } = trio();
+  const alone = world.room(bob, "Alone");
+  const bodies = Array.from({ length: 12 }, (_, n) => {
+    const { body } = world.send(anna, world.room(anna, `Room ${n}`), `hay ${n}`);
+    for (let more = 0; more < 63; more += 1) world.send(bob, alone, "hay");
+    return body;
+  });
+  for (let slice = 0; slice < 4; slice += 1) world.machine.index();
+  expect(bodiesOf(world, anna, "hay")).toEqual(bodies.toReversed());
+  expect(bodiesOf(world, anna, "hay 7")).toEqual(["hay 7"]);
+});
+
+test("every word of an ASCII text leaves the index, also before its slice was committed", () => {
+  const { world, anna, roomId } = trio();
+  const body = Array.from({ length: 127 }, (_, n) => `Ab${String.fromCharCode(n + 1)}c${n}`);
+  world.send(anna, roomId, body.join(" "));
+  world.machine.indexSlice();
+  const deletion = deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna);
+  const command = Command.encode({ ...deletion, stampMs: world.nowMs }).finish();
+  world.machine.apply([{ index: world.revision + 1, term: 1, command }]);
+  world.machine.index();
+  world.db.exec("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, search_words, row)");
+  expect(world.db.prepare("SELECT term FROM terms").all()).toEqual([]);
+});
+
+test("a copy carries the index, and goes on from it", () => {
+  const { world, anna, roomId } = trio();
+  for (let n = 1; n <= 300; n += 1) world.send(anna, roomId, `message ${n}`);
+  world.machine.index();
+  const copy = new DatabaseSync(":memory:");
+  copy.deserialize(world.db.serialize());
+  const machine = ChatMachine.open(copy);
+  expect(machine.indexingDue).toBe(false);
+  expect(copy.prepare("SELECT search_indexed AS n FROM meta").get()?.n).toBeGreaterThan(250);
+  const entries = world.log.slice();
+  world.send(anna, roomId, "one more");
+  machine.apply(world.log.slice(entries.length));
+  machine.commit();
+  expect(hitsOf(copy, anna.accountId, "one more")).toHaveLength(1);
+  machine.index();
+  expect(hitsOf(copy, anna.accountId, "one more")).toHaveLength(1);
+});
+
+// ---- Against a naive scan
+
+interface Plain {
+  readonly id: number;
+  readonly roomId: number;
+  readonly author: string;
+  readonly words: readonly string[];
+  readonly hasReaction: boolean;
+  readonly isPinned: boolean;
+  readonly hasFiles: boolean;
+  readonly mentioned: readonly number[];
+}
+
+const NOBODY = new Uint8Array(0);
+
+/** 0 stands for everybody. */
+function mentionedIn(list: unknown): readonly number[] {
+  const { accountIds, room } = MentionList.decode((list ?? NOBODY) as Uint8Array);
+  return room ? [0, ...accountIds] : accountIds;
+}
+
+/** Everything that an account may search, the newest first, straight from the tables. */
+function scan(db: DatabaseSync, accountId: number): Plain[] {
+  const rows = db
+    .prepare(
+      `SELECT m.id, m.room_id, a.username_key, m.body, m.reactions, m.pinned_revision, m.attachments, m.author_id, m.mentions
+       FROM messages m
+       JOIN accounts a ON a.id = m.author_id JOIN rooms r ON r.id = m.room_id
+       JOIN members w ON w.room_id = m.room_id AND w.account_id = ?
+       WHERE m.deleted = 0 AND r.deleted = 0 AND w.role <> 0
+         AND (m.seq > w.hidden_up_to_seq OR w.joined_revision <= r.history_opened_revision) ORDER BY m.id DESC`,
+    )
+    .all(accountId);
+  const account = db.prepare("SELECT blocked FROM accounts WHERE id = ?").get(accountId);
+  const blocked = BlockList.decode((account?.blocked ?? NOBODY) as Uint8Array).accountIds;
+  return rows.map((row) => ({
+    id: Number(row.id),
+    roomId: Number(row.room_id),
+    author: String(row.username_key),
+    words: String(row.body)
+      .toLowerCase()
+      .split(/[^a-z]+/),
+    hasReaction: row.reactions !== null,
+    isPinned: Number(row.pinned_revision) > 0,
+    hasFiles: row.attachments !== null,
+    mentioned: blocked.includes(Number(row.author_id)) ? [] : mentionedIn(row.mentions),
+  }));
+}
+
+type Oracle = (message: Plain, accountId: number) => boolean;
+const ORACLES: readonly (readonly [string, Oracle])[] = [
+  ["hello", ({ words }) => words.includes("hello")],
+  ["you HOW", ({ words }) => words.includes("how") && words.includes("you")],
+  ['"are how"', () => false],
+  ['"how are"', ({ words }) => words.join(" ").includes("how are")],
+  ["hel*", ({ words }) => words.some((word) => word.startsWith("hel"))],
+  ["hel has:pin", ({ isPinned, words }) => isPinned && words.includes("hello")],
+  ["hello again", ({ words }) => words.includes("hello") && words.includes("again")],
+  ["from:anna", ({ author }) => author === "anna"],
+  ["from:bob bet*", ({ author, words }) => author === "bob" && words.includes("better")],
+  ["has:reaction", ({ hasReaction }) => hasReaction],
+  ["has:pin hello", ({ isPinned, words }) => isPinned && words.includes("hello")],
+  ["has:mention", ({ mentioned }, id) => mentioned.includes(id) || mentioned.includes(0)],
+  ["has:file", ({ hasFiles }) => hasFiles],
+  ["has:link", () => false],
+];
+
+test("the same as a naive scan finds, for everybody, after any log, however far the index is", () => {
+  let found = 0;
+  fc.assert(
+    fc.property(
+      arbitraryLog,
+      arbitraryCuts,
+      fc.array(fc.constantFrom("index", "reopen", "older", "nothing", "nothing"), { minLength: 1 }),
+      fc.integer({ min: 1, max: 5 }),
+      (commands, cuts, steps, pageSize) => {
+        const db = new DatabaseSync(":memory:");
+        let machine = ChatMachine.open(db);
+        for (const [at, batch] of cut(asEntries(commands), cuts).entries()) {
+          const step = steps[at % steps.length];
+          const before = db.prepare("SELECT search_followed AS n FROM meta").get()?.n;
+          machine.apply(batch);
+          machine.commit();
+          if (step === "index") machine.index();
+          if (step === "older") {
+            db.exec(`UPDATE meta SET search_followed = ${before}; DELETE FROM search_changed`);
+          }
+          if (step === "older" || step === "reopen") machine = ChatMachine.open(db);
+        }
+        for (const accountId of [1, 2, 3, 4]) {
+          const messages = scan(db, accountId);
+          for (const [query, oracle] of ORACLES) {
+            const answer = ask(db, accountId, { query });
+            if ("reason" in answer) {
+              expect(["ACCOUNT_NOT_FOUND", "UNAUTHENTICATED"]).toContain(answer.reason);
+              continue;
+            }
+            const ids = hitsOf(db, accountId, query, pageSize).map(({ message }) => message?.id);
+            const due = messages.filter((message) => oracle(message, accountId));
+            expect([accountId, query, ids]).toEqual([accountId, query, due.map(({ id }) => id)]);
+            found += ids.length;
+          }
+        }
+        expect(machine.recomputeHash()).toBe(machine.stateHash(0)?.hash);
+      },
+    ),
+    { numRuns: 60 },
+  );
+  expect(found).toBeGreaterThan(0);
+});

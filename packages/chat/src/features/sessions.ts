@@ -1,0 +1,202 @@
+// Login sessions. Only a token's hash is replicated; the token exists in the reply alone.
+import {
+  type CreateSessionCommand,
+  LIMITS,
+  type LoginRequest,
+  LoginResponse,
+  LogoutResponse,
+  ParleyError,
+  UnreadResponse,
+} from "@parley/protocol";
+import { ensure, isId } from "../checks.ts";
+import { logged, read, served } from "../operation.ts";
+import { unauthenticated, usernameKeyOf } from "../server/authentication.ts";
+import type { Caller, Identity } from "../server/context.ts";
+import { becomeCurrent } from "../server/freshness.ts";
+import { expectAnswer } from "../server/reads.ts";
+import type { Server } from "../server/server.ts";
+import { type ApplyContext, sessionChange } from "../state/context.ts";
+import { hexOf } from "../state/hash.ts";
+import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
+import { dateAtAge } from "../state/time.ts";
+import { accountView } from "../state/views.ts";
+import { checkLine, LINES, validateDevice } from "../text.ts";
+import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
+
+const TOKEN_BYTES = 32;
+const TOKEN_TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1000;
+/** A login is tried again when the password changes under it, or its id turns out to be used. */
+const SIGN_IN_ATTEMPTS_MAX = 3;
+const OF_ACCOUNT = SESSIONS.where("account_id = ? ORDER BY id");
+
+type HashedToken = Pick<CreateSessionCommand, "tokenHash" | "tokenTtlMs">;
+interface SignedIn {
+  readonly identity: Identity;
+  readonly token: string;
+}
+
+export const login = served("login", async (server, request, caller) => {
+  const requestId = server.requestId(request.requestId);
+  refuseOversizedPassword(request.password);
+  const signedIn = await signIn(server, request, requestId, caller);
+  const { accountId } = signedIn.identity;
+  const answer = await server.reads.query({ kind: "unread", accountId }, caller);
+  const unread = UnreadResponse.decode(expectAnswer(answer, "response", "unread").response);
+  return LoginResponse.encode({
+    ...unread,
+    ...handOverToken(server, signedIn, caller),
+    unread: unread.rooms,
+    revision: signedIn.revision,
+  }).finish();
+});
+
+export const createSession = logged("createSession", LoginResponse, {
+  since: 1,
+  check(command) {
+    checkToken(command);
+    checkLine(LINES.device, command.device, 0);
+    ensure(isId(command.credentialsRevision), "No credentials revision.");
+  },
+  retryKey: ({ device }) => [device],
+  repeat: repeatSignIn,
+  apply(context, account, command) {
+    checkPasswordUnchanged(account, command.credentialsRevision, "log in again");
+    return openSession(context, account, command);
+  },
+});
+
+export const logout = served("logout", (server, request, caller, { sessionId }) =>
+  server.write("endSession", { ...request, sessionId }, caller),
+);
+
+export const revokeSession = served("revokeSession", (server, request, caller) =>
+  server.write("endSession", request, caller),
+);
+
+/** Both operations have the same response on the wire. */
+export const endSession = logged("endSession", LogoutResponse, {
+  since: 1,
+  check: ({ sessionId }) => ensure(isId(sessionId), "A session's id is a positive number."),
+  retryKey: ({ sessionId }) => [sessionId],
+  apply(context, account, command) {
+    const session = context.state.session(command.sessionId);
+    if (session === undefined || session.accountId !== account.id) {
+      throw new ParleyError("SESSION_NOT_FOUND", "You have no such session.");
+    }
+    closeSession(context, session);
+  },
+});
+
+export const listSessions = read("listSessions", {
+  answer: ({ db, time }, account, _request, sessionId) => ({
+    sessions: db.all(OF_ACCOUNT, account.id).map(({ id, device, createdAtMs, expiresAtMs }) => ({
+      id,
+      device,
+      createdAtMs,
+      expiresAtMs: dateAtAge(time, expiresAtMs),
+      current: id === sessionId,
+    })),
+  }),
+});
+
+// ---- On the asked node
+
+export function newToken({ parts, authentication }: Server): HashedToken & { token: string } {
+  const token = Buffer.from(parts.random.bytes(TOKEN_BYTES)).toString("base64url");
+  return { token, tokenHash: authentication.hashOf(token), tokenTtlMs: parts.tuning.tokenTtlMs };
+}
+
+/** Verifies the password and creates a session. Each attempt reads the stored password again. */
+export async function signIn(
+  server: Server,
+  request: Omit<LoginRequest, "requestId">,
+  firstRequestId: string,
+  caller: Caller,
+): Promise<SignedIn & { revision: number }> {
+  const device = validateDevice(request.device);
+  const usernameKey = usernameKeyOf(request.username);
+  const { token, ...hashed } = newToken(server);
+  let requestId = firstRequestId;
+  for (let attempt = 1; ; attempt += 1) {
+    const verified = await server.credentials.verify(usernameKey, [request.password], caller);
+    const { accountId, credentialsRevision } = verified;
+    const draft = { ...hashed, device, credentialsRevision };
+    const command = server.command("createSession", draft, { accountId, sessionId: 0 }, requestId);
+    try {
+      const { revision } = await server.submit(command, caller);
+      const identity = server.authentication.byHash(hashed.tokenHash);
+      if (identity !== undefined) return { identity, token, revision };
+      // The result of an earlier try, whose token is lost.
+      if (attempt >= SIGN_IN_ATTEMPTS_MAX) throw unauthenticated();
+      requestId = server.requestId("");
+    } catch (cause) {
+      const error = ParleyError.from(cause);
+      if (error.reason !== "CREDENTIALS_CHANGED" || attempt >= SIGN_IN_ATTEMPTS_MAX) throw error;
+      await becomeCurrent(server.parts.replica, server.parts.clock, caller);
+    }
+  }
+}
+
+/** Signs the caller's connection in, and returns what the response says about that. */
+export function handOverToken(
+  server: Server,
+  { identity, token }: SignedIn,
+  caller: Caller,
+): Pick<LoginResponse, "account" | "token" | "tokenExpiresAtMs"> {
+  caller.onSignIn?.(identity);
+  const tokenExpiresAtMs = dateAtAge(server.accessCache.time, identity.expiresAtMs);
+  return { account: server.ownAccount(identity), token, tokenExpiresAtMs };
+}
+
+// ---- In apply
+
+export function checkToken({ tokenHash, tokenTtlMs }: HashedToken): void {
+  ensure(tokenHash.length === 32, "A token's hash has 32 bytes.");
+  ensure(isId(tokenTtlMs) && tokenTtlMs <= TOKEN_TTL_MS_MAX, "A token's life is out of bounds.");
+}
+
+/** Also saves the account. Expired sessions go first, then the oldest ones above the limit. */
+export function openSession(
+  context: ApplyContext,
+  account: AccountRow,
+  { tokenHash, tokenTtlMs, device }: HashedToken & { device: string },
+): Pick<LoginResponse, "account" | "tokenExpiresAtMs"> {
+  const { state, revision, dateMs, ageMs } = context;
+  ensure(state.sessionByToken(tokenHash) === undefined, "The token is in use.");
+  context.saveAccount(account, { lastSeenMs: dateMs });
+  for (const old of state.sessionsOf(account.id)) {
+    if (old.expiresAtMs <= ageMs) closeSession(context, old);
+  }
+  const surplus = state.sessionsOf(account.id).slice(0, 1 - LIMITS.loginSessionsPerAccountMax);
+  for (const old of surplus) closeSession(context, old);
+  const session = {
+    id: revision,
+    accountId: account.id,
+    tokenHash: hexOf(tokenHash),
+    device,
+    createdAtMs: dateMs,
+    expiresAtMs: ageMs + tokenTtlMs,
+  };
+  state.addSession(session);
+  context.changes.push(sessionChange(session));
+  return {
+    account: accountView(account),
+    tokenExpiresAtMs: dateAtAge(context, session.expiresAtMs),
+  };
+}
+
+export function closeSession(context: ApplyContext, session: SessionRow): void {
+  context.state.removeSession(session);
+  context.changes.push({ kind: "session-ended", sessionId: session.id });
+}
+
+/** A retry may carry another token. An expiry of 0 says that this token is not valid. */
+export function repeatSignIn(
+  { state }: ApplyContext,
+  { tokenHash }: HashedToken,
+  first: { revision: number },
+): { tokenExpiresAtMs: number } {
+  const session = state.sessionByToken(tokenHash);
+  const isFirst = session?.id === first.revision;
+  return { tokenExpiresAtMs: isFirst ? dateAtAge(state.time, session.expiresAtMs) : 0 };
+}

@@ -1,0 +1,149 @@
+// How a feature declares its operations; see DESIGN.md. Every step refuses by throwing a
+// ParleyError.
+import {
+  type Codec,
+  type Command,
+  OPERATIONS,
+  type Operation,
+  type OperationName,
+  type RequestOf,
+  type ResponseOf,
+} from "@parley/protocol";
+import type { Caller } from "./server/context.ts";
+import type { Server } from "./server/server.ts";
+import type { ApplyContext, ReadContext } from "./state/context.ts";
+import type { AccountRow } from "./state/tables.ts";
+import type { Actor } from "./types.ts";
+
+export type Op = NonNullable<Command["op"]>;
+export type CommandName = Op["$case"];
+export type CommandOf<N extends CommandName> = Extract<Op, { $case: N }>["value"];
+export type WriteName = CommandName & OperationName;
+
+/** A command before `normalise` has derived its folded names. */
+export type Draft<C> = Omit<C, "nameKey" | "usernameKey">;
+
+/** Undefined and empty bytes are skipped, so a key can gain a field and still match old retries. */
+export type RetryKey = readonly (number | string | boolean | Uint8Array | undefined)[];
+
+/** Fields of the response, or all of it encoded. `revision` is filled in. */
+type Result<R> = Partial<R> | Uint8Array | undefined;
+
+type CommandRules<C, R> = {
+  /** The state version that the command needs. Logs hold it, so it never changes. */
+  readonly since: number | ((command: C) => number);
+  /** Validates and normalises text by Unicode's tables. Runs before proposing, never in apply. */
+  normalise?(draft: Draft<C>): C;
+  /** What `normalise` may change, as the subject of an error's sentence. */
+  readonly normalised?: string;
+  /** Bounds every field (P11). Apply repeats it, so it must not depend on Unicode's version. */
+  check?(command: C): void;
+  /** What a retry shares with the first try (P2). An idempotent command needs no request id. */
+  readonly retryKey: ((command: C) => RetryKey) | "idempotent";
+  /** Answers the retry of an idempotent command, even if its session has ended. */
+  recognise?(context: ApplyContext, accountId: number, command: C): Uint8Array | undefined;
+  /** What to keep for retries, if not the whole response. */
+  remember?(context: ApplyContext, response: Uint8Array): Uint8Array;
+  /** The fields in which a retry's answer differs from the kept one. */
+  repeat?(context: ApplyContext, command: C, kept: R): Partial<R>;
+} & (
+  | {
+      /** Checks permissions, then changes the state. A refusal rolls nothing back. */
+      apply(context: ApplyContext, account: AccountRow, command: C): Result<R>;
+    }
+  | { applyAnonymous(context: ApplyContext, command: C): Result<R> }
+);
+
+/** Runs on the asked node, and resolves with the encoded response. */
+type Serve<Request> = (
+  server: Server,
+  request: Request,
+  caller: Caller,
+  actor: Actor,
+) => Promise<Uint8Array>;
+
+/** A write that names a `username` also gets that account's id. */
+type Resolved<Request> = Request extends { username: string }
+  ? Request & { accountId: number }
+  : Request;
+
+interface WriteRules<Request, C> {
+  /** Turns the request into the command. Not needed if the request has the command's fields. */
+  prepare?(request: Resolved<Request>, server: Server, actor: Actor): Draft<C>;
+  /** It counts against the account's rate of sends. */
+  readonly isRateLimited?: boolean;
+  /** Replaces `Server.write`. */
+  readonly serve?: Serve<Request>;
+}
+
+/** Makes the compiler ask for `prepare` or `serve` where a request is not a command. */
+type Bridged<Request, C> =
+  Resolved<Request> extends Draft<C> ? unknown : { prepare: unknown } | { serve: unknown };
+
+interface ReadRules<Request, R> {
+  /** Runs on a reader's thread. `revision` and `staleMs` are filled in. */
+  answer(
+    context: ReadContext,
+    account: AccountRow,
+    request: Request,
+    sessionId: number,
+  ): Partial<R>;
+  /** Adds what only the node knows, such as who is online. */
+  complete?(response: R, server: Server, actor: Actor): void;
+}
+
+export type AnyCommandRules = CommandRules<object, object> & { readonly response: Codec<object> };
+
+/** Its types are erased: the functions below have matched the rules with the name. */
+export interface Entry extends WriteRules<object, object> {
+  readonly entryName: string;
+  readonly command?: AnyCommandRules;
+  readonly read?: ReadRules<object, object> & Operation<object, object>;
+}
+
+/** An operation that goes through the log as the command of the same name. */
+export function write<N extends WriteName>(
+  name: N,
+  rules: NoInfer<
+    CommandRules<CommandOf<N>, ResponseOf<N>> &
+      WriteRules<RequestOf<N>, CommandOf<N>> &
+      Bridged<RequestOf<N>, CommandOf<N>>
+  >,
+): Entry {
+  const { prepare, isRateLimited, serve } = rules;
+  const command = { ...(rules as object), response: OPERATIONS[name].response };
+  return { entryName: name, command, prepare, isRateLimited, serve } as unknown as Entry;
+}
+
+/** An operation that the asked node answers from its chat file. */
+export function read<N extends OperationName>(
+  name: N,
+  rules: ReadRules<RequestOf<N>, ResponseOf<N>>,
+): Entry {
+  return { entryName: name, read: { ...OPERATIONS[name], ...rules } } as unknown as Entry;
+}
+
+/** An operation with steps of its own, which may submit a `logged` command. */
+export function served<N extends OperationName>(name: N, serve: Serve<RequestOf<N>>): Entry {
+  return { entryName: name, serve } as unknown as Entry;
+}
+
+/** A command that has no operation of the same name. */
+export function logged<N extends CommandName, R>(
+  name: N,
+  response: Codec<R>,
+  rules: CommandRules<CommandOf<N>, NoInfer<R>>,
+): Entry {
+  return { entryName: name, command: { ...rules, response } } as unknown as Entry;
+}
+
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
+
+export function encodeResponse<R>(
+  codec: Codec<R>,
+  revision: number,
+  result: Result<R>,
+): Uint8Array {
+  if (result instanceof Uint8Array) return result;
+  return codec.encode({ ...codec.decode(NO_BYTES), revision, ...result }).finish();
+}

@@ -1,0 +1,190 @@
+// Rate limits, and the count of refusals. All their tables are bounded (P11).
+import { RareWarnings } from "@parley/cluster";
+import { ParleyError, type Reason } from "@parley/protocol";
+import type { NodeTuning } from "./config.ts";
+import type { Clock, Logger } from "./ports.ts";
+
+/** When it is full, it forgets the least recently used entry. */
+export class BoundedTable<Key, Value> {
+  readonly #entries = new Map<Key, Value>();
+  readonly #sizeMax: number;
+
+  constructor(sizeMax: number) {
+    this.#sizeMax = sizeMax;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get(key: Key): Value | undefined {
+    const value = this.#entries.get(key);
+    if (value === undefined) return undefined;
+    // A Map iterates in order of insertion: putting it in again makes it the newest.
+    this.#entries.delete(key);
+    this.#entries.set(key, value);
+    return value;
+  }
+
+  set(key: Key, value: Value): void {
+    this.#entries.delete(key);
+    if (this.#entries.size >= this.#sizeMax) {
+      const oldest = this.#entries.keys().next();
+      if (oldest.done !== true) this.#entries.delete(oldest.value);
+    }
+    this.#entries.set(key, value);
+  }
+
+  /** Empties the table. */
+  takeAll(): [Key, Value][] {
+    const entries = [...this.#entries];
+    this.#entries.clear();
+    return entries;
+  }
+
+  delete(key: Key): void {
+    this.#entries.delete(key);
+  }
+}
+
+const ACCOUNTS_MAX = 50_000;
+
+interface Bucket {
+  tokens: number;
+  filledAtMs: number;
+}
+
+/** A token bucket for each account. */
+export class SendRate {
+  readonly #buckets = new BoundedTable<number, Bucket>(ACCOUNTS_MAX);
+  readonly #clock: Clock;
+  readonly #perMs: number;
+  readonly #burst: number;
+
+  constructor(clock: Clock, tuning: NodeTuning) {
+    this.#clock = clock;
+    this.#perMs = tuning.sendsPerSecond / 1000;
+    this.#burst = tuning.sendsBurst;
+  }
+
+  /** Throws RATE_LIMITED, with the delay until the next token. */
+  take(accountId: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    let bucket = this.#buckets.get(accountId);
+    if (bucket === undefined) {
+      bucket = { tokens: this.#burst, filledAtMs: nowMs };
+      this.#buckets.set(accountId, bucket);
+    }
+    const grown = bucket.tokens + (nowMs - bucket.filledAtMs) * this.#perMs;
+    bucket.tokens = Math.min(this.#burst, grown);
+    bucket.filledAtMs = nowMs;
+    if (bucket.tokens < 1) {
+      throw new ParleyError("RATE_LIMITED", "this account sends too fast", {
+        retryAfterMs: Math.max(1, Math.ceil((1 - bucket.tokens) / this.#perMs)),
+      });
+    }
+    bucket.tokens -= 1;
+  }
+}
+
+const ENTRIES_MAX = 20_000;
+/** One address may stand for many people (a proxy), so it may fail more often than one name. */
+const REMOTE_FACTOR = 10;
+
+interface Failures {
+  count: number;
+  lastAtMs: number;
+}
+
+/** Pauses a name, or an address, after failed logins. Unknown names too, to reveal nothing. */
+export class LoginThrottle {
+  readonly #names = new BoundedTable<string, Failures>(ENTRIES_MAX);
+  readonly #remotes = new BoundedTable<string, Failures>(ENTRIES_MAX);
+  readonly #clock: Clock;
+  readonly #failuresMax: number;
+  readonly #pauseMs: number;
+
+  constructor(clock: Clock, tuning: NodeTuning) {
+    this.#clock = clock;
+    this.#failuresMax = tuning.loginFailuresMax;
+    this.#pauseMs = tuning.loginPauseMs;
+  }
+
+  /** Throws RATE_LIMITED, with the rest of the pause, while the name or the address must pause. */
+  check(usernameKey: string, remote: string): void {
+    refuseWhile(this.#waitMs(this.#names, usernameKey, this.#failuresMax));
+    this.checkRemote(remote);
+  }
+
+  /** The same for an address alone. */
+  checkRemote(remote: string): void {
+    const failuresMax = this.#failuresMax * REMOTE_FACTOR;
+    refuseWhile(this.#waitMs(this.#remotes, remoteHost(remote), failuresMax));
+  }
+
+  failed(usernameKey: string, remote: string): void {
+    this.#count(this.#names, usernameKey);
+    this.remoteFailed(remote);
+  }
+
+  remoteFailed(remote: string): void {
+    this.#count(this.#remotes, remoteHost(remote));
+  }
+
+  succeeded(usernameKey: string): void {
+    this.#names.delete(usernameKey);
+  }
+
+  #waitMs(table: BoundedTable<string, Failures>, key: string, failuresMax: number): number {
+    const failures = table.get(key);
+    if (failures === undefined) return 0;
+    const waitMs = failures.lastAtMs + this.#pauseMs - this.#clock.monotonicMs();
+    if (waitMs <= 0) {
+      table.delete(key);
+      return 0;
+    }
+    return failures.count >= failuresMax ? waitMs : 0;
+  }
+
+  #count(table: BoundedTable<string, Failures>, key: string): void {
+    const count = (table.get(key)?.count ?? 0) + 1;
+    table.set(key, { count, lastAtMs: this.#clock.monotonicMs() });
+  }
+}
+
+function refuseWhile(waitMs: number): void {
+  if (waitMs <= 0) return;
+  throw new ParleyError("RATE_LIMITED", "too many failed attempts; wait before the next one", {
+    retryAfterMs: Math.ceil(waitMs),
+  });
+}
+
+/** The address without its port: each connection of one machine has another port. */
+export function remoteHost(remote: string): string {
+  // More than one colon without brackets is an IPv6 address that has no port.
+  return /^(\[[^\]]*\]|[^:]*):\d+$/.exec(remote)?.[1] ?? remote;
+}
+
+/** Operators can raise these limits, or should check who hits them. */
+const TOLD: ReadonlySet<Reason> = new Set<Reason>(["OVERLOADED", "RATE_LIMITED"]);
+
+/** Counts refusals by reason, and logs those that come from this node's limits. */
+export class Refusals {
+  readonly #byReason = new Map<Reason, number>();
+  readonly #warnings: RareWarnings;
+
+  constructor(logger: Logger, clock: Clock) {
+    this.#warnings = new RareWarnings(logger, clock);
+  }
+
+  get byReason(): ReadonlyMap<Reason, number> {
+    return this.#byReason;
+  }
+
+  count({ reason, subject, message }: ParleyError): void {
+    this.#byReason.set(reason, (this.#byReason.get(reason) ?? 0) + 1);
+    // A full quota blocks all uploads until the owner acts.
+    const isTold = TOLD.has(reason) || subject === "all_files";
+    if (isTold) this.#warnings.warn(reason, { reason }, `refused a client: ${message}`);
+  }
+}

@@ -1,0 +1,248 @@
+// Runs operations on the asked node. Unary calls and sessions both come here.
+import {
+  type Account,
+  type Command,
+  joinBytes,
+  OPERATIONS,
+  type OperationName,
+  ParleyError,
+  type SendRequest,
+  StatusCode,
+  varintField,
+} from "@parley/protocol";
+import type { AccessCache } from "../access-cache.ts";
+import { commandOf, ENTRIES } from "../commands.ts";
+import { mentionsIn, NO_MENTIONS } from "../features/mentions.ts";
+import { sendDraft } from "../features/messages.ts";
+import { type CommandName, type Entry, encodeResponse, type WriteName } from "../operation.ts";
+import { requestIdOf } from "../request-id.ts";
+import { type Actor, type AppliedEntry, NOBODY } from "../types.ts";
+import { Authentication, unauthenticated, usernameKeyOf } from "./authentication.ts";
+import type { Caller, ServiceParts } from "./context.ts";
+import { Credentials } from "./credentials.ts";
+import { becomeCurrent } from "./freshness.ts";
+import { Refusals, SendRate } from "./limits.ts";
+import { expectAnswer, type Freshness, Reads } from "./reads.ts";
+import type { ProposeOptions, Proposer, Replica } from "./replica.ts";
+
+const RETRY_AFTER_MS = 100;
+const SEND_RESPONSE_REPLICAS = 2;
+
+/** Takes the outcome of a request, once. */
+export interface Answer {
+  /** `revision`: of a write. */
+  resolve(response: Uint8Array, revision: number): void;
+  reject(error: ParleyError): void;
+}
+
+/** A command that was applied, and the encoded response that it gave. */
+export interface Written {
+  readonly revision: number;
+  readonly response: Uint8Array;
+}
+
+export class Server {
+  readonly parts: ServiceParts;
+  readonly authentication: Authentication;
+  readonly credentials: Credentials;
+  readonly reads: Reads;
+  readonly refusals: Refusals;
+  /** For the features. They can't import it, since it imports them. */
+  readonly command = commandOf;
+  pendingUploads = 0;
+  readonly #rate: SendRate;
+
+  constructor(parts: ServiceParts) {
+    this.parts = parts;
+    this.refusals = new Refusals(parts.logger, parts.clock);
+    this.authentication = new Authentication(parts.replica, parts.clock, parts.sha256);
+    this.reads = new Reads(parts);
+    this.credentials = new Credentials(this);
+    this.#rate = new SendRate(parts.clock, parts.tuning);
+  }
+
+  get accessCache(): AccessCache {
+    return this.parts.replica.accessCache;
+  }
+
+  /**
+   * Resolves with the encoded response, or rejects with a ParleyError. A write that needs no lookup
+   * is proposed before this returns, so calls keep their order (P3).
+   */
+  execute(name: OperationName, request: object, caller: Caller): Promise<Uint8Array> {
+    try {
+      const actor = OPERATIONS[name].auth === "account" ? this.#actorOf(caller) : NOBODY;
+      const { serve, read } = ENTRIES.get(name) ?? {};
+      if (serve) return serve(this, request, caller, actor);
+      if (read) return this.#read(name, read, request as Freshness, caller, actor);
+      return this.write(name as WriteName, request, caller);
+    } catch (cause) {
+      return Promise.reject(ParleyError.from(cause));
+    }
+  }
+
+  /** `execute` for a send, which is too frequent for a promise. Never throws. */
+  send(request: SendRequest, caller: Caller, answer: Answer): void {
+    try {
+      const actor = this.#actorOf(caller);
+      const mentions = request.body.includes("@")
+        ? mentionsIn(request.body, this.accessCache)
+        : NO_MENTIONS;
+      const command = commandOf("send", sendDraft(request, mentions), actor);
+      this.#rate.take(actor.accountId);
+      this.#propose(command, caller, answer);
+    } catch (cause) {
+      answer.reject(ParleyError.from(cause));
+    }
+  }
+
+  /** The usual way of a write: resolve its username, prepare the command, submit it. */
+  write(name: CommandName, request: object, caller: Caller): Promise<Uint8Array> {
+    const { requestId: given = "", username } = request as {
+      requestId?: string;
+      username?: string;
+    };
+    const { prepare, command: rules } = ENTRIES.get(name) ?? {};
+    const actor = caller.identity ?? NOBODY;
+    const requestId = given === "" && rules?.retryKey === "idempotent" ? "" : this.requestId(given);
+    const submit = (resolved: object) => {
+      const draft = prepare?.(resolved, this, actor) ?? resolved;
+      const command = commandOf(name, draft, actor, requestId);
+      return this.submit(command, caller).then(({ response }) => response);
+    };
+    if (username === undefined) return submit(request);
+    const submitFor = async (name: string) => {
+      const accountId = this.#knownId(name) ?? (await this.accountIdOf(name, caller));
+      return submit({ ...request, accountId });
+    };
+    return submitFor(username);
+  }
+
+  /** Resolves once the command is applied. Throws or rejects with a ParleyError. */
+  submit(command: Command, caller: Caller): Promise<Written> {
+    if (ENTRIES.get(command.op?.$case ?? "")?.isRateLimited) this.#rate.take(command.accountId);
+    return new Promise((done, reject) => {
+      const resolve = (response: Uint8Array, revision: number) => done({ response, revision });
+      this.#propose(command, caller, { resolve, reject });
+    });
+  }
+
+  requestId(given: string): string {
+    return requestIdOf(given, this.parts.clock, this.parts.random);
+  }
+
+  /** Catches up with the cluster before it gives up on a username (P4). */
+  async accountIdOf(named: string, caller: Caller): Promise<number> {
+    const { replica, clock } = this.parts;
+    if (this.#knownId(named) === undefined) await becomeCurrent(replica, clock, caller);
+    const accountId = this.#knownId(named);
+    if (accountId !== undefined) return accountId;
+    throw new ParleyError("ACCOUNT_NOT_FOUND", "nobody has this username", {
+      subject: "account",
+      named,
+    });
+  }
+
+  ownAccount({ accountId }: Actor): Account | undefined {
+    const account = this.accessCache.account(accountId);
+    return account && { ...account, id: accountId, online: true };
+  }
+
+  /** Presence is not replicated, so it is filled in on the way out. */
+  markOnline(accounts: readonly (Account | undefined)[]): void {
+    for (const account of accounts) {
+      if (account) account.online = !account.deleted && this.parts.replica.isOnline(account.id);
+    }
+  }
+
+  /** Counts a failure, and returns it as the caller should get it. */
+  refused(cause: unknown): ParleyError {
+    const error = withLeader(cause, this.parts.replica);
+    this.refusals.count(error);
+    return error;
+  }
+
+  #actorOf({ identity }: Caller): Actor {
+    if (identity !== undefined && identity.expiresAtMs > this.accessCache.time.ageMs)
+      return identity;
+    throw unauthenticated();
+  }
+
+  #knownId(username: string): number | undefined {
+    return this.accessCache.accountByKey(usernameKeyOf(username))?.accountId;
+  }
+
+  #propose(command: Command, caller: Caller, answer: Answer): void {
+    const { replica, tuning } = this.parts;
+    const refusal = replica.accessCache.refusal(command);
+    if (refusal !== undefined) answer.reject(refusal);
+    else if (replica.pendingWrites >= tuning.pendingWritesMax) {
+      const message = "too many writes are waiting on this node";
+      answer.reject(new ParleyError("OVERLOADED", message, { retryAfterMs: RETRY_AFTER_MS }));
+    } else replica.propose(command, new Write(replica, command, caller, answer));
+  }
+
+  async #read(
+    operation: OperationName,
+    rules: NonNullable<Entry["read"]>,
+    asked: Freshness,
+    caller: Caller,
+    actor: Actor,
+  ): Promise<Uint8Array> {
+    const { accountId, sessionId } = actor;
+    const request = rules.request.encode(asked).finish();
+    await this.reads.freshen(asked, caller);
+    const query = { kind: "operation", operation, request, accountId, sessionId } as const;
+    const answer = await this.reads.query(query, caller);
+    if (answer.kind === "refused") throw ParleyError.fromWire(answer.error);
+    let { response } = expectAnswer(answer, "response", operation);
+    if (rules.complete !== undefined) {
+      const message = rules.response.decode(response);
+      rules.complete(message, this, actor);
+      response = rules.response.encode(message).finish();
+    }
+    // The age of the data (P6). Joined messages merge, so it is appended without decoding.
+    const staleMs = Math.ceil(this.parts.replica.staleMs());
+    if (staleMs === 0) return response;
+    return joinBytes([response, encodeResponse(rules.response, 0, { staleMs })]);
+  }
+}
+
+class Write implements Proposer {
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  readonly #replica: Replica;
+  readonly #isSend: boolean;
+  readonly #answer: Answer;
+
+  constructor(replica: Replica, command: Command, caller: ProposeOptions, answer: Answer) {
+    this.deadlineMs = caller.deadlineMs;
+    this.signal = caller.signal;
+    this.#replica = replica;
+    this.#isSend = command.op?.$case === "send";
+    this.#answer = answer;
+  }
+
+  onApplied({ index, outcome }: AppliedEntry): void {
+    if (outcome.kind === "refused") this.onFailed(ParleyError.fromWire(outcome.error));
+    else if (outcome.kind === "empty") {
+      this.onFailed(new ParleyError("INTERNAL", "a command was applied as an empty entry"));
+    } else if (this.#isSend) {
+      const replicas = varintField(SEND_RESPONSE_REPLICAS, this.#replica.replicasAt(index));
+      this.#answer.resolve(joinBytes([outcome.response, replicas]), index);
+    } else this.#answer.resolve(outcome.response, index);
+  }
+
+  onFailed(error: ParleyError): void {
+    this.#answer.reject(error);
+  }
+}
+
+/** An UNAVAILABLE error names the leader, since the caller may do better there. */
+export function withLeader(cause: unknown, replica: Pick<Replica, "view">): ParleyError {
+  const error = ParleyError.from(cause);
+  if (error.code !== StatusCode.UNAVAILABLE || error.leaderId !== 0) return error;
+  const { reason, message, retryAfterMs, revision } = error;
+  const { leaderId } = replica.view();
+  return new ParleyError(reason, message, { retryAfterMs, revision, leaderId });
+}

@@ -1,0 +1,149 @@
+// Who may see and do what in a room. Each function that returns a row throws where there is none.
+import { BlockList, ParleyError, RoomRole, RoomVisibility } from "@parley/protocol";
+import type { ApplyContext, Rows } from "./context.ts";
+import type { AccountRow, MemberRow, MessageRow, RoomRow } from "./tables.ts";
+
+/** The end of a mute that lasts until an admin lifts it. */
+export const UNTIL_LIFTED = Number.MAX_SAFE_INTEGER;
+
+export interface Membership {
+  readonly room: RoomRow;
+  readonly member: MemberRow;
+}
+
+export function isDirect(room: RoomRow): boolean {
+  return room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
+}
+
+export function isPublic(room: Pick<RoomRow, "visibility">): boolean {
+  return room.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+}
+
+/** Owners are admins too. */
+export function isAdmin(member: Pick<MemberRow, "role"> | undefined): boolean {
+  return member !== undefined && member.role >= RoomRole.ROOM_ROLE_ADMIN;
+}
+
+export function isOwner(member: MemberRow): boolean {
+  return member.role === RoomRole.ROOM_ROLE_OWNER;
+}
+
+/** The other account of a direct room. In a room with oneself, that is oneself. */
+export function peerOf(rows: Rows, room: RoomRow, accountId: number): AccountRow | undefined {
+  if (!isDirect(room)) return undefined;
+  return rows.account(room.directLow === accountId ? room.directHigh : room.directLow);
+}
+
+/** Ids of those whom the account has blocked, ascending. */
+export function blockedIds({ blocked }: AccountRow): readonly number[] {
+  return blocked === null ? [] : BlockList.decode(blocked).accountIds;
+}
+
+/**
+ * The last message that the member can't see, because it was sent before they joined a private
+ * room. Opening the history lifts the floor of everybody who had joined by then.
+ */
+export function historyFloor(
+  room: { readonly historyOpenedRevision: number } | undefined,
+  member: { readonly joinedRevision: number; readonly hiddenUpToSeq: number } | undefined,
+): number {
+  if (room === undefined || member === undefined) return 0;
+  return member.joinedRevision > room.historyOpenedRevision ? member.hiddenUpToSeq : 0;
+}
+
+/** The same for a missing room and for a private one, so that guessing ids reveals nothing. */
+export function noRoom(): ParleyError {
+  return new ParleyError("ROOM_NOT_FOUND", "There is no such room, or you are not in it.");
+}
+
+export function bannedFromRoom(): ParleyError {
+  return new ParleyError("BANNED", "You are banned from this room.");
+}
+
+function isKnown(room: RoomRow | undefined, member: MemberRow | undefined): room is RoomRow {
+  const isMember = member !== undefined && member.role !== 0;
+  return room !== undefined && !room.deleted && (isMember || isPublic(room));
+}
+
+function visibleRoom(room: RoomRow | undefined, member: MemberRow | undefined): RoomRow {
+  if (!isKnown(room, member)) throw noRoom();
+  if (member?.banned) throw bannedFromRoom();
+  return room;
+}
+
+/** `role` is 0 for an outsider who looks into a public room. */
+export function readableRoom(
+  rows: Rows,
+  roomId: number,
+  account: AccountRow,
+): { room: RoomRow; role: number; floor: number } {
+  const member = rows.memberRow(roomId, account.id);
+  const room = visibleRoom(rows.room(roomId), member);
+  return { room, role: member?.role ?? 0, floor: historyFloor(room, member) };
+}
+
+/** For callers that must not reveal why a message is out of reach. */
+export function canSeeMessage(
+  rows: Rows,
+  roomId: number,
+  seq: number,
+  { id }: AccountRow,
+): boolean {
+  const [room, member] = [rows.room(roomId), rows.memberRow(roomId, id)];
+  return isKnown(room, member) && !member?.banned && seq > historyFloor(room, member);
+}
+
+export function membershipOf(
+  { state }: ApplyContext,
+  roomId: number,
+  account: AccountRow,
+): Membership {
+  const member = state.memberRow(roomId, account.id);
+  const room = visibleRoom(state.room(roomId), member);
+  if (member !== undefined && member.role !== 0) return { room, member };
+  throw new ParleyError("NOT_A_MEMBER", "You are not a member of this room.");
+}
+
+export function accountOf({ state }: ApplyContext, accountId: number): AccountRow {
+  const account = state.liveAccount(accountId);
+  if (account !== undefined) return account;
+  throw new ParleyError("ACCOUNT_NOT_FOUND", "There is no such account.");
+}
+
+/** A message that is not deleted and lies above the member's history floor. */
+export function visibleMessage(
+  { state }: ApplyContext,
+  { room, member }: Membership,
+  seq: number,
+): MessageRow {
+  const row = seq > historyFloor(room, member) ? state.messages.bySeq(room.id, seq) : undefined;
+  if (row?.deleted === false) return row;
+  throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${seq} any more.`);
+}
+
+/** A mute ends by the chat's date, which is the same on every node. */
+export function checkNotMuted({ dateMs }: ApplyContext, { member }: Membership): void {
+  const untilMs = member.writeForbiddenUntilMs;
+  if (dateMs >= untilMs) return;
+  if (untilMs === UNTIL_LIFTED)
+    throw new ParleyError("MUTED", "An admin of this room has muted you.");
+  const until = `${new Date(untilMs).toISOString().slice(0, 16)} UTC`.replace("T", " ");
+  throw new ParleyError("MUTED", `An admin of this room has muted you until ${until}.`, {
+    subject: "until",
+    limit: untilMs,
+  });
+}
+
+/** In a direct room, the other account must not have blocked the member. */
+export function checkNotBlocked({ state }: ApplyContext, { room, member }: Membership): void {
+  const peer = peerOf(state, room, member.accountId);
+  if (peer !== undefined && state.blockedBy(peer.id).has(member.accountId)) throw blockedByPeer();
+}
+
+export function blockedByPeer(): ParleyError {
+  return new ParleyError("BLOCKED", "This account takes no direct messages from you.");
+}
+
+export function membersAreFixed(): ParleyError {
+  return new ParleyError("DIRECT_ROOM", "The two members of a direct conversation are fixed.");
+}

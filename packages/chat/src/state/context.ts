@@ -1,0 +1,193 @@
+// What an operation works with while it is applied, or while it reads.
+import { encode, LIMITS, Message } from "@parley/protocol";
+import { foldName } from "../text.ts";
+import type { AccessChange, Delivery } from "../types.ts";
+import { blockedIds } from "./access.ts";
+import type { Connection, HashedConnection } from "./database.ts";
+import { type MetaRow, readMeta } from "./meta.ts";
+import type { ChatState } from "./state.ts";
+import {
+  ACCOUNTS,
+  type AccountRow,
+  MEMBERS,
+  type MemberRow,
+  type MessageRow,
+  ROOMS,
+  type RoomRow,
+  SENDERS,
+  type SenderRow,
+  type SessionRow,
+} from "./tables.ts";
+import { type ChatTime, timeOf } from "./time.ts";
+import { accountChangedEvent, authorName, messageChangedEvent, messageView } from "./views.ts";
+
+/** The lookups that apply and reads have in common, so that they can share their rules. */
+export interface Rows {
+  readonly db: Connection;
+  readonly time: ChatTime;
+  account(id: number): AccountRow | undefined;
+  room(id: number): RoomRow | undefined;
+  /** Also of former and banned members. */
+  memberRow(roomId: number, accountId: number): MemberRow | undefined;
+  sender(roomId: number, accountId: number): SenderRow | undefined;
+}
+
+export class ApplyContext implements ChatTime {
+  readonly state: ChatState;
+  readonly db: HashedConnection;
+  /** The entry's log index. */
+  readonly revision: number;
+  readonly changes: AccessChange[] = [];
+  readonly deliveries: Delivery[] = [];
+
+  constructor(state: ChatState, revision: number) {
+    this.state = state;
+    this.db = state.db;
+    this.revision = revision;
+  }
+
+  get dateMs(): number {
+    return this.state.time.dateMs;
+  }
+
+  get ageMs(): number {
+    return this.state.time.ageMs;
+  }
+
+  toRoom(roomId: number, event: Uint8Array, exceptAccountId = 0): void {
+    const audience = { kind: "room", roomId, exceptAccountId, ofSeq: 0 } as const;
+    this.deliveries.push({ audience, event });
+  }
+
+  toAccount(accountId: number, event: Uint8Array): void {
+    this.deliveries.push({ audience: { kind: "account", accountId, roomId: 0 }, event });
+  }
+
+  /** Not delivered once the member has left the room. */
+  toMember({ accountId, roomId }: MemberRow, event: Uint8Array): void {
+    this.deliveries.push({ audience: { kind: "account", accountId, roomId }, event });
+  }
+
+  toEveryone(event: Uint8Array): void {
+    this.deliveries.push({ audience: { kind: "everyone" }, event });
+  }
+
+  /** Something happened in the room that its members see. */
+  roomActivity(room: RoomRow): void {
+    room.activityRevision = this.revision;
+    this.state.touchRoom(room);
+  }
+
+  /** Saves the account, and updates the access caches. */
+  saveAccount(account: AccountRow, change?: Partial<AccountRow>): void {
+    this.state.saveAccount(account, change);
+    this.changes.push(accountChange(account));
+  }
+
+  /** The same for a change that everybody is told of. */
+  publishAccount(account: AccountRow, change?: Partial<AccountRow>): void {
+    this.saveAccount(account, { ...change, changedRevision: this.revision });
+    this.toEveryone(accountChangedEvent(this.revision, account));
+  }
+
+  /** Changes a message, and tells those who can see it. */
+  publishMessage(room: RoomRow, before: MessageRow, change: Partial<MessageRow>): Message {
+    const { state, revision } = this;
+    const after = state.messages.update(before, { ...change, changedRevision: revision });
+    const message = messageView(after, authorName(state.account(after.authorId)));
+    this.deliveries.push({
+      audience: { kind: "room", roomId: room.id, exceptAccountId: 0, ofSeq: after.seq },
+      event: messageChangedEvent(revision, encode(Message, message)),
+    });
+    this.roomActivity(room);
+    return message;
+  }
+}
+
+const ACCOUNT_BY_KEY = ACCOUNTS.where("username_key = ?");
+
+/** One read transaction. */
+export class ReadContext implements Rows {
+  readonly db: Connection;
+  readonly meta: MetaRow;
+  readonly time: ChatTime;
+  readonly revision: number;
+
+  constructor(db: Connection) {
+    this.db = db;
+    this.meta = readMeta(db);
+    this.time = timeOf(this.meta.stampMs, this.meta.dateShiftMs);
+    this.revision = this.meta.appliedIndex;
+  }
+
+  account(id: number): AccountRow | undefined {
+    return this.db.get(ACCOUNTS.byKey, id);
+  }
+
+  accountByKey(usernameKey: string): AccountRow | undefined {
+    return this.db.get(ACCOUNT_BY_KEY, usernameKey);
+  }
+
+  accountByName(username: string): AccountRow | undefined {
+    if (username.length > LIMITS.usernameBytesMax) return undefined;
+    return this.accountByKey(foldName(username));
+  }
+
+  room(id: number): RoomRow | undefined {
+    return this.db.get(ROOMS.byKey, id);
+  }
+
+  memberRow(roomId: number, accountId: number): MemberRow | undefined {
+    return this.db.get(MEMBERS.byKey, roomId, accountId);
+  }
+
+  sender(roomId: number, accountId: number): SenderRow | undefined {
+    return this.db.get(SENDERS.byKey, roomId, accountId);
+  }
+}
+
+export function accountChange(account: AccountRow): AccessChange {
+  return {
+    kind: "account",
+    accountId: account.id,
+    username: account.username,
+    usernameKey: account.usernameKey ?? "",
+    displayName: account.displayName,
+    owner: account.owner,
+    deleted: account.deleted,
+    lastSeenMs: account.lastSeenMs,
+    credentialsRevision: account.credentialsRevision,
+    readsHidden: account.readsHidden,
+  };
+}
+
+export function blockedChange(account: AccountRow): AccessChange {
+  return { kind: "blocked", accountId: account.id, blockedIds: blockedIds(account) };
+}
+
+export function sessionChange({ id, accountId, tokenHash, expiresAtMs }: SessionRow): AccessChange {
+  return { kind: "session", sessionId: id, accountId, tokenHash, expiresAtMs };
+}
+
+export function roomChange(room: RoomRow): AccessChange {
+  return {
+    kind: "room",
+    roomId: room.id,
+    visibility: room.visibility as 1 | 2 | 3,
+    deleted: room.deleted,
+    historyOpenedRevision: room.historyOpenedRevision,
+  };
+}
+
+/** For a current member. */
+export function memberChange(member: MemberRow): AccessChange {
+  return {
+    kind: "member",
+    roomId: member.roomId,
+    accountId: member.accountId,
+    role: member.role as 1 | 2 | 3,
+    joinedRevision: member.joinedRevision,
+    hiddenUpToSeq: member.hiddenUpToSeq,
+    writeForbiddenUntilMs: member.writeForbiddenUntilMs,
+  };
+}

@@ -1,0 +1,70 @@
+// Accounts for the space that files take, and sweeps deleted ones.
+import { LIMITS } from "@parley/protocol";
+import { type HashedConnection, scalar } from "./database.ts";
+import { FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "./tables.ts";
+
+/** A file counts as at least one chunk, so the quotas also bound the number of files. */
+export function chargeOf(size: number): number {
+  return Math.max(size, LIMITS.fileChunkBytesMax);
+}
+
+const CHARGED = `SELECT sum(max(size, ${LIMITS.fileChunkBytesMax})) FROM files WHERE dropped = 0`;
+export const FILE_BYTES_OF_ACCOUNT = scalar(`${CHARGED} AND account_id = ?`);
+const CHUNKS = FILE_CHUNKS.where("file_id = ? ORDER BY at LIMIT ?");
+const FIRST_DROPPED = FILES.where("dropped = 1 AND id > 0 ORDER BY id LIMIT 1");
+
+/** Per command, so that no command takes long, whatever was deleted. */
+const SWEPT_CHUNKS = 8;
+
+/** Of all files that are not deleted. */
+export interface FileUse {
+  readonly bytes: number;
+  readonly quotaBytes: number;
+}
+
+export class FileStore {
+  /** Replaced on each change. */
+  use: FileUse;
+  readonly #db: HashedConnection;
+  #dropped: number;
+
+  constructor(db: HashedConnection) {
+    this.#db = db;
+    this.#dropped = db.number(scalar("SELECT count(*) FROM files WHERE dropped = 1"));
+    const quotaBytes = db.get(FILE_QUOTA.byKey, 1)?.bytes ?? LIMITS.fileQuotaBytesDefault;
+    this.use = { bytes: db.number(scalar(CHARGED)), quotaBytes };
+  }
+
+  get isSweeping(): boolean {
+    return this.#dropped > 0;
+  }
+
+  setQuota(quotaBytes: number): void {
+    this.#db.put(FILE_QUOTA, { id: 1, bytes: quotaBytes });
+    this.use = { ...this.use, quotaBytes };
+  }
+
+  add(file: FileRow): void {
+    this.#db.insert(FILES, file);
+    this.use = { ...this.use, bytes: this.use.bytes + chargeOf(file.size) };
+  }
+
+  drop(files: readonly FileRow[]): void {
+    for (const file of files.filter(({ dropped }) => !dropped)) {
+      this.#db.update(FILES, file, { dropped: true });
+      this.use = { ...this.use, bytes: this.use.bytes - chargeOf(file.size) };
+      this.#dropped += 1;
+    }
+  }
+
+  /** Deletes a few dropped chunks, the same ones on every node. */
+  sweep(): void {
+    const file = this.isSweeping ? this.#db.get(FIRST_DROPPED) : undefined;
+    if (file === undefined) return;
+    const chunks = this.#db.all(CHUNKS, file.id, SWEPT_CHUNKS);
+    this.#db.delete(FILE_CHUNKS, chunks);
+    if (chunks.length === SWEPT_CHUNKS) return;
+    this.#db.delete(FILES, [file]);
+    this.#dropped -= 1;
+  }
+}

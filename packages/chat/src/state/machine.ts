@@ -1,0 +1,330 @@
+// The replicated state machine: committed entries in; rows, outcomes and events out. The same log
+// gives the same tables however it is batched. No malformed command makes it throw. An entry out of
+// order, a command of a newer version or a SQLite error does, and then the machine stops for good.
+import { ParleyError } from "@parley/protocol";
+import { accountGone, sessionEnded } from "../checks.ts";
+import { type CheckedCommand, checkBounds, decodeCommand, rulesOf } from "../commands.ts";
+import { moveMutes } from "../features/muting.ts";
+import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
+import { type AnyCommandRules, encodeResponse, type RetryKey } from "../operation.ts";
+import { SearchIndex } from "../search/index-table.ts";
+import { STATE_VERSION } from "../state-version.ts";
+import type {
+  AccessSnapshot,
+  AppliedBatch,
+  AppliedEntry,
+  CommittedEntry,
+  Outcome,
+} from "../types.ts";
+import { ApplyContext } from "./context.ts";
+import { type ChatDatabase, HashedConnection, scalar } from "./database.ts";
+import { contentHash, hexOf, type SqlValue } from "./hash.ts";
+import { type MetaRow, metaChecksum, readMeta, stateHashOf, writeMeta } from "./meta.ts";
+import { openSchema, recomputeStateHash } from "./schema.ts";
+import { ChatState } from "./state.ts";
+import { type ChatTime, dateShift, timeAfter } from "./time.ts";
+
+/** The state hash is kept at the newest HASHES_KEPT multiples of this index. */
+const HASH_INTERVAL = 256;
+const HASHES_KEPT = 64;
+const KEPT_HASH = scalar<string>("SELECT hash FROM state_hashes WHERE at_index = ?");
+/** Activity moves "last seen" at most this often, so that a send seldom changes the account. */
+const LAST_SEEN_STEP_MS = 5 * 60 * 1000;
+
+export interface StateHash {
+  readonly appliedIndex: number;
+  /** 16 hexadecimal digits; equal on every node at an equal applied index. */
+  readonly hash: string;
+}
+
+export class ChatMachine {
+  readonly #db: HashedConnection;
+  readonly #meta: MetaRow;
+  readonly #state: ChatState;
+  readonly #search: SearchIndex;
+  #isInTransaction = false;
+  /** A transaction failed, so memory may be ahead of the file. */
+  #isBroken = false;
+
+  private constructor(db: HashedConnection) {
+    const meta = readMeta(db);
+    invariant(metaChecksum(meta) === meta.checksum, "the meta row fits its checksum");
+    if (meta.stateVersion > STATE_VERSION)
+      throw tooOld(`the chat's state has version ${meta.stateVersion}`);
+    this.#db = db;
+    this.#meta = meta;
+    this.#search = new SearchIndex(db, meta);
+    this.#state = new ChatState(db, meta, this.#search);
+  }
+
+  /** Creates or loads the state. Throws a ProgramTooOldError or an InvariantViolation. */
+  static open(db: ChatDatabase): ChatMachine {
+    openSchema(db);
+    return new ChatMachine(new HashedConnection(db));
+  }
+
+  get appliedIndex(): number {
+    return this.#meta.appliedIndex;
+  }
+
+  get appliedTerm(): number {
+    return this.#meta.appliedTerm;
+  }
+
+  get time(): ChatTime {
+    return this.#state.time;
+  }
+
+  /** The encoded configuration as of the applied index, opaque here; undefined in a new file. */
+  confState(): Uint8Array | undefined {
+    return this.#meta.confState ?? undefined;
+  }
+
+  /**
+   * Applies the next entries. `confState` is the configuration after them, if it changed. The
+   * answers may go out before `commit`, because the log has the entries.
+   */
+  apply(entries: readonly CommittedEntry[], confState?: Uint8Array): AppliedBatch {
+    this.#assertUsable();
+    this.#assertContiguous(entries);
+    const applied = this.#write(() => entries.map((entry) => this.#applyEntry(entry)));
+    if (confState !== undefined) this.#meta.confState = confState;
+    return { appliedIndex: this.appliedIndex, entries: applied };
+  }
+
+  /** Commits the rows together with the applied index and the configuration. */
+  commit(): void {
+    this.#assertUsable();
+    if (!this.#isInTransaction) return;
+    this.#write(() => {
+      this.#state.flush();
+      writeMeta(this.#db, { ...this.#meta, ...this.#search.position(this.appliedIndex) });
+      this.#db.run("COMMIT");
+    });
+    this.#isInTransaction = false;
+  }
+
+  /** Whether deleted files are still being swept. */
+  get hasDeletedFiles(): boolean {
+    return this.#state.files.isSweeping;
+  }
+
+  /** Whether so much waits for the full-text index that a slice is worth its transaction. */
+  get indexingDue(): boolean {
+    return this.#search.isDue(this.appliedIndex);
+  }
+
+  /** Whether that slice must not wait for a quiet moment. */
+  get indexingOverdue(): boolean {
+    return this.#search.isOverdue(this.appliedIndex);
+  }
+
+  /**
+   * Brings the full-text index one slice further, a few milliseconds, and returns by how many
+   * messages. Only the speed of searches depends on it. Throws what SQLite throws; then the machine
+   * answers no more.
+   */
+  indexSlice(): number {
+    this.#assertUsable();
+    return this.#write(() => this.#search.advance(this.appliedIndex));
+  }
+
+  /** One slice, and a commit. */
+  index(): void {
+    this.indexSlice();
+    this.commit();
+  }
+
+  /** Lets a new cluster start from this state. */
+  forgetConfiguration(): void {
+    this.#assertUsable();
+    this.#meta.confState = null;
+    this.apply([]);
+    this.commit();
+  }
+
+  accessSnapshot(): AccessSnapshot {
+    this.#assertUsable();
+    const { appliedIndex, appliedTerm } = this;
+    return { appliedIndex, appliedTerm, changes: [...this.#state.accessChanges()] };
+  }
+
+  /** The state hash at `atIndex` (0 = the applied index), if it is still kept. */
+  stateHash(atIndex: number): StateHash | undefined {
+    this.#assertUsable();
+    if (atIndex === 0 || atIndex === this.appliedIndex) {
+      if (this.#isInTransaction) this.#write(() => this.#state.flush());
+      return { appliedIndex: this.appliedIndex, hash: stateHashOf(this.#state.fold()) };
+    }
+    const hash = this.#db.get(KEPT_HASH, atIndex);
+    return hash === undefined ? undefined : { appliedIndex: atIndex, hash };
+  }
+
+  /** The hash from the tables, whole; equal to `stateHash(0)` unless the file was damaged. */
+  recomputeHash(): string {
+    this.commit();
+    return recomputeStateHash(this.#db);
+  }
+
+  /** In the transaction that is open, or in a new one. */
+  #write<T>(rows: () => T): T {
+    try {
+      if (!this.#isInTransaction) this.#db.run("BEGIN IMMEDIATE");
+      this.#isInTransaction = true;
+      return rows();
+    } catch (cause) {
+      this.#isBroken = true;
+      this.#rollBack();
+      throw cause;
+    }
+  }
+
+  #rollBack(): void {
+    try {
+      this.#db.run("ROLLBACK");
+    } catch {
+      // SQLite has rolled back by itself; the error that led here is the one to report.
+    }
+  }
+
+  #assertContiguous(entries: readonly CommittedEntry[]): void {
+    let index = this.appliedIndex;
+    let term = this.appliedTerm;
+    for (const entry of entries) {
+      if (entry.index !== index + 1 || entry.term < term) {
+        throw new InvariantViolation(
+          `entry ${entry.index} of term ${entry.term} does not follow on the applied index ${index} of term ${term}`,
+        );
+      }
+      index = entry.index;
+      term = entry.term;
+    }
+  }
+
+  #assertUsable(): void {
+    invariant(!this.#isBroken, "the chat state failed before and has stopped");
+  }
+
+  #applyEntry({ index, term, command }: CommittedEntry): AppliedEntry {
+    this.#meta.appliedIndex = index;
+    this.#meta.appliedTerm = term;
+    const context = new ApplyContext(this.#state, index);
+    const { files } = this.#state;
+    const { use } = files;
+    const outcome = outcomeOf(context, command);
+    if (files.use !== use) context.changes.push({ kind: "files", ...files.use });
+    if (index % HASH_INTERVAL === 0) {
+      const expired = index - HASHES_KEPT * HASH_INTERVAL;
+      this.#db.run(
+        "INSERT INTO state_hashes VALUES (?, ?)",
+        index,
+        stateHashOf(this.#state.fold()),
+      );
+      this.#db.run("DELETE FROM state_hashes WHERE at_index <= ?", expired);
+    }
+    return { index, term, outcome, changes: context.changes, deliveries: context.deliveries };
+  }
+}
+
+function tooOld(found: string): ProgramTooOldError {
+  return new ProgramTooOldError(`${found}, and this program knows versions up to ${STATE_VERSION}`);
+}
+
+function outcomeOf(context: ApplyContext, bytes: Uint8Array): Outcome {
+  if (bytes.length === 0) return { kind: "empty" };
+  try {
+    const command = decodeCommand(bytes);
+    if (typeof command === "number")
+      throw tooOld(`entry ${context.revision} needs version ${command} of the state`);
+    checkBounds(command);
+    passTime(context, command.stampMs);
+    context.state.files.sweep();
+    return { kind: "ok", response: applyOnce(context, command) };
+  } catch (cause) {
+    if (!(cause instanceof ParleyError)) throw cause;
+    return { kind: "refused", error: cause.toWire() };
+  }
+}
+
+/** What a command does by its stamp alone, even if it is refused. */
+function passTime(context: ApplyContext, stampMs: number): void {
+  const { state, changes } = context;
+  const before = state.time;
+  const time = timeAfter(before, stampMs, state.stateVersion);
+  state.time = time;
+  if (time.dateMs < before.dateMs) state.meta.dateBackRevision = context.revision;
+  // Apply checks every expiry itself, so once a second is enough for the access caches.
+  const isNews = Math.floor(time.dateMs / 1000) !== Math.floor(before.dateMs / 1000);
+  if (isNews) changes.push({ kind: "time", time });
+  const setByMs = dateShift(time) - dateShift(before);
+  if (setByMs !== 0) moveMutes(context, setByMs);
+  state.requests.purge();
+}
+
+/** Runs the command, or gives a retry the first answer (P2). */
+function applyOnce(context: ApplyContext, command: CheckedCommand): Uint8Array {
+  const { requests, stateVersion } = context.state;
+  const { op, accountId, requestId } = command;
+  const rules = rulesOf(op);
+  if (command.version > stateVersion) {
+    throw new ParleyError("NOT_YET_SUPPORTED", "The cluster's state does not have this yet.");
+  }
+  if (rules.retryKey === "idempotent") {
+    return rules.recognise?.(context, accountId, op.value) ?? run(context, command, rules);
+  }
+  const content = contentHash([op.$case, ...retryValues(rules.retryKey(op.value))]);
+  const first = requests.find(accountId, requestId);
+  if (first !== undefined) {
+    if (first.operation !== op.$case || first.contentHash !== content) {
+      throw new ParleyError("ID_REUSED", "The request's id was used for another request.");
+    }
+    if (rules.repeat === undefined) return first.response;
+    const response = rules.response.decode(first.response);
+    return rules.response
+      .encode({ ...response, ...rules.repeat(context, op.value, response) })
+      .finish();
+  }
+  requests.checkNew(accountId, requestId);
+  const response = run(context, command, rules);
+  requests.remember({
+    id: context.revision,
+    accountId,
+    requestId,
+    recordedAtMs: context.ageMs,
+    operation: op.$case,
+    contentHash: content,
+    response: rules.remember?.(context, response) ?? response,
+  });
+  return response;
+}
+
+function retryValues(key: RetryKey): SqlValue[] {
+  return key.flatMap<SqlValue>((value) => {
+    if (value instanceof Uint8Array) return value.length === 0 ? [] : hexOf(value);
+    return typeof value === "boolean" ? Number(value) : (value ?? []);
+  });
+}
+
+/** The account and its session must be alive at this very revision. */
+function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRules): Uint8Array {
+  const { state, revision, ageMs, dateMs } = context;
+  const { accountId, sessionId, op } = command;
+  if ("applyAnonymous" in rules) {
+    return encodeResponse(rules.response, revision, rules.applyAnonymous(context, op.value));
+  }
+  const account = state.liveAccount(accountId);
+  if (account === undefined) throw accountGone();
+  if (sessionId !== 0) {
+    const session = state.session(sessionId);
+    if (session?.accountId !== accountId || session.expiresAtMs <= ageMs) throw sessionEnded();
+  }
+  const response = encodeResponse(
+    rules.response,
+    revision,
+    rules.apply(context, account, op.value),
+  );
+  if (!account.deleted && Math.abs(dateMs - account.lastSeenMs) >= LAST_SEEN_STEP_MS) {
+    context.saveAccount(account, { lastSeenMs: dateMs });
+  }
+  return response;
+}

@@ -1,0 +1,79 @@
+// Stores messages and feeds the search index. Recent client ids stay in memory, so a send asks
+// SQLite neither whether it is new (P2) nor for its predecessor (P3). The SDK's ids sort by time,
+// so a new one is above its author's stored ids. Any other id is looked up.
+import type { SearchIndex } from "../search/index-table.ts";
+import { type HashedConnection, scalar } from "./database.ts";
+import { MESSAGES, type MessageRow } from "./tables.ts";
+
+/** Ids in memory (P11). When there are this many, all are forgotten. */
+export const RECENT_IDS_MAX = 8_192;
+/** SQLite compares UTF-8 and JavaScript UTF-16: they sort these differently. */
+const SURROGATE = /[\ud800-\udfff]/;
+
+const BY_SEQ = MESSAGES.where("room_id = ? AND seq = ?");
+const BY_CLIENT_ID = MESSAGES.where("author_id = ? AND client_message_id = ?");
+const OWN = "FROM messages WHERE author_id = ?";
+const HIGHEST_ID = scalar<string | null>(`SELECT max(client_message_id) ${OWN}`);
+const ROOM_OF = scalar(`SELECT room_id ${OWN} AND client_message_id = ?`);
+
+interface Author {
+  /** Each of the author's ids above this one is in `rooms`. */
+  readonly floor: string;
+  readonly rooms: Map<string, number>;
+}
+
+export class MessageStore {
+  readonly #db: HashedConnection;
+  readonly #search: SearchIndex;
+  readonly #authors = new Map<number, Author>();
+  #count = 0;
+
+  constructor(db: HashedConnection, search: SearchIndex) {
+    this.#db = db;
+    this.#search = search;
+  }
+
+  bySeq(roomId: number, seq: number): MessageRow | undefined {
+    return this.#db.get(BY_SEQ, roomId, seq);
+  }
+
+  byClientId(authorId: number, id: string): MessageRow | undefined {
+    if (this.roomOf(authorId, id) === undefined) return undefined;
+    return this.#db.get(BY_CLIENT_ID, authorId, id);
+  }
+
+  /** The room of the author's message with this id; undefined = there is no such message. */
+  roomOf(authorId: number, id: string): number | undefined {
+    const { floor, rooms } = this.#author(authorId);
+    const roomId = rooms.get(id);
+    if (roomId !== undefined || (id > floor && !SURROGATE.test(floor))) return roomId;
+    return this.#db.get(ROOM_OF, authorId, id);
+  }
+
+  append(message: MessageRow): void {
+    this.#db.insert(MESSAGES, message);
+    this.#author(message.authorId).rooms.set(message.clientMessageId, message.roomId);
+    this.#count += 1;
+    this.#search.appended(message);
+  }
+
+  update(before: MessageRow, change: Partial<MessageRow>): MessageRow {
+    const after = this.#db.update(MESSAGES, before, change);
+    this.#search.replaced(before, after);
+    return after;
+  }
+
+  #author(authorId: number): Author {
+    if (this.#count + this.#authors.size >= RECENT_IDS_MAX) {
+      this.#authors.clear();
+      this.#count = 0;
+    }
+    let author = this.#authors.get(authorId);
+    if (author === undefined) {
+      const floor = this.#db.get(HIGHEST_ID, authorId) ?? "";
+      author = { floor, rooms: new Map() };
+      this.#authors.set(authorId, author);
+    }
+    return author;
+  }
+}

@@ -1,0 +1,68 @@
+// The one row that holds the scalars of the state.
+import { invariant } from "../invariant.ts";
+import { STATE_VERSION_FIRST } from "../state-version.ts";
+import type { Connection } from "./database.ts";
+import { contentHash, type Hash, hashText, hashValues, type SqlValue } from "./hash.ts";
+import { blobOrNull, int, onlyRow, Table, text } from "./table.ts";
+
+/** Raised when older programs can't use the file any more. New columns and tables are no reason. */
+export const SCHEMA_VERSION = 2;
+
+export const META = new Table("meta", {
+  tag: 0,
+  columns: {
+    id: onlyRow,
+    schemaVersion: { ...int, zero: SCHEMA_VERSION },
+    appliedIndex: int,
+    appliedTerm: int,
+    /** The chat's age; see time.ts. */
+    stampMs: int,
+    /** The request floor for requests without an account. */
+    registerFloor: text,
+    hashA: int,
+    hashB: int,
+    confState: blobOrNull,
+    /** SQLite would not notice a flipped bit. */
+    checksum: int,
+    stateVersion: { ...int, zero: STATE_VERSION_FIRST },
+    /** A RegistrationMode; 0 = the owner has not chosen. */
+    registration: int,
+    /** The position of the full-text index. It is derived, so no checksum covers it. */
+    searchIndexed: int,
+    searchFollowed: int,
+    /** The date minus the age. */
+    dateShiftMs: int,
+    /** Where the date last went back. Messages after it are in date order. */
+    dateBackRevision: int,
+  },
+  addedFrom: "stateVersion",
+});
+export type MetaRow = typeof META.blank;
+
+function addedScalars(meta: MetaRow): SqlValue[] {
+  return [meta.stateVersion, meta.registration, meta.dateShiftMs, meta.dateBackRevision];
+}
+const DEFAULTS = addedScalars(META.blank);
+
+export function readMeta(db: Connection): MetaRow {
+  const meta = db.get(META.byKey, 1);
+  invariant(meta !== undefined, "the chat file has its meta row");
+  return meta;
+}
+
+export function writeMeta(db: Connection, meta: MetaRow): void {
+  db.run(META.upsertSql, ...META.values({ ...meta, checksum: metaChecksum(meta) }));
+}
+
+export function metaChecksum(meta: MetaRow): number {
+  const { appliedIndex, appliedTerm, stampMs, registerFloor, hashA, hashB, confState } = meta;
+  const values = [appliedIndex, appliedTerm, stampMs, registerFloor, hashA, hashB, confState];
+  return contentHash([...values, ...addedScalars(meta)], DEFAULTS);
+}
+
+/** The state hash, over the scalars and the sum of all rows. */
+export function stateHashOf(meta: MetaRow, rows: Hash = { a: meta.hashA, b: meta.hashB }): string {
+  const values = [meta.stampMs, meta.registerFloor, meta.appliedIndex, meta.appliedTerm];
+  const { a, b } = hashValues(0xff, [...values, ...addedScalars(meta)], DEFAULTS);
+  return hashText({ a: rows.a + a, b: rows.b + b });
+}

@@ -1,0 +1,114 @@
+// Remembers answers, so that a retry gets the first one (P2). They are bounded by age and by count.
+// Forgetting one raises the account's floor, and ids below the floor are refused. UUIDv7 sort by
+// time, so a forgotten request never runs again.
+import { LIMITS, ParleyError } from "@parley/protocol";
+import { invalid } from "../checks.ts";
+import { CountMap } from "../collections.ts";
+import { uuidV7TimeMs } from "../request-id.ts";
+import { DATES_SINCE } from "../state-version.ts";
+import { query } from "./database.ts";
+import type { ChatState } from "./state.ts";
+import { REQUESTS, type RequestRow } from "./tables.ts";
+
+/** An id may be as far ahead as behind, so that clocks in the wrong time zone still work. */
+const AHEAD_MS_MAX = LIMITS.requestIdTtlMs;
+/** An id from the farthest allowed future stays valid this long after it was recorded. */
+const KEEP_MS = LIMITS.requestIdTtlMs + AHEAD_MS_MAX;
+/** Registrations share account 0, so they have more room. */
+const REMEMBERED_REGISTRATIONS_MAX = 65_536;
+/** More than a command adds, so the backlog shrinks. */
+const PURGED_PER_COMMAND_MAX = 4;
+
+const BY_ID = REQUESTS.where("account_id = ? AND request_id = ?");
+const OLDEST = REQUESTS.where("id > 0 ORDER BY id LIMIT ?");
+const SMALLEST = REQUESTS.where("account_id = ? ORDER BY request_id LIMIT 1");
+
+export class RememberedRequests {
+  readonly #state: ChatState;
+  readonly #counts: CountMap<number>;
+  /** Saves a query per command. */
+  #oldestAtMs: number;
+
+  constructor(state: ChatState) {
+    this.#state = state;
+    const counts = query<[number, number]>("SELECT account_id, count(*) FROM requests GROUP BY 1");
+    this.#counts = new CountMap(state.db.all(counts));
+    this.#oldestAtMs = this.#readOldest();
+  }
+
+  find(accountId: number, requestId: string): RequestRow | undefined {
+    return this.#state.db.get(BY_ID, accountId, requestId);
+  }
+
+  /** Throws unless a request that is not remembered is certain to be new. */
+  checkNew(accountId: number, requestId: string): void {
+    if (this.#isAhead(requestId)) {
+      throw invalid(
+        "The request's id is from more than a day ahead; set this device's clock.",
+        "clock",
+      );
+    }
+    const isOld = uuidV7TimeMs(requestId) + LIMITS.requestIdTtlMs < this.#state.time.dateMs;
+    if (isOld || this.#isBelowFloor(accountId, requestId)) {
+      throw new ParleyError(
+        "ID_EXPIRED",
+        "The request is too old to be done safely; make it anew.",
+      );
+    }
+  }
+
+  remember(request: RequestRow): void {
+    const { db } = this.#state;
+    const { accountId } = request;
+    db.insert(REQUESTS, request);
+    this.#oldestAtMs = Math.min(this.#oldestAtMs, request.recordedAtMs);
+    const countMax =
+      accountId === 0 ? REMEMBERED_REGISTRATIONS_MAX : LIMITS.rememberedRequestsPerAccountMax;
+    if (this.#counts.add(accountId, 1) <= countMax) return;
+    for (const smallest of db.all(SMALLEST, accountId)) {
+      this.#forget(smallest);
+      this.#raiseFloor(smallest);
+    }
+  }
+
+  /** Forgets a few requests that are too old for a retry. */
+  purge(): void {
+    const { db, time, stateVersion } = this.#state;
+    if (this.#oldestAtMs + KEEP_MS >= time.ageMs) return;
+    for (const request of db.all(OLDEST, PURGED_PER_COMMAND_MAX)) {
+      if (request.recordedAtMs + KEEP_MS >= time.ageMs) break;
+      this.#forget(request);
+      // While the date could not go back, the age of an id was enough.
+      if (stateVersion >= DATES_SINCE) this.#raiseFloor(request);
+    }
+    this.#oldestAtMs = this.#readOldest();
+  }
+
+  #readOldest(): number {
+    return this.#state.db.get(OLDEST, 1)?.recordedAtMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  #forget(request: RequestRow): void {
+    this.#state.db.delete(REQUESTS, [request]);
+    this.#counts.add(request.accountId, -1);
+  }
+
+  #raiseFloor({ accountId, requestId }: RequestRow): void {
+    if (this.#isAhead(requestId) || this.#isBelowFloor(accountId, requestId)) return;
+    const account = this.#state.account(accountId);
+    if (accountId === 0) this.#state.meta.registerFloor = requestId;
+    else if (account !== undefined) this.#state.saveAccount(account, { requestFloor: requestId });
+  }
+
+  /** A floor in the future was set under wrong clocks. Honouring it would lock everybody out. */
+  #isBelowFloor(accountId: number, requestId: string): boolean {
+    const state = this.#state;
+    const floor =
+      accountId === 0 ? state.meta.registerFloor : state.account(accountId)?.requestFloor;
+    return floor !== undefined && requestId <= floor && !this.#isAhead(floor);
+  }
+
+  #isAhead(requestId: string): boolean {
+    return uuidV7TimeMs(requestId) > this.#state.time.dateMs + AHEAD_MS_MAX;
+  }
+}

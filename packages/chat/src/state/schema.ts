@@ -1,0 +1,65 @@
+// Creates and extends the chat file. An older program ignores added tables and columns, so a node
+// can go back to it until the state version rises.
+import * as features from "../features/index.ts";
+import { invariant, ProgramTooOldError } from "../invariant.ts";
+import { SEARCH_OBJECTS } from "../search/index-table.ts";
+import { type ChatDatabase, Connection, scalar } from "./database.ts";
+import { HashSum, hashValues } from "./hash.ts";
+import { META, readMeta, SCHEMA_VERSION, stateHashOf, writeMeta } from "./meta.ts";
+import { Table } from "./table.ts";
+import * as shared from "./tables.ts";
+
+export const REPLICATED_TABLES = Object.values<unknown>({ ...shared, ...features })
+  .filter((value): value is Table<unknown> => value instanceof Table)
+  .sort((x, y) => x.tag - y.tag);
+
+/** Every chat file has the tables up to this tag. If one is missing, the file is damaged. */
+const ORIGINAL_TAG_MAX = 13;
+const STATE_HASHES =
+  "CREATE TABLE state_hashes (at_index INTEGER PRIMARY KEY, hash TEXT NOT NULL) STRICT";
+
+/** Creates whatever the file lacks. Throws if it has another schema version. */
+export function openSchema(database: ChatDatabase): void {
+  const db = new Connection(database);
+  const names = new Set(db.all(scalar<string>("SELECT name FROM sqlite_schema")));
+  const isNew = names.size === 0;
+  if (!isNew) {
+    invariant(names.has("meta"), "the chat file holds something else");
+    checkVersion(db.number(scalar("SELECT schema_version FROM meta")));
+  }
+  const missing = [META, ...REPLICATED_TABLES].flatMap((table) => {
+    if (!names.has(table.name))
+      return isNew || table.tag > ORIGINAL_TAG_MAX ? table.createSql() : [];
+    if (table.defaults.length === 0) return [];
+    const has = db.all(scalar<unknown>("SELECT name FROM pragma_table_info(?)"), table.name);
+    const firstAdded = table.columns.length - table.defaults.length;
+    return table
+      .definitions()
+      .filter((_, at) => at >= firstAdded && !has.includes(table.columns[at]))
+      .map((column) => `ALTER TABLE ${table.name} ADD COLUMN ${column}`);
+  });
+  if (isNew) missing.push(STATE_HASHES);
+  for (const { name, sql } of SEARCH_OBJECTS) if (!names.has(name)) missing.push(sql);
+  if (missing.length === 0) return;
+  database.exec(`BEGIN IMMEDIATE; ${missing.join(";")}`);
+  if (isNew) writeMeta(db, META.blank);
+  database.exec("COMMIT");
+}
+
+function checkVersion(version: number): void {
+  const found = `the chat file has schema version ${version}`;
+  if (version > SCHEMA_VERSION) {
+    throw new ProgramTooOldError(`${found}, and this program knows ${SCHEMA_VERSION}`);
+  }
+  invariant(version === SCHEMA_VERSION, `${found}, this program knows ${SCHEMA_VERSION}`);
+}
+
+/** The state hash from all stored rows. Verification compares it with the running one. */
+export function recomputeStateHash(db: Connection): string {
+  const sum = new HashSum();
+  for (const table of REPLICATED_TABLES) {
+    for (const values of db.iterate(table.scan()))
+      sum.add(hashValues(table.tag, values, table.defaults));
+  }
+  return stateHashOf(readMeta(db), sum);
+}

@@ -1,0 +1,292 @@
+// What commands work on. Accounts, sessions, rooms and members are in memory; the rest is queried.
+// Apply refuses by explicit checks only, never by a constraint of SQLite.
+import { CountMap, RoomMap, SetMap } from "../collections.ts";
+import { skeletonOf } from "../confusables.ts";
+import type { SearchIndex } from "../search/index-table.ts";
+import { STATE_VERSION_FIRST } from "../state-version.ts";
+import type { AccessChange } from "../types.ts";
+import { blockedIds, isDirect, isPublic } from "./access.ts";
+import {
+  accountChange,
+  blockedChange,
+  memberChange,
+  type Rows,
+  roomChange,
+  sessionChange,
+} from "./context.ts";
+import { CachedTable, type HashedConnection } from "./database.ts";
+import { FileStore } from "./file-store.ts";
+import { hexOf } from "./hash.ts";
+import { MessageStore } from "./message-store.ts";
+import type { MetaRow } from "./meta.ts";
+import { RememberedRequests } from "./requests.ts";
+import {
+  ACCOUNTS,
+  type AccountRow,
+  MEMBERS,
+  type MemberRow,
+  ROOMS,
+  type RoomRow,
+  SENDERS,
+  SESSIONS,
+  type SenderRow,
+  type SessionRow,
+} from "./tables.ts";
+import { type ChatTime, dateShift, timeOf } from "./time.ts";
+
+const NO_IDS: ReadonlySet<number> = new Set();
+
+export class ChatState implements Rows {
+  readonly db: HashedConnection;
+  /** Its time and hash are current after `fold` only. */
+  readonly meta: MetaRow;
+  readonly messages: MessageStore;
+  readonly files: FileStore;
+  readonly requests: RememberedRequests;
+  time: ChatTime;
+  /** 0 = the instance has no owner. */
+  instanceOwnerId = 0;
+
+  readonly #tables;
+  readonly #accounts = new Map<number, AccountRow>();
+  readonly #usernameKeys = new Set<string>();
+  /** Counted, because state version 1 allows usernames that look alike. */
+  readonly #skeletons = new CountMap<string>();
+  readonly #blocked = new Map<number, ReadonlySet<number>>();
+  readonly #accountByLink = new Map<string, AccountRow>();
+  readonly #sessions = new Map<number, SessionRow>();
+  readonly #sessionByToken = new Map<string, SessionRow>();
+  readonly #sessionsByAccount = new SetMap<SessionRow>();
+  readonly #rooms = new Map<number, RoomRow>();
+  readonly #publicRooms = new Map<string, RoomRow>();
+  readonly #directRooms = new Map<string, RoomRow>();
+  readonly #members = new RoomMap<MemberRow>();
+  readonly #senders = new RoomMap<SenderRow>();
+  readonly #roomIdsByAccount = new SetMap<number>();
+
+  constructor(db: HashedConnection, meta: MetaRow, search: SearchIndex) {
+    this.db = db;
+    this.meta = meta;
+    this.time = timeOf(meta.stampMs, meta.dateShiftMs);
+    db.sum.add({ a: meta.hashA, b: meta.hashB });
+    this.messages = new MessageStore(db, search);
+    this.files = new FileStore(db);
+    this.requests = new RememberedRequests(this);
+    this.#tables = {
+      accounts: new CachedTable(db, ACCOUNTS, (row) => this.#indexAccount(row)),
+      sessions: new CachedTable(db, SESSIONS, (row) => this.#indexSession(row)),
+      rooms: new CachedTable(db, ROOMS, (row) => this.#indexRoom(row)),
+      members: new CachedTable(db, MEMBERS, (row) => this.#indexMember(row)),
+      senders: new CachedTable(db, SENDERS, (row) => this.#senders.add(row)),
+    };
+  }
+
+  get stateVersion(): number {
+    return this.meta.stateVersion;
+  }
+
+  /** Brings `meta` up to date, and returns it. */
+  fold(): MetaRow {
+    const { meta, db, time } = this;
+    for (const table of Object.values(this.#tables)) table.fold();
+    meta.hashA = db.sum.a;
+    meta.hashB = db.sum.b;
+    meta.stampMs = time.ageMs;
+    meta.dateShiftMs = dateShift(time);
+    return meta;
+  }
+
+  /** Writes the cached rows that changed. */
+  flush(): void {
+    this.fold();
+    for (const table of Object.values(this.#tables)) table.write();
+  }
+
+  /** The changes that bring an empty access cache to this state. */
+  *accessChanges(): Generator<AccessChange> {
+    const { stateVersion } = this;
+    yield { kind: "time", time: this.time };
+    yield { kind: "files", ...this.files.use };
+    if (stateVersion > STATE_VERSION_FIRST) yield { kind: "state-version", stateVersion };
+    for (const account of this.#accounts.values()) {
+      yield accountChange(account);
+      if (account.blocked !== null) yield blockedChange(account);
+    }
+    for (const session of this.#sessions.values()) yield sessionChange(session);
+    for (const room of this.#rooms.values()) {
+      yield roomChange(room);
+      yield* this.membersOf(room.id).map(memberChange);
+    }
+  }
+
+  // ---- Accounts
+
+  account(id: number): AccountRow | undefined {
+    return this.#accounts.get(id);
+  }
+
+  liveAccount(id: number): AccountRow | undefined {
+    const account = this.#accounts.get(id);
+    return account?.deleted === false ? account : undefined;
+  }
+
+  /** Of all live accounts. */
+  get usernameKeys(): ReadonlySet<string> {
+    return this.#usernameKeys;
+  }
+
+  hasConfusable(username: string): boolean {
+    return this.#skeletons.has(skeletonOf(username));
+  }
+
+  accountByLink(linkHash: string): AccountRow | undefined {
+    return this.#accountByLink.get(linkHash);
+  }
+
+  blockedBy(accountId: number): ReadonlySet<number> {
+    return this.#blocked.get(accountId) ?? NO_IDS;
+  }
+
+  /** Adds the account, or changes it in place. */
+  saveAccount(account: AccountRow, change?: Partial<AccountRow>): void {
+    if (account.usernameKey !== null && this.#usernameKeys.delete(account.usernameKey)) {
+      this.#skeletons.add(skeletonOf(account.username), -1);
+    }
+    this.#blocked.delete(account.id);
+    this.#accountByLink.delete(account.linkHash);
+    if (account.owner) this.instanceOwnerId = 0;
+    this.#indexAccount(Object.assign(account, change));
+    this.#tables.accounts.touch(account);
+  }
+
+  #indexAccount(account: AccountRow): void {
+    this.#accounts.set(account.id, account);
+    if (account.usernameKey === null) return;
+    this.#usernameKeys.add(account.usernameKey);
+    this.#skeletons.add(skeletonOf(account.username), 1);
+    if (account.blocked !== null) this.#blocked.set(account.id, new Set(blockedIds(account)));
+    if (account.linkHash !== "") this.#accountByLink.set(account.linkHash, account);
+    if (account.owner) this.instanceOwnerId = account.id;
+  }
+
+  // ---- Sessions
+
+  session(id: number): SessionRow | undefined {
+    return this.#sessions.get(id);
+  }
+
+  sessionByToken(tokenHash: Uint8Array): SessionRow | undefined {
+    return this.#sessionByToken.get(hexOf(tokenHash));
+  }
+
+  /** Oldest first. */
+  sessionsOf(accountId: number): SessionRow[] {
+    return [...this.#sessionsByAccount.of(accountId)];
+  }
+
+  addSession(session: SessionRow): void {
+    this.#indexSession(session);
+    this.#tables.sessions.touch(session);
+  }
+
+  removeSession(session: SessionRow): void {
+    this.#sessions.delete(session.id);
+    this.#sessionByToken.delete(session.tokenHash);
+    this.#sessionsByAccount.remove(session.accountId, session);
+    this.#tables.sessions.remove(session);
+  }
+
+  #indexSession(session: SessionRow): void {
+    this.#sessions.set(session.id, session);
+    this.#sessionByToken.set(session.tokenHash, session);
+    this.#sessionsByAccount.add(session.accountId, session);
+  }
+
+  // ---- Rooms
+
+  room(id: number): RoomRow | undefined {
+    return this.#rooms.get(id);
+  }
+
+  liveRoom(id: number): RoomRow | undefined {
+    const room = this.#rooms.get(id);
+    return room?.deleted === false ? room : undefined;
+  }
+
+  publicRoom(nameKey: string): RoomRow | undefined {
+    return this.#publicRooms.get(nameKey);
+  }
+
+  directRoom(low: number, high: number): RoomRow | undefined {
+    return this.#directRooms.get(`${low}:${high}`);
+  }
+
+  /** Adds the room, or changes it in place. */
+  saveRoom(room: RoomRow, change?: Partial<RoomRow>): void {
+    if (this.publicRoom(room.nameKey) === room) this.#publicRooms.delete(room.nameKey);
+    this.#directRooms.delete(`${room.directLow}:${room.directHigh}`);
+    this.#indexRoom(Object.assign(room, change));
+    this.touchRoom(room);
+  }
+
+  /** Enough when only its counters changed. */
+  touchRoom(room: RoomRow): void {
+    this.#tables.rooms.touch(room);
+  }
+
+  #indexRoom(room: RoomRow): void {
+    this.#rooms.set(room.id, room);
+    if (room.deleted) return;
+    if (isPublic(room)) this.#publicRooms.set(room.nameKey, room);
+    if (isDirect(room)) this.#directRooms.set(`${room.directLow}:${room.directHigh}`, room);
+  }
+
+  // ---- Members
+
+  memberRow(roomId: number, accountId: number): MemberRow | undefined {
+    return this.#members.get(roomId)?.get(accountId);
+  }
+
+  /** A current member. */
+  member(roomId: number, accountId: number): MemberRow | undefined {
+    const row = this.memberRow(roomId, accountId);
+    return row?.role === 0 ? undefined : row;
+  }
+
+  /** The current members. Their order differs between nodes. */
+  membersOf(roomId: number): MemberRow[] {
+    return [...this.#members.of(roomId).values()].filter(({ role }) => role !== 0);
+  }
+
+  /** Of all rooms, including former members. */
+  *memberRows(): Generator<MemberRow> {
+    for (const rows of this.#members.values()) yield* rows.values();
+  }
+
+  /** Their order differs between nodes. */
+  roomIdsOf(accountId: number): ReadonlySet<number> {
+    return this.#roomIdsByAccount.of(accountId);
+  }
+
+  /** Adds the row, or changes it in place. */
+  saveMember(member: MemberRow, change: Partial<MemberRow>): void {
+    this.#indexMember(Object.assign(member, change));
+    this.#tables.members.touch(member);
+  }
+
+  #indexMember(member: MemberRow): void {
+    this.#members.add(member);
+    if (member.role === 0) this.#roomIdsByAccount.remove(member.accountId, member.roomId);
+    else this.#roomIdsByAccount.add(member.accountId, member.roomId);
+  }
+
+  sender(roomId: number, accountId: number): SenderRow | undefined {
+    return this.#senders.get(roomId)?.get(accountId);
+  }
+
+  /** Call it after every send. */
+  saveSender(sender: SenderRow): void {
+    if (sender.sentCount === 1) this.#senders.add(sender);
+    this.#tables.senders.touch(sender);
+  }
+}

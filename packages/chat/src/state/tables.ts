@@ -1,0 +1,278 @@
+// The replicated tables that several features share. An id is the revision that created its row.
+import { blob, blobOrNull, bool, int, onlyRow, rowId, Table, text, textOrNull } from "./table.ts";
+
+export const ACCOUNTS = new Table("accounts", {
+  tag: 1,
+  columns: {
+    id: rowId,
+    username: text,
+    /** Null once deleted, which frees the name. */
+    usernameKey: textOrNull,
+    displayName: text,
+    passwordHash: text,
+    /** The revision that last set the password. */
+    credentialsRevision: int,
+    owner: bool,
+    deleted: bool,
+    createdAtMs: int,
+    lastSeenMs: int,
+    /** The last change that others are told of; 0 = none since registering. */
+    changedRevision: int,
+    /** Request ids up to this one may have been forgotten (P2). */
+    requestFloor: text,
+    /** SHA-256 of a password link's secret, in hex; empty = no link. */
+    linkHash: text,
+    linkExpiresAtMs: int,
+    /** An encoded BlockList. */
+    blocked: blobOrNull,
+    blockedRevision: int,
+    /** The account neither sends nor gets read receipts. */
+    readsHidden: bool,
+  },
+  addedFrom: "linkHash",
+  unique: { accounts_by_name: "(username_key) WHERE username_key IS NOT NULL" },
+  indexes: { accounts_changed: "(changed_revision) WHERE changed_revision > 0" },
+});
+export type AccountRow = typeof ACCOUNTS.blank;
+
+export const SESSIONS = new Table("sessions", {
+  tag: 2,
+  columns: {
+    id: rowId,
+    accountId: int,
+    /** SHA-256, in hex. */
+    tokenHash: text,
+    device: text,
+    createdAtMs: int,
+    expiresAtMs: int,
+  },
+  indexes: { sessions_by_account: "(account_id)" },
+});
+export type SessionRow = typeof SESSIONS.blank;
+
+export const ROOMS = new Table("rooms", {
+  tag: 3,
+  columns: {
+    id: rowId,
+    name: text,
+    /** The folded name; unique among live public rooms. */
+    nameKey: text,
+    visibility: int,
+    topic: text,
+    lastSeq: int,
+    lastSentAtMs: int,
+    memberCount: int,
+    createdAtMs: int,
+    deleted: bool,
+    /** The last change that members see. It lets catch-up skip quiet rooms. */
+    activityRevision: int,
+    /** The last change of name, topic or visibility. */
+    infoRevision: int,
+    /** The two accounts of a direct room; 0 in other rooms. */
+    directLow: int,
+    directHigh: int,
+    /** How many of its messages are replies in threads. */
+    replyCount: int,
+    /** Newcomers to this private room see earlier messages. */
+    historyOpen: bool,
+    /** When the history was last opened to all members; 0 = never. */
+    historyOpenedRevision: int,
+    /** An owner with a history floor inherited it. Only one without a floor may open it. */
+    historySealed: bool,
+  },
+  addedFrom: "replyCount",
+  // Not unique: rows are written once per transaction, and two rooms may swap names within one.
+  indexes: { rooms_directory: "(name_key) WHERE visibility = 1 AND deleted = 0" },
+});
+export type RoomRow = typeof ROOMS.blank;
+
+export const MEMBERS = new Table("members", {
+  tag: 4,
+  keyLength: 2,
+  columns: {
+    roomId: int,
+    accountId: int,
+    /** A RoomRole; 0 = not a member, and the row is a tombstone or a ban. */
+    role: int,
+    /** Of the latest join; 0 = never a member. */
+    joinedRevision: int,
+    joinedAtMs: int,
+    /** The latest join, departure or change of role. */
+    changedRevision: int,
+    /** A RoomRemovalReason. */
+    removalReason: int,
+    removedBy: int,
+    banned: bool,
+    readSeq: int,
+    /** 0 = the read position has not moved since joining. */
+    readRevision: int,
+    starred: bool,
+    muted: bool,
+    /** The last change of `starred`, `muted` or `markedSeq`. */
+    preferenceRevision: int,
+    /** The end of an admin's mute: a date, UNTIL_LIFTED, or 0. It outlasts the membership. */
+    writeForbiddenUntilMs: int,
+    writeForbiddenRevision: int,
+    /** See historyFloor. */
+    hiddenUpToSeq: int,
+    /** The first message that the account marked as unread. */
+    markedSeq: int,
+  },
+  addedFrom: "starred",
+  indexes: {
+    members_by_account: "(account_id, room_id)",
+    members_changed: "(room_id, changed_revision)",
+  },
+});
+export type MemberRow = typeof MEMBERS.blank;
+
+/** For unread counts. An index of all messages by author would double the cost of a send. */
+export const SENDERS = new Table("senders", {
+  tag: 7,
+  keyLength: 2,
+  columns: { roomId: int, accountId: int, sentCount: int, lastSeq: int, replyCount: int },
+  addedFrom: "replyCount",
+});
+export type SenderRow = typeof SENDERS.blank;
+
+/** Appended in log order, which is what SQLite does fastest. */
+export const MESSAGES = new Table("messages", {
+  tag: 5,
+  columns: {
+    id: rowId,
+    roomId: int,
+    seq: int,
+    authorId: int,
+    clientMessageId: text,
+    body: text,
+    sentAtMs: int,
+    replyToSeq: int,
+    deleted: bool,
+    /** 0 = as it was sent. */
+    changedRevision: int,
+    /** Tells a retry from a reused id, even after the body is gone (P2). */
+    contentHash: int,
+    /** Its number among the author's messages in the room, and the `seq` of the one before. */
+    authorSeq: int,
+    authorPrevSeq: int,
+    /** How often it was edited. */
+    version: int,
+    editedAtMs: int,
+    /** An encoded ReactionList, so that reading a message needs no other row. */
+    reactions: blobOrNull,
+    /** 0 = not pinned. */
+    pinnedRevision: int,
+    /** An encoded MentionList. */
+    mentions: blobOrNull,
+    /** 0 = not a reply in a thread. */
+    threadRootSeq: int,
+    /** Its number among the thread's replies, and among its author's replies there. */
+    threadSeq: int,
+    authorThreadSeq: int,
+    /** Replies in the room up to this message: all of them, and its author's. */
+    repliesSoFar: int,
+    authorRepliesSoFar: int,
+    /** An encoded ThreadSummary. */
+    thread: blobOrNull,
+    /** An encoded AttachmentList. */
+    attachments: blobOrNull,
+  },
+  addedFrom: "version",
+  unique: {
+    messages_by_seq: "(room_id, seq)",
+    messages_by_client_id: "(author_id, client_message_id)",
+  },
+  indexes: {
+    // Every 32nd message of an author. The others are reached through `authorPrevSeq`.
+    messages_by_author: "(room_id, author_id, seq) WHERE author_seq % 32 = 0",
+    messages_changed: "(room_id, changed_revision) WHERE changed_revision > 0",
+    messages_deleted: "(room_id, seq, author_id) WHERE deleted = 1",
+    messages_pinned: "(room_id, pinned_revision) WHERE pinned_revision > 0",
+    messages_in_thread: "(room_id, thread_root_seq, seq) WHERE thread_root_seq > 0",
+    messages_in_thread_by_author:
+      "(room_id, thread_root_seq, author_id, seq) WHERE thread_root_seq > 0",
+    messages_deleted_in_thread:
+      "(room_id, thread_root_seq, seq, author_id) WHERE thread_root_seq > 0 AND deleted = 1",
+  },
+});
+export type MessageRow = Readonly<typeof MESSAGES.blank>;
+
+/** Answers, remembered for retries (P2). Requests without an account share account 0. */
+export const REQUESTS = new Table("requests", {
+  tag: 6,
+  columns: {
+    id: rowId,
+    accountId: int,
+    requestId: text,
+    recordedAtMs: int,
+    operation: text,
+    contentHash: int,
+    response: blob,
+  },
+  unique: { requests_by_id: "(account_id, request_id)" },
+});
+export type RequestRow = Readonly<typeof REQUESTS.blank>;
+
+/** A row older than the member's latest join is ignored, so leaving need not delete it. */
+export const FOLLOWS = new Table("follows", {
+  tag: 10,
+  keyLength: 3,
+  columns: {
+    accountId: int,
+    roomId: int,
+    threadRootSeq: int,
+    /** False is kept to tell other devices, and so that the root's author stays unsubscribed. */
+    following: bool,
+    readSeq: int,
+    changedRevision: int,
+  },
+  indexes: {
+    follows_changed: "(account_id, changed_revision, room_id, thread_root_seq)",
+    follows_live: "(account_id, room_id, thread_root_seq) WHERE following = 1",
+    follows_oldest: "(account_id, changed_revision, room_id, thread_root_seq) WHERE following = 1",
+  },
+});
+export type FollowRow = Readonly<typeof FOLLOWS.blank>;
+
+export const FILES = new Table("files", {
+  tag: 12,
+  columns: {
+    id: rowId,
+    accountId: int,
+    clientFileId: text,
+    name: text,
+    size: int,
+    /** As the uploader claims. */
+    sha256: blob,
+    createdAtMs: int,
+    /** Bytes so far. */
+    received: int,
+    /** 0 until a message attaches it. */
+    roomId: int,
+    messageId: int,
+    /** Deleted, and waiting for its chunks to be swept. */
+    dropped: bool,
+    /** A thumbnail from the uploader. */
+    preview: blobOrNull,
+  },
+  addedFrom: "preview",
+  unique: { files_by_client_id: "(account_id, client_file_id)" },
+  indexes: {
+    files_of_message: "(room_id, message_id) WHERE message_id > 0",
+    files_unsent: "(account_id, id) WHERE message_id = 0 AND dropped = 0",
+    files_dropped: "(id) WHERE dropped = 1",
+  },
+});
+export type FileRow = Readonly<typeof FILES.blank>;
+
+export const FILE_CHUNKS = new Table("file_chunks", {
+  tag: 13,
+  columns: { id: rowId, fileId: int, at: int, data: blob },
+  unique: { file_chunks_in_order: "(file_id, at)" },
+});
+
+/** Empty until the owner chooses a quota. */
+export const FILE_QUOTA = new Table("file_quota", {
+  tag: 14,
+  columns: { id: onlyRow, bytes: int },
+});

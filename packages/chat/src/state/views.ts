@@ -1,0 +1,234 @@
+// Rows as messages of the wire. Events and answers are made of the same views, so that what a
+// subscriber sees equals what a read shows (P5).
+import {
+  Account,
+  AttachmentList,
+  type FollowedThread,
+  joinBytes,
+  lengthDelimitedField,
+  MembershipChanged,
+  MentionList,
+  type Message,
+  type Reaction,
+  ReactionList,
+  ReadMarker,
+  Room,
+  RoomPreference,
+  RoomRemoved,
+  RoomReset,
+  RoomWriting,
+  ThreadMarker,
+  ThreadSummary,
+  varintField,
+} from "@parley/protocol";
+import type { Counts } from "../features/unread.ts";
+import { NO_BYTES } from "../operation.ts";
+import { historyFloor, UNTIL_LIFTED } from "./access.ts";
+import type { AccountRow, FollowRow, MemberRow, MessageRow, RoomRow } from "./tables.ts";
+
+export const NOTHING_UNREAD: Counts = { unreadCount: 0, mentionCount: 0 };
+
+/** Both names of an account that is gone. */
+export const DELETED_ACCOUNT_NAME = "deleted account";
+
+/** `online` is never known here: the node fills it in from gossip. */
+export function accountView(row: AccountRow): Account {
+  return {
+    id: row.id,
+    username: row.deleted ? DELETED_ACCOUNT_NAME : row.username,
+    displayName: row.deleted ? DELETED_ACCOUNT_NAME : row.displayName,
+    online: false,
+    lastSeenMs: row.lastSeenMs,
+    owner: row.owner,
+    deleted: row.deleted,
+    readsHidden: row.readsHidden,
+  };
+}
+
+/** Without a member, it shows no mute. */
+export function writingView(
+  member: MemberRow | undefined,
+): Pick<Room, "writeForbidden" | "writeForbiddenUntilMs"> {
+  const untilMs = member?.writeForbiddenUntilMs ?? 0;
+  return {
+    writeForbidden: untilMs > 0,
+    writeForbiddenUntilMs: untilMs === UNTIL_LIFTED ? 0 : untilMs,
+  };
+}
+
+/** Without a viewer, the personal fields are empty. */
+export function roomView(
+  row: RoomRow,
+  viewer: MemberRow | undefined,
+  peer: AccountRow | undefined,
+  counts: Counts = NOTHING_UNREAD,
+  threads: FollowedThread[] = [],
+): Room {
+  const isMember = viewer !== undefined && viewer.role !== 0;
+  return {
+    id: row.id,
+    name: row.name,
+    visibility: row.visibility as Room["visibility"],
+    lastSeq: row.lastSeq,
+    memberCount: row.memberCount,
+    topic: row.topic,
+    role: (isMember ? viewer.role : 0) as Room["role"],
+    readSeq: isMember ? viewer.readSeq : 0,
+    starred: isMember && viewer.starred,
+    muted: isMember && viewer.muted,
+    markedSeq: isMember ? viewer.markedSeq : 0,
+    ...writingView(isMember ? viewer : undefined),
+    hiddenUpToSeq: isMember ? historyFloor(row, viewer) : 0,
+    historyOpen: row.historyOpen,
+    historyOpenedRevision: row.historyOpenedRevision,
+    peer: peer === undefined ? undefined : accountView(peer),
+    createdAtMs: row.createdAtMs,
+    deleted: row.deleted,
+    ...counts,
+    threads,
+  };
+}
+
+export function followedThread(
+  { threadRootSeq, readSeq }: FollowRow,
+  counts: Counts,
+): FollowedThread {
+  return { threadRootSeq, readSeq, ...counts };
+}
+
+const NO_MENTIONS: MentionList = { accountIds: [], room: false, silentIds: [] };
+
+/** `author`: the username, or the name of a deleted account. */
+export function messageView(row: MessageRow, author: string): Message {
+  const mentions = row.mentions === null ? NO_MENTIONS : MentionList.decode(row.mentions);
+  return {
+    id: row.id,
+    roomId: row.roomId,
+    seq: row.seq,
+    revision: row.changedRevision === 0 ? row.id : row.changedRevision,
+    authorId: row.authorId,
+    author,
+    body: row.body,
+    sentAtMs: row.sentAtMs,
+    clientMessageId: row.clientMessageId,
+    deleted: row.deleted,
+    replyToSeq: row.replyToSeq,
+    version: row.version,
+    editedAtMs: row.editedAtMs,
+    reactions: reactionsOf(row),
+    pinned: row.pinnedRevision > 0,
+    mentions: mentions.accountIds,
+    mentionsRoom: mentions.room,
+    threadRootSeq: row.threadRootSeq,
+    thread: row.thread === null ? undefined : ThreadSummary.decode(row.thread),
+    attachments: row.attachments === null ? [] : AttachmentList.decode(row.attachments).attachments,
+  };
+}
+
+export function reactionsOf(row: MessageRow): Reaction[] {
+  return row.reactions === null ? [] : ReactionList.decode(row.reactions).reactions;
+}
+
+export function authorName(account: AccountRow | undefined): string {
+  return account === undefined || account.deleted ? DELETED_ACCOUNT_NAME : account.username;
+}
+
+// ---- Events. The numbers are the fields of parley.v1.Event.
+
+function event(revision: number, fieldNumber: number, value: Uint8Array): Uint8Array {
+  return joinBytes([varintField(1, revision), lengthDelimitedField(fieldNumber, value)]);
+}
+
+/** `message`: an encoded Message. */
+export function messageEvent(revision: number, message: Uint8Array): Uint8Array {
+  return event(revision, 2, message);
+}
+
+/** `message`: an encoded Message. */
+export function messageChangedEvent(revision: number, message: Uint8Array): Uint8Array {
+  return event(revision, 3, message);
+}
+
+/** For all members at once, so without what depends on the viewer (role, read position, peer). */
+export function roomChangedEvent(revision: number, room: RoomRow): Uint8Array {
+  return event(revision, 4, Room.encode(roomView(room, undefined, undefined)).finish());
+}
+
+export function roomResetEvent(
+  revision: number,
+  room: RoomRow,
+  viewer: MemberRow,
+  peer: AccountRow | undefined,
+  counts?: Counts,
+): Uint8Array {
+  const view = roomView(room, viewer, peer, counts);
+  return event(revision, 5, RoomReset.encode({ room: view }).finish());
+}
+
+export function roomRemovedEvent(
+  revision: number,
+  roomId: number,
+  reason: number,
+  byAccountId: number,
+): Uint8Array {
+  const removed = { roomId, reason: reason as RoomRemoved["reason"], byAccountId };
+  return event(revision, 6, RoomRemoved.encode(removed).finish());
+}
+
+/** `role` 0 = no longer a member. */
+export function membershipChangedEvent(
+  revision: number,
+  room: RoomRow,
+  account: AccountRow,
+  role: number,
+): Uint8Array {
+  const changed: MembershipChanged = {
+    roomId: room.id,
+    account: accountView(account),
+    role: role as MembershipChanged["role"],
+    memberCount: room.memberCount,
+  };
+  return event(revision, 7, MembershipChanged.encode(changed).finish());
+}
+
+/** `counts`: what is unread of the room itself after `seq`, as of the revision. */
+export function readMarkerEvent(
+  revision: number,
+  roomId: number,
+  seq: number,
+  counts: Counts,
+): Uint8Array {
+  return event(revision, 8, ReadMarker.encode({ roomId, seq, ...counts }).finish());
+}
+
+/** `counts`: what is unread of the thread, as of the revision. */
+export function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Uint8Array {
+  const { roomId, following } = row;
+  const thread = followedThread(row, following ? counts : NOTHING_UNREAD);
+  return event(revision, 10, ThreadMarker.encode({ roomId, following, thread }).finish());
+}
+
+export function blockedEvent(revision: number, list: Uint8Array | null): Uint8Array {
+  return event(revision, 12, list ?? NO_BYTES);
+}
+
+export function accountChangedEvent(revision: number, account: AccountRow): Uint8Array {
+  return event(revision, 9, Account.encode(accountView(account)).finish());
+}
+
+export function roomPreferenceEvent(
+  revision: number,
+  roomId: number,
+  { starred, muted, markedSeq }: Pick<MemberRow, "starred" | "muted" | "markedSeq">,
+): Uint8Array {
+  return event(revision, 11, RoomPreference.encode({ roomId, starred, muted, markedSeq }).finish());
+}
+
+export function roomWritingEvent(revision: number, row: MemberRow): Uint8Array {
+  const { writeForbidden: forbidden, writeForbiddenUntilMs: untilMs } = writingView(row);
+  return event(
+    revision,
+    13,
+    RoomWriting.encode({ roomId: row.roomId, forbidden, untilMs }).finish(),
+  );
+}
