@@ -7,6 +7,15 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
+import { say } from "../tests/browser/steps/composer.ts";
+import { actOn, delivered } from "../tests/browser/steps/messages.ts";
+import {
+  createRoom,
+  joinRoom,
+  openCluster,
+  servingNode,
+  signUp,
+} from "../tests/browser/steps/shell.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const images = join(root, "docs/images");
@@ -44,38 +53,8 @@ async function arrive(name, id, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1180, height: 720 }, ...options });
   const page = await context.newPage();
   await page.goto(origin(id));
-  await page.getByRole("button", { name: "I am new here" }).click();
-  await page.getByLabel("Username").fill(name);
-  await page.getByLabel("Password").fill("a long password");
-  await page.getByRole("button", { name: "Create account" }).click();
-  await page.getByRole("navigation").waitFor();
+  await signUp(page, name);
   return page;
-}
-
-async function createRoom(page, name, topic) {
-  await page.getByRole("navigation").getByRole("button", { name: "New room" }).click();
-  await page.getByLabel("Name", { exact: true }).fill(name);
-  await page.getByLabel("What is it about").fill(topic);
-  await page.getByRole("button", { name: "Create room" }).click();
-  await page.getByRole("heading", { name }).waitFor();
-}
-
-async function say(page, text) {
-  const field = page.locator(".composer textarea");
-  await field.fill(text);
-  await field.press("Enter");
-  await page.waitForFunction(() => document.querySelector(".composer textarea").value === "");
-}
-
-async function join_(page, name) {
-  await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
-  await page.getByPlaceholder("Part of a name").fill(name);
-  await page
-    .getByRole("dialog")
-    .getByRole("button", { name: `${name} ` })
-    .first()
-    .click();
-  await page.getByRole("heading", { name }).waitFor();
 }
 
 const shot = (page, name) => page.screenshot({ path: join(images, `${name}.png`) });
@@ -86,8 +65,8 @@ try {
   await createRoom(ada, "observatory", "The comet, the telescope, the weather");
   const others = ["harbour", "kitchen", "release 4.2"];
   for (const name of others) await createRoom(ben, name, "");
-  for (const name of others) await join_(ada, name);
-  for (const page of [ben, cleo]) await join_(page, "observatory");
+  for (const name of others) await joinRoom(ada, name);
+  for (const page of [ben, cleo]) await joinRoom(page, "observatory");
   await ada.getByRole("link", { name: "observatory" }).click();
   for (const [name, text] of [
     ["kitchen", "Soup today. Enough for six."],
@@ -107,14 +86,9 @@ try {
   await ben.getByText("last time").waitFor();
   await say(cleo, "I can be there at ten. Tea for everybody :)");
   await ada.getByText("Tea for everybody").waitFor();
-  await ada.locator(".message", { hasText: "Tea" }).hover();
-  await ada.getByRole("button", { name: "React with ❤️" }).last().click();
+  await actOn(ada.locator(".message", { hasText: "Tea" }), "React with ❤️");
   await ada.getByRole("button", { name: "❤️, 1" }).waitFor();
-  await ben.locator(".message", { hasText: "Clear sky" }).hover();
-  await ben
-    .locator(".message", { hasText: "Clear sky" })
-    .getByRole("button", { name: "Reply" })
-    .click();
+  await actOn(ben.locator(".message", { hasText: "Clear sky" }), "Reply");
   await say(ben, "Cleo, could you take the spare battery?");
   await cleo.getByText("spare battery").waitFor();
   await ada.getByText("spare battery").waitFor();
@@ -130,14 +104,14 @@ try {
   await shot(cleo, "phone");
   // The node that Ada is connected to dies, and the leader; she goes on.
   await ada.locator(".composer textarea").fill("");
-  const pill = await ada.locator(".pill").textContent();
-  const mine = nodes().find(({ id }) => id === Number(/\d+/.exec(pill)[0]));
+  const serving = await servingNode(ada);
+  const mine = nodes().find(({ id }) => id === serving);
   process.kill(mine.pid, "SIGKILL");
   await say(ada, "Somebody just killed my server. Did you notice? I did not.");
   await ben.getByText("Somebody just killed").waitFor();
-  await ada.locator('.message:has-text("Somebody") .tick[data-kind="committed"]').waitFor();
+  await delivered(ada, "Somebody");
   await ada.waitForTimeout(1_500);
-  await ada.locator(".pill").click();
+  await openCluster(ada);
   await ada.getByRole("dialog").waitFor();
   await shot(ada, "cluster");
   await ada.keyboard.press("Escape");

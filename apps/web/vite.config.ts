@@ -83,8 +83,7 @@ export default defineConfig({
             {
               debugName: "shared",
               name: (id, modules) => (isNeededFirst(id, modules) ? "shared" : null),
-              test: /\/apps\/web\/src\//,
-              minShareCount: 2,
+              test: (id) => !id.endsWith("service-worker.ts"),
             },
           ],
         },

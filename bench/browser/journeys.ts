@@ -2,14 +2,15 @@
 // `--samples` tries, beside the bound that each is meant to keep. Failovers are real: `kill -9`, SIGSTOP.
 import { parseArgs } from "node:util";
 import type { Page } from "playwright-core";
+import { CHROMIUM, launchChromium, Person } from "../../tests/browser/chromium.ts";
+import { composer, say } from "../../tests/browser/steps/composer.ts";
+import { delivered } from "../../tests/browser/steps/messages.ts";
 import {
-  CHROMIUM,
-  committed,
-  composer,
-  launchChromium,
-  Person,
-  say,
-} from "../../tests/browser/chromium.ts";
+  actOnMember,
+  confirming,
+  openMembers,
+  servingNode,
+} from "../../tests/browser/steps/shell.ts";
 import { DevCluster, until } from "../../tests/harness/dev-cluster.ts";
 import { largeChat } from "./large-chat.ts";
 import { seenBy, Times, watch } from "./times.ts";
@@ -29,13 +30,6 @@ if (CHROMIUM === undefined)
   throw new Error("no Chromium here (Debian: apt-get install chromium-headless-shell)");
 
 const times = new Times();
-
-/** The node that a page is connected to, as its pill says. */
-async function servingNode(page: Page): Promise<number> {
-  const text = () => page.locator(".pill").textContent();
-  await until(async () => /node \d/.test((await text()) ?? ""), "a node to serve the page");
-  return Number(/node (\d+)/.exec((await text()) ?? "")?.[1]);
-}
 
 async function committedOrSeen(page: Page, text: string): Promise<void> {
   await page.locator(".message:not(.unsent)", { hasText: text }).last().waitFor();
@@ -119,7 +113,7 @@ try {
     await ann.page.getByText(text, { exact: true }).waitFor();
     times.note("reload with its node dead → history", 1_000, performance.now() - before);
     await say(ann.page, `live ${at}`);
-    await committed(ann.page, `live ${at}`).waitFor();
+    await delivered(ann.page, `live ${at}`);
     times.note(
       "reload with its node dead → a send is committed",
       2_000,
@@ -151,7 +145,7 @@ try {
     const serving = await servingNode(ann.page);
     const others = [1, 2, 3, 4, 5].filter((id) => id !== serving).slice(0, 3);
     for (const id of others) cluster.signal(id, "SIGSTOP");
-    await ann.page.getByText("Read-only").waitFor();
+    await ann.page.getByText("Servers unreachable").waitFor();
     for (let one = 0; one < 10; one += 1) {
       await say(ann.page, `one ${at} ${one}`);
       await say(second, `two ${at} ${one}`);
@@ -169,11 +163,10 @@ try {
     if (at > 0) await bob.joinRoom("bench");
     const tab = await bob.tab(bob.page.url());
     await composer(tab).waitFor();
-    await ann.page.getByRole("button", { name: "2 members" }).click();
-    const remove = ann.page.getByRole("button", { name: "Remove" });
-    await remove.waitFor();
+    await openMembers(ann.page, 2);
+    await ann.page.getByText("@bob").waitFor();
     const before = performance.now();
-    await remove.click();
+    await confirming(ann.page, () => actOnMember(ann.page, "bob", "Remove"));
     await Promise.all([bob.page, tab].map((page) => page.getByText("removed you from").waitFor()));
     times.note("a click removes somebody → gone from two tabs", 1_000, performance.now() - before);
     await ann.page.keyboard.press("Escape");

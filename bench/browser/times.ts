@@ -1,5 +1,6 @@
 // What the journeys took, beside what each may take.
 import type { Page } from "playwright-core";
+import { DELIVERED } from "../../tests/browser/steps/messages.ts";
 import { until } from "../../tests/harness/dev-cluster.ts";
 import { median, table } from "../stats.ts";
 
@@ -40,25 +41,28 @@ export interface Seen {
 
 /** Watches for a message with this text from now on; the page keeps what it sees in `window.seen`. */
 export function watch(page: Page, text: string): Promise<void> {
-  return page.evaluate((wanted) => {
-    const seen: Seen = {};
-    (window as unknown as { seen: Seen }).seen = seen;
-    const nowMs = () => performance.timeOrigin + performance.now();
-    const onKey = (event: KeyboardEvent) => {
-      if (event.key === "Enter") seen.enter ??= nowMs();
-    };
-    document.addEventListener("keydown", onKey, { capture: true });
-    const look = () => {
-      const rows = [...document.querySelectorAll(".message")];
-      const row = rows.findLast((one) => one.querySelector(".body")?.textContent === wanted);
-      if (row === undefined) return;
-      seen.row ??= nowMs();
-      if (row.querySelector('.tick[data-kind="committed"]') !== null) seen.tick ??= nowMs();
-    };
-    const observer = new MutationObserver(look);
-    observer.observe(document.body, { subtree: true, childList: true, attributes: true });
-    look();
-  }, text);
+  return page.evaluate(
+    ({ wanted, tick }) => {
+      const seen: Seen = {};
+      (window as unknown as { seen: Seen }).seen = seen;
+      const nowMs = () => performance.timeOrigin + performance.now();
+      const onKey = (event: KeyboardEvent) => {
+        if (event.key === "Enter") seen.enter ??= nowMs();
+      };
+      document.addEventListener("keydown", onKey, { capture: true });
+      const look = () => {
+        const rows = [...document.querySelectorAll(".message")];
+        const row = rows.findLast((one) => one.querySelector(".body")?.textContent === wanted);
+        if (row === undefined) return;
+        seen.row ??= nowMs();
+        if (row.querySelector(tick) !== null) seen.tick ??= nowMs();
+      };
+      const observer = new MutationObserver(look);
+      observer.observe(document.body, { subtree: true, childList: true, attributes: true });
+      look();
+    },
+    { wanted: text, tick: DELIVERED },
+  );
 }
 
 export async function seenBy(page: Page, what: keyof Seen): Promise<number> {

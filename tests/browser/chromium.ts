@@ -9,7 +9,7 @@ import {
   type Page,
 } from "playwright-core";
 import { expect } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
+import { createRoom, joinRoom, signUp } from "./steps/shell.ts";
 
 const NAMED = process.env.PARLEY_CHROMIUM ?? "";
 const isThere = (path: string) => path !== "" && existsSync(path);
@@ -127,102 +127,17 @@ export class Person {
     });
   }
 
-  /** `setupToken`: what the first account takes where other machines reach the instance. */
-  async signUp(setupToken?: string): Promise<void> {
-    const { page } = this;
-    await page.getByRole("button", { name: "I am new here" }).click();
-    await page.getByLabel("Username").fill(this.name);
-    await page.getByLabel("Password").fill("a long password");
-    if (setupToken !== undefined) await page.getByLabel("Set-up token").fill(setupToken);
-    await page.getByRole("button", { name: "Create account" }).click();
-    await page.getByRole("navigation").waitFor();
+  signUp(setupToken?: string): Promise<void> {
+    return signUp(this.page, this.name, setupToken);
   }
 
-  async createRoom(name: string): Promise<void> {
-    const { page } = this;
-    await page.getByRole("navigation").getByRole("button", { name: "New room" }).click();
-    await page.getByLabel("Name", { exact: true }).fill(name);
-    await page.getByRole("button", { name: "Create room" }).click();
-    await page.getByRole("heading", { name }).waitFor();
+  createRoom(name: string): Promise<void> {
+    return createRoom(this.page, name);
   }
 
-  async joinRoom(name: string): Promise<void> {
-    const { page } = this;
-    await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
-    await page.getByPlaceholder("Part of a name").fill(name);
-    await page
-      .getByRole("dialog")
-      .getByRole("button", { name: `${name} ` })
-      .first()
-      .click();
-    // A composer may be there already: the one of the room that was open.
-    await page.getByRole("heading", { name }).waitFor();
-    await composer(page).waitFor();
+  joinRoom(name: string): Promise<void> {
+    return joinRoom(this.page, name);
   }
-}
-
-export function composer(page: Page) {
-  return page.locator(".composer textarea");
-}
-
-/** Types and presses Enter; resolves when the field is empty again, which means durable in the outbox. */
-export async function say(page: Page, text: string): Promise<void> {
-  await composer(page).fill(text);
-  await composer(page).press("Enter");
-  await until(async () => (await composer(page).inputValue()) === "", "the field to be empty");
-}
-
-/**
- * The bodies of the messages that are mounted, in their order. `allTextContents` says the same, but puts all of Playwright's own script into the
- * page's world first, on each load; so do `waitForFunction` and a locator's `evaluate`.
- */
-export function bodies(page: Page): Promise<readonly string[]> {
-  return page.evaluate(() =>
-    [...document.querySelectorAll(".message .body")].map(({ textContent }) => textContent),
-  );
-}
-
-/** The node that a page is connected to, or will be in a moment, as its pill says. */
-export async function servingNode(page: Page): Promise<number> {
-  const text = await page.locator('.pill[data-kind="online"]').textContent();
-  return Number(/node (\d+)/.exec(text ?? "")?.[1]);
-}
-
-/** A message of the open room that was refused for good earlier is in the outbox; the page is reloaded. */
-export async function refusedEarlier(page: Page, body: string): Promise<void> {
-  await page.evaluate(async (text) => {
-    const { clusterId, accountId } = JSON.parse(localStorage.getItem("parley:sign-in") ?? "{}");
-    const opening = indexedDB.open(`parley-outbox:${clusterId}:${accountId}`);
-    const database = await new Promise<IDBDatabase>((resolve, reject) => {
-      opening.onsuccess = () => resolve(opening.result);
-      opening.onerror = () => reject(opening.error);
-    });
-    const item = {
-      clientMessageId: `refused ${text}`,
-      clusterId,
-      accountId,
-      roomId: Number(/\/r\/(\d+)/.exec(location.pathname)?.[1]),
-      body: text,
-      replyToSeq: 0,
-      queuedAtMs: Date.now(),
-      failure: { reason: "PERMISSION_DENIED", message: "refused" },
-    };
-    const transaction = database.transaction("messages", "readwrite");
-    transaction.objectStore("messages").add(item);
-    await new Promise((resolve) => {
-      transaction.oncomplete = resolve;
-    });
-    database.close();
-  }, body);
-  await page.reload();
-  await page.locator(".message.failed", { hasText: body }).waitFor();
-}
-
-/** The message with this text has been committed. */
-export function committed(page: Page, text: string) {
-  return page
-    .locator(".message:not(.unsent)", { hasText: text })
-    .locator('.tick[data-kind="committed"]');
 }
 
 /** As it is: Playwright's `evaluate` would hand it over as an argument, which takes twice as long. */

@@ -2,9 +2,11 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
-import { CHROMIUM, committed, composer, hasNoViolations, say } from "./chromium.ts";
+import { CHROMIUM, hasNoViolations } from "./chromium.ts";
 import { createRooms, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
+import { composer, say } from "./steps/composer.ts";
+import { delivered } from "./steps/messages.ts";
 
 const stage = sharedStage();
 
@@ -44,7 +46,7 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await fillClipboard(paste);
     await composer(page).fill("look: ");
     await composer(page).press("Control+v");
-    const said = page.getByText("1,048,576 of at most 16,384 bytes");
+    const said = page.getByText("1,048,576 of 16,384 bytes");
     await said.waitFor();
     await hasNoViolations(page);
     await composer(page).pressSequentially("too much");
@@ -54,21 +56,21 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await said.waitFor();
     await expect.poll(() => composer(page).inputValue()).toBe("look: too much");
     await composer(page).press("Enter");
-    await committed(page, "look: too much").waitFor();
+    await delivered(page, "look: too much");
     await fillClipboard("");
-    await page.getByRole("button", { name: "Copy it" }).click();
+    await page.getByRole("button", { name: "Copy text" }).click();
     await until(async () => (await clipboard()) === paste, "all of it to be copied");
-    await page.getByRole("button", { name: "Throw it away" }).click();
+    await page.getByRole("button", { name: "Discard" }).click();
     await said.waitFor({ state: "detached" });
     // What is only a few times too long can be made shorter where it is.
     await fillClipboard("many words ".repeat(2_000));
     await composer(page).press("Control+v");
-    await page.getByText("22,000 of at most 16,384 bytes").waitFor();
+    await page.getByText("22,000 of 16,384 bytes").waitFor();
     expect(await page.getByRole("button", { name: "Send" }).isDisabled()).toBe(true);
     await composer(page).press("Enter");
     expect(await composer(page).inputValue()).toBe("many words ".repeat(2_000));
     await page.reload();
-    await page.getByText("22,000 of at most 16,384 bytes").waitFor();
+    await page.getByText("22,000 of 16,384 bytes").waitFor();
     await expect.poll(() => composer(page).inputValue()).toBe("many words ".repeat(2_000));
     await expect.poll(() => page.locator(".message").count()).toBe(1);
     expect(pam.complaints).toEqual([]);
@@ -83,12 +85,12 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     const { page } = quin;
     await composer(page).fill("🎉".repeat(10_000));
     await composer(page).press("Enter");
-    await page.getByText(/40,000 of at most 16,384 bytes/).waitFor();
+    await page.getByText(/40,000 of 16,384 bytes/).waitFor();
     expect(await composer(page).inputValue()).toBe("🎉".repeat(10_000));
     const longest = await watchTasks(page);
     const most = "🎉".repeat(4_096);
     await say(page, most);
-    await committed(page, most).waitFor();
+    await delivered(page, most);
     const seen = rex.page.locator(".message .body");
     await seen.waitFor();
     await expect.poll(() => seen.textContent()).toBe(most);
@@ -132,11 +134,11 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     const elsewhere = Array.from({ length: 100 }, (_, at) => roomId - 1 - at);
     const told = Promise.all(elsewhere.map((id) => client.send(id, "@stan, news").catch(String)));
     await say(page, "meanwhile");
-    await committed(page, "meanwhile").waitFor();
+    await delivered(page, "meanwhile");
     await told;
     await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
-    await page.getByPlaceholder("Part of a name").fill("room 09");
-    await page.getByText("None by that name.").waitFor();
+    await page.getByPlaceholder("Search by name").fill("room 09");
+    await page.getByText("No rooms found").waitFor();
     expect(await longest()).toBeLessThan(TASK_MS_MAX);
     expect(stan.complaints).toEqual([]);
     await client.close();

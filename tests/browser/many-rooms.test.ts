@@ -4,9 +4,10 @@ import { ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
-import { CHROMIUM, composer } from "./chromium.ts";
+import { CHROMIUM } from "./chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
+import { composer } from "./steps/composer.ts";
 
 const stage = sharedStage();
 

@@ -5,9 +5,10 @@ import type { Browser, BrowserContext } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, inject, type RunnerTestCase } from "vitest";
 import { DevCluster } from "../harness/dev-cluster.ts";
 import { BrowserPool, ORDINARY } from "./browser-pool.ts";
-import { CHROMIUM, composer, launchChromium, Person } from "./chromium.ts";
+import { CHROMIUM, launchChromium, Person } from "./chromium.ts";
 import { quietCluster } from "./quiet-cluster.ts";
 import { createRooms, sdkPerson, sdkReturns } from "./sdk-person.ts";
+import { composer } from "./steps/composer.ts";
 
 declare module "vitest" {
   interface ProvidedContext {

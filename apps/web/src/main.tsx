@@ -5,9 +5,9 @@ import { showColours } from "./chat/colours.ts";
 import { probeKeeping } from "./chat/saved.ts";
 import { direction, locale } from "./text/locale.ts";
 import { loadProblemTexts } from "./text/problem-text.ts";
-import { App } from "./ui/app.tsx";
-import { PageBoundary } from "./ui/boundary.tsx";
-import { refuseOtherDrops } from "./ui/drops.ts";
+import { PageBoundary } from "./ui/common/boundary.tsx";
+import { refuseOtherDrops } from "./ui/composer/drops.ts";
+import { App } from "./ui/shell/app.tsx";
 import "./styles.css";
 
 const root = document.getElementById("root");

@@ -2,8 +2,11 @@
 // can't write.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { CHROMIUM, committed, composer, hasNoViolations, say } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { composer, say } from "../steps/composer.ts";
+import { actOn, delivered } from "../steps/messages.ts";
+import { actOnMember, chooseOption, confirming, openAccount, openMembers } from "../steps/shell.ts";
 
 const nuisance = (page: Page) => page.locator(".body", { hasText: "what a nuisance I am" });
 
@@ -17,13 +20,12 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     ]);
     await say(bill.page, "what a nuisance I am");
     await nuisance(tess.page).waitFor();
-    await nuisance(tess.page).hover();
-    await tess.page.getByRole("button", { name: "Reply", exact: true }).click();
+    await actOn(tess.page.locator(".message", { has: nuisance(tess.page) }), "Reply");
     await say(tess.page, "you are");
     const other = await tess.tab(tess.page.url());
     await nuisance(other).waitFor();
-    await tess.page.getByRole("button", { name: /member/ }).click();
-    await tess.page.getByRole("button", { name: "Block", exact: true }).click();
+    await openMembers(tess.page);
+    await actOnMember(tess.page, "bill", "Block");
     await tess.page.getByText("bill is blocked.").waitFor();
     await tess.page.keyboard.press("Escape");
     for (const page of [tess.page, other]) {
@@ -37,7 +39,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     expect(await other.locator(".message.for-me").count()).toBe(0);
     await folded.first().click();
     await nuisance(other).waitFor();
-    await tess.page.getByRole("button", { name: "Account", exact: true }).click();
+    await openAccount(tess.page);
     await tess.page.getByRole("button", { name: "Unblock" }).click();
     await tess.page.getByText("bill is no longer blocked.").waitFor();
     await tess.page.keyboard.press("Escape");
@@ -50,7 +52,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
       .click();
     await tess.page.getByRole("dialog").getByText("@bill, online").waitFor();
     await hasNoViolations(tess.page);
-    await tess.page.getByRole("button", { name: "Write" }).click();
+    await tess.page.getByRole("button", { name: "Message", exact: true }).click();
     await tess.page.getByRole("heading", { name: "bill" }).waitFor();
     // He sees nothing of it until she writes.
     await say(other, "and another thing");
@@ -70,14 +72,14 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     const eva = await stage.member("eva", { room: "hushed hall" });
     const tom = await stage.member("tom", { room: "hushed hall" });
     await say(tom.page, "loud words");
-    await committed(tom.page, "loud words").waitFor();
-    await eva.page.getByRole("button", { name: /member/ }).click();
-    await eva.page.getByLabel("Whom you mute").selectOption("a day");
-    await eva.page.getByRole("button", { name: "Mute", exact: true }).click();
-    await eva.page.getByText("tom can't write here.").waitFor();
+    await delivered(tom.page, "loud words");
+    await openMembers(eva.page);
+    await chooseOption(eva.page.getByLabel("Mute for"), "1 day");
+    await actOnMember(eva.page, "tom", "Mute");
+    await eva.page.getByText("tom was muted.").waitFor();
     await eva.page.getByText(/^muted until /).waitFor();
     await hasNoViolations(eva.page);
-    const note = tom.page.getByText(/An admin of this room has muted you until /);
+    const note = tom.page.getByText(/An admin muted you until /);
     await note.waitFor();
     await composer(tom.page).fill("softer words");
     await composer(tom.page).press("Enter");
@@ -88,15 +90,14 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     // Another device knows it from the list of rooms.
     await tom.page.reload();
     await note.waitFor();
-    await eva.page.getByRole("button", { name: "Unmute" }).click();
-    await eva.page.getByText("tom can write here.").waitFor();
+    await actOnMember(eva.page, "tom", "Unmute");
+    await eva.page.getByText("tom was unmuted.").waitFor();
     await note.waitFor({ state: "detached" });
     await composer(tom.page).press("Enter");
-    await committed(tom.page, "softer words").waitFor();
+    await delivered(tom.page, "softer words");
     await eva.page.keyboard.press("Escape");
     const loud = eva.page.locator(".message", { hasText: "loud words" });
-    await loud.hover();
-    await loud.getByRole("button", { name: "Delete" }).click();
+    await confirming(eva.page, () => actOn(loud, "Delete"));
     await tom.page.getByText("This message was deleted.").waitFor();
     expect([...eva.complaints, ...tom.complaints]).toEqual([]);
     await stage.dismiss(eva, tom);

@@ -7,8 +7,11 @@ import { until } from "../../harness/dev-cluster.ts";
 import { freePort, JoiningServer, parley } from "../../harness/joining.ts";
 import { seededRandom } from "../../harness/seeded-random.ts";
 import { BadNetwork } from "../bad-network.ts";
-import { CHROMIUM, committed, composer, Person, say } from "../chromium.ts";
+import { CHROMIUM, Person } from "../chromium.ts";
 import { ONE_BY_ONE, ownStage } from "../stage.ts";
+import { composer, say } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
+import { openFirstRoom, servingNode } from "../steps/shell.ts";
 
 describe.skipIf(CHROMIUM === undefined)(
   "changed servers",
@@ -33,7 +36,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await person.signUp();
       await person.createRoom("growing");
       await say(page, "alone");
-      await committed(page, "alone").waitFor();
+      await delivered(page, "alone");
       await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
 
       const signIn = await page.evaluate(() => localStorage.getItem("parley:sign-in"));
@@ -52,7 +55,7 @@ describe.skipIf(CHROMIUM === undefined)(
       // Nobody looks at it: so it waits for nobody.
       await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
       await page.waitForFunction(() => !("isTheFirst" in window));
-      await page.locator(".pill", { hasText: /node 2/ }).waitFor();
+      await expect.poll(() => servingNode(page)).toBe(2);
       await until(
         async () => (await composer(page).inputValue()) === "half a thought",
         "the draft",
@@ -67,7 +70,7 @@ describe.skipIf(CHROMIUM === undefined)(
     }, async ({ expect }) => {
       const ann = await stage.member("ann", { room: "old room", hasWorker: true });
       await say(ann.page, "of the old cluster");
-      await committed(ann.page, "of the old cluster").waitFor();
+      await delivered(ann.page, "of the old cluster");
       await ann.page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
       await stage.cluster.stop();
       await say(ann.page, "never sent");
@@ -76,24 +79,21 @@ describe.skipIf(CHROMIUM === undefined)(
         rmSync(join(stage.cluster.dir, name), { recursive: true });
       }
       await stage.cluster.startAgain(1);
-      await ann.page
-        .getByText("Unsent messages are kept")
-        .or(ann.page.getByText("unsent messages are kept"))
-        .waitFor();
+      await ann.page.getByText("Unsent messages are saved").waitFor();
       expect(await ann.page.getByText("of the old cluster").count()).toBe(0);
       await ann.signUp();
-      await ann.page.getByText("2 unsent texts of an earlier").waitFor();
+      await ann.page.getByText("2 unsent messages from an earlier").waitFor();
       expect(await ann.page.getByRole("link", { name: "old room" }).count()).toBe(0);
       await ann.page.getByRole("button", { name: "Show", exact: true }).click();
-      const texts = await ann.page.getByRole("textbox", { name: "Unsent texts" }).inputValue();
+      const texts = await ann.page.getByRole("textbox", { name: "Unsent text" }).inputValue();
       expect(texts).toBe("never sent\n\nhalf a thought");
-      await ann.page.getByRole("button", { name: "Forget them" }).click();
+      await ann.page.getByRole("button", { name: "Discard all" }).click();
       const left = () => ann.page.evaluate(() => Object.keys(localStorage).join());
       await expect.poll(left).not.toContain("parley:draft:");
       await ann.page.reload();
-      await ann.page.getByRole("button", { name: "Open #general" }).click();
+      await openFirstRoom(ann.page);
       await say(ann.page, "of the new one");
-      await committed(ann.page, "of the new one").waitFor();
+      await delivered(ann.page, "of the new one");
       await expect.poll(() => ann.page.locator(".message").count()).toBe(1);
       expect(ann.complaints).toEqual([]);
       await stage.dismiss(ann);

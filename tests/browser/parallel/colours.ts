@@ -4,9 +4,12 @@ import { invitePath, newSecret, type ParleyClient, passwordPath } from "@parley/
 import { uploadFile } from "@parley/client/files";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { CHROMIUM, composer, hasNoViolations, isReadable, PHONE, VIEWPORT } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations, isReadable, PHONE, VIEWPORT } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { createRooms, OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
+import { composer, editor } from "../steps/composer.ts";
+import { actOn } from "../steps/messages.ts";
+import { openAccount, openCluster, openMembers, signIn } from "../steps/shell.ts";
 
 const PNG = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",
@@ -77,11 +80,6 @@ function row(page: Page, text: string): Locator {
   return page.locator(".room-page .message", { hasText: text });
 }
 
-async function act(page: Page, text: string, name: string): Promise<void> {
-  await row(page, text).hover();
-  await row(page, text).getByRole("button", { name, exact: true }).click();
-}
-
 describe.skipIf(CHROMIUM === undefined)(
   "colours",
   { tags: "slow", timeout: 300_000, concurrent: true },
@@ -104,12 +102,10 @@ describe.skipIf(CHROMIUM === undefined)(
       const nora = await stage.arrive("nora");
       const { page } = nora;
       await isReadable(page, "signing in");
-      await page.getByLabel("Username").fill(OWNER);
-      await page.getByLabel("Password").fill("a wrong password");
-      await page.getByRole("button", { name: "Sign in" }).click();
+      await signIn(page, OWNER, "a wrong password");
       await page.getByRole("alert").waitFor();
       await isReadable(page, "a refused sign-in");
-      await page.getByRole("button", { name: "I am new here" }).click();
+      await page.getByRole("button", { name: "Create an account" }).click();
       await isReadable(page, "a new account");
       await page.reload();
       await nora.signUp();
@@ -119,7 +115,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await isReadable(page, "the welcome on a phone");
       const tab = await nora.tab(`${stage.originOf(1)}${passwordPath(newSecret())}`);
       await tab.getByLabel("New password").fill("another long password");
-      await tab.getByRole("button", { name: "Set the password" }).click();
+      await tab.getByRole("button", { name: "Set password" }).click();
       await tab.getByRole("alert").waitFor();
       await isReadable(tab, "a password link that does not count");
       expect(nora.complaints).toEqual([]);
@@ -142,14 +138,14 @@ describe.skipIf(CHROMIUM === undefined)(
       await row(page, "an answer").locator("a.time").click();
       await page.locator(".message.target").waitFor();
       await isReadable(page, "the message of the address");
-      await act(page, "an answer", "Reply");
-      await page.getByText("Answering otto").waitFor();
+      await actOn(row(page, "an answer"), "Reply");
+      await page.getByText("Replying to otto").waitFor();
       await composer(page).pressSequentially("@o");
       await page.getByRole("option", { name: "otto" }).waitFor();
       await isReadable(page, "an answer, and names for it");
       await composer(page).fill("");
-      await act(page, "right", "Edit");
-      await page.getByText("Editing a message").waitFor();
+      await actOn(row(page, "right"), "Edit");
+      await editor(page).waitFor();
       await isReadable(page, "a message that is edited");
       await composer(page).press("Escape");
       await page
@@ -157,19 +153,19 @@ describe.skipIf(CHROMIUM === undefined)(
         .setInputFiles([
           { name: "chosen.txt", mimeType: "text/plain", buffer: Buffer.from("text") },
         ]);
-      await page.getByRole("button", { name: "Leave chosen.txt out" }).waitFor();
+      await page.getByRole("button", { name: "Remove chosen.txt" }).waitFor();
       await composer(page).fill("far too long ".repeat(2_000));
-      await page.getByText(/at most 16,384 bytes/).waitFor();
+      await page.getByText(/of 16,384 bytes/).waitFor();
       await isReadable(page, "a chosen file, and too long a text");
       await composer(page).fill("");
-      await page.getByRole("button", { name: "Leave chosen.txt out" }).click();
+      await page.getByRole("button", { name: "Remove chosen.txt" }).click();
       await paste(composer(page), "far too long to be shortened in the field ".repeat(2_000));
-      await page.getByText("It is kept here, beside the field.").waitFor();
+      await page.getByText("It's saved here for you to copy.").waitFor();
       await isReadable(page, "a text that is kept beside the field");
       await page.setViewportSize(PHONE);
       await isReadable(page, "a text that is kept beside the field, on a phone");
       await page.setViewportSize(VIEWPORT);
-      await page.getByRole("button", { name: "Throw it away" }).click();
+      await page.getByRole("button", { name: "Discard" }).click();
       const typing = setInterval(() => people.otto.typing(gallery), 1_000);
       try {
         await page.locator(".typing bdi", { hasText: "otto is typing" }).waitFor();
@@ -177,7 +173,7 @@ describe.skipIf(CHROMIUM === undefined)(
       } finally {
         clearInterval(typing);
       }
-      await act(page, "right", "Choose");
+      await actOn(row(page, "right"), "Select");
       await page.getByRole("toolbar").waitFor();
       await isReadable(page, "messages that are chosen");
       await page.getByRole("button", { name: "Done" }).click();
@@ -187,14 +183,14 @@ describe.skipIf(CHROMIUM === undefined)(
       await isReadable(page, "a thread");
       await page.setViewportSize(PHONE);
       await isReadable(page, "a thread on a phone");
-      await panel.getByRole("button", { name: "Close the thread" }).click();
+      await panel.getByRole("button", { name: "Close thread" }).click();
       await composer(page).waitFor();
       await isReadable(page, "a room on a phone");
       await page.getByRole("button", { name: "All rooms" }).click();
       await page.getByRole("navigation").waitFor();
       await isReadable(page, "the rooms on a phone");
       await page.goto(`${stage.originOf(1)}/r/9999`);
-      await page.getByText("You are not in that room.").waitFor();
+      await page.getByText("You're not in that room.").waitFor();
       await isReadable(page, "the rooms on a phone, and why they are shown");
       expect(owner.modals).toEqual([]);
       expect(owner.complaints).toEqual([]);
@@ -240,30 +236,30 @@ describe.skipIf(CHROMIUM === undefined)(
       await dialog.getByRole("alert").waitFor();
       await look("a new room that is refused");
       await open("Find rooms", false);
-      await dialog.getByPlaceholder("Part of a name").fill("otto");
+      await dialog.getByPlaceholder("Search by name").fill("otto");
       await dialog.getByText("ottoman").waitFor();
       await dialog.getByText("@otto").waitFor();
       await look("the directory");
-      await page.locator(".pill").click();
+      await openCluster(page);
       await dialog.getByRole("cell", { name: "leader" }).waitFor();
       await look("the cluster");
-      await open("Account");
-      await dialog.getByLabel("Accounts here can be made by").waitFor();
+      await openAccount(page);
+      await dialog.getByLabel("Who can sign up").waitFor();
       await dialog.getByRole("button", { name: "Unblock" }).waitFor();
-      await dialog.getByText("Delete the account").click();
-      await dialog.getByLabel("Somebody forgot").fill("otto");
-      await dialog.getByRole("button", { name: "Make a link" }).click();
-      await dialog.getByLabel("Password link").waitFor();
+      await dialog.getByText("Delete account").click();
+      await dialog.getByLabel("Reset someone's password").fill("otto");
+      await dialog.getByRole("button", { name: "Create link" }).click();
+      await dialog.getByLabel("Reset link").waitFor();
       await look("the account");
       await open("Sign out");
       await look("signing out");
       await page.getByRole("button", { name: "Pins" }).click();
       await dialog.getByRole("listitem").waitFor();
       await look("the pins");
-      await page.getByRole("button", { name: "3 members" }).click();
+      await openMembers(page, 3);
       await dialog.getByText("@otto").waitFor();
       await dialog.getByText("Invite links").click();
-      await dialog.getByRole("button", { name: "Make a link" }).click();
+      await dialog.getByRole("button", { name: "Create link" }).click();
       await dialog.getByLabel("Invite link", { exact: true }).waitFor();
       await look("the members");
       await page.getByRole("button", { name: "Keyboard shortcuts" }).click();

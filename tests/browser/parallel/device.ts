@@ -9,19 +9,18 @@ import { until } from "../../harness/dev-cluster.ts";
 import { freePort } from "../../harness/joining.ts";
 import { ServerProcess } from "../../harness/server-process.ts";
 import {
-  bodies,
   CHROMIUM,
-  committed,
-  composer,
   ELSEWHERE,
   hasNoViolations,
   Person,
-  say,
   VIEWPORT,
   WHOLE_CHROMIUM,
 } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
+import { composer, editor, say } from "../steps/composer.ts";
+import { bodies, delivered } from "../steps/messages.ts";
+import { openAccount, openFirstRoom, signIn } from "../steps/shell.ts";
 import { choose, saved, sendFiles } from "../with-files.ts";
 
 /** Fills local storage to the last character, as another program on this origin could. */
@@ -93,16 +92,16 @@ describe.skipIf(CHROMIUM === undefined)(
           return (await Promise.allSettled(results)).map(({ status }) => status);
         });
         expect(refusals).toEqual(["rejected", "rejected", "rejected"]);
-        await page.getByText("This browser keeps nothing for this page").waitFor();
+        await page.getByText("Your browser is blocking storage. You can chat").waitFor();
         await hasNoViolations(page);
         await fay.signUp();
-        await page.getByRole("button", { name: "Open #general" }).click();
+        await openFirstRoom(page);
         await composer(page).waitFor();
         await fay.createRoom("lounge");
-        await page.getByText(/lost when this tab is closed or reloaded/).waitFor();
+        await page.getByText(/closing or reloading this tab will lose/).waitFor();
         await hasNoViolations(page);
         for (const text of ["one", "two", "three"]) await say(page, text);
-        await committed(page, "three").waitFor();
+        await delivered(page, "three");
         expect(await bodies(page)).toEqual(["one", "two", "three"]);
         // A draft goes with one from room to room, and whoever leaves is asked.
         await composer(page).fill("half a thought");
@@ -119,9 +118,7 @@ describe.skipIf(CHROMIUM === undefined)(
         expect(fay.modals).toEqual([]);
         await page.reload();
         expect(fay.modals.length).toBe(1);
-        await page.getByLabel("Username").fill("fay");
-        await page.getByLabel("Password").fill("a long password");
-        await page.getByRole("button", { name: "Sign in" }).click();
+        await signIn(page, "fay");
         await page.locator(".message", { hasText: "three" }).waitFor();
         expect(fay.complaints).toEqual([]);
         await context.close();
@@ -135,7 +132,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const gale = await stage.member("gale", { room: "loft" });
       const { page } = gale;
       await say(page, "with room");
-      await committed(page, "with room").waitFor();
+      await delivered(page, "with room");
       const devtools = await gale.context.newCDPSession(page);
       const quota = (quotaSize?: number) =>
         devtools.send("Storage.overrideQuotaForOrigin", {
@@ -144,16 +141,16 @@ describe.skipIf(CHROMIUM === undefined)(
         });
       await quota(1);
       await page.evaluate(fill);
-      const banner = page.getByText(/lost when this tab is closed or reloaded/);
+      const banner = page.getByText(/closing or reloading this tab will lose/);
       await composer(page).fill("a draft that finds no room");
       await banner.waitFor();
       await hasNoViolations(page);
       await say(page, `${"long ".repeat(2_000)}and sent`);
-      await committed(page, "and sent").waitFor();
+      await delivered(page, "and sent");
       await gale.context.setOffline(true);
       await say(page, "kept by the page alone");
       await gale.context.setOffline(false);
-      await committed(page, "kept by the page alone").waitFor();
+      await delivered(page, "kept by the page alone");
       await quota();
       await page.evaluate(() => {
         for (const key of Object.keys(localStorage)) {
@@ -186,7 +183,7 @@ describe.skipIf(CHROMIUM === undefined)(
         for (const { name, page } of all) {
           said.push(`${name}, round ${round}.`);
           await say(page, said.at(-1) ?? "");
-          await committed(page, said.at(-1) ?? "").waitFor();
+          await delivered(page, said.at(-1) ?? "");
         }
         // Of a program: its clock is right.
         said.push(`zelda, round ${round}.`);
@@ -205,9 +202,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await isSame();
       // What is edited says when, by the same clock.
       await composer(yuri.page).press("ArrowUp");
-      await yuri.page.getByText("Editing a message.").waitFor();
-      await composer(yuri.page).fill("yuri, corrected.");
-      await composer(yuri.page).press("Enter");
+      await editor(yuri.page).waitFor();
+      await editor(yuri.page).fill("yuri, corrected.");
+      await editor(yuri.page).press("Enter");
       said[said.indexOf("yuri, round 2.")] = "yuri, corrected.";
       const titles = await Promise.all(
         all.map(async ({ page }) => {
@@ -255,7 +252,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await rita.signUp(readFileSync(join(dir, "n1/parley.db-setup.token"), "utf8").trim());
       await rita.createRoom("plain");
       await say(page, "plain words");
-      await committed(page, "plain words").waitFor();
+      await delivered(page, "plain words");
       // Without what browsers give to pages over TLS alone, their SHA-256 among it.
       await choose(page, {
         name: "plain.txt",
@@ -264,9 +261,9 @@ describe.skipIf(CHROMIUM === undefined)(
       });
       await sendFiles(page);
       expect((await saved(page, "plain.txt")).toString()).toBe("text");
-      await page.getByRole("button", { name: "Account" }).click();
-      await page.getByText("This page came over plain http").waitFor();
-      expect(await page.getByLabel("While this page is in the background").count()).toBe(0);
+      await openAccount(page);
+      await page.getByText("This connection isn't secure").waitFor();
+      expect(await page.getByLabel("Notify me about").count()).toBe(0);
       await hasNoViolations(page);
       expect(rita.complaints).toEqual([]);
       await rita.context.close();

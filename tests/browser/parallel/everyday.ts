@@ -1,17 +1,19 @@
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import {
-  bodies,
-  CHROMIUM,
-  committed,
-  composer,
-  hasNoViolations,
-  PATIENCE_MS,
-  refusedEarlier,
-  say,
-} from "../chromium.ts";
+import { CHROMIUM, hasNoViolations, PATIENCE_MS } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { createRooms, inTurns, sdkPerson } from "../sdk-person.ts";
+import { composer, editor, say } from "../steps/composer.ts";
+import { actOn, bodies, delivered, refusedEarlier } from "../steps/messages.ts";
+import {
+  actOnMember,
+  confirming,
+  openAccount,
+  openFirstRoom,
+  openMembers,
+  signIn,
+  signUp,
+} from "../steps/shell.ts";
 
 describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurrent: true }, () => {
   test("a long history opens at its end; who writes further up is taken there; a link leads to one message, on any node", async ({
@@ -26,7 +28,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await ella.page.getByText("message 150", { exact: true }).waitFor();
     // The last of them by the outbox of the page itself.
     for (let at = 151; at <= 160; at += 1) await say(ella.page, `message ${at}`);
-    await committed(ella.page, "message 160").waitFor();
+    await delivered(ella.page, "message 160");
     await ella.page.reload();
     await ella.page.getByText("message 160", { exact: true }).waitFor();
     const scroller = ella.page.getByRole("log");
@@ -48,11 +50,11 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     }, "the first message");
     // Whoever writes while looking further up is taken to what they wrote.
     await say(ella.page, "message 161");
-    await committed(ella.page, "message 161").waitFor();
+    await delivered(ella.page, "message 161");
     await scroller.evaluate((element) => {
       element.scrollTop = 0;
     });
-    await ella.page.getByRole("button", { name: "To the newest" }).click();
+    await ella.page.getByRole("button", { name: "Jump to latest" }).click();
     await ella.page.getByText("message 160", { exact: true }).waitFor();
     // A link to one message works on any node, also where one has to sign in first; and back leads back.
     const room = new URL(ella.page.url()).pathname;
@@ -60,9 +62,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await ella.page.goto(`${stage.originOf(1)}${room}/20`);
     await target.waitFor();
     await ella.page.goto(`${stage.originOf(2)}${room}/20`);
-    await ella.page.getByLabel("Username").fill("ella");
-    await ella.page.getByLabel("Password").fill("a long password");
-    await ella.page.getByRole("button", { name: "Sign in" }).click();
+    await signIn(ella.page, "ella");
     await target.waitFor();
     await ella.page.goBack();
     await target.waitFor();
@@ -76,26 +76,23 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     const finn = await stage.member("finn", { node: 2, room: "workbench" });
     const { page } = finn;
     await say(page, "frist");
-    await committed(page, "frist").waitFor();
+    await delivered(page, "frist");
     await composer(page).press("ArrowUp");
-    await expect.poll(() => composer(page).inputValue()).toBe("frist");
-    await composer(page).fill("first");
-    await composer(page).press("Enter");
+    await expect.poll(() => editor(page).inputValue()).toBe("frist");
+    await editor(page).fill("first");
+    await editor(page).press("Enter");
     await page.getByText("(edited)").waitFor();
     await expect.poll(async () => (await bodies(page))[0]).toContain("first");
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "React with 🎉" }).click();
+    await actOn(page.locator(".message"), "React with 🎉");
     await page.getByRole("button", { name: "🎉, 1" }).and(page.getByTitle("finn")).waitFor();
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "Pin", exact: true }).click();
+    await actOn(page.locator(".message"), "Pin");
     await page.locator(".pinned").waitFor();
     await page.getByRole("button", { name: "Pins" }).click();
     await page.getByRole("dialog").getByText("first").click();
     await page.locator(".message.target", { hasText: "first" }).waitFor();
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "Reply" }).click();
+    await actOn(page.locator(".message"), "Reply");
     await say(page, "an answer");
-    await committed(page, "an answer").waitFor();
+    await delivered(page, "an answer");
     await expect.poll(() => page.locator(".message .quote").textContent()).toContain("first");
     await hasNoViolations(page);
     await page.getByRole("button", { name: "🎉, 1" }).click();
@@ -115,8 +112,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await composer(page).waitFor();
     await expect.poll(() => composer(page).inputValue()).toBe("にほん\n");
     await composer(page).fill("");
-    await page.locator(".message").first().hover();
-    await page.getByRole("button", { name: "Delete" }).first().click();
+    await confirming(page, () => actOn(page.locator(".message").first(), "Delete"));
     await page.getByText("This message was deleted.").waitFor();
     expect(finn.complaints).toEqual([]);
     await stage.dismiss(finn);
@@ -162,7 +158,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await composer(gus.page).press("Tab");
     await expect.poll(() => composer(gus.page).inputValue()).toBe("come, @hal ");
     await composer(gus.page).press("Enter");
-    await hal.page.getByText("mentions of you").waitFor();
+    await hal.page.getByText("1 mention").waitFor();
     await hal.page.getByRole("link", { name: "beta" }).click();
     await hal.page.locator(".message.for-me").waitFor();
     await until(async () => (await hal.page.locator(".badge.mention").count()) === 0, "it read");
@@ -173,27 +169,27 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     const drafts = () =>
       again.evaluate(() => Object.values(localStorage).filter((text) => text.includes("thought")));
     expect(await drafts()).toEqual(["half a thought"]);
-    await gus.page.getByRole("button", { name: "2 members" }).click();
+    await openMembers(gus.page, 2);
     await gus.page.getByRole("dialog").getByText("@hal").waitFor();
     await hasNoViolations(gus.page);
-    await gus.page.getByRole("button", { name: "Remove" }).click();
+    await confirming(gus.page, () => actOnMember(gus.page, "hal", "Remove"));
     for (const page of [hal.page, again]) {
       await page.getByText("gus removed you from beta.").waitFor();
       await expect.poll(() => page.getByRole("link", { name: "beta" }).count()).toBe(0);
       await expect.poll(() => page.locator(".message").count()).toBe(0);
-      await page.getByText("1 message for a room that you are no longer in").waitFor();
+      await page.getByText("1 unsent message for a room you're no longer in").waitFor();
     }
     await expect.poll(drafts).toEqual([]);
     await again.getByRole("button", { name: "Show", exact: true }).click();
-    await expect.poll(() => again.getByLabel("Unsent texts").inputValue()).toBe("never sent");
+    await expect.poll(() => again.getByLabel("Unsent text").inputValue()).toBe("never sent");
     await hasNoViolations(again);
-    await again.getByRole("button", { name: "Forget them" }).click();
-    const banner = hal.page.getByText("1 message for a room");
+    await again.getByRole("button", { name: "Discard all" }).click();
+    const banner = hal.page.getByText("1 unsent message for a room");
     await until(async () => (await banner.count()) === 0, "it forgotten in both tabs");
     await gus.page.getByText("hal was removed.").waitFor();
     await gus.page.keyboard.press("Escape");
-    await gus.page.getByRole("button", { name: "Account" }).click();
-    await gus.page.getByText("this one").waitFor();
+    await openAccount(gus.page);
+    await gus.page.getByText("This device").waitFor();
     await hasNoViolations(gus.page);
     expect(hal.complaints).toEqual([]);
     await stage.dismiss(gus, hal);
@@ -207,11 +203,8 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     context.setDefaultTimeout(PATIENCE_MS);
     const page = await context.newPage();
     await page.goto(stage.originOf(1));
-    await page.getByRole("button", { name: "I am new here" }).click();
-    await page.getByLabel("Username").fill("jo");
-    await page.getByLabel("Password").fill("a long password");
-    await page.getByRole("button", { name: "Create account" }).click();
-    await page.getByRole("button", { name: "Open #general" }).click();
+    await signUp(page, "jo");
+    await openFirstRoom(page);
     await composer(page).waitFor();
     await page.getByRole("navigation").waitFor({ state: "hidden" });
     const width = await page.evaluate(() => document.documentElement.scrollWidth);
@@ -222,11 +215,10 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await page.getByRole("button", { name: "Send" }).tap();
     const own = page.locator(".message", { hasText: "from a phone" });
     await expect.poll(() => own.locator(".body").textContent()).toBe("from a phone\nin two lines");
-    await committed(page, "from a phone").waitFor();
-    await own.locator(".body").tap();
-    await own.getByRole("button", { name: "Edit" }).tap();
-    await page.getByText("Editing a message.").waitFor();
-    await composer(page).fill("something else");
+    await delivered(page, "from a phone");
+    await actOn(own, "Edit", "touch");
+    await editor(page).waitFor();
+    await editor(page).fill("something else");
     await page.getByRole("button", { name: "Cancel" }).tap();
     await expect.poll(() => composer(page).inputValue()).toBe("");
     await page.getByRole("button", { name: "All rooms" }).click();

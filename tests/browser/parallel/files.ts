@@ -3,9 +3,12 @@
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, composer, hasNoViolations, type Person } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations, type Person } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { ONE_BY_ONE } from "../stage.ts";
+import { composer } from "../steps/composer.ts";
+import { actOn } from "../steps/messages.ts";
+import { confirming, openAccount } from "../steps/shell.ts";
 import { choose, chooseLarge, saved, sendFiles } from "../with-files.ts";
 
 const PNG = Buffer.from(
@@ -127,8 +130,8 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
         .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
         .toBe("Show photo.png");
       expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
-      await flo.page.getByRole("button", { name: "Account" }).click();
-      await flo.page.getByText(/Your files take \d+ of 256 MiB/).waitFor();
+      await openAccount(flo.page);
+      await flo.page.getByText(/Your files use \d+ of 256 MiB/).waitFor();
       await flo.page.keyboard.press("Escape");
     },
   );
@@ -143,7 +146,7 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
       // Where there is nothing to take it, it is not opened in the page's place either.
       expect(await hand(page.getByRole("navigation"), "drop", "lost.txt", "lost")).toBe(true);
       expect(await page.locator(".uploads li").count()).toBe(2);
-      await page.getByRole("button", { name: "Leave dropped.txt out" }).click();
+      await page.getByRole("button", { name: "Remove dropped.txt" }).click();
       // As the text is, it is kept while one looks into another room.
       const back = page.url();
       await flo.createRoom("corridor");
@@ -183,16 +186,16 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
       await sendFiles(page);
       const message = gabe.page.locator(".message", { hasText: "open these" });
       await until(
-        async () => (await message.getByText("This is no picture").count()) === 3,
+        async () => (await message.getByText("No preview available").count()) === 3,
         "each to be known for what it is",
       );
       expect(await message.getByRole("img").count()).toBe(0);
       await chooseLarge(page, stage.cluster, "film.mp4", Buffer.alloc(9 * 1024 * 1024));
-      await page.getByText("at most 8 MiB").waitFor();
-      await page.getByRole("button", { name: "Leave film.mp4 out" }).click();
+      await page.getByText("up to 8 MiB").waitFor();
+      await page.getByRole("button", { name: "Remove film.mp4" }).click();
       await choose(page, { name: "empty.txt", mimeType: "text/plain", buffer: Buffer.alloc(0) });
       await page.getByText("This file is empty.").waitFor();
-      await page.getByRole("button", { name: "Leave empty.txt out" }).click();
+      await page.getByRole("button", { name: "Remove empty.txt" }).click();
       for (const person of [flo, gabe]) {
         expect(person.modals).toEqual([]);
         expect(person.complaints).toEqual([]);
@@ -209,8 +212,7 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
     const seen = gabe.page.getByRole("button", { name: "Save mistake.txt" });
     await seen.waitFor();
     const row = page.locator(".message", { hasText: "a mistake" });
-    await row.hover();
-    await row.getByRole("button", { name: "Delete" }).click();
+    await confirming(page, () => actOn(row, "Delete"));
     await until(async () => (await seen.count()) === 0, "it to be gone");
   });
 });

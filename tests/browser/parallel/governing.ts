@@ -6,11 +6,18 @@ import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";
+import {
+  actOnMember,
+  chooseOption,
+  confirming,
+  openAccount,
+  openMembers,
+  openRoomSettings,
+  signIn,
+} from "../steps/shell.ts";
 
 const press = (page: Page, name: string) =>
   page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
-const openMembers = (page: Page) => page.getByRole("button", { name: /^👥|\d+ member/ }).click();
-const account = (page: Page) => page.getByRole("button", { name: "Account", exact: true }).click();
 
 describe.skipIf(CHROMIUM === undefined)(
   "looking after a room and an account",
@@ -26,34 +33,27 @@ describe.skipIf(CHROMIUM === undefined)(
       await pat.page.locator('datalist option[value="quill"]').waitFor({ state: "attached" });
       await pat.page.getByLabel("Invite by username").fill("quill");
       await press(pat.page, "Invite");
-      await pat.page.getByText("quill is in.").waitFor();
-      const role = pat.page.getByLabel("What quill is in this room");
-      await role.selectOption("admin");
+      await pat.page.getByText("quill was added.").waitFor();
+      const role = pat.page.getByLabel("Role for quill");
+      await chooseOption(role, "admin");
       await pat.page.getByText("@quill, admin").waitFor();
       await quill.page.getByRole("link", { name: "council" }).click();
-      await openMembers(quill.page);
-      await quill.page.getByText("Change the room").click();
+      await openRoomSettings(quill.page);
       await quill.page.getByRole("dialog").getByLabel("Name", { exact: true }).fill("senate");
-      await quill.page
-        .getByRole("dialog")
-        .getByLabel(/What is it about/)
-        .fill("laws and roads");
+      await quill.page.getByRole("dialog").getByLabel("Topic").fill("laws and roads");
       await hasNoViolations(quill.page);
       await press(quill.page, "Save");
-      await quill.page.getByText("The room is changed.").waitFor();
+      await quill.page.getByText("Room updated.").waitFor();
       for (const { page } of [pat, quill]) {
         await page.locator("h1", { hasText: "senate" }).waitFor();
         await page.getByText("laws and roads").first().waitFor();
       }
-      await quill.page
-        .getByRole("dialog")
-        .getByLabel(/What is it about/)
-        .fill("");
+      await quill.page.getByRole("dialog").getByLabel("Topic").fill("");
       await press(quill.page, "Save");
       await pat.page.getByText("laws and roads").first().waitFor({ state: "detached" });
-      await role.selectOption("member");
+      await chooseOption(role, "member");
       await pat.page.getByText("@quill, admin").waitFor({ state: "detached" });
-      await press(pat.page, "Ban");
+      const ban = await confirming(pat.page, () => actOnMember(pat.page, "quill", "Ban"));
       await pat.page.getByText("quill was banned.").waitFor();
       await quill.page.getByText("pat banned you from senate.").waitFor();
       await quill.page.getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
@@ -62,11 +62,11 @@ describe.skipIf(CHROMIUM === undefined)(
       await pat.page.getByRole("button", { name: "Invite again" }).press("Enter");
       await quill.page.getByRole("link", { name: "senate" }).waitFor();
       await banned.waitFor({ state: "detached" });
-      await press(pat.page, "Delete the room");
+      const deletion = await confirming(pat.page, () => press(pat.page, "Delete room"));
       await pat.page.getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
-      expect(pat.modals).toEqual([
+      expect([ban, deletion]).toEqual([
         "Ban quill from this room until an admin invites them again?",
-        "Delete #senate and everything in it, for everybody?",
+        "Delete #senate and all its messages for everyone?",
       ]);
       expect([...pat.complaints, ...quill.complaints]).toEqual([]);
       await stage.dismiss(pat, quill);
@@ -87,42 +87,41 @@ describe.skipIf(CHROMIUM === undefined)(
       const thyme = await stage.member("thyme", { node: 2 });
       await sage.call("inviteMember", { roomId, username: "thyme" });
       await thyme.page.getByRole("link", { name: "crypt" }).click();
-      await thyme.page.getByText("What was said before you came in").waitFor();
+      await thyme.page.getByText("Messages from before you joined").waitFor();
       const { message } = await sage.send(roomId, "welcome, thyme", { replyToSeq: 60 });
       await thyme.page.getByText("welcome, thyme").waitFor();
       await sage.call("react", { roomId, seq: 60, emoji: "🎉", add: true });
-      await thyme.page.getByText("Answers message 60").waitFor();
+      await thyme.page.getByText("Reply to message 60").waitFor();
       await hasNoViolations(thyme.page);
       expect(await thyme.page.locator(".message").count()).toBe(1);
       await sage.send(roomId, "as I said, @thyme", { threadRootSeq: 5 });
-      await thyme.page.getByRole("link", { name: "A thread that began before (1 new)" }).click();
+      await thyme.page.getByRole("link", { name: "Earlier thread (1 new)" }).click();
       const thread = thyme.page.getByRole("complementary");
       await thread.getByText("as I said, @thyme").waitFor();
-      await thread.getByText("What was said before you came in").waitFor();
+      await thread.getByText("Messages from before you joined").waitFor();
       await hasNoViolations(thyme.page);
-      await thread.getByRole("button", { name: "Close the thread" }).click();
+      await thread.getByRole("button", { name: "Close thread" }).click();
       await thyme.page.reload();
       await thyme.page.getByText("welcome, thyme").waitFor();
-      await thyme.page.getByText("What was said before you came in").waitFor();
+      await thyme.page.getByText("Messages from before you joined").waitFor();
       expect(message.seq).toBe(61);
 
-      await openMembers(owner.page);
-      await owner.page.getByText("Change the room").click();
-      await owner.page.getByLabel("Whoever comes in sees what was said before").check();
+      await openRoomSettings(owner.page);
+      await owner.page.getByLabel("Let all members read the full history").check();
       await press(owner.page, "Save");
-      await owner.page.getByText("The room is changed.").waitFor();
+      await owner.page.getByText("Room updated.").waitFor();
       await thyme.page.getByText("before 59").waitFor();
-      await thyme.page.getByText("What was said before you came in").waitFor({ state: "detached" });
-      await owner.page.getByLabel("What thyme is in this room").selectOption("owner");
+      await thyme.page.getByText("Messages from before you joined").waitFor({ state: "detached" });
+      await chooseOption(owner.page.getByLabel("Role for thyme"), "owner");
       await owner.page.getByRole("dialog").getByText("@thyme, owner").waitFor();
       // Then for everybody, which is asked first.
-      await owner.page.getByLabel("Private: only invited people see it").uncheck();
-      await press(owner.page, "Save");
+      await owner.page.getByLabel("Private (invite only)").uncheck();
+      const question = await confirming(owner.page, () => press(owner.page, "Save"));
       const finds = await sdkPerson(stage.cluster, "caraway");
       const open = () => finds.call("listRooms", { public: true, pattern: "crypt" });
       await until(async () => (await open()).rooms.length === 1, "everybody finds it");
       await finds.close();
-      expect(owner.modals).toEqual(["Let everybody find #crypt and read it from its beginning?"]);
+      expect(question).toBe("Make #crypt public? Anyone will be able to read its full history.");
       expect([...owner.complaints, ...thyme.complaints]).toEqual([]);
       await sage.close();
       await stage.dismiss(owner, thyme);
@@ -134,35 +133,34 @@ describe.skipIf(CHROMIUM === undefined)(
       const rosa = await stage.member("rosa");
       const elsewhere = await sdkReturns(stage.cluster, "rosa");
       const { page } = rosa;
-      await account(page);
-      await page.getByLabel("Name that others see").fill("Rosa of the hill");
+      await openAccount(page);
+      await page.getByLabel("Display name").fill("Rosa of the hill");
       await page.getByRole("button", { name: "Change" }).first().click();
-      await page.getByText("The name is changed.").waitFor();
+      await page.getByText("Name updated.").waitFor();
       const scheme = () => page.evaluate(() => getComputedStyle(document.body).colorScheme);
-      await page.getByLabel("Colours").selectOption("dark");
+      await chooseOption(page.getByLabel("Theme"), "Dark");
       expect(await scheme()).toBe("dark");
       await page.reload();
-      await account(page);
+      await openAccount(page);
       expect(await scheme()).toBe("dark");
-      await page.getByLabel("Colours").selectOption("as on this device");
+      await chooseOption(page.getByLabel("Theme"), "System");
       expect(await scheme()).toBe("light dark");
-      await press(page, "End it");
-      await page.getByText("It is ended.").waitFor();
+      await press(page, "End session");
+      await page.getByText("Session ended.").waitFor();
       await until(() => elsewhere.account === undefined, "the other device to be signed out");
-      await page.getByLabel("Password now").fill("a long password");
+      await page.getByLabel("Current password").fill("a long password");
       await page.getByLabel("New password").fill("another long password");
       await page.getByRole("button", { name: "Change" }).nth(1).click();
-      await page.getByText("The password is changed").waitFor();
-      await page.getByText("Delete the account").click();
+      await page.getByText("Password changed").waitFor();
+      await page.getByText("Delete account").click();
       const password = page.getByRole("dialog").getByLabel("Password", { exact: true });
+      const deleteAccount = () => confirming(page, () => press(page, "Delete my account"));
       await password.fill("a wrong password");
-      await press(page, "Delete my account");
+      expect(await deleteAccount()).toBe("Permanently delete your account?");
       await page.getByRole("alert").waitFor();
       await password.fill("another long password");
-      await press(page, "Delete my account");
-      await page.getByLabel("Username").fill("rosa");
-      await page.getByLabel("Password").fill("another long password");
-      await page.getByRole("button", { name: "Sign in" }).click();
+      expect(await deleteAccount()).toBe("Permanently delete your account?");
+      await signIn(page, "rosa", "another long password");
       await page.getByRole("alert").waitFor();
       // Signing out, too, leaves nothing of the chat in the browser.
       const kept = await page.evaluate(async () => ({
@@ -172,7 +170,6 @@ describe.skipIf(CHROMIUM === undefined)(
         ),
       }));
       expect(kept).toEqual({ databases: [], keys: [] });
-      expect(rosa.modals).toEqual(Array(2).fill("Delete your account for good?"));
       expect(rosa.complaints).toEqual([]);
       await Promise.all([stage.dismiss(rosa), elsewhere.close()]);
     });

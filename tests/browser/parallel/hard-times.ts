@@ -6,20 +6,12 @@ import { until } from "../../harness/dev-cluster.ts";
 import { DirectNode } from "../../harness/direct-node.ts";
 import { seededRandom } from "../../harness/seeded-random.ts";
 import { BadNetwork } from "../bad-network.ts";
-import {
-  bodies,
-  CHROMIUM,
-  committed,
-  composer,
-  isReadable,
-  type Person,
-  PHONE,
-  say,
-  servingNode,
-  VIEWPORT,
-} from "../chromium.ts";
+import { CHROMIUM, isReadable, type Person, PHONE, VIEWPORT } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
+import { composer, say } from "../steps/composer.ts";
+import { bodies, delivered } from "../steps/messages.ts";
+import { connected, openCluster, servingNode, signIn } from "../steps/shell.ts";
 
 /** As the SDK has it. */
 const CATCH_UP_EVENTS_MAX = 2_000;
@@ -54,7 +46,7 @@ async function arrive(
 /** Everything is there once and in order, on the page and in the cluster, and nothing complained. */
 async function isWhole(person: Person, written: readonly string[]): Promise<void> {
   const { page } = person;
-  await committed(page, written.at(-1) ?? "").waitFor();
+  await delivered(page, written.at(-1) ?? "");
   await until(async () => (await page.locator(".message.unsent").count()) === 0, "none unsent");
   const signIn = await page.evaluate(() => localStorage.getItem("parley:sign-in"));
   const { token } = JSON.parse(signIn ?? "{}") as { readonly token: string };
@@ -71,15 +63,13 @@ async function isWhole(person: Person, written: readonly string[]): Promise<void
 
 /** Somebody else signs in where there is something unsent of an earlier sign-in. */
 async function unsentOfEarlier(page: Page): Promise<void> {
-  await page.getByLabel("Username").fill("ottar");
-  await page.getByLabel("Password").fill("a long password");
-  await page.getByRole("button", { name: "Sign in" }).click();
-  await page.getByText("1 unsent text of an earlier").waitFor();
+  await signIn(page, "ottar");
+  await page.getByText("1 unsent message from an earlier").waitFor();
   await isReadable(page, "something unsent of an earlier sign-in");
   await page.setViewportSize(PHONE);
   await isReadable(page, "something unsent of an earlier sign-in, on a phone");
   await page.getByRole("button", { name: "Show", exact: true }).first().click();
-  await page.getByLabel("Unsent texts").waitFor();
+  await page.getByLabel("Unsent text").waitFor();
   await isReadable(page, "what is unsent of an earlier sign-in, on a phone");
   await page.setViewportSize(VIEWPORT);
   await isReadable(page, "what is unsent of an earlier sign-in");
@@ -103,11 +93,11 @@ describe.skipIf(CHROMIUM === undefined)(
       network.trouble = "refused";
       await hana.context.setOffline(true);
       for (const text of written.slice(4)) await say(page, text);
-      await page.getByText("Reconnecting, your messages are kept").waitFor();
-      await page.getByText(/messages waiting/).waitFor();
+      await page.getByText("Reconnecting…").waitFor();
+      await page.getByText(/messages will be sent later/).waitFor();
       // On a phone, too, where the rooms are out of sight.
       await page.setViewportSize({ width: 390, height: 780 });
-      await page.getByText(/messages waiting/).waitFor();
+      await page.getByText(/messages will be sent later/).waitFor();
       await page.setViewportSize(VIEWPORT);
       await expect.poll(() => page.locator(".message.unsent").count()).toBeGreaterThanOrEqual(6);
       // A draft is no message; it stays where it is.
@@ -115,7 +105,7 @@ describe.skipIf(CHROMIUM === undefined)(
       network.trouble = "pass";
       await hana.context.setOffline(false);
       await isWhole(hana, written);
-      await page.getByText(/node \d$/).waitFor();
+      await connected(page);
       expect(await composer(page).inputValue()).toBe("not yet");
     });
 
@@ -131,7 +121,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const { page } = hiro;
       await page.getByText("before 100.", { exact: true }).waitFor();
       network.trouble = "dead";
-      await page.getByText("Reconnecting, your messages are kept").waitFor();
+      await page.getByText("Reconnecting…").waitFor();
       await tell("after", CATCH_UP_EVENTS_MAX + 1);
       await herald.close();
       network.trouble = "pass";
@@ -157,15 +147,15 @@ describe.skipIf(CHROMIUM === undefined)(
       const cuts = () => lines.reduce((sum, line) => sum + line.cuts, 0);
       await until(() => cuts() >= 3, "three cuts");
       // With the line as bad as before.
-      await committed(hugo.page, "line 50.").waitFor();
+      await delivered(hugo.page, "line 50.");
       for (const line of lines) line.cutEvery(undefined);
       await isWhole(hugo, written);
     });
 
     const TOLD = {
-      random: /sent what this page can't read|can't be reached/,
-      truncated: /sent what this page can't read|can't be reached/,
-      broken: /sent what this page can't read|ended the connection|can't be reached|did not answer/,
+      random: /sent an invalid response|can't be reached/,
+      truncated: /sent an invalid response|can't be reached/,
+      broken: /sent an invalid response|closed the connection|can't be reached|timed out/,
       html: /can't be reached/,
     } as const;
 
@@ -180,23 +170,23 @@ describe.skipIf(CHROMIUM === undefined)(
         await say(page, text);
       };
       for (const trouble of ["random", "truncated", "broken", "html"] as const) {
-        await page.getByText(/node \d$/).waitFor();
+        await connected(page);
         network.lineOf(await servingNode(page)).trouble = trouble;
         await write(`past one that is ${trouble}.`);
-        await committed(page, `past one that is ${trouble}.`).waitFor();
+        await delivered(page, `past one that is ${trouble}.`);
         const spoilt = network.lines.map((one) => one.spoilt);
         network.trouble = trouble;
         await write(`kept from all that are ${trouble}.`);
-        await page.getByText("Reconnecting, your messages are kept; 1 message waiting").waitFor();
+        await page.getByText("Reconnecting… 1 message will be sent later.").waitFor();
         await until(
           () => network.lines.every((one, at) => one.spoilt > (spoilt[at] ?? 0)),
           "all to lie",
         );
-        await page.locator(".pill").click();
+        await openCluster(page);
         await page.getByRole("dialog").getByText(TOLD[trouble]).first().waitFor();
         await page.keyboard.press("Escape");
         network.trouble = "pass";
-        await committed(page, `kept from all that are ${trouble}.`).waitFor();
+        await delivered(page, `kept from all that are ${trouble}.`);
       }
       await isWhole(heidi, written);
     });
@@ -207,14 +197,14 @@ describe.skipIf(CHROMIUM === undefined)(
       const [hope, network] = await arrive("hope", onTestFinished, true);
       const { page } = hope;
       await say(page, "from before");
-      await committed(page, "from before").waitFor();
+      await delivered(page, "from before");
       await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
       network.trouble = "html";
       await page.reload();
       await page.locator(".message", { hasText: "from before" }).waitFor();
-      await page.getByText("Connecting …").waitFor();
+      await page.getByText("Connecting…").waitFor();
       await say(page, "written in the hotel");
-      await page.getByText("1 message waiting").waitFor();
+      await page.getByText("1 message will be sent later").waitFor();
       await page.reload();
       await page.locator(".message.unsent", { hasText: "written in the hotel" }).waitFor();
       network.trouble = "pass";
@@ -223,10 +213,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).click();
       await page.getByLabel("Username").waitFor();
       network.trouble = "html";
-      await page.getByText("No server can be reached at the moment; trying again").waitFor();
+      await page.getByText("Can't reach any server. Retrying").waitFor();
       network.trouble = "pass";
       await until(
-        async () => (await page.getByText("No server can be reached").count()) === 0,
+        async () => (await page.getByText("Can't reach any server").count()) === 0,
         "a server to be reached",
       );
     });
@@ -267,9 +257,9 @@ describe.skipIf(CHROMIUM === undefined)(
       network.trouble = "refused";
       await say(page, "it waits");
       await page.locator(".message.unsent", { hasText: "it waits" }).waitFor();
-      await page.getByText("Reconnecting, your messages are kept; 1 message waiting").waitFor();
+      await page.getByText("Reconnecting… 1 message will be sent later.").waitFor();
       await isReadable(page, "no server");
-      await page.locator(".pill").click();
+      await openCluster(page);
       await page.getByRole("dialog").waitFor();
       await isReadable(page, "the cluster without a server");
       await page.keyboard.press("Escape");
@@ -285,7 +275,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await earlier.page.reload();
       await earlier.page.getByLabel("Username").waitFor();
       network.trouble = "pass";
-      await committed(page, "it waits").waitFor();
+      await delivered(page, "it waits");
       expect(one.modals).toEqual([]);
       expect(one.complaints).toEqual([]);
       await unsentOfEarlier(earlier.page);

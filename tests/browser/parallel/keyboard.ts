@@ -3,8 +3,10 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, committed, hasNoViolations, say } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { say } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
 
 /** More steps than this from one thing to another on the page are not "by keyboard". */
 const TABS_MAX = 40;
@@ -65,8 +67,8 @@ describe.skipIf(CHROMIUM === undefined)(
       const kim = await stage.arrive("kim");
       const { page } = kim;
       const { keyboard } = page;
-      await page.getByRole("button", { name: "I am new here" }).waitFor();
-      await tabTo(page, "I am new here");
+      await page.getByRole("button", { name: "Create an account" }).waitFor();
+      await tabTo(page, "Create an account");
       await keyboard.press("Enter");
       await tabTo(page, "Username");
       await keyboard.type("kim");
@@ -83,13 +85,13 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByRole("heading", { name: "quay" }).waitFor();
 
       // The composer has the focus. So many messages that to pass each with Tab would be a trap of its own.
-      await until(async () => (await focused(page)).startsWith("Message to"), "the composer");
+      await until(async () => (await focused(page)).startsWith("Message #"), "the composer");
       for (let at = 1; at <= 15; at += 1) {
         await keyboard.type(`word ${at}`);
         await keyboard.press("Enter");
         await page.locator(".message", { hasText: `word ${at}` }).waitFor();
       }
-      await committed(page, "word 15").waitFor();
+      await delivered(page, "word 15");
       await hasNoViolations(page);
       // A screen reader comes to a message without the focus; there it finds a button that leads on.
       for (const [text, way] of [
@@ -98,7 +100,7 @@ describe.skipIf(CHROMIUM === undefined)(
       ] as const) {
         const message = page.locator(".message", { hasText: text });
         await message
-          .getByRole("button", { name: "What can be done with this message" })
+          .getByRole("button", { name: "Message actions" })
           .evaluate((button: HTMLElement, how) => button[how](), way);
         await message.getByRole("button", { name: "Reply" }).waitFor();
         await expect.poll(() => focused(page)).toContain(text);
@@ -113,11 +115,11 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByRole("button", { name: "🎉, 1" }).waitFor();
       await tabTo(page, "Reply");
       await keyboard.press("Enter");
-      await until(async () => (await focused(page)).startsWith("Message to"), "the composer again");
+      await until(async () => (await focused(page)).startsWith("Message #"), "the composer again");
       await keyboard.type("an answer");
       await keyboard.press("Enter");
       await page.locator(".message", { hasText: "an answer" }).locator(".quote").waitFor();
-      await committed(page, "an answer").waitFor();
+      await delivered(page, "an answer");
 
       // A thread opens beside the room, takes the focus, and Escape leads back.
       await tabTo(page, "Messages in quay", "Shift+Tab");
@@ -126,10 +128,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await keyboard.press("Enter");
       const panel = page.getByRole("complementary");
       await panel.waitFor();
-      await until(
-        async () => /^Message to|thread/i.test(await focused(page)),
-        "the thread's field",
-      );
+      await until(async () => /^Reply in thread/.test(await focused(page)), "the thread's field");
       await keyboard.type("in the thread");
       await keyboard.press("Enter");
       await panel.locator(".message", { hasText: "in the thread" }).waitFor();
@@ -160,13 +159,13 @@ describe.skipIf(CHROMIUM === undefined)(
       const { page } = kit;
       const { keyboard } = page;
       await say(page, "a word");
-      await committed(page, "a word").waitFor();
+      await delivered(page, "a word");
       for (const [opener, title] of [
         ["Jump to", "Jump to"],
         ["Search messages", "Search messages"],
         ["New room", "New room"],
         ["Find rooms and people", /./],
-        [/node \d/, "The cluster"],
+        [/node \d/, "Cluster status"],
         ["Account", /./],
         ["Sign out", /./],
         ["Pins", /./],
@@ -203,7 +202,7 @@ describe.skipIf(CHROMIUM === undefined)(
 
       // One way around the whole page passes all of it, and ends.
       const names = await wayAround(page);
-      for (const name of ["Jump to", "jetty", "Account", "Messages in jetty", "Message to jetty"]) {
+      for (const name of ["Jump to", "jetty", "Account", "Messages in jetty", "Message #jetty"]) {
         expect(
           names.some((one) => one.startsWith(name) || one === name),
           `${name} in ${names}`,

@@ -2,12 +2,16 @@
 // finds no room is cut off.
 import type { Page } from "playwright-core";
 import { describe, expect, test, vi } from "vitest";
-import { type PlainKey, texts } from "../../../apps/web/src/text/dialogs.ts";
-import { englishProblems } from "../../../apps/web/src/text/english-problems.ts";
+import { englishProblems } from "../../../apps/web/src/text/english/problems.ts";
+import { english as texts } from "../../../apps/web/src/text/english.ts";
 import { accented, CLOSE, OPEN } from "../../../apps/web/src/text/pseudo.ts";
-import { CHROMIUM, committed, PATIENCE_MS, say } from "../chromium.ts";
+import type { PlainKey } from "../../../apps/web/src/text/t.ts";
+import { CHROMIUM, PATIENCE_MS } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
+import { say } from "../steps/composer.ts";
+import { actOn, delivered } from "../steps/messages.ts";
+import { openCluster } from "../steps/shell.ts";
 
 /** What people wrote, keys, and what is typed as a command. */
 const NOT_TRANSLATED = "bdi, kbd, code, .body, .topic, input, textarea, .avatar";
@@ -152,7 +156,7 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await inDialog("search", () => nav(page).locator(".switch").last().click());
   await inDialog("new room", () => atTheSide("sidebar.newRoom").click());
   await inDialog("directory", () => atTheSide("sidebar.find").click());
-  await inDialog("cluster", () => nav(page).locator(".pill").click());
+  await inDialog("cluster", () => openCluster(page));
   await inDialog("account", async () => {
     await atTheSide("sidebar.account").click();
     await details();
@@ -178,10 +182,7 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
     await dialog.locator('.emoji-picker .grid button:not([aria-label=""])').first().waitFor();
   });
   const message = page.locator(".message").first();
-  const act = async (key: PlainKey) => {
-    await message.hover();
-    await message.getByRole("button", { name: said(key), exact: true }).click();
-  };
+  const act = (key: PlainKey) => actOn(message, said(key));
   await message.hover();
   await look("what can be done with a message");
   await act("message.reply");
@@ -214,7 +215,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     const lucy = await stage.member("lucy", { room: "pantry" });
     const { page } = lucy;
     await say(page, "soup is ready");
-    await committed(page, "soup is ready").waitFor();
+    await delivered(page, "soup is ready");
     const room = new URL(page.url()).pathname;
     await page.goto(new URL(`${room}?locale=en-XA`, page.url()).href);
     await page.locator(".message").waitFor();
@@ -236,7 +237,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await stage.dismiss(lucy);
   });
 
-  test("it is chosen in the account's dialog, holds over a reload, and one finds back; the mirrored one runs from right to left", async () => {
+  test("the address chooses a test language, which survives a reload; the mirrored one runs from right to left", async () => {
     const luke = await stage.arrive("luke", 2, `${stage.originOf(2)}/?locale=ar-XB`);
     const { page } = luke;
     await page.locator(".sign-in").waitFor();
@@ -251,20 +252,16 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await isClean(page, "where no room is open");
     const box = await nav(page).boundingBox();
     expect(box?.x ?? 0).toBeGreaterThan(600);
-    const choose = async (locale: string, account: string) => {
-      await nav(page).getByRole("button", { name: account }).click();
-      await Promise.all([
-        page.waitForEvent("load"),
-        page.locator("dialog[open] select").first().selectOption(locale),
-      ]);
+    const choose = async (locale: string) => {
+      await page.goto(`${stage.originOf(2)}/?locale=${locale}`);
       await nav(page).waitFor();
     };
-    await choose("en-XA", said("sidebar.account"));
-    await page.reload();
+    await choose("en-XA");
+    await page.goto(stage.originOf(2));
     await nav(page).waitFor();
     expect(await page.locator("html").getAttribute("dir")).toBe("ltr");
     await isClean(page, "after a reload");
-    await choose("en", said("sidebar.account"));
+    await choose("en");
     await nav(page).getByRole("button", { name: texts["welcome.newRoom"] }).waitFor();
     expect(await strangers(page)).not.toEqual([]);
     expect(luke.complaints).toEqual([]);
@@ -290,7 +287,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
       await page.locator(".problem, .notice", { hasText: bracketed(text) }).waitFor();
       await isClean(page, text);
     };
-    await open(`/join#${secret}`, "signIn.badInvite");
+    await open(`/join#${secret}`, "invite.bad");
     await open(`/password#${secret}`, "passwordLink.lead");
     await page.getByLabel(said("passwordLink.new")).fill("a long password");
     await page.getByRole("button", { name: said("passwordLink.set") }).click();

@@ -1,9 +1,12 @@
 // Names that want to pass for others: refused where they are chosen, with a reason, and where they are shown nobody is taken for somebody else.
 import type { Locator } from "playwright-core";
 import { describe, test } from "vitest";
-import { CHROMIUM, committed, composer, say } from "../chromium.ts";
+import { CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { createRooms, sdkPerson } from "../sdk-person.ts";
+import { composer, say } from "../steps/composer.ts";
+import { actOn, delivered } from "../steps/messages.ts";
+import { openMembers } from "../steps/shell.ts";
 
 /** Where a piece of an element's text begins on the screen, pixels from the left. */
 function leftOf(within: Locator, piece: string): Promise<number> {
@@ -30,12 +33,12 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await ann.close();
     const mal = await stage.arrive("mal");
     const { page } = mal;
-    await page.getByRole("button", { name: "I am new here" }).click();
+    await page.getByRole("button", { name: "Create an account" }).click();
     await page.getByLabel("Password").fill("a long password");
     for (const [name, why] of [
       ["\u0430nn", "alphabets that look alike"],
-      ["ann\u200b", "letters, digits, dots"],
-      ["\u202Enna", "letters, digits, dots"],
+      ["ann\u200b", "letters, numbers, dots"],
+      ["\u202Enna", "letters, numbers, dots"],
       ["ＡＮＮ", "taken"],
     ] as const) {
       await page.getByLabel("Username").fill(name);
@@ -80,7 +83,7 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await expect.poll(() => author.textContent()).toBe("eve");
     await page.locator(".message header small", { hasText: "ann" }).waitFor();
     await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
-    await page.getByPlaceholder("Part of a name").fill("eve");
+    await page.getByPlaceholder("Search by name").fill("eve");
     await page.getByRole("dialog").getByText("@eve").waitFor();
     await page.keyboard.press("Escape");
     await eve.close();
@@ -96,15 +99,14 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await yael.createRoom("ירושלים 2026!");
     const { page } = yael;
     await say(page, "שלום 123 abc");
-    await committed(page, "שלום").waitFor();
+    await delivered(page, "שלום");
     await say(page, "\u202Egnp.exe");
     const turned = page.locator(".message", { hasText: "gnp.exe" });
-    await committed(page, "gnp.exe").waitFor();
-    await turned.hover();
-    await turned.getByRole("button", { name: "Reply" }).click();
+    await delivered(page, "gnp.exe");
+    await actOn(turned, "Reply");
     await composer(page).fill("after");
     await composer(page).press("Enter");
-    await committed(page, "after").waitFor();
+    await delivered(page, "after");
 
     // The name ends with a mark, which stands at its left end and not behind the sentence.
     const inOrder = async (within: Locator, ...letters: readonly string[]) => {
@@ -119,7 +121,7 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     // Turned is what they wrote, as far as it goes: the author stands before it, and what follows is read as ever.
     await inOrder(answer.locator(".quote"), "ל", "י", "exe", "g");
     await inOrder(answer.locator(".body"), "a", "f", "t", "e", "r");
-    await page.getByRole("button", { name: "1 member" }).click();
+    await openMembers(page, 1);
     const dialog = page.getByRole("dialog");
     await inOrder(dialog.getByRole("heading").first(), "Members of", "!", "2026", "ם", "י");
     await page.keyboard.press("Escape");

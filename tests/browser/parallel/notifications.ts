@@ -5,6 +5,7 @@ import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM_ARGS, hasNoViolations, WHOLE_CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
+import { chooseOption, openAccount } from "../steps/shell.ts";
 
 /** Chromium without windows shows no notifications. */
 let browser: Browser;
@@ -86,8 +87,8 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       const tabs = [person.page, await person.tab(`${stage.originOf(1)}/`)];
       const [first, second] = tabs as [Page, Page];
       await first.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
-      await first.getByRole("button", { name: "Account" }).click();
-      await first.getByLabel("While this page is in the background").selectOption("every message");
+      await openAccount(first);
+      await chooseOption(first.getByLabel("Notify me about"), "All messages");
       await first.keyboard.press("Escape");
       for (const tab of tabs) await setLookedAt(tab, false);
 
@@ -113,15 +114,15 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       const isThere = (page: Page) => page.url().endsWith(`/r/${roomId}/3`);
       await until(async () => tabs.some(isThere), "a tab shows the message");
 
-      await second.getByRole("button", { name: "Account" }).click();
-      await second.getByLabel("Do not disturb").selectOption("until tomorrow morning");
+      await openAccount(second);
+      await chooseOption(second.getByLabel("Do not disturb"), "Until tomorrow morning");
       await hasNoViolations(second, "the settings");
       await second.keyboard.press("Escape");
       await first.getByText(/Do not disturb until .*8:00/).waitFor();
       await hasNoViolations(first, "do not disturb");
       await say("a secret");
       await first.locator(".message", { hasText: "a secret" }).waitFor();
-      await first.getByRole("button", { name: "End it" }).click();
+      await first.getByRole("button", { name: "Turn off" }).click();
       await second.getByText("Do not disturb until").waitFor({ state: "detached" });
       await say("good morning");
       await until(async () => (await told(tabs)).length > 2, "it is told again");

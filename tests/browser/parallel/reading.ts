@@ -2,9 +2,12 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, composer, hasNoViolations, say } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
+import { composer, say } from "../steps/composer.ts";
+import { actOn } from "../steps/messages.ts";
+import { openAccount } from "../steps/shell.ts";
 
 const icon = (page: Page) => page.locator('link[rel="icon"]').getAttribute("href");
 const hasTitle = (page: Page, title: string) =>
@@ -49,8 +52,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await hasTitle(page, "Parley");
     // Put back: counted as one thing to come back to, also after a reload.
     const second = page.locator(".message", { hasText: "chapter 2" });
-    await second.hover();
-    await second.getByRole("button", { name: "Mark unread" }).click();
+    await actOn(second, "Mark unread");
     await hasTitle(page, "(1) Parley");
     await expect.poll(marked).toBe(2);
     await page.getByRole("navigation").getByRole("link", { name: "lobby" }).click();
@@ -79,7 +81,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     // The title says 1 before it has come as well, for what is marked.
     await library.getByText("1 unread").waitFor();
     await hasTitle(page, "(1) Parley");
-    await page.getByRole("button", { name: "Mark all read" }).click();
+    await page.getByRole("button", { name: "Mark all as read" }).click();
     await hasTitle(page, "Parley");
     await expect.poll(() => icon(page)).toBe("/icon.svg");
     await page.reload();
@@ -122,18 +124,17 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       await to("porch");
     }
     await to("stacks");
-    await page.getByRole("button", { name: "To the newest (200 unread)" }).click();
+    await page.getByRole("button", { name: "Jump to latest (200 unread)" }).click();
     await page.locator('.message[data-seq="260"]').waitFor();
     await until(async () => (await link("stacks").getByText("unread").count()) === 0, "all read");
     await expect.poll(() => page.locator(".unread-line").count()).toBe(0);
     await page.goto(`${stage.originOf(1)}/r/${roomId}/30`);
     const marked = page.locator('.message[data-seq="30"]');
-    await marked.hover();
-    await marked.getByRole("button", { name: "Mark unread" }).click();
+    await actOn(marked, "Mark unread");
     await to("porch");
     await to("stacks");
     await until(async () => (await firstNew(page)) === 30, "the line above what was marked");
-    await page.getByRole("button", { name: "To the newest" }).click();
+    await page.getByRole("button", { name: "Jump to latest" }).click();
     await page.locator('.message[data-seq="260"]').waitFor();
     // An answer says what it is about, however long ago that was, as it is now.
     await author.send(roomId, "as I wrote then", { replyToSeq: 9 });
@@ -204,7 +205,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await expect.poll(() => firstNew(page)).toBe(10);
     await up.waitFor({ state: "detached" });
     // What was seen a moment ago is read, though the page goes before it would have said so.
-    await page.getByRole("button", { name: "To the newest" }).click();
+    await page.getByRole("button", { name: "Jump to latest" }).click();
     await write("last", 3);
     await page.getByText("last 3", { exact: true }).waitFor();
     await uli.createRoom("terrace");
@@ -244,7 +245,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await zack.send(roomId, "stripes");
     await zack.send(roomId, "@ned look");
     // The mention came second, so whoever shows it has heard of the first as well.
-    await zebra.getByText("1 mentions of you").waitFor();
+    await zebra.getByText("1 mention").waitFor();
     expect(await zebra.getByText("unread").count()).toBe(0);
     await until(async () => (await other.page.title()) === "(1) Parley", "one in the title");
     // On all devices again, and after a reload too.
@@ -280,12 +281,12 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     // Who comes now has read nothing of it, and takes no place in it when ivy's goes.
     const dara = await sdkPerson(stage.cluster, "dara");
     await stage.enter(dara, "pier");
-    const choice = ivy.page.getByLabel(/see how far I have read/);
-    await ivy.page.getByRole("button", { name: "Account", exact: true }).click();
+    const choice = ivy.page.getByLabel(/read receipts/);
+    await openAccount(ivy.page);
     // Until a node has said what holds, it is neither on nor to be changed, and `uncheck` would find nothing to do.
     await until(() => choice.isChecked(), "the choice as it is");
     await choice.uncheck();
-    await ivy.page.getByText("Nobody sees it.").waitFor();
+    await ivy.page.getByText("Read receipts are off.").waitFor();
     await ivy.page.keyboard.press("Escape");
     await seen(gil.page, "land in sight").waitFor({ state: "detached" });
     await say(ivy.page, "I see no land");
@@ -295,9 +296,9 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await ivy.page.reload();
     await ivy.page.getByText("I see no land", { exact: true }).waitFor();
     expect(await ivy.page.getByText(/^Seen/).count()).toBe(0);
-    await ivy.page.getByRole("button", { name: "Account", exact: true }).click();
+    await openAccount(ivy.page);
     await choice.check();
-    await ivy.page.getByText("Others see it, and you see it of them.").waitFor();
+    await ivy.page.getByText("Read receipts are on.").waitFor();
     await ivy.page.keyboard.press("Escape");
     await seen(ivy.page, "I see no land").waitFor();
     expect([...gil.complaints, ...ivy.complaints]).toEqual([]);

@@ -1,9 +1,11 @@
 // Searching in the page: by keyboard and by mouse, from anywhere to the message in its place.
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, composer, hasNoViolations } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
+import { composer } from "../steps/composer.ts";
+import { actOn } from "../steps/messages.ts";
 
 describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurrent: true }, () => {
   test("words and filters lead to a message in its place, within two clicks and by keyboard alone", async ({
@@ -22,19 +24,18 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await stage.enter(ova, "old papers");
     const { message: question } = await ova.send(roomId, "which treaty?");
     const root = noah.page.locator(".message", { hasText: "paper 60" });
-    await root.hover();
-    await root.getByRole("button", { name: "Thread", exact: true }).click();
+    await actOn(root, "Thread");
     await noah.page.getByRole("complementary").locator("textarea").fill("a footnote to it");
     await noah.page.keyboard.press("Enter");
     await noah.page.getByRole("complementary").getByText("a footnote to it").first().waitFor();
     await noah.createRoom("aside");
     const { page } = noah;
-    const field = page.getByRole("combobox", { name: "Words and filters" });
+    const field = page.getByRole("combobox", { name: "Search terms" });
     const hits = page.getByRole("dialog").getByRole("option");
 
     // The first click opens it, and it says what can be asked.
     await page.getByRole("button", { name: "Search messages" }).click();
-    await page.getByText("the newest first").waitFor();
+    await page.getByText("Use quotes for an exact phrase").waitFor();
     await hasNoViolations(page);
     // What is typed finds something before the word is complete, and it is read as in its room.
     await field.fill("utr");
@@ -60,12 +61,12 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await page.keyboard.type("pap");
     await until(async () => (await hits.count()) === 20, "something");
     await page.keyboard.type(" from:");
-    await page.getByText("After from: something must follow").waitFor();
+    await page.getByText("Add a value right after from:").waitFor();
     expect(await hits.count()).toBe(0);
     // At once: of a part of a name there is nobody.
     await page.keyboard.insertText("@noah");
     await until(async () => (await hits.count()) === 20, "a page");
-    await page.getByRole("button", { name: "Earlier ones" }).click();
+    await page.getByRole("button", { name: "Show older" }).click();
     await until(async () => (await hits.count()) === 40, "two pages");
     await field.focus();
     await page.keyboard.press("ArrowDown");
@@ -91,7 +92,7 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await field.fill("treaty");
     await until(async () => (await hits.count()) === 1, "what is left");
     await field.fill("treaty in:nowhere");
-    await page.getByText("You are in no room nowhere").waitFor();
+    await page.getByText("You're not in a room called “nowhere”").waitFor();
     await page.keyboard.press("Escape");
     await composer(page).waitFor();
     expect(noah.complaints).toEqual([]);

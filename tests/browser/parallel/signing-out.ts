@@ -2,9 +2,11 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, committed, composer, hasNoViolations, say } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkReturns } from "../sdk-person.ts";
+import { composer, say } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
 
 /** What the browser keeps of the chat: names of databases, and what stands in local storage. */
 const kept = (page: Page) =>
@@ -24,7 +26,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const lasse = await stage.member("lasse", { room: "pantry" });
       const { page } = lasse;
       await say(page, "said");
-      await committed(page, "said").waitFor();
+      await delivered(page, "said");
       await composer(page).fill("half a thought");
       await until(async () => (await kept(page)).includes("parley-cache"), "a cache");
       await page.getByRole("button", { name: "Sign out" }).click();
@@ -33,7 +35,7 @@ describe.skipIf(CHROMIUM === undefined)(
         .poll(() => dialog.getByLabel("Unsent messages").inputValue())
         .toBe("half a thought");
       await hasNoViolations(page);
-      await dialog.getByRole("button", { name: "Sign out and lose them" }).click();
+      await dialog.getByRole("button", { name: "Discard and sign out" }).click();
       await page.getByLabel("Username").waitFor();
       await expect.poll(() => kept(page)).not.toMatch(/parley-|thought|lasse/);
       expect(lasse.modals).toEqual([]);
@@ -47,7 +49,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const mara = await stage.member("mara", { room: "pantry" });
       const { page } = mara;
       await say(page, "a secret");
-      await committed(page, "a secret").waitFor();
+      await delivered(page, "a secret");
       await composer(page).fill("half a thought");
       await until(async () => (await kept(page)).includes("parley-cache"), "a cache");
       const elsewhere = await sdkReturns(stage.cluster, "mara");
@@ -55,7 +57,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const here = sessions.find(({ current }) => !current);
       await elsewhere.call("revokeSession", { sessionId: here?.id ?? 0 });
       await elsewhere.close();
-      await page.getByText("You were signed out. Unsent messages are kept.").waitFor();
+      await page.getByText("You were signed out. Unsent messages are saved.").waitFor();
       await expect.poll(() => kept(page)).not.toContain("parley-cache");
       expect(await kept(page)).toContain("half a thought");
       expect(mara.complaints).toEqual([]);

@@ -3,8 +3,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, committed, composer, say } from "../chromium.ts";
+import { CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { composer, say } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
 
 describe.skipIf(CHROMIUM === undefined)("strangers", { timeout: 300_000, concurrent: true }, () => {
   test("hostile texts and names stay texts and names", async ({ expect }) => {
@@ -22,7 +24,7 @@ describe.skipIf(CHROMIUM === undefined)("strangers", { timeout: 300_000, concurr
       "\u202Egnp.exe\u202C",
     ];
     for (const text of hostile) await say(page, text);
-    await committed(page, "gnp.exe").waitFor();
+    await delivered(page, "gnp.exe");
     expect(
       await page.locator(".messages .body :is(script, img, svg, iframe, object)").count(),
     ).toBe(0);
@@ -35,7 +37,7 @@ describe.skipIf(CHROMIUM === undefined)("strangers", { timeout: 300_000, concurr
     const long = "x".repeat(64 * 1024);
     await composer(page).fill(long);
     await composer(page).press("Enter");
-    await page.getByText(/at most 16,384 bytes/).waitFor();
+    await page.getByText(/of 16,384 bytes/).waitFor();
     expect((await composer(page).inputValue()).length).toBe(long.length);
     await composer(page).fill("");
     await stage.dismiss(ida);

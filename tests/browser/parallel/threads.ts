@@ -1,8 +1,11 @@
 // Threads in two real browsers: a talk beside the room, unread for who follows it, with an address of its own.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { CHROMIUM, committed, hasNoViolations, say } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { say } from "../steps/composer.ts";
+import { actOn, delivered } from "../steps/messages.ts";
+import { confirming } from "../steps/shell.ts";
 
 const panel = (page: Page) => page.getByRole("complementary", { name: /^Thread in/ });
 const room = (page: Page) => page.locator(".room-page");
@@ -20,8 +23,7 @@ async function reply(page: Page, text: string): Promise<void> {
 }
 
 async function openThreadOf(page: Page, text: string): Promise<void> {
-  await inRoom(page, text).hover();
-  await inRoom(page, text).getByRole("button", { name: "Thread", exact: true }).click();
+  await actOn(inRoom(page, text), "Thread");
   await panel(page).waitFor();
 }
 
@@ -36,7 +38,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     ]);
     await Promise.all([thea.joinRoom("kitchen"), tia.joinRoom("kitchen")]);
     await say(thea.page, "lunch?");
-    await committed(thea.page, "lunch?").waitFor();
+    await delivered(thea.page, "lunch?");
     // Thea and Tia look elsewhere.
     for (const { page } of [thea, tia]) await page.getByRole("link", { name: "shed" }).click();
 
@@ -45,7 +47,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await inThread(theo.page, "lunch?").waitFor();
     await hasNoViolations(theo.page);
     await reply(theo.page, "at one");
-    await inThread(theo.page, "at one").locator('.tick[data-kind="committed"]').waitFor();
+    await delivered(panel(theo.page), "at one");
     await panel(theo.page).getByRole("button", { name: "Following" }).waitFor();
     await room(theo.page).getByRole("link", { name: "1 reply" }).waitFor();
     expect(await inRoom(theo.page, "at one").count()).toBe(0);
@@ -100,7 +102,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await panel(page).getByRole("button", { name: "Follow", exact: true }).waitFor();
     await page.getByRole("link", { name: "shed" }).click();
     await reply(theo.page, "or at two");
-    await inThread(theo.page, "or at two").locator('.tick[data-kind="committed"]').waitFor();
+    await delivered(panel(theo.page), "or at two");
     await reply(theo.page, "@thea?");
     await page.getByRole("link", { name: "kitchen" }).locator(".badge.mention").waitFor();
     await expect.poll(() => badge(page).textContent()).toBe("1 unread");
@@ -122,17 +124,15 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await expect.poll(async () => (await panel(theo.page).boundingBox())?.width).toBe(390);
     await hasNoViolations(theo.page);
     await theo.page.setViewportSize({ width: 1200, height: 760 });
-    await panel(theo.page).getByRole("button", { name: "Close the thread" }).click();
-    await inRoom(theo.page, "lunch?").hover();
-    await inRoom(theo.page, "lunch?").getByRole("button", { name: "Reply", exact: true }).click();
+    await panel(theo.page).getByRole("button", { name: "Close thread" }).click();
+    await actOn(inRoom(theo.page, "lunch?"), "Reply");
     await say(theo.page, "something of mine");
     await openThreadOf(theo.page, "something of mine");
     // What is answered stands in the room, and not in this thread.
     await inThread(theo.page, "something of mine").getByText("thea lunch?").waitFor();
     await reply(theo.page, "and more of it");
-    await inRoom(theo.page, "something of mine").hover();
-    await inRoom(theo.page, "something of mine").getByRole("button", { name: "Delete" }).click();
-    await panel(theo.page).getByText("the thread can be read").waitFor();
+    await confirming(theo.page, () => actOn(inRoom(theo.page, "something of mine"), "Delete"));
+    await panel(theo.page).getByText("this thread is closed").waitFor();
     await inThread(theo.page, "and more of it").waitFor();
     expect(theo.complaints).toEqual([]);
     await stage.dismiss(theo);

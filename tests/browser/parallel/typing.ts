@@ -1,9 +1,12 @@
 // Who types and who is there, in two real browsers at two different nodes.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { CHROMIUM, committed, composer, servingNode } from "../chromium.ts";
+import { CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";
+import { composer } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
+import { openAccount, servingNode } from "../steps/shell.ts";
 
 const line = (page: Page) => page.locator(".typing bdi");
 const announced = (page: Page) => page.locator(".typing [role=status]");
@@ -62,7 +65,7 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(await composer(vic.page).boundingBox()).toEqual(before);
       await composer(uma.page).press("Enter");
       await line(vic.page).filter({ hasNotText: "typing" }).waitFor({ state: "attached" });
-      await committed(uma.page, "…").waitFor();
+      await delivered(uma.page, "…");
       // Once more: shown, and not said again.
       await typeUntilShown(uma.page, vic.page, "uma is typing…");
       expect(await announced(vic.page).textContent()).toBe("");
@@ -72,8 +75,8 @@ describe.skipIf(CHROMIUM === undefined)(
       expect([...uma.complaints, ...vic.complaints]).toEqual([]);
 
       // Vic keeps it to himself: his keys show nowhere, his text does.
-      await vic.page.getByRole("button", { name: "Account" }).click();
-      await vic.page.getByLabel("Others see when I am typing").uncheck();
+      await openAccount(vic.page);
+      await vic.page.getByLabel("Show when I'm typing").uncheck();
       await vic.page.keyboard.press("Escape");
       await composer(vic.page).pressSequentially("unseen");
       await composer(vic.page).press("Enter");
@@ -91,7 +94,7 @@ describe.skipIf(CHROMIUM === undefined)(
       ]);
       const nav = cleo.page.getByRole("navigation");
       await nav.getByRole("button", { name: "Find rooms" }).click();
-      await cleo.page.getByPlaceholder("Part of a name").fill("dan");
+      await cleo.page.getByPlaceholder("Search by name").fill("dan");
       await cleo.page.getByRole("button", { name: "@dan, online" }).waitFor();
       await cleo.page.keyboard.press("Enter");
       await composer(cleo.page).waitFor();

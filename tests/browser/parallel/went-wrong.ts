@@ -1,8 +1,10 @@
 // A rendering error, in a real Chromium: it takes along the part of the page that it is in, nothing around it, and nothing that was written.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { bodies, CHROMIUM, committed, composer, hasNoViolations, say } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { composer, say } from "../steps/composer.ts";
+import { bodies, delivered } from "../steps/messages.ts";
 
 /** Runs in the page before its own scripts: whoever shows the text that `sessionStorage` names throws, also after a reload; "" = nobody does. */
 function breakable(): void {
@@ -36,7 +38,7 @@ async function tryAgain(page: Page): Promise<void> {
 }
 
 function wentWrong(page: Page) {
-  return page.getByRole("alert").filter({ hasText: "This can't be shown just now." });
+  return page.getByRole("alert").filter({ hasText: "Couldn't display this." });
 }
 
 describe.skipIf(CHROMIUM === undefined)(
@@ -54,19 +56,19 @@ describe.skipIf(CHROMIUM === undefined)(
         if (message.type() === "error" && message.text().includes("planted"))
           told.push(message.text());
       });
-      await setBroken(page, "The chat that does not stop when servers do.");
+      await setBroken(page, "The chat that keeps going when servers go down.");
       await page.reload();
       await page.getByRole("heading", { name: "Something went wrong" }).waitFor();
       await hasNoViolations(page);
       expect(told).toHaveLength(1);
       await setBroken(page, "");
-      await page.getByRole("button", { name: "Reload the page" }).click();
+      await page.getByRole("button", { name: "Reload page" }).click();
 
       await abel.signUp();
       await abel.createRoom("belfry");
       await say(page, "first");
       await say(page, "second");
-      await committed(page, "second").waitFor();
+      await delivered(page, "second");
       await composer(page).fill("a draft");
 
       await reloadBroken(page, "first");
@@ -86,7 +88,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await tryAgain(page);
       await expect.poll(() => composer(page).inputValue()).toBe("a draft");
 
-      await reloadBroken(page, "Jump to …");
+      await reloadBroken(page, "Jump to…");
       await expect.poll(() => composer(page).inputValue()).toBe("a draft");
       await tryAgain(page);
       await page.getByRole("navigation").getByText("belfry").waitFor();
@@ -100,7 +102,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByRole("dialog", { name: "Keyboard" }).waitFor();
       await page.keyboard.press("Escape");
       await composer(page).press("Enter");
-      await committed(page, "a draft").waitFor();
+      await delivered(page, "a draft");
       expect(told).toHaveLength(1);
       await context.close();
     });

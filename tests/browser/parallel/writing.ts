@@ -3,17 +3,11 @@ import { ClientFrame, messageOf, ParleyError, type Request, ServerFrame } from "
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import {
-  bodies,
-  CHROMIUM,
-  COLOUR_RULES,
-  committed,
-  composer,
-  hasNoViolations,
-  refusedEarlier,
-  say,
-} from "../chromium.ts";
+import { CHROMIUM, COLOUR_RULES, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { composer, editor, say } from "../steps/composer.ts";
+import { actOn, bodies, delivered, refusedEarlier } from "../steps/messages.ts";
+import { confirming } from "../steps/shell.ts";
 
 /** What the page's policy forbade, from now on. */
 async function watchPolicy(page: Page): Promise<() => Promise<readonly string[]>> {
@@ -41,7 +35,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await composer(page).press("Enter");
     await expect.poll(() => composer(page).inputValue()).toBe("well done 🎉 ");
     await composer(page).press("Enter");
-    await committed(page, "well done 🎉").waitFor();
+    await delivered(page, "well done 🎉");
     // A name that is written out is its emoji, too.
     await composer(page).pressSequentially("yes :thumbsup");
     await page.getByRole("option", { name: ":thumbsup:" }).waitFor();
@@ -65,14 +59,12 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     );
     await composer(page).fill("");
     // The same thumb as the one beside the message: one reaction, not two.
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "React with another emoji" }).click();
+    await actOn(page.locator(".message"), "Add reaction");
     await page.getByLabel("Search emoji").pressSequentially("thumbs up");
     await page.getByRole("gridcell", { name: "thumbs up" }).click();
     await page.getByRole("button", { name: "👍, 1" }).click();
     await until(async () => (await page.locator(".reactions").count()) === 0, "it taken back");
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "React with another emoji" }).click();
+    await actOn(page.locator(".message"), "Add reaction");
     // What is often used is found before what is only called so, too; what was chosen last is the first.
     const first = page.getByRole("gridcell").first();
     await expect.poll(() => first.textContent()).toBe("👍");
@@ -80,11 +72,10 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await expect.poll(() => first.textContent()).toBe("🔥");
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: "🔥, 1" }).click();
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "React with another emoji" }).click();
+    await actOn(page.locator(".message"), "Add reaction");
     await expect.poll(() => first.textContent()).toBe("🔥");
     await page.getByLabel("Search emoji").pressSequentially("no such emoji");
-    await page.getByText("No emoji is called so.").waitFor();
+    await page.getByText("No emoji found").waitFor();
     // Escape empties a search first, as browsers have it, then leaves.
     await page.keyboard.press("Escape");
     await expect.poll(() => page.getByLabel("Search emoji").inputValue()).toBe("");
@@ -119,7 +110,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
       }
       type("five");
     });
-    await committed(page, "four").waitFor();
+    await delivered(page, "four");
     expect(await bodies(page)).toEqual(["one", "two", "three", "four"]);
     expect(await composer(page).inputValue()).toBe("five");
     await stage.dismiss(irma);
@@ -152,7 +143,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await composer(page).waitFor();
     await expect.poll(() => composer(page).inputValue()).toBe("with a mistake\n\na draft");
     await say(page, "without one");
-    await committed(page, "without one").waitFor();
+    await delivered(page, "without one");
     await expect.poll(() => page.locator(".message").count()).toBe(1);
     expect(ugo.complaints).toEqual([]);
     await stage.dismiss(ugo);
@@ -180,9 +171,11 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await page.reload();
     await say(page, "flour");
     const tick = page.locator(".message.unsent", { hasText: "flour" }).locator(".tick");
-    await expect.poll(() => tick.getAttribute("title")).toMatch(/^waiting: The servers' disks/);
+    await expect
+      .poll(() => tick.getAttribute("title"))
+      .toMatch(/^Waiting to send: .* out of disk space/);
     isFull = false;
-    await committed(page, "flour").waitFor();
+    await delivered(page, "flour");
     await stage.dismiss(vilma);
   });
 
@@ -196,26 +189,25 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
       await page.getByRole("heading", { name }).waitFor();
     };
     await say(page, "the glaze");
-    await committed(page, "the glaze").waitFor();
+    await delivered(page, "the glaze");
     await runa.createRoom("drying rack");
     await to("kiln");
-    await page.locator(".message").hover();
-    await page.getByRole("button", { name: "Reply" }).click();
+    await actOn(page.locator(".message"), "Reply");
     await composer(page).fill("is blue");
     await to("drying rack");
     await to("kiln");
     await composer(page).press("Enter");
     const answer = page.locator(".message", { hasText: "is blue" });
     await answer.locator(".quote", { hasText: "the glaze" }).waitFor();
-    await committed(page, "is blue").waitFor();
+    await delivered(page, "is blue");
     await composer(page).press("ArrowUp");
-    await expect.poll(() => composer(page).inputValue()).toBe("is blue");
-    await composer(page).fill("is green");
+    await expect.poll(() => editor(page).inputValue()).toBe("is blue");
+    await editor(page).fill("is green");
     await to("drying rack");
     expect(await composer(page).inputValue()).toBe("");
     await to("kiln");
-    await expect.poll(() => composer(page).inputValue()).toBe("is green");
-    await composer(page).press("Enter");
+    await expect.poll(() => editor(page).inputValue()).toBe("is green");
+    await editor(page).press("Enter");
     await page.getByText("(edited)").waitFor();
     await expect.poll(() => composer(page).inputValue()).toBe("");
     await expect.poll(() => bodies(page)).toEqual(["the glaze", "is green(edited)"]);
@@ -263,36 +255,35 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     const dirk = await stage.member("dirk", { node: 3, room: "crate" });
     const { page } = dirk;
     for (let at = 1; at <= 6; at += 1) await say(page, `box ${at}`);
-    await committed(page, "box 6").waitFor();
+    await delivered(page, "box 6");
     const box = (at: number) => page.locator(".message", { hasText: `box ${at}` });
     const check = (at: number) => box(at).getByRole("checkbox");
-    await box(1).hover();
-    await box(1).getByRole("button", { name: "Choose" }).click();
+    await actOn(box(1), "Select");
     await expect.poll(() => check(1).isChecked()).toBe(true);
     await hasNoViolations(page);
     // By pointer a range; by keyboard one more, and one less.
     await check(3).click({ modifiers: ["Shift"] });
-    await page.getByText("3 chosen").waitFor();
+    await page.getByText("3 selected").waitFor();
     await check(5).focus();
     await page.keyboard.press("Space");
-    await page.getByText("4 chosen").waitFor();
+    await page.getByText("4 selected").waitFor();
     await check(2).focus();
     await page.keyboard.press("Space");
-    await page.getByText("3 chosen").waitFor();
+    await page.getByText("3 selected").waitFor();
     // Escape leaves, and nothing is chosen the next time.
     await page.keyboard.press("Escape");
     await until(async () => (await page.getByRole("checkbox").count()) === 0, "no choosing");
-    await box(6).hover();
-    await box(6).getByRole("button", { name: "Choose" }).click();
+    await actOn(box(6), "Select");
     await check(4).click({ modifiers: ["Shift"] });
-    await page.getByText("3 chosen").waitFor();
+    await page.getByText("3 selected").waitFor();
     expect(dirk.modals).toEqual([]);
-    await page.getByRole("toolbar").getByRole("button", { name: "Delete" }).click();
+    const remove = page.getByRole("toolbar").getByRole("button", { name: "Delete" });
+    const question = await confirming(page, () => remove.click());
     await until(
       async () => (await page.getByText("This message was deleted.").count()) === 3,
       "three deleted",
     );
-    expect(dirk.modals).toEqual(["Delete these 3 messages for everybody?"]);
+    expect(question).toBe("Delete these 3 messages for everyone?");
     await until(async () => (await page.getByRole("toolbar").count()) === 0, "the end of it");
     expect((await bodies(page)).filter((body) => body.startsWith("box"))).toEqual([
       "box 1",

@@ -1,7 +1,8 @@
 // The chaos panel of `parley dev` in a real Chromium: nodes are killed and cut off by its buttons while the checker counts.
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { CHROMIUM, PATIENCE_MS, servingNode } from "../chromium.ts";
+import { CHROMIUM, PATIENCE_MS } from "../chromium.ts";
+import { openCluster, servingNode } from "../steps/shell.ts";
 import { stage } from "./stage.ts";
 
 describe.skipIf(CHROMIUM === undefined)(
@@ -107,7 +108,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const first = await leaderBut(0);
       const served = first === 3 ? 2 : 3;
       const person = await stage.member("watcher", { node: served });
-      await person.page.locator(".pill").click();
+      await openCluster(person.page);
       const row = (node: number) =>
         person.page
           .getByRole("row")
@@ -126,7 +127,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const lag = async () => Number(await row(first).getByRole("cell").last().textContent());
       await until(async () => (await lag()) > 10, "the page to show that it lags");
       await person.page
-        .getByText(`node ${await leaderBut(first)} leads`)
+        .getByText(`node ${await leaderBut(first)} is the leader`)
         .last()
         .waitFor();
       await press(`Heal node ${first}`);

@@ -3,7 +3,10 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { seededRandom } from "../../harness/seeded-random.ts";
 import { BadNetwork } from "../bad-network.ts";
-import { CHROMIUM, hasNoViolations, say, servingNode } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations } from "../chromium.ts";
+import { say } from "../steps/composer.ts";
+import { storedOn } from "../steps/messages.ts";
+import { connected, openCluster, servingNode } from "../steps/shell.ts";
 import { stage } from "./stage.ts";
 
 /** A node's line in the view of the cluster, which is open. */
@@ -12,10 +15,6 @@ const row = (page: Page, node: number) =>
     .getByRole("dialog")
     .locator("tbody tr")
     .nth(node - 1);
-
-/** The mark of a message's ticks. */
-const shows = (page: Page, text: string, mark: string) =>
-  page.locator(".message", { hasText: text }).locator(".tick").filter({ hasText: mark }).waitFor();
 
 describe.skipIf(CHROMIUM === undefined)(
   "the cluster as a page sees it",
@@ -29,8 +28,8 @@ describe.skipIf(CHROMIUM === undefined)(
       const noam = await stage.member("noam", { browser: network.browser, room: "disks" });
       const { page } = noam;
       await say(page, "on all");
-      await shows(page, "on all", "✓✓");
-      await page.locator(".pill", { hasText: /node \d$/ }).waitFor();
+      await storedOn(page, "on all", 3, 3);
+      await connected(page);
       const serving = await servingNode(page);
       const lost = (serving % 3) + 1;
       network.lineOf(lost).trouble = "refused";
@@ -42,16 +41,16 @@ describe.skipIf(CHROMIUM === undefined)(
           network.lineOf(lost).refusals > 0 || (await servingNode(page)) !== left;
         await expect.poll(hasGoneOn).toBe(true);
       }
-      const named = page.locator(".pill", { hasText: `not reached from here: node ${lost}` });
+      const named = page.locator(".pill", { hasText: `can't reach node ${lost}` });
       await named.waitFor();
       await named.click();
       await row(page, lost)
-        .getByText(/^(follower|leader), not reached from here$/)
+        .getByText(/^(follower|leader), unreachable from here$/)
         .waitFor();
       await hasNoViolations(page);
 
       stage.cluster.kill(lost);
-      await row(page, lost).getByText("not heard of", { exact: true }).waitFor();
+      await row(page, lost).getByText("offline", { exact: true }).waitFor();
       await named.waitFor({ state: "detached" });
       const others = [1, 2, 3].filter((node) => node !== lost);
       // The one that died may have led: another one is elected.
@@ -65,21 +64,21 @@ describe.skipIf(CHROMIUM === undefined)(
       // P1: on how many disks a message is, is told after a reload and on another device, too.
       await page.keyboard.press("Escape");
       await say(page, "on two");
-      await shows(page, "on two", "✓ 2/3");
+      await storedOn(page, "on two", 2, 3);
       await page.reload();
-      await shows(page, "on two", "✓ 2/3");
+      await storedOn(page, "on two", 2, 3);
       const path = new URL(page.url()).pathname;
       const again = await stage.returns("noam", { node: others[1] ?? 0, path });
-      await shows(again.page, "on two", "✓ 2/3");
+      await storedOn(again.page, "on two", 2, 3);
 
       network.lineOf(lost).trouble = "pass";
       await stage.cluster.waitDead(lost);
       await stage.cluster.restart(lost);
       for (const one of [page, again.page]) {
-        await shows(one, "on two", "✓✓");
-        await shows(one, "on all", "✓✓");
+        await storedOn(one, "on two", 3, 3);
+        await storedOn(one, "on all", 3, 3);
       }
-      await page.locator(".pill").click();
+      await openCluster(page);
       await row(page, lost).getByText("follower", { exact: true }).waitFor();
       expect([...noam.complaints, ...again.complaints]).toEqual([]);
       await stage.dismiss(again);

@@ -1,7 +1,16 @@
 // By a link from nothing to a friend's message, in a real Chromium.
 import { beforeAll, describe, test } from "vitest";
-import { CHROMIUM, composer, Person, say } from "../chromium.ts";
+import { CHROMIUM, Person } from "../chromium.ts";
 import { haveOwner, OWNER } from "../sdk-person.ts";
+import { composer, say } from "../steps/composer.ts";
+import {
+  chooseOption,
+  confirming,
+  fillSignUp,
+  openAccount,
+  openMembers,
+  openRoomSettings,
+} from "../steps/shell.ts";
 import { stage } from "./stage.ts";
 
 describe.skipIf(CHROMIUM === undefined)(
@@ -22,18 +31,16 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByLabel(/private/i).check();
       await page.getByRole("button", { name: "Create room" }).click();
       await say(page, "Come up, the kettle is on");
-      await page.getByRole("button", { name: "Account", exact: true }).click();
-      await page.getByLabel("Accounts here can be made by").selectOption("whoever has an invite");
-      await page.getByText("Who can make an account is changed.").waitFor();
+      await openAccount(page);
+      await chooseOption(page.getByLabel("Who can sign up"), "People with an invite");
+      await page.getByText("Sign-up setting saved.").waitFor();
       await page.keyboard.press("Escape");
-      await page.getByRole("button", { name: /member/ }).click();
-      // Who comes shall see what was said before.
-      await page.getByText("Change the room").click();
-      await page.getByLabel("Whoever comes in sees what was said before").check();
+      await openRoomSettings(page);
+      await page.getByLabel("Let all members read the full history").check();
       await page.getByRole("dialog").getByRole("button", { name: "Save" }).click();
-      await page.getByText("The room is changed.").waitFor();
+      await page.getByText("Room updated.").waitFor();
       await page.getByText("Invite links").click();
-      await page.getByRole("button", { name: "Make a link" }).click();
+      await page.getByRole("button", { name: "Create link" }).click();
       link = await page.getByLabel("Invite link", { exact: true }).inputValue();
       await page.keyboard.press("Escape");
     }, 180_000);
@@ -50,7 +57,7 @@ describe.skipIf(CHROMIUM === undefined)(
       jill.page.on("request", (request) => urls.push(request.url()));
       const { page } = jill;
       await page.goto(link.replace(stage.originOf(1), stage.originOf(2)));
-      await page.getByText("owner invites you to #garret.").waitFor();
+      await page.getByText("owner invited you to #garret.").waitFor();
       await page.getByLabel("Username").click();
       await page.getByLabel("Username").fill("jill");
       await page.getByLabel("Password").click();
@@ -74,19 +81,20 @@ describe.skipIf(CHROMIUM === undefined)(
       tags: "slow",
     }, async ({ expect }) => {
       const karl = await arriveBy(link, "karl");
-      await karl.page.getByLabel("Username").fill("karl");
-      await karl.page.getByLabel("Password").fill("a long password");
+      await fillSignUp(karl.page, "karl");
       await karl.page.getByRole("button", { name: "Create account" }).click();
       await composer(karl.page).waitFor();
-      await karl.page.getByRole("button", { name: /member/ }).click();
-      await karl.page.getByRole("button", { name: "Leave the room" }).click();
+      await openMembers(karl.page);
+      await confirming(karl.page, () =>
+        karl.page.getByRole("button", { name: "Leave room" }).click(),
+      );
       const again = await karl.tab(link);
-      await again.getByText("owner invites you to #garret.").waitFor();
+      await again.getByText("owner invited you to #garret.").waitFor();
       await again.getByRole("dialog").getByRole("button", { name: "Join" }).click();
       await composer(again).waitFor();
       const lola = await stage.arrive("lola", 3);
-      await lola.page.getByText("Ask somebody who is in for an invite link.").waitFor();
-      expect(await lola.page.getByRole("button", { name: "I am new here" }).count()).toBe(0);
+      await lola.page.getByText("Ask a member for an invite link.").waitFor();
+      expect(await lola.page.getByRole("button", { name: "Create an account" }).count()).toBe(0);
       expect([...karl.complaints, ...lola.complaints]).toEqual([]);
       await stage.dismiss(karl, lola);
     });
@@ -94,12 +102,12 @@ describe.skipIf(CHROMIUM === undefined)(
     test("a revoked link admits nobody any more, and says so", { tags: "slow" }, async ({
       expect,
     }) => {
-      await owner.page.getByRole("button", { name: /member/ }).click();
+      await openMembers(owner.page);
       await owner.page.getByText("Invite links").click();
       await owner.page.getByRole("button", { name: "Revoke" }).click();
-      await owner.page.getByText("The link admits nobody any more.").waitFor();
+      await owner.page.getByText("Link revoked.").waitFor();
       const milo = await arriveBy(link, "milo");
-      await milo.page.getByText("This invite does not count, or no longer.").waitFor();
+      await milo.page.getByText("This invite link is no longer valid.").waitFor();
       expect(await milo.page.getByRole("button", { name: "Create account" }).count()).toBe(0);
       expect([...owner.complaints, ...milo.complaints]).toEqual([]);
       await stage.dismiss(milo);
@@ -109,21 +117,21 @@ describe.skipIf(CHROMIUM === undefined)(
       tags: "slow",
     }, async ({ expect }) => {
       await owner.page.keyboard.press("Escape");
-      await owner.page.getByRole("button", { name: "Account", exact: true }).click();
-      await owner.page.getByLabel("Somebody forgot their password: username").fill("karl");
-      await owner.page.getByRole("button", { name: "Make a link" }).click();
-      const password = owner.page.getByLabel("Password link", { exact: true });
+      await openAccount(owner.page);
+      await owner.page.getByLabel("Reset someone's password").fill("karl");
+      await owner.page.getByRole("button", { name: "Create link" }).click();
+      const password = owner.page.getByLabel("Reset link", { exact: true });
       const passwordLink = await password.inputValue();
       expect(passwordLink).toMatch(/\/password#[A-Za-z0-9_-]{32}$/);
       const karl = await arriveBy(passwordLink, "karl");
       await karl.page.getByLabel("New password").fill("another long password");
-      await karl.page.getByRole("button", { name: "Set the password" }).click();
+      await karl.page.getByRole("button", { name: "Set password" }).click();
       await karl.page.getByRole("navigation").waitFor();
       expect(karl.page.url()).not.toContain("#");
       const late = await arriveBy(passwordLink, "late");
       await late.page.getByLabel("New password").fill("a thief's password");
-      await late.page.getByRole("button", { name: "Set the password" }).click();
-      await late.page.getByText("This link does not count, or no longer.").waitFor();
+      await late.page.getByRole("button", { name: "Set password" }).click();
+      await late.page.getByText("This link is no longer valid.").waitFor();
       expect([...karl.complaints, ...late.complaints]).toEqual([]);
       await stage.dismiss(karl, late);
     });

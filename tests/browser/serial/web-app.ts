@@ -1,17 +1,17 @@
 import type { Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import {
-  bodies,
-  CHROMIUM,
-  committed,
-  composer,
-  hasNoViolations,
-  Person,
-  say,
-  servingNode,
-} from "../chromium.ts";
+import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
 import { haveOwner, OWNER, sdkPerson } from "../sdk-person.ts";
+import { composer, editor, say } from "../steps/composer.ts";
+import { bodies, delivered } from "../steps/messages.ts";
+import {
+  chooseOption,
+  openAccount,
+  openCluster,
+  openFirstRoom,
+  servingNode,
+} from "../steps/shell.ts";
 import { chooseLarge, saved, sendFiles } from "../with-files.ts";
 import { stage } from "./stage.ts";
 
@@ -29,14 +29,14 @@ describe.skipIf(CHROMIUM === undefined)(
       await ada.page.goto(stage.originOf(1));
       await hasNoViolations(ada.page);
       await ada.signUp();
-      await ada.page.getByRole("button", { name: "Open #general" }).click();
+      await openFirstRoom(ada.page);
       await say(ada.page, "Hello, **world**");
-      await committed(ada.page, "Hello, world").waitFor();
+      await delivered(ada.page, "Hello, world");
       // The same form signs in and makes an account: two fields, and the last click may as well be Enter.
       expect(counted.clicks).toBe(3);
       await expect.poll(() => ada.page.locator(".message strong").textContent()).toBe("world");
       await hasNoViolations(ada.page);
-      await ada.page.locator(".pill").click();
+      await openCluster(ada.page);
       await ada.page.getByRole("dialog").waitFor();
       await hasNoViolations(ada.page);
       expect(ada.complaints).toEqual([]);
@@ -48,16 +48,16 @@ describe.skipIf(CHROMIUM === undefined)(
     }, async ({ expect }) => {
       const owner = await stage.returns(OWNER);
       const settings = async (choice: string) => {
-        await owner.page.getByRole("button", { name: "Account", exact: true }).click();
-        await owner.page.getByLabel("Accounts here can be made by").selectOption(choice);
-        await owner.page.getByText("Who can make an account is changed.").waitFor();
+        await openAccount(owner.page);
+        await chooseOption(owner.page.getByLabel("Who can sign up"), choice);
+        await owner.page.getByText("Sign-up setting saved.").waitFor();
         await owner.page.keyboard.press("Escape");
       };
-      await settings("nobody");
+      await settings("No one");
       const late = await stage.arrive("late", 2);
-      await late.page.getByText("New accounts are closed here at present.").waitFor();
-      expect(await late.page.getByRole("button", { name: "I am new here" }).count()).toBe(0);
-      await settings("everybody");
+      await late.page.getByText("Sign-ups are closed.").waitFor();
+      expect(await late.page.getByRole("button", { name: "Create an account" }).count()).toBe(0);
+      await settings("Anyone");
       await late.page.reload();
       await late.signUp();
       expect([...owner.complaints, ...late.complaints]).toEqual([]);
@@ -82,7 +82,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await composer(bea.page).pressSequentially(text.slice(half));
       expect(await composer(bea.page).inputValue()).toBe(text);
       await composer(bea.page).press("Enter");
-      await committed(bea.page, text).waitFor();
+      await delivered(bea.page, text);
       await carl.page.getByText(text, { exact: true }).waitFor();
       expect(bea.modals).toEqual([]);
       expect(await bea.page.locator(".message.unsent").count()).toBe(0);
@@ -91,7 +91,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await bea.page.reload();
       await bea.page.getByText(text, { exact: true }).waitFor();
       await say(bea.page, "after the reload");
-      await committed(bea.page, "after the reload").waitFor();
+      await delivered(bea.page, "after the reload");
       await carl.page.getByText("after the reload", { exact: true }).waitFor();
       expect((await bodies(carl.page)).map((body) => body.trim())).toEqual([
         "before",
@@ -116,7 +116,7 @@ describe.skipIf(CHROMIUM === undefined)(
       ]);
       const roomId = await stage.enter(ben, "silence");
       await say(amy.page, "before");
-      await committed(amy.page, "before").waitFor();
+      await delivered(amy.page, "before");
       const serving = await servingNode(amy.page);
       const text = "typed while the server hangs, letter by letter";
       await composer(amy.page).pressSequentially(text.slice(0, 20));
@@ -125,7 +125,7 @@ describe.skipIf(CHROMIUM === undefined)(
         await composer(amy.page).pressSequentially(text.slice(20));
         expect(await composer(amy.page).inputValue()).toBe(text);
         await composer(amy.page).press("Enter");
-        await committed(amy.page, text).waitFor();
+        await delivered(amy.page, text);
         expect(await servingNode(amy.page)).not.toBe(serving);
       } finally {
         stage.cluster.signal(serving, "SIGCONT");
@@ -147,22 +147,22 @@ describe.skipIf(CHROMIUM === undefined)(
       const two = await dora.tab(one.url());
       await composer(two).waitFor();
       await say(one, "zero");
-      await committed(one, "zero").waitFor();
+      await delivered(one, "zero");
       stage.cluster.kill(2);
       stage.cluster.kill(3);
       await one.locator('.pill:not([data-kind="online"])').waitFor();
       // What can't wait in the outbox is refused soon, and not done later; its text stays.
       await composer(one).press("ArrowUp");
-      const change = one.getByLabel("The message's text");
+      const change = editor(one);
       await change.fill("nought");
       await change.press("Enter");
-      await one.getByText("Too few servers are in touch").waitFor({ timeout: 10_000 });
+      await one.getByText("too many servers are down").waitFor({ timeout: 10_000 });
       expect(await change.inputValue()).toBe("nought");
       await change.press("Escape");
       const star = two.getByRole("button", { name: "Star waiting room" });
       await star.click();
       const refusal = two.getByRole("navigation").getByRole("alert");
-      await refusal.getByText("Too few servers are in touch").waitFor({ timeout: 10_000 });
+      await refusal.getByText("too many servers are down").waitFor({ timeout: 10_000 });
       expect(await star.getAttribute("aria-pressed")).toBe("false");
       await refusal.getByRole("button", { name: "OK" }).click();
       for (let at = 1; at <= 10; at += 1) {
@@ -175,7 +175,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await two.reload();
       await until(async () => (await two.locator(".message.unsent").count()) === 20, "20 again");
       for (const page of [one, two]) {
-        await page.getByText(/^Read-only, as of \d.*; 20 messages waiting$/).waitFor();
+        await page
+          .getByText(/^Servers unreachable since \d.* 20 messages will be sent later\.$/)
+          .waitFor();
       }
       await Promise.all([stage.cluster.restart(2), stage.cluster.restart(3)]);
       await until(async () => (await one.locator(".message.unsent").count()) === 0, "all sent");
@@ -196,10 +198,10 @@ describe.skipIf(CHROMIUM === undefined)(
       const edgar = await stage.member("edgar", { node: 3, room: "cellar", hasWorker: true });
       const { page } = edgar;
       await say(page, "lights on");
-      await committed(page, "lights on").waitFor();
+      await delivered(page, "lights on");
       await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
       for (const { id } of stage.cluster.nodes) stage.cluster.kill(id);
-      await page.getByText("Reconnecting, your messages are kept").waitFor();
+      await page.getByText("Reconnecting…").waitFor();
       await say(page, "never mind");
       await say(page, "lights off");
       // Even the reload finds the page, the history and what waits, without a single server.
@@ -207,11 +209,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByText("lights on", { exact: true }).waitFor();
       await page.locator(".message.unsent", { hasText: "lights off" }).waitFor();
       const mistake = page.locator(".message.unsent", { hasText: "never mind" });
-      await mistake.hover();
       await mistake.getByRole("button", { name: "Cancel" }).click();
       await mistake.getByText("will be deleted").waitFor();
       for (const { id } of stage.cluster.nodes) await stage.cluster.restart(id);
-      await committed(page, "lights off").waitFor();
+      await delivered(page, "lights off");
       await page.getByText("This message was deleted.").waitFor();
       const shown = (await bodies(page)).map((body) => body.trim());
       expect(shown).toEqual(["lights on", "This message was deleted.", "lights off"]);

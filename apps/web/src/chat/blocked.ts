@@ -1,17 +1,18 @@
 // Whom this account has blocked: as the servers had it at the start, and as events have changed it since.
 import type { ChatSync, ParleyClient } from "@parley/client/browser";
+import { Store } from "./store.ts";
 
 const NOBODY: ReadonlySet<number> = new Set();
 
-export class Blocked {
+export class Blocked extends Store {
   readonly #client: ParleyClient;
-  readonly #listeners = new Set<() => void>();
   readonly #stops: (() => void)[];
   #ids = NOBODY;
   /** How new it is. */
   #revision = 0;
 
   constructor(client: ParleyClient, sync: Pick<ChatSync, "onEvents" | "onReset">) {
+    super();
     this.#client = client;
     this.#stops = [
       sync.onEvents((events) => {
@@ -24,18 +25,10 @@ export class Blocked {
     this.#load();
   }
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
-
   readonly getSnapshot = (): ReadonlySet<number> => this.#ids;
 
   close(): void {
     for (const stop of this.#stops) stop();
-    this.#listeners.clear();
   }
 
   #load(): void {
@@ -55,6 +48,6 @@ export class Blocked {
     // Each message that is shown asks for them: what is told again is no news.
     if (ids.length === this.#ids.size && ids.every((id) => this.#ids.has(id))) return;
     this.#ids = new Set(ids);
-    for (const listener of [...this.#listeners]) listener();
+    this.notify();
   }
 }

@@ -121,19 +121,13 @@ export class Chat {
         for (const event of events) {
           if (event.event?.$case === "roomRemoved") this.#purge(event.event.value.roomId);
           if (event.event?.$case === "accountChanged") this.people.changed(event.event.value);
-          for (const timeline of this.#timelines.values()) {
-            if (roomOf(event) === timeline.roomId) timeline.apply(event);
-          }
-          for (const thread of this.#threads.values()) {
-            if (roomOf(event) === thread.roomId) thread.apply(event);
-          }
+          for (const list of this.#lists) if (roomOf(event) === list.roomId) list.apply(event);
         }
       }),
       sync.onReset(() => {
         this.#purgeOthers();
         this.people.reset();
-        for (const timeline of this.#timelines.values()) timeline.reset();
-        for (const thread of this.#threads.values()) thread.reset();
+        for (const list of this.#lists) list.reset();
       }),
       // Whichever comes first, the answer or the event: the row never goes away in between.
       client.onOutbox((change) => {
@@ -148,9 +142,7 @@ export class Chat {
   /** Called when the person is no longer in a room, and nothing of it is kept. Returns how to stop it. */
   onRoomGone(listener: (roomId: number) => void): () => void {
     this.#goneListeners.add(listener);
-    return () => {
-      this.#goneListeners.delete(listener);
-    };
+    return () => this.#goneListeners.delete(listener);
   }
 
   /** The SDK's cache has forgotten the room already; what was not sent stays in the outbox, to be copied. */
@@ -236,21 +228,17 @@ export class Chat {
     return chat;
   }
 
+  get #lists(): readonly (Timeline | Thread)[] {
+    return [...this.#timelines.values(), ...this.#threads.values()];
+  }
+
   get accountId(): number {
     return this.signIn.accountId;
   }
 
   /** The same object for the same room, for as long as it is among the last that were opened. */
   timeline(roomId: number): Timeline {
-    let timeline = this.#timelines.get(roomId);
-    if (timeline === undefined) timeline = new Timeline(roomId, this.#source);
-    // The last one opened is the last in the map.
-    this.#timelines.delete(roomId);
-    this.#timelines.set(roomId, timeline);
-    const [oldest] = this.#timelines.keys();
-    if (this.#timelines.size > TIMELINES_MAX && oldest !== undefined)
-      this.#timelines.delete(oldest);
-    return timeline;
+    return cached(this.#timelines, roomId, TIMELINES_MAX, () => new Timeline(roomId, this.#source));
   }
 
   /** The person writes in a room: called with every key. */
@@ -267,22 +255,15 @@ export class Chat {
 
   /** The same object for the same thread, for as long as it is among the last that were opened. */
   thread(roomId: number, rootSeq: number): Thread {
-    const key = threadKey(roomId, rootSeq);
-    let thread = this.#threads.get(key);
-    if (thread === undefined) {
+    return cached(this.#threads, threadKey(roomId, rootSeq), THREADS_MAX, () => {
       const inRoom = this.#timelines.get(roomId)?.getSnapshot().messages ?? [];
       const known = inRoom.filter(
         ({ seq, threadRootSeq }) => seq === rootSeq || threadRootSeq === rootSeq,
       );
-      thread = new Thread(roomId, rootSeq, known, (beforeSeq, limit) =>
+      return new Thread(roomId, rootSeq, known, (beforeSeq, limit) =>
         this.client.call("thread", { roomId, threadRootSeq: rootSeq, beforeSeq, limit }),
       );
-    }
-    this.#threads.delete(key);
-    this.#threads.set(key, thread);
-    const [oldest] = this.#threads.keys();
-    if (this.#threads.size > THREADS_MAX && oldest !== undefined) this.#threads.delete(oldest);
-    return thread;
+    });
   }
 
   readonly #source: TimelineSource = {
@@ -321,4 +302,13 @@ export class Chat {
 
 function threadKey(roomId: number, rootSeq: number): string {
   return `${roomId}:${rootSeq}`;
+}
+
+/** Gets or creates an entry, and evicts the least recently used one. */
+function cached<K, V>(map: Map<K, V>, key: K, sizeMax: number, create: () => V): V {
+  const value = map.get(key) ?? create();
+  map.delete(key);
+  const [oldest = key] = map.set(key, value).keys();
+  if (map.size > sizeMax) map.delete(oldest);
+  return value;
 }

@@ -31,16 +31,16 @@ class StubClient {
 }
 
 test.each([
-  ["closed", "127.0.0.1:7101 ended the connection"],
+  ["closed", "127.0.0.1:7101 closed the connection"],
   ["refused", "127.0.0.1:7101 can't be reached"],
-  ["timeout", "127.0.0.1:7101 did not answer in time"],
-  ["unauthenticated", "127.0.0.1:7101 refuses the sign-in"],
-  ["behind", "127.0.0.1:7101 does not know the sign-in yet"],
-  ["malformed", "127.0.0.1:7101 sent what this page can't read"],
+  ["timeout", "127.0.0.1:7101 timed out"],
+  ["unauthenticated", "127.0.0.1:7101 rejected your session"],
+  ["behind", "127.0.0.1:7101 doesn't have your session yet"],
+  ["malformed", "127.0.0.1:7101 sent an invalid response"],
 ] as const)("a node that was lost, %s, is told of in the page's words", (kind, why) => {
   const client = new StubClient();
   const watch = new ClusterWatch(client as unknown as ParleyClient);
   client.lose(kind);
   const texts = watch.getSnapshot().happenings.map(({ text }) => text);
-  expect(texts.at(-1)).toBe(`lost node 1, looking for another; ${why}`);
+  expect(texts.at(-1)).toBe(`Lost connection to node 1: ${why}`);
 });

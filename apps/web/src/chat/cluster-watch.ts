@@ -1,7 +1,7 @@
 // The cluster as the page knows it, and what happened to it while the page was open: for the view behind the health pill.
-import { type Observable, type ParleyClient, platformClock } from "@parley/client/browser";
+import { type ParleyClient, platformClock, type Trouble } from "@parley/client/browser";
 import { t } from "../text/t.ts";
-import { troubleText } from "./trouble.ts";
+import { Store } from "./store.ts";
 
 /** `voter`: it leads, or may. `unknown`: a node whose program is older does not say. */
 export type NodeRole = "voter" | "learner" | "witness" | "unknown";
@@ -45,32 +45,24 @@ const ROLES: readonly NodeRole[] = ["unknown", "voter", "learner", "witness"];
 const HAPPENINGS_MAX = 50;
 const EMPTY: ClusterPicture = { nodes: [], leaderId: 0, term: 0, hasQuorum: false, happenings: [] };
 
-export class ClusterWatch implements Observable<ClusterPicture> {
+export class ClusterWatch extends Store {
   readonly #client: ParleyClient;
-  readonly #listeners = new Set<() => void>();
   readonly #stops: readonly (() => void)[];
   #picture = EMPTY;
   #ours = 0;
   #key = 0;
 
   constructor(client: ParleyClient) {
+    super();
     this.#client = client;
     this.#stops = [client.onState(() => this.#look()), client.onPositions(() => this.#look())];
     this.#look();
   }
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
-
   readonly getSnapshot = (): ClusterPicture => this.#picture;
 
   close(): void {
     for (const stop of this.#stops) stop();
-    this.#listeners.clear();
   }
 
   #look(): void {
@@ -110,7 +102,7 @@ export class ClusterWatch implements Observable<ClusterPicture> {
       hasQuorum,
       happenings: happenings.slice(-HAPPENINGS_MAX),
     };
-    for (const listener of [...this.#listeners]) listener();
+    this.notify();
   }
 
   #lostText(): string {
@@ -140,9 +132,10 @@ export class ClusterWatch implements Observable<ClusterPicture> {
       texts.push(t(hasQuorum ? "happened.majorityBack" : "happened.readOnly"));
     }
     const atMs = platformClock.wallMs() + this.#client.state.clockOffsetMs;
-    return texts.map((text) => {
-      this.#key += 1;
-      return { key: this.#key, atMs, text };
-    });
+    return texts.map((text) => ({ key: this.#key++, atMs, text }));
   }
+}
+
+export function troubleText({ kind, address }: Trouble): string {
+  return t(`trouble.${kind}`, { address });
 }

@@ -1,9 +1,9 @@
 // Tells of new messages while nobody looks at the chat in any tab of this browser, once, by the service worker where there is one: on a phone
 // a page alone may not, and what the worker shows outlives the tab.
 import { isToldOf, type Message, type Notify, RoomVisibility } from "@parley/client/browser";
-import { t } from "../text/dialogs.ts";
+import { t } from "../text/t.ts";
 import type { Chat } from "./chat.ts";
-import { canNotify, notifyChoice, quietUntil } from "./notify-choice.ts";
+import { canNotify, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { TabAgreement } from "./tab-agreement.ts";
 
 /** As much of the chat as is looked at here. */
@@ -36,7 +36,7 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
       typeof BroadcastChannel === "undefined"
         ? undefined
         : new BroadcastChannel(`parley-notify:${chat.scope}`),
-    isLookedAt: () => document.visibilityState === "visible" && document.hasFocus(),
+    isLookedAt,
     id: `${Math.random()}`,
   });
   // The worker's word that its notification was clicked, and that this is the tab for it.

@@ -1,11 +1,11 @@
 // What this browser tells of while nobody looks at the page, and for how long it tells of nothing ("do not disturb").
 import type { Notify, Observable } from "@parley/client/browser";
 import { keptValue, read, write } from "./saved.ts";
+import { Store } from "./store.ts";
 
-export const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
+const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
 
-export const QUIET = ["hour", "morning", "always"] as const;
-export type Quiet = (typeof QUIET)[number];
+export type Quiet = "hour" | "morning" | "always";
 
 /** The end of what is turned off by hand. */
 export const QUIET_ALWAYS = Number.MAX_SAFE_INTEGER;
@@ -47,12 +47,12 @@ export function quietEndMs(choice: Quiet, nowMs: number): number {
   return new Date(now.getFullYear(), now.getMonth(), day, MORNING_HOUR).getTime();
 }
 
-const listeners = new Set<() => void>();
+const changes = new Store();
 
 /** Undefined ends it. It holds for all tabs of this browser. */
 export function keepQuiet(choice: Quiet | undefined): void {
   write(QUIET_KEY, choice === undefined ? undefined : String(quietEndMs(choice, Date.now())));
-  for (const listener of [...listeners]) listener();
+  changes.notify();
 }
 
 /** Until when nothing is told: 0 = it is, else milliseconds since the Unix epoch or `QUIET_ALWAYS`. */
@@ -72,13 +72,17 @@ export const quietUntil: Observable<number> = {
     const onStorage = ({ key }: StorageEvent) => {
       if (key === QUIET_KEY || key === null) changed();
     };
-    listeners.add(changed);
+    const stop = changes.subscribe(changed);
     window.addEventListener("storage", onStorage);
     changed();
     return () => {
       clearTimeout(timer);
-      listeners.delete(changed);
+      stop();
       window.removeEventListener("storage", onStorage);
     };
   },
 };
+
+export function isLookedAt(): boolean {
+  return document.visibilityState === "visible" && document.hasFocus();
+}

@@ -1,6 +1,7 @@
 // Who is in the room that is open, and who has changed since. Messages carry usernames alone, as they were: what their authors are called by now,
 // what they call themselves, and whom `@` offers, comes from here.
 import type { Account, Message, ParleyClient } from "@parley/client/browser";
+import { Store } from "./store.ts";
 
 /** Of more members the others are shown by their usernames, and not offered. */
 const MEMBERS_MAX = 200;
@@ -9,9 +10,8 @@ const TOLD_MAX = 1_000;
 const NOBODY: readonly Account[] = [];
 
 /** For React: `useSyncExternalStore(people.subscribe, () => people.of(roomId))`, or with one of its names. */
-export class People {
+export class People extends Store {
   readonly #client: Pick<ParleyClient, "call">;
-  readonly #listeners = new Set<() => void>();
   #roomId = 0;
   #members = NOBODY;
   #byId: ReadonlyMap<number, Account> = new Map();
@@ -19,15 +19,9 @@ export class People {
   readonly #told = new Map<number, Account>();
 
   constructor(client: Pick<ParleyClient, "call">) {
+    super();
     this.#client = client;
   }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
 
   /** The room is looked at, or somebody has come or gone. Without an answer it stays as it was. */
   load(roomId = this.#roomId): void {
@@ -60,7 +54,7 @@ export class People {
   #show(members: readonly Account[]): void {
     this.#members = members.map((account) => this.#told.get(account.id) ?? account);
     this.#byId = new Map(this.#members.map((account) => [account.id, account]));
-    for (const listener of [...this.#listeners]) listener();
+    this.notify();
   }
 
   /** Empty until it is known. */

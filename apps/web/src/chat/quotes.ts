@@ -1,5 +1,6 @@
 // What messages of a room answer, where that is not among those that are loaded: it may have been said long before.
 import type { Event, Message } from "@parley/client/browser";
+import { Store } from "./store.ts";
 
 /** The last messages before `beforeSeq` that the person sees, up to `limit`, without a gap. */
 export type QuoteSource = (beforeSeq: number, limit: number) => Promise<readonly Message[]>;
@@ -9,24 +10,17 @@ const SPAN_MAX = 50;
 /** With more, all are forgotten, and what is shown is asked for again. */
 const KEPT_MAX = 500;
 
-export class Quotes {
+export class Quotes extends Store {
   readonly #source: QuoteSource;
-  readonly #listeners = new Set<() => void>();
   readonly #known = new Map<number, Message | null>();
   /** Another set after `reset`: what was asked before is not used after it. */
   #missing = new Set<number>();
   #isLoading = false;
 
   constructor(source: QuoteSource) {
+    super();
     this.#source = source;
   }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
 
   /** Null = the person does not see it; undefined = not known (any more): `want` it. */
   of(seq: number): Message | null | undefined {
@@ -47,7 +41,7 @@ export class Quotes {
   reset(): void {
     this.#missing = new Set(this.#missing);
     this.#known.clear();
-    this.#tell();
+    this.notify();
   }
 
   apply({ event }: Event): void {
@@ -56,7 +50,7 @@ export class Quotes {
     const { seq } = event.value;
     if (!this.#known.has(seq) && !this.#missing.has(seq)) return;
     this.#keep(seq, event.value);
-    this.#tell();
+    this.notify();
   }
 
   /** One page after the other, the newest first. What fails waits for `retry`. */
@@ -80,7 +74,7 @@ export class Quotes {
           missing.delete(seq);
           this.#keep(seq, page.find((message) => message.seq === seq) ?? null);
         }
-        this.#tell();
+        this.notify();
       }
     } catch {
       // The answers say which message they answer.
@@ -93,9 +87,5 @@ export class Quotes {
   #keep(seq: number, message: Message | null): void {
     const known = this.#known.get(seq)?.revision ?? -1;
     if (known < (message?.revision ?? 0)) this.#known.set(seq, message);
-  }
-
-  #tell(): void {
-    for (const listener of [...this.#listeners]) listener();
   }
 }

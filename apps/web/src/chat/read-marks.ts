@@ -1,6 +1,7 @@
 // Tells the cluster how far the person has read: only what was on the screen of a focused page, at most once per room, and per
 // thread of it, in two seconds. Until the servers have heard of it, what was seen counts as read here.
 import type { ParleyClient, Room } from "@parley/client/browser";
+import { Store } from "./store.ts";
 
 const PAUSE_MS = 2_000;
 
@@ -18,15 +19,15 @@ interface Mark {
 
 const NOTHING_UNREAD = { unreadCount: 0, mentionCount: 0 };
 
-export class ReadMarks {
+export class ReadMarks extends Store {
   readonly #client: ParleyClient;
   /** By room and thread. */
   readonly #marks = new Map<string, Mark>();
-  readonly #listeners = new Set<() => void>();
   /** Rooms and threads whose end somebody looks at. */
   #watched: readonly string[] = [];
 
   constructor(client: ParleyClient) {
+    super();
     this.#client = client;
   }
 
@@ -47,13 +48,6 @@ export class ReadMarks {
   hurry(): void {
     for (const mark of this.#marks.values()) if (mark.wanted > mark.asked) this.#tell(mark);
   }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
 
   /** Another one when `asSeen` may say something else. */
   readonly getSnapshot = (): object => this.#watched;
@@ -83,7 +77,7 @@ export class ReadMarks {
 
   #watch(watched: readonly string[]): void {
     this.#watched = watched;
-    for (const listener of [...this.#listeners]) listener();
+    this.notify();
   }
 
   close(): void {

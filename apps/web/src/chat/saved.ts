@@ -1,6 +1,7 @@
 // What the page keeps between loads beside the databases of the SDK: who is signed in, where the nodes are, drafts. In local storage of this
 // origin, which no other origin can read; where storage is forbidden or full, in memory, and whoever listens is told.
 import type { Observable } from "@parley/client/browser";
+import { Store } from "./store.ts";
 
 export interface SavedSignIn {
   readonly token: string;
@@ -27,23 +28,18 @@ const memory = new Map<string, string>();
 export type KeepingProblem = "" | "forbidden" | "full";
 
 let problem: KeepingProblem = "";
-const listeners = new Set<() => void>();
+const changes = new Store();
 
 /** Whether this browser keeps what the page gives it. */
 export const keeping: Observable<KeepingProblem> = {
-  subscribe: (listener) => {
-    listeners.add(listener);
-    return () => {
-      listeners.delete(listener);
-    };
-  },
+  subscribe: changes.subscribe,
   getSnapshot: () => problem,
 };
 
 function setProblem(now: KeepingProblem): void {
   if (now === problem) return;
   problem = now;
-  for (const listener of [...listeners]) listener();
+  changes.notify();
 }
 
 /** Whether a text that is being written would be lost with the page. */

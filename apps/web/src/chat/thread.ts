@@ -2,7 +2,8 @@
 // what is at hand is the newest pages and what came after them. Of each message the state of the highest revision is kept (P5).
 import type { CallResult, Event, Message } from "@parley/client/browser";
 import { sayProblem } from "../text/problem-text.ts";
-import { PAGE, type TimelineView } from "./timeline.ts";
+import { Store } from "./store.ts";
+import { EMPTY, PAGE, sameItems, type TimelineView } from "./timeline.ts";
 
 /** The newest replies before `beforeSeq` (0 = the newest of all), with the message that they are about. */
 export type ThreadSource = (
@@ -12,20 +13,11 @@ export type ThreadSource = (
 
 /** Pages that are looked through for one reply at the most. */
 const PAGES_TO_SHOW_MAX = 40;
-const EMPTY: TimelineView = {
-  messages: [],
-  loaded: false,
-  hasOlder: true,
-  atEnd: true,
-  loading: false,
-  problem: "",
-};
 
-export class Thread {
+export class Thread extends Store {
   readonly roomId: number;
   readonly rootSeq: number;
   readonly #source: ThreadSource;
-  readonly #listeners = new Set<() => void>();
   #messages = new Map<number, Message>();
   /** The first reply of the pages so far; 0 = none is loaded. */
   #oldestSeq = 0;
@@ -35,19 +27,13 @@ export class Thread {
 
   /** `known`: what the room's timeline has of it, to be shown until the newest page is there. */
   constructor(roomId: number, rootSeq: number, known: readonly Message[], source: ThreadSource) {
+    super();
     this.roomId = roomId;
     this.rootSeq = rootSeq;
     this.#source = source;
     for (const message of known) this.#put(message);
     this.#show({});
   }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
 
   readonly getSnapshot = (): TimelineView => this.#view;
 
@@ -155,9 +141,8 @@ export class Thread {
   #show(change: Partial<TimelineView>): void {
     const messages = [...this.#messages.values()].sort((one, other) => one.seq - other.seq);
     const before = this.#view.messages;
-    const isSame =
-      messages.length === before.length && messages.every((one, at) => one === before[at]);
+    const isSame = sameItems(messages, before);
     this.#view = { ...this.#view, ...change, messages: isSame ? before : messages };
-    for (const listener of [...this.#listeners]) listener();
+    this.notify();
   }
 }

@@ -3,6 +3,7 @@
 import type { Event, HistoryResult, Message } from "@parley/client/browser";
 import { sayProblem } from "../text/problem-text.ts";
 import { Quotes } from "./quotes.ts";
+import { Store } from "./store.ts";
 
 export interface TimelineView {
   /** Ascending, without a gap but for one's own newest, which may be ahead of the events. */
@@ -26,7 +27,7 @@ export interface TimelineSource {
 export const PAGE = 50;
 /** Further up from there. Who goes back that far reads quickly, and even a hundred of the longest fit into one frame. */
 const OLDER_PAGE = 100;
-const EMPTY: TimelineView = {
+export const EMPTY: TimelineView = {
   messages: [],
   loaded: false,
   hasOlder: true,
@@ -35,12 +36,11 @@ const EMPTY: TimelineView = {
   problem: "",
 };
 
-export class Timeline {
+export class Timeline extends Store {
   readonly roomId: number;
   /** What its messages answer, and those of its threads. */
   readonly quotes: Quotes;
   readonly #source: TimelineSource;
-  readonly #listeners = new Set<() => void>();
   /** Without a gap. */
   #stretch: readonly Message[] = [];
   /** What came while everything was being loaded: the page may be older. Undefined = it is not. */
@@ -54,6 +54,7 @@ export class Timeline {
   #changes = 0;
 
   constructor(roomId: number, source: TimelineSource) {
+    super();
     this.roomId = roomId;
     this.#source = source;
     this.quotes = new Quotes(async (beforeSeq, limit) => {
@@ -61,13 +62,6 @@ export class Timeline {
       return messages;
     });
   }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
 
   readonly getSnapshot = (): TimelineView => this.#view;
 
@@ -214,11 +208,11 @@ export class Timeline {
     const messages = this.#ahead.length === 0 ? this.#stretch : [...this.#stretch, ...this.#ahead];
     const kept = sameItems(messages, this.#view.messages) ? this.#view.messages : messages;
     this.#view = { ...this.#view, ...change, messages: kept };
-    for (const listener of [...this.#listeners]) listener();
+    this.notify();
   }
 }
 
-function sameItems<T>(left: readonly T[], right: readonly T[]): boolean {
+export function sameItems<T>(left: readonly T[], right: readonly T[]): boolean {
   return left.length === right.length && left.every((one, at) => one === right[at]);
 }
 

@@ -36,7 +36,7 @@ function server(refuse: () => ParleyError | undefined = () => undefined) {
 const bytes = Uint8Array.from({ length: LIMITS.fileChunkBytesMax + 9 }, (_, at) => at & 0xff);
 const settled = (uploads: Uploads) =>
   vi.waitFor(() => {
-    const isSettled = uploads.current().every(({ file, failure }) => file ?? failure);
+    const isSettled = uploads.getSnapshot().every(({ file, failure }) => file ?? failure);
     if (!isSettled) throw new Error("still on the way");
   });
 
@@ -47,7 +47,7 @@ test("each goes at once, in pieces, under an id of its own; without crypto.rando
   const { asked, uploads } = server();
   uploads.add([new File([bytes], "a.bin"), new File(["b"], "b.txt")]);
   await settled(uploads);
-  const [first, second] = uploads.current();
+  const [first, second] = uploads.getSnapshot();
   expect(first).toMatchObject({ name: "a.bin", size: bytes.length, done: bytes.length });
   expect(second?.file).toMatchObject({ name: "b.txt", size: 1 });
   expect(first?.id).not.toBe(second?.id);
@@ -55,7 +55,7 @@ test("each goes at once, in pieces, under an id of its own; without crypto.rando
   expect(Buffer.concat(ofFirst.map(({ data }) => data)).equals(bytes)).toBe(true);
   expect(ofFirst[0]?.sha256).toEqual(sha256(bytes));
   uploads.clear([first?.file, second?.file].filter((file) => file !== undefined));
-  expect(uploads.current()).toEqual([]);
+  expect(uploads.getSnapshot()).toEqual([]);
 });
 
 test("what was refused says so, and goes again on demand", async () => {
@@ -65,23 +65,23 @@ test("what was refused says so, and goes again on demand", async () => {
   );
   uploads.add([new File(["a"], "a.txt")]);
   await settled(uploads);
-  const [upload] = uploads.current();
+  const [upload] = uploads.getSnapshot();
   expect(upload?.failure).toMatchObject({ reason: "LIMIT_REACHED" });
   isFull = false;
   uploads.retry(upload?.id ?? "");
-  expect(uploads.current()[0]?.failure).toBeUndefined();
+  expect(uploads.getSnapshot()[0]?.failure).toBeUndefined();
   await settled(uploads);
-  expect(uploads.current()[0]?.file).toMatchObject({ name: "a.txt" });
+  expect(uploads.getSnapshot()[0]?.file).toMatchObject({ name: "a.txt" });
 });
 
 test("no more than a message has room for, and none that is too large or empty", async () => {
   const { asked, uploads } = server();
   const many = Array.from({ length: LIMITS.filesPerMessageMax + 1 }, () => new File(["a"], "a"));
   expect(() => uploads.add(many)).toThrow("too many files");
-  expect(uploads.current()).toEqual([]);
+  expect(uploads.getSnapshot()).toEqual([]);
   uploads.add([new File([new Uint8Array(LIMITS.fileBytesMax + 1)], "film"), new File([], "empty")]);
   await settled(uploads);
-  expect(uploads.current().map(({ failure }) => (failure as ParleyError).reason)).toEqual([
+  expect(uploads.getSnapshot().map(({ failure }) => (failure as ParleyError).reason)).toEqual([
     "TOO_LARGE",
     "INVALID_ARGUMENT",
   ]);
@@ -94,15 +94,17 @@ test("what has arrived outlives the page; what is on its way would be lost with 
   expect(uploads.isUnderWay).toBe(true);
   await settled(uploads);
   const again = load();
-  expect(again.current()).toMatchObject([{ name: "a.txt", size: 1, done: 1, failure: undefined }]);
+  expect(again.getSnapshot()).toMatchObject([
+    { name: "a.txt", size: 1, done: 1, failure: undefined },
+  ]);
   expect(again.isUnderWay).toBe(false);
-  const [file] = again.current();
+  const [file] = again.getSnapshot();
   again.add([new File(["b"], "b.txt")]);
   await settled(again);
   again.clear(file?.file === undefined ? [] : [file.file]);
-  expect(load().current()).toMatchObject([{ name: "b.txt" }]);
-  again.remove(again.current()[0]?.id ?? "");
-  expect(load().current()).toEqual([]);
+  expect(load().getSnapshot()).toMatchObject([{ name: "b.txt" }]);
+  again.remove(again.getSnapshot()[0]?.id ?? "");
+  expect(load().getSnapshot()).toEqual([]);
 });
 
 test("what another page has left comes later, and takes no place of what was chosen meanwhile", async () => {
@@ -124,7 +126,7 @@ test("what another page has left comes later, and takes no place of what was cho
   uploads.add(chosen);
   const left = (name: string) => ({ clientFileId: name, name, size: 1, atMs: Date.now() });
   take([left("left 1"), left("left 2")]);
-  expect(uploads.current().map(({ name }) => name)).toEqual([
+  expect(uploads.getSnapshot().map(({ name }) => name)).toEqual([
     "left 1",
     ...chosen.map(({ name }) => name),
   ]);

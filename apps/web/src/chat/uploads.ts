@@ -8,6 +8,7 @@ import {
   ParleyError,
 } from "@parley/client/browser";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
+import { Store } from "./store.ts";
 
 export interface Upload {
   readonly id: string;
@@ -29,14 +30,14 @@ interface Running {
 }
 
 /** Made for `useSyncExternalStore`. */
-export class Uploads {
+export class Uploads extends Store {
   readonly #client: ParleyClient;
   readonly #store: ArrivedStore;
-  readonly #listeners = new Set<() => void>();
   readonly #running = new Map<string, Running>();
   #uploads: readonly Upload[] = [];
 
   constructor(client: ParleyClient, store: ArrivedStore) {
+    super();
     this.#client = client;
     this.#store = store;
     store.load((left) => this.restore(left));
@@ -53,12 +54,7 @@ export class Uploads {
     this.#set([...taken.slice(0, room), ...this.#uploads]);
   }
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  };
-
-  readonly current = (): readonly Upload[] => this.#uploads;
+  readonly getSnapshot = (): readonly Upload[] => this.#uploads;
 
   /** Whether something would be lost with the page. */
   get isUnderWay(): boolean {
@@ -142,7 +138,7 @@ export class Uploads {
     this.#uploads = uploads;
     const now = arrived(uploads);
     if (now.length !== before.length) this.#store.save(now);
-    for (const listener of this.#listeners) listener();
+    this.notify();
   }
 }
 

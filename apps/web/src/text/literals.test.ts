@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseAst } from "vite";
 import { expect, test } from "vitest";
-import { texts } from "./dialogs.ts";
+import { english } from "./english.ts";
 
 const SOURCES = fileURLToPath(new URL("../", import.meta.url));
 const FOLDERS = ["ui", "chat", "text"];
@@ -121,13 +121,12 @@ export function literalsIn(source: string): string[] {
 }
 
 function sourcesOf(folder: string): string[] {
-  return readdirSync(`${SOURCES}${folder}`)
+  return readdirSync(`${SOURCES}${folder}`, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.tsx?$/.test(name) && !/\.test\.tsx?$/.test(name))
     .map((name) => `${folder}/${name}`);
 }
 
-const CATALOGUES = ["text/english.ts", "text/english-dialogs.ts", "text/english-problems.ts"];
-const files = FOLDERS.flatMap(sourcesOf).filter((file) => !CATALOGUES.includes(file));
+const files = FOLDERS.flatMap(sourcesOf).filter((file) => !file.startsWith("text/english"));
 
 test.each(files)("%s says nothing but what stands in the catalogue", (file) => {
   expect(literalsIn(readFileSync(`${SOURCES}${file}`, "utf8"))).toEqual([]);
@@ -135,7 +134,9 @@ test.each(files)("%s says nothing but what stands in the catalogue", (file) => {
 
 test("every text of the catalogue is said somewhere", () => {
   const all = files.map((file) => readFileSync(`${SOURCES}${file}`, "utf8")).join("\n");
-  expect(Object.keys(texts).filter((key) => !all.includes(`"${key}"`))).toEqual([]);
+  // The compiler checks the keys that are made from a `Trouble`'s kind.
+  const keys = Object.keys(english).filter((key) => !key.startsWith("trouble."));
+  expect(keys.filter((key) => !all.includes(`"${key}"`))).toEqual([]);
 });
 
 test("the check sees words, labels, conditions and sentences, and leaves classes and keys alone", () => {

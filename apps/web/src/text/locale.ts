@@ -5,8 +5,8 @@ import { pseudo } from "./pseudo.ts";
  * `en-XA` is English with accents, longer, and in brackets; `ar-XB` is the same from right to left. The tags are those that Android and
  * Chromium give to their pseudo-locales; no language has the regions XA and XB.
  */
-export const LOCALES = ["en", "en-XA", "ar-XB"] as const;
-export type Locale = (typeof LOCALES)[number];
+const LOCALES = ["en", "en-XA", "ar-XB"] as const;
+type Locale = (typeof LOCALES)[number];
 
 const KEY = "parley:locale";
 
@@ -20,31 +20,16 @@ function localeOfPage(): Locale {
   const asked = known(new URLSearchParams(location.search).get("locale"));
   try {
     if (asked !== undefined) sessionStorage.setItem(KEY, asked);
-    return asked ?? known(sessionStorage.getItem(KEY)) ?? known(localStorage.getItem(KEY)) ?? "en";
+    return asked ?? known(sessionStorage.getItem(KEY)) ?? "en";
   } catch {
     // Forbidden storage: as the address asks.
     return asked ?? "en";
   }
 }
 
-/** It does not change while the page is there: see `chooseLocale`. */
 export const locale = localeOfPage();
 export const isPseudo = locale !== "en";
 export const direction = locale === "ar-XB" ? "rtl" : "ltr";
-
-/** Keeps it for this browser and loads the page again in it; where storage is forbidden, the address says it. */
-export function chooseLocale(chosen: Locale): void {
-  const address = new URL(location.href);
-  address.searchParams.delete("locale");
-  try {
-    sessionStorage.removeItem(KEY);
-    localStorage.setItem(KEY, chosen);
-  } catch {
-    address.searchParams.set("locale", chosen);
-  }
-  history.replaceState(null, "", address);
-  location.reload();
-}
 
 /** English as in the region of this device: a German one counts 24 hours and begins with the day. */
 function tagOfFormats(): string {
@@ -59,12 +44,11 @@ function tagOfFormats(): string {
 }
 
 const tag = tagOfFormats();
-const numbers = new Intl.NumberFormat(tag);
 const plurals = new Intl.PluralRules("en");
+const lists = new Intl.ListFormat("en-GB");
 
-export function formatNumber(value: number): string {
-  return numbers.format(value);
-}
+export const formatNumber = new Intl.NumberFormat(tag).format;
+export const formatList = (items: readonly string[]): string => lists.format(items);
 
 export function pluralOf(count: number): Intl.LDMLPluralRule {
   return plurals.select(count);

@@ -1,7 +1,7 @@
 // The first problem of a page, and the texts that come after the page.
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { englishProblems } from "./english-problems.ts";
+import { englishProblems } from "./english/problems.ts";
 
 const ERROR = new ParleyError("BANNED", "the words of a server");
 

@@ -3,7 +3,7 @@ import { validatePassword, validateRoomName, validateUsername } from "@parley/ch
 import { ParleyError, REASONS, type Reason, SUBJECTS } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
 import { parseSearch } from "../../../../packages/chat/src/search/query.ts";
-import { englishProblems } from "./english-problems.ts";
+import { englishProblems } from "./english/problems.ts";
 import { loadProblemTexts, problemText } from "./problem-text.ts";
 import { BEYOND_THE_PAGE, PROBLEMS, sayingOf } from "./problems.ts";
 
@@ -66,39 +66,29 @@ test("every subject has a text of its own, and every text is said", () => {
 });
 
 test("limits, names and delays stand in the text", () => {
-  expect(said(() => validatePassword("short"))).toBe(
-    "A password has at least 8 characters. Choose a longer one.",
-  );
+  expect(said(() => validatePassword("short"))).toBe("Use a password with at least 8 characters.");
   expect(said(() => validateRoomName("x".repeat(200)))).toBe(
-    "This is too long: it may have 128 bytes. Shorten it.",
+    "That's too long. The limit is 128 bytes.",
   );
   expect(said(() => validateUsername("a b"))).toBe(englishProblems.username);
   expect(said(() => validateUsername("\u0430nn"))).toBe(englishProblems.confusables);
   expect(said(() => validateRoomName("board\u2067"))).toBe(englishProblems.invisible);
-  expect(said(() => parseSearch(""))).toBe(
-    "Write words or filters to search for, at most 16 of them.",
-  );
+  expect(said(() => parseSearch(""))).toBe("Enter up to 16 words or filters.");
   expect(said(() => parseSearch('lunch "next'))).toBe(englishProblems.searchQuote);
-  expect(said(() => parseSearch("from:"))).toBe(
-    "After from: something must follow, without a space.",
-  );
-  expect(said(() => parseSearch("a*"))).toBe(
-    "Before * there must be 2 letters or digits. Write more of the word.",
-  );
+  expect(said(() => parseSearch("from:"))).toBe("Add a value right after from: with no space.");
+  expect(said(() => parseSearch("a*"))).toBe("Type at least 2 letters or numbers before *.");
   expect(said(() => parseSearch("has:nothing"))).toContain("link, file, mention");
   expect(said(() => parseSearch("before:monday"))).toBe(englishProblems.searchDay);
   const waiting = (retryAfterMs: number) =>
     problemText(new ParleyError("RATE_LIMITED", MESSAGE, { retryAfterMs }));
-  expect(waiting(2_400)).toBe("That was too often. Try again in 3 seconds.");
-  expect(waiting(0)).toBe("That was too often. Try again in 1 second.");
+  expect(waiting(2_400)).toBe("Too many attempts. Try again in 3 seconds.");
+  expect(waiting(0)).toBe("Too many attempts. Try again in 1 second.");
   const muted = (limit: number) =>
     problemText(new ParleyError("MUTED", MESSAGE, { subject: "until", limit }));
-  expect(muted(new Date(2027, 0, 15, 12).getTime())).toMatch(
-    /until .*2027.*12:00.* You can write again then/,
-  );
+  expect(muted(new Date(2027, 0, 15, 12).getTime())).toMatch(/until .*2027.*12:00/);
   expect(muted(Number.MAX_SAFE_INTEGER)).toBe(englishProblems.muted);
   const large = new ParleyError("TOO_LARGE", MESSAGE, { subject: "file", limit: 8 * 1024 * 1024 });
-  expect(problemText(large)).toBe("A file has at most 8 MiB. Choose a smaller one.");
+  expect(problemText(large)).toBe("Files can be up to 8 MiB.");
 });
 
 test("what is no error of ours is told with what it says", () => {

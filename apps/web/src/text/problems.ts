@@ -1,6 +1,6 @@
 // From the reason of an error, and what it is about, to a text in the page's language. Loaded after the page is shown: see problem-text.ts.
 import type { Reason, Subject } from "@parley/client/browser";
-import { englishProblems } from "./english-problems.ts";
+import { englishProblems } from "./english/problems.ts";
 import { dateFormat } from "./locale.ts";
 import type { Plural } from "./t.ts";
 

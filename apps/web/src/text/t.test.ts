@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
-import { rich, t } from "./dialogs.ts";
+import { rich, t } from "./t.ts";
 
 test("slots are filled in, and numbers have the form of their plural", () => {
   expect(t("members.title", { room: "lobby" })).toBe("Members of lobby");
@@ -16,11 +16,11 @@ test("a name from right to left turns nothing of the words around it", () => {
   const room = "ירושלים 2026!";
   expect(t("members.title", { room })).toBe(`Members of \u2068${room}\u2069`);
   expect(t("invite.toRoom", { maker: "יעל", room: "lobby" })).toBe(
-    "\u2068יעל\u2069 invites you to #lobby.",
+    "\u2068יעל\u2069 invited you to #lobby.",
   );
 });
 
 test("elements stand where their slots are", () => {
   const said = rich("composer.answering", { author: "ann", excerpt: "<b>" });
-  expect(renderToStaticMarkup(said)).toBe("Answering ann: &lt;b&gt;");
+  expect(renderToStaticMarkup(said)).toBe("Replying to ann: &lt;b&gt;");
 });

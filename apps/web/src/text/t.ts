@@ -1,5 +1,5 @@
-// All that the page says comes from here: `t` where a string is wanted, `rich` where elements stand among the words. The parts that come after the
-// first room have theirs from dialogs.ts.
+// All wording goes through here: `t` returns a string, `rich` takes elements as values.
+import { createElement, Fragment, type ReactNode } from "react";
 import { english } from "./english.ts";
 import { formatNumber, isPseudo, pluralOf } from "./locale.ts";
 import { accented, CLOSE, OPEN } from "./pseudo.ts";
@@ -10,29 +10,27 @@ export interface Plural {
   readonly other: string;
 }
 
-export type Catalogue = Readonly<Record<string, string | Plural>>;
+type Texts = typeof english;
 
 /** The names in braces: "Members of {room}" has the slot `room`. */
 type SlotsIn<Pattern> = Pattern extends `${string}{${infer Slot}}${infer Rest}`
   ? Slot | SlotsIn<Rest>
   : never;
-/** The slots of a text of a catalogue. */
-export type SlotsOf<Message> = Message extends Plural
-  ? "count" | SlotsIn<Message["one"]> | SlotsIn<Message["other"]>
-  : SlotsIn<Message>;
-export type Values<Message, Value> = [SlotsOf<Message>] extends [never]
+type SlotsOf<Entry> = Entry extends Plural
+  ? "count" | SlotsIn<Entry["one"]> | SlotsIn<Entry["other"]>
+  : SlotsIn<Entry>;
+type Values<Entry, Value> = [SlotsOf<Entry>] extends [never]
   ? []
-  : [values: Readonly<Record<SlotsOf<Message>, Value>>];
+  : [values: Readonly<Record<SlotsOf<Entry>, Value>>];
 /** The texts of a catalogue that need nothing filled in. */
-export type PlainKeyOf<Texts> = {
+export type PlainKey = {
   [Key in keyof Texts]: [SlotsOf<Texts[Key]>] extends [never] ? Key : never;
 }[keyof Texts];
-export type PlainKey = PlainKeyOf<typeof english>;
 
 const SLOT = /\{(\w+)\}/;
 
 /** Words and the values of slots, in turn. */
-export function piecesOf<Value>(
+function piecesOf<Value>(
   message: string | Plural,
   values: Readonly<Record<string, Value>>,
 ): (Value | string)[] {
@@ -67,12 +65,16 @@ export function filledIn(
   return piecesOf<string | number>(message, Object.fromEntries(isolates)).join("");
 }
 
-/** `t` of a catalogue: says its texts, filled in. */
-export function tOf<Texts extends Catalogue>(texts: Texts) {
-  return <Key extends keyof Texts>(
-    key: Key,
-    ...[values]: Values<Texts[Key], string | number>
-  ): string => filledIn(texts[key] as string | Plural, values ?? {});
+export function t<Key extends keyof Texts>(
+  key: Key,
+  ...[values]: Values<Texts[Key], string | number>
+): string {
+  return filledIn(english[key], values ?? {});
 }
 
-export const t = tOf(english);
+export function rich<Key extends keyof Texts>(
+  key: Key,
+  ...[values]: Values<Texts[Key], ReactNode>
+): ReactNode {
+  return createElement(Fragment, null, ...piecesOf<ReactNode>(english[key], values ?? {}));
+}

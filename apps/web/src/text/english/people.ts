@@ -1,0 +1,4 @@
+export const people = {
+  "presence.online": "online",
+  "presence.lastSeen": "last seen {when}",
+} as const;

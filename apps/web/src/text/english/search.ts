@@ -1,0 +1,22 @@
+export const search = {
+  "switcher.title": "Jump to",
+  "switcher.field": "Room or person",
+  "switcher.nothing": "No matches in your rooms",
+  "switcher.find": "Search all rooms and people",
+  "switcher.matches": "Matches",
+
+  "search.title": "Search messages",
+  "search.field": "Search terms",
+  "search.example": 'lunch "next week" from:@ann',
+  "search.nothing": "No results",
+  "search.nothingYet": "No results in recent messages",
+  "search.help": "Use quotes for an exact phrase. Filters:",
+  "search.from": "a person",
+  "search.in": "a room, or in:@ for a direct message",
+  "search.before": "a date, e.g. 2026-01-31 (also after:)",
+  "search.has": "also has:file, has:mention (of you), has:reaction, has:pin",
+  "search.found": "Results",
+  "search.looking": "Searching…",
+  "search.more": "Show older",
+  "search.elsewhere": "a room you're not in",
+} as const;

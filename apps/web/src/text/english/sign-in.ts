@@ -1,0 +1,33 @@
+export const signIn = {
+  "signIn.lead": "The chat that keeps going when servers go down.",
+  "signIn.keepsNothing":
+    "Your browser is blocking storage. You can chat, but reloading signs you out.",
+  "signIn.username": "Username",
+  "signIn.password": "Password",
+  "signIn.passwordHint": "At least {least} characters",
+  "signIn.setupToken": "Setup token (printed when the server first started)",
+  "signIn.offline": "Can't reach any server. Retrying…",
+  "signIn.create": "Create account",
+  "signIn.enter": "Sign in",
+  "signIn.haveAccount": "Sign in instead",
+  "signIn.newHere": "Create an account",
+  "signIn.closed": "Sign-ups are closed.",
+  "signIn.inviteOnly": "New here? Ask a member for an invite link.",
+  "signIn.device": "browser ({host})",
+
+  "passwordLink.lead": "Choose a new password. You'll be signed out on all other devices.",
+  "passwordLink.new": "New password",
+  "passwordLink.set": "Set password",
+  "passwordLink.leave": "Cancel",
+
+  "signOut.title": "Sign out?",
+  "signOut.what":
+    "This removes {name}'s data from this browser. Sent messages stay on the servers.",
+  "signOut.lost": {
+    one: "{count} unsent message will be lost:",
+    other: "{count} unsent messages will be lost:",
+  },
+  "signOut.texts": "Unsent messages",
+  "signOut.loseThem": "Discard and sign out",
+  "signOut.leave": "Sign out",
+} as const;

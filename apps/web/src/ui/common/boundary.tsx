@@ -1,0 +1,74 @@
+// A rendering error takes along the part of the page that it is in, and nothing around it. React tells the console of it.
+import { Component, type PropsWithChildren, type ReactNode } from "react";
+import { t } from "../../text/t.ts";
+import { type Closable, Modal } from "./modal.tsx";
+import { PrimaryButton } from "./parts.tsx";
+
+interface BoundaryProps {
+  readonly children: ReactNode;
+  /** What is shown when the children can't be; `again` renders them anew. Left out = words, and a button for that. */
+  readonly instead?: (again: () => void) => ReactNode;
+}
+
+interface BoundaryState {
+  readonly hasFailed: boolean;
+}
+
+/** With another `key` its children are rendered again. */
+export class Boundary extends Component<BoundaryProps, BoundaryState> {
+  override state: BoundaryState = { hasFailed: false };
+
+  static getDerivedStateFromError(): BoundaryState {
+    return { hasFailed: true };
+  }
+
+  readonly #again = () => this.setState({ hasFailed: false });
+
+  override render(): ReactNode {
+    const { children, instead = (again) => <WentWrong onAgain={again} /> } = this.props;
+    return this.state.hasFailed ? instead(this.#again) : children;
+  }
+}
+
+/** `children` are further ways out. */
+export function WentWrong({ onAgain, children }: PropsWithChildren<{ onAgain: () => void }>) {
+  return (
+    <div className="went-wrong" role="alert">
+      <p>{t("wrong.part")}</p>
+      <PrimaryButton label={t("app.tryAgain")} onClick={onAgain} /> {children}
+    </div>
+  );
+}
+
+/** Around a dialog: its place is taken by one that can be closed. */
+export function DialogBoundary({ onClose, children }: PropsWithChildren<Closable>) {
+  return (
+    <Boundary
+      instead={(again) => (
+        <Modal title={t("wrong.title")} onClose={onClose}>
+          <WentWrong onAgain={again} />
+        </Modal>
+      )}
+    >
+      {children}
+    </Boundary>
+  );
+}
+
+/** Around everything. */
+export function PageBoundary({ children }: PropsWithChildren) {
+  return (
+    <Boundary
+      instead={() => (
+        <main className="sign-in">
+          <div role="alert">
+            <h1>{t("wrong.title")}</h1>
+            <PrimaryButton label={t("wrong.reload")} onClick={() => location.reload()} />
+          </div>
+        </main>
+      )}
+    >
+      {children}
+    </Boundary>
+  );
+}

@@ -1,0 +1,66 @@
+// Copies a text, and says so. On plain HTTP browsers have no clipboard for pages: then the older way, and where that is refused too, the text is
+// selected for the keyboard.
+import { useState } from "react";
+import { keyNames } from "../../text/keys.ts";
+import { t } from "../../text/t.ts";
+import { Button } from "./parts.tsx";
+
+interface CopyButtonProps {
+  readonly text: string;
+  readonly label: string;
+  readonly className?: string;
+  /** What shows the text, given the button; undefined = nothing does. */
+  readonly shownIn?: (button: HTMLElement) => Element | null | undefined;
+}
+
+export function CopyButton({ text, label, className, shownIn }: CopyButtonProps) {
+  const [said, setSaid] = useState("");
+  const copy = async (button: HTMLElement) => {
+    if (await isCopied(text)) return setSaid(t("copy.done"));
+    const shown = shownIn?.(button);
+    if (shown) select(shown);
+    setSaid(shown ? t("copy.selected", { keys: keyNames("Ctrl C") }) : t("copy.failed"));
+  };
+  return (
+    <>
+      <Button
+        label={label}
+        className={className}
+        onClick={({ currentTarget }) => void copy(currentTarget)}
+      />
+      {said !== "" && <span role="status">{said}</span>}
+    </>
+  );
+}
+
+async function isCopied(text: string): Promise<boolean> {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    // There is none, or the browser's settings forbid it.
+    return isCopiedByEvent(text);
+  }
+}
+
+/** Nothing need be selected, or laid out, for it. */
+function isCopiedByEvent(text: string): boolean {
+  const listening = new AbortController();
+  const { signal } = listening;
+  document.addEventListener("beforecopy", (event) => event.preventDefault(), { signal });
+  const onCopy = (event: ClipboardEvent) => {
+    event.clipboardData?.setData("text/plain", text);
+    event.preventDefault();
+  };
+  document.addEventListener("copy", onCopy, { signal });
+  const isDone = document.execCommand("copy");
+  listening.abort();
+  return isDone;
+}
+
+function select(shown: Element): void {
+  if (shown instanceof HTMLTextAreaElement) {
+    shown.focus();
+    shown.select();
+  } else getSelection()?.selectAllChildren(shown);
+}

@@ -1,0 +1,136 @@
+// Times and names as people read them.
+import {
+  type Account,
+  type Room,
+  RoomRole,
+  RoomVisibility,
+  unreadOf as unreadInAll,
+} from "@parley/client/browser";
+import { dateFormat } from "../../text/locale.ts";
+import { t } from "../../text/t.ts";
+
+export const HOUR_MS = 60 * 60 * 1000;
+export const DAY_MS = 24 * HOUR_MS;
+
+export const clockTime = dateFormat({ hour: "numeric", minute: "2-digit" });
+export const fullTime = dateFormat({ dateStyle: "full", timeStyle: "medium" });
+const day = dateFormat({ weekday: "long", day: "numeric", month: "long" });
+const dayWithYear = dateFormat({ dateStyle: "full" });
+const shortMoment = dateFormat({ dateStyle: "medium", timeStyle: "short" });
+
+/** The time of today, or of another day with its date. `nowMs`: by the servers' clock. */
+export function momentName(ms: number, nowMs: number): string {
+  return (dayKey(ms) === dayKey(nowMs) ? clockTime : shortMoment)(ms);
+}
+
+/** The same for all moments of one day of this device's zone. */
+export function dayKey(ms: number): string {
+  const date = new Date(ms);
+  return `${date.getFullYear()}-${date.getMonth()}-${date.getDate()}`;
+}
+
+/** Until the next day of this device's zone; at least a millisecond. */
+export function dayLeftMs(ms: number): number {
+  const date = new Date(ms);
+  const nextMs = new Date(date.getFullYear(), date.getMonth(), date.getDate() + 1).getTime();
+  return Math.max(1, Math.ceil(nextMs - ms));
+}
+
+/** A moment of the day before; a day of 24 hours before would be another one where clocks are put forward. */
+function dayBeforeMs(ms: number): number {
+  const date = new Date(ms);
+  return new Date(date.getFullYear(), date.getMonth(), date.getDate() - 1, 12).getTime();
+}
+
+/** `nowMs`: by the servers' clock. */
+export function dayName(ms: number, nowMs: number): string {
+  if (dayKey(ms) === dayKey(nowMs)) return t("day.today");
+  if (dayKey(ms) === dayKey(dayBeforeMs(nowMs))) return t("day.yesterday");
+  const sameYear = new Date(ms).getFullYear() === new Date(nowMs).getFullYear();
+  return (sameYear ? day : dayWithYear)(ms);
+}
+
+/** "online", "last seen 14:02", "last seen Monday 2 March"; "" of one who never was. `nowMs`: by the servers' clock. */
+export function presenceText({ online, lastSeenMs }: Account, nowMs: number): string {
+  if (online) return t("presence.online");
+  if (lastSeenMs === 0) return "";
+  const isToday = dayKey(lastSeenMs) === dayKey(nowMs);
+  const when = isToday ? clockTime(lastSeenMs) : dayName(lastSeenMs, nowMs);
+  return t("presence.lastSeen", { when });
+}
+
+/** Names may hold characters that turn the direction of what follows, or that can't be seen. A joiner of pictures is neither. */
+const INVISIBLE =
+  /(?!\u200d)[\p{Cc}\p{Cf}\u2028\u2029]|(?<!\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d/gu;
+
+export function plainName(name: string): string {
+  const visible = name.replace(INVISIBLE, "");
+  return visible.trim() === "" ? t("name.none") : visible;
+}
+
+/** Of names, as people sort them; many times quicker than `localeCompare`. */
+export const compareNames = new Intl.Collator().compare;
+
+export function isDirect(room: Room): boolean {
+  return room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
+}
+
+export const isRoomAdmin = (room: Room) => !isDirect(room) && room.role >= RoomRole.ROOM_ROLE_ADMIN;
+export const isRoomOwner = (room: Room) => room.role === RoomRole.ROOM_ROLE_OWNER;
+
+/** Whether a display name says no more than the username. */
+export function isSameName(username: string, displayName: string): boolean {
+  return displayName === "" || displayName.toLowerCase() === username.toLowerCase();
+}
+
+export function roomName(room: Room, ownAccountId: number): string {
+  if (!isDirect(room)) return plainName(room.name);
+  return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);
+}
+
+/** Of a conversation with somebody. */
+export function talkName({ id, username, displayName }: Account, ownAccountId: number): string {
+  if (id === ownAccountId) return t("name.self");
+  // The username is unique and comes first; a display name may be anybody's.
+  return isSameName(username, displayName)
+    ? plainName(displayName === "" ? username : displayName)
+    : `${plainName(username)} (${plainName(displayName)})`;
+}
+
+export function unreadOf(room: Room): number {
+  return unreadInAll(room).unread;
+}
+
+export function mentionsOf(room: Room): number {
+  return unreadInAll(room).mentions;
+}
+
+/** How much of a room calls for attention: of a muted one only what mentions the account. */
+export function waitingIn(room: Room): number {
+  return room.muted ? mentionsOf(room) : unreadOf(room);
+}
+
+export function mutedText({ writeForbiddenUntilMs: untilMs }: Room, nowMs: number): string {
+  if (untilMs === 0) return t("room.muted");
+  return t("room.mutedUntil", { when: momentName(untilMs, nowMs) });
+}
+
+const encoder = new TextEncoder();
+
+/** Bytes of a text as it travels. */
+export function bytesOf(text: string): number {
+  return encoder.encode(text).length;
+}
+
+/** Why a text is no message yet; "" = it is not too long. */
+export function tooLongText(text: string, most: number): string {
+  // Three bytes at most for each unit.
+  if (text.length * 3 <= most) return "";
+  const bytes = bytesOf(text);
+  return bytes <= most ? "" : t("composer.tooLong", { bytes, most });
+}
+
+/** In thousands of bytes, one at least. */
+export function fileSize(bytes: number): string {
+  return t("files.size", { size: Math.ceil(bytes / 1000) });
+}

@@ -1,0 +1,65 @@
+// The page's icons: one weight, one size of square, in the colour of the text beside them.
+import type { ButtonHTMLAttributes } from "react";
+
+/** Lines in a square of 24; what is written from right to left mirrors those that point somewhere (styles). */
+const OUTLINES = {
+  attach:
+    "M20 11.5l-8.2 8.2a5 5 0 0 1-7.1-7.1l8.4-8.4a3.4 3.4 0 0 1 4.8 4.8l-8.3 8.3a1.7 1.7 0 0 1-2.4-2.4l7.6-7.6",
+  back: "M15 5l-7 7 7 7",
+  bell: "M6.5 16v-5a5.5 5.5 0 0 1 11 0v5l1.5 2h-14zM10 21h4",
+  bellOff: "M6.5 16v-5a5.5 5.5 0 0 1 11 0v5l1.5 2h-14zM10 21h4M4 4l16 16",
+  browse: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM15.5 8.5l-2 5-5 2 2-5z",
+  check: "M5 12.5l4.5 4.5L19 7",
+  checkAll: "M2.5 12.5l4.5 4.5L16 7M12 16l1 1 9-10",
+  close: "M6 6l12 12M18 6L6 18",
+  delete: "M4.5 7h15M9.5 7V4h5v3M6.5 7l1 13h9l1-13M10.5 11v5.5M13.5 11v5.5",
+  down: "M12 5v14M6 13l6 6 6-6",
+  edit: "M4 20l1-4.5L16 4.5l3.5 3.5L8.5 19zM13.5 7l3.5 3.5",
+  emoji:
+    "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM8.5 14c.8 1.3 2 2 3.5 2s2.7-.7 3.5-2M9 9.5v.2M15 9.5v.2",
+  file: "M6 3h8l5 5v13H6zM14 3v5h5",
+  help: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM9.5 9.5a2.5 2.5 0 1 1 3.6 2.3c-.7.3-1.1.8-1.1 1.7M12 16.8v.2",
+  leave: "M14 4H5v16h9M10 12h11M17 8l4 4-4 4",
+  lock: "M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3",
+  people:
+    "M9 4a3.5 3.5 0 1 0 0 7 3.5 3.5 0 0 0 0-7zM2.5 20c0-3.5 2.5-6 6.5-6s6.5 2.5 6.5 6M15.5 4.3a3.5 3.5 0 0 1 0 6.4M18 14.5c2.2.8 3.5 2.8 3.5 5.5",
+  pin: "M8.5 3.5h7L14.5 10l3 3.5v1.5h-11v-1.5l3-3.5zM12 15v6",
+  plus: "M12 5v14M5 12h14",
+  react:
+    "M20.5 12a8.5 8.5 0 1 1-8.5-8.5M8.5 14c.8 1.3 2 2 3.5 2s2.7-.7 3.5-2M9 9.5v.2M14.5 9.5v.2M19 2.5v6M16 5.5h6",
+  reply: "M9 6l-5 5 5 5M4 11h10a6 6 0 0 1 6 6v1.5",
+  save: "M12 4v11M7 10.5l5 5 5-5M5 20h14",
+  search: "M10.5 4a6.5 6.5 0 1 0 0 13 6.5 6.5 0 0 0 0-13zM20 20l-4.8-4.8",
+  select: "M4.5 4.5h15v15h-15zM8.5 12l2.5 2.5 4.5-5",
+  send: "M12 19V5M6 11l6-6 6 6",
+  settings:
+    "M4 7.5h8M16 7.5h4M4 16.5h4M12 16.5h8M14 5.5a2 2 0 1 0 0 4 2 2 0 0 0 0-4zM10 14.5a2 2 0 1 0 0 4 2 2 0 0 0 0-4z",
+  thread: "M4 5h16v11.5h-9L6.5 20v-3.5H4zM8 9h8M8 12.5h5",
+  unread: "M20 11v8H4V7h10M4 7.5l8 6 3.5-2.5M19 3a2 2 0 1 0 0 4 2 2 0 0 0 0-4z",
+} as const;
+
+export type IconName = keyof typeof OUTLINES;
+
+export function Icon({ name }: { readonly name: IconName }) {
+  return (
+    <svg className="icon" data-icon={name} viewBox="0 0 24 24" aria-hidden="true">
+      <path d={OUTLINES[name]} />
+    </svg>
+  );
+}
+
+interface IconButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
+  readonly icon: IconName;
+  /** What it does, for whoever points at it or can't see it. */
+  readonly label: string;
+}
+
+/** `title`: where it is to say more than the label. */
+export function IconButton({ icon, label, className = "", ...rest }: IconButtonProps) {
+  const named = { title: label, "aria-label": label };
+  return (
+    <button type="button" className={`icon-button ${className}`} {...named} {...rest}>
+      <Icon name={icon} />
+    </button>
+  );
+}

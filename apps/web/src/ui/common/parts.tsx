@@ -1,0 +1,40 @@
+import type { ComponentProps, PropsWithChildren } from "react";
+import { t } from "../../text/t.ts";
+
+type ButtonProps = ComponentProps<"button"> & { readonly label: string };
+
+export function Button({ label, ...rest }: ButtonProps) {
+  return (
+    <button type="button" {...rest}>
+      {label}
+    </button>
+  );
+}
+
+export const QuietButton = (props: ButtonProps) => <Button className="quiet" {...props} />;
+export const PrimaryButton = (props: ButtonProps) => <Button className="primary" {...props} />;
+
+interface AlertProps extends PropsWithChildren {
+  /** Nothing is shown while this is empty. */
+  readonly text: string;
+  readonly as?: "p" | "small";
+  readonly onDismiss?: () => void;
+}
+
+export function Alert({ text, as: Tag = "p", onDismiss, children }: AlertProps) {
+  if (text === "") return null;
+  return (
+    <Tag className="problem" role="alert">
+      {text} {children} {onDismiss && <QuietButton label={t("app.ok")} onClick={onDismiss} />}
+    </Tag>
+  );
+}
+
+export function Status({ text, className = "notice" }: { text: string; className?: string }) {
+  if (text === "") return null;
+  return (
+    <p className={className} role="status">
+      {text}
+    </p>
+  );
+}

@@ -1,0 +1,91 @@
+// Every emoji, by category and by name. The grid and the table are loaded when the dialog opens for the first time.
+import type { EmojiPickerListEmojiProps, EmojiPickerListRowProps } from "frimousse";
+import { useState } from "react";
+import { t } from "../../text/t.ts";
+import { DialogBoundary } from "../common/boundary.tsx";
+import { useLoaded } from "../common/hooks.ts";
+import { Modal } from "../common/modal.tsx";
+import { Alert, Status } from "../common/parts.tsx";
+import { emojiTable } from "./emoji.ts";
+import { saveEmojiUse, withOftenUsed } from "./often-used.ts";
+
+interface EmojiDialogProps {
+  readonly title: string;
+  readonly onPick: (emoji: string) => void;
+  readonly onClose: () => void;
+}
+
+async function load() {
+  const [{ EmojiPicker }, table] = await Promise.all([import("frimousse"), emojiTable()]);
+  return { EmojiPicker, table };
+}
+
+export function EmojiDialog({ title, onPick, onClose }: EmojiDialogProps) {
+  const { value, problem } = useLoaded(load);
+  const pick = (emoji: string) => {
+    saveEmojiUse(emoji);
+    onClose();
+    onPick(emoji);
+  };
+  return (
+    <DialogBoundary onClose={onClose}>
+      <Modal title={title} onClose={onClose} className="emoji">
+        {problem && <Alert text={t("emoji.failed")} />}
+        {!problem && !value && <Status className="empty" text={t("app.loading")} />}
+        {value && <Grid {...value} onPick={pick} />}
+      </Modal>
+    </DialogBoundary>
+  );
+}
+
+type GridProps = Awaited<ReturnType<typeof load>> & Pick<EmojiDialogProps, "onPick">;
+
+function Grid({ EmojiPicker, table, onPick }: GridProps) {
+  const [data] = useState(() => withOftenUsed(table.data, t("emoji.often")));
+  return (
+    <EmojiPicker.Root
+      className="emoji-picker"
+      columns={8}
+      resolveEmojiData={() => data}
+      onEmojiSelect={({ emoji }) => onPick(emoji)}
+    >
+      <div className="line">
+        <EmojiPicker.Search
+          placeholder={t("emoji.hint")}
+          aria-label={t("emoji.search")}
+          autoFocus
+        />
+        <EmojiPicker.SkinToneSelector aria-label={t("emoji.skinTone")} />
+      </div>
+      <EmojiPicker.Viewport className="grid">
+        <EmojiPicker.Empty>{t("emoji.none")}</EmojiPicker.Empty>
+        <EmojiPicker.List aria-label={t("emoji.list")} components={{ Row, Emoji }} />
+      </EmojiPicker.Viewport>
+      <EmojiPicker.ActiveEmoji>
+        {({ emoji }) => (
+          <p className="active" aria-hidden="true">
+            {emoji?.label}
+          </p>
+        )}
+      </EmojiPicker.ActiveEmoji>
+    </EmojiPicker.Root>
+  );
+}
+
+// The library counts rows and columns from 0, a screen reader from 1.
+
+function Row({ "aria-rowindex": at, ...props }: EmojiPickerListRowProps) {
+  return <div {...props} {...counted("aria-rowindex", at)} />;
+}
+
+function Emoji({ emoji, "aria-colindex": at, ...props }: EmojiPickerListEmojiProps) {
+  return (
+    <button type="button" {...props} {...counted("aria-colindex", at)}>
+      {emoji.emoji}
+    </button>
+  );
+}
+
+function counted(attribute: string, at: number | undefined): Readonly<Record<string, number>> {
+  return at === undefined ? {} : { [attribute]: at + 1 };
+}

@@ -1,0 +1,78 @@
+// Emoji by name: what the picker shows, and what `:` completes. The table is about 100 KB on the wire, and so it is loaded when it is first needed.
+import {
+  asTyped,
+  emojiCandidates,
+  isOffered,
+  LIMITS,
+  type NamedEmoji,
+  namedEmoji,
+} from "@parley/client/browser";
+import type { EmojiData, SkinTone } from "frimousse";
+import { bytesOf } from "../common/format.ts";
+
+/** In the order of the table's `tone`, which counts from 1. */
+const TONES = ["light", "medium-light", "medium", "medium-dark", "dark"] as const;
+
+export interface EmojiTable {
+  /** For the picker. */
+  readonly data: EmojiData;
+  readonly named: readonly NamedEmoji[];
+}
+
+export type EmojiFinder = (begun: string) => readonly NamedEmoji[];
+
+let table: Promise<EmojiTable> | undefined;
+
+/** One load for all who ask; after one that failed, the next asks again. */
+export function emojiTable(): Promise<EmojiTable> {
+  table ??= loadTable().catch((cause: unknown) => {
+    table = undefined;
+    throw cause;
+  });
+  return table;
+}
+
+/** Finds emoji by what is begun of a name. */
+export async function emojiFinder(): Promise<EmojiFinder> {
+  const { named } = await emojiTable();
+  return (begun) => emojiCandidates(named, begun);
+}
+
+async function loadTable(): Promise<EmojiTable> {
+  const [{ default: all }, { default: messages }, { default: shortcodes }] = await Promise.all([
+    import("emojibase-data/en/data.json"),
+    import("emojibase-data/en/messages.json"),
+    import("emojibase-data/en/shortcodes/github.json"),
+  ]);
+  const emojis: EmojiData["emojis"] = [];
+  const named: NamedEmoji[] = [];
+  for (const one of all) {
+    const { emoji: written, label, tags = [], group: category = 0, version, skins } = one;
+    if (!isOffered(one)) continue;
+    const emoji = asTyped(written);
+    const tones: Partial<Record<SkinTone, string>> = {};
+    for (const skin of skins ?? []) {
+      const tone = typeof skin.tone === "number" ? TONES[skin.tone - 1] : undefined;
+      const toned = asTyped(skin.emoji);
+      if (tone !== undefined && bytesOf(toned) <= LIMITS.emojiBytesMax) tones[tone] = toned;
+    }
+    const isComplete = TONES.every((tone) => tone in tones);
+    emojis.push({
+      emoji,
+      category,
+      label,
+      tags,
+      version,
+      skins: isComplete ? (tones as Required<typeof tones>) : undefined,
+    });
+    named.push(namedEmoji(one, shortcodes));
+  }
+  const used = new Set(emojis.map(({ category }) => category));
+  const categories = messages.groups
+    .filter(({ order }) => used.has(order))
+    .map(({ order, message }) => ({ index: order, label: message }));
+  const toneNames = Object.fromEntries(
+    messages.skinTones.map(({ key, message }) => [key, message]),
+  ) as EmojiData["skinTones"];
+  return { data: { locale: "en", emojis, categories, skinTones: toneNames }, named };
+}

@@ -1,0 +1,39 @@
+// The emoji that stand first in the picker, and so are found first: those that were chosen in this browser last, then what many like.
+import type { EmojiData } from "frimousse";
+import { keptValue, write } from "../../chat/saved.ts";
+
+const KEY = "parley:emoji";
+/** Two rows of the picker. */
+const OFTEN_MAX = 16;
+const LIKED = "👍 ❤️ 😂 🎉 🔥 👀 🙏 ✅ 🚀 💯 👏 🤔 😅 😢 😮 💡".split(" ");
+/** No category of the table has it. */
+const CATEGORY = -1;
+
+function oftenUsed(): readonly string[] {
+  const kept = keptValue(KEY);
+  const chosen = Array.isArray(kept) ? kept.filter((one) => typeof one === "string") : [];
+  return [...new Set([...chosen, ...LIKED])].slice(0, OFTEN_MAX);
+}
+
+export function saveEmojiUse(emoji: string): void {
+  const others = oftenUsed().filter((one) => one !== emoji);
+  write(KEY, JSON.stringify([emoji, ...others].slice(0, OFTEN_MAX)));
+}
+
+/** With a category of them before all others, out of which they are taken: the picker shows as chosen whatever is the same emoji. */
+export function withOftenUsed(data: EmojiData, label: string): EmojiData {
+  const often = oftenUsed().flatMap((emoji) => {
+    const one = data.emojis.find(
+      ({ emoji: plain, skins = {} }) => plain === emoji || Object.values(skins).includes(emoji),
+    );
+    return one === undefined ? [] : [one];
+  });
+  return {
+    ...data,
+    emojis: [
+      ...often.map((one) => ({ ...one, category: CATEGORY })),
+      ...data.emojis.filter((one) => !often.includes(one)),
+    ],
+    categories: [{ index: CATEGORY, label }, ...data.categories],
+  };
+}

@@ -1,0 +1,41 @@
+// Saving a file of a message on the device.
+import type { Attachment } from "@parley/client/browser";
+import { useState } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../common/chat-context.ts";
+import { plainName } from "../common/format.ts";
+import type { Run } from "../common/hooks.ts";
+import { QuietButton } from "../common/parts.tsx";
+
+export function SaveButton({ file, run }: { readonly file: Attachment; readonly run: Run }) {
+  const { client } = useChat();
+  const [percent, setPercent] = useState<number>();
+  const name = plainName(file.name);
+  async function save() {
+    setPercent(0);
+    const { downloadFile } = await import("../../chat/transfers.ts");
+    const bytes = await downloadFile(client, file, {
+      onProgress: ({ done }) => setPercent(Math.round((done / file.size) * 100)),
+    });
+    offer(bytes, name);
+  }
+  return (
+    <QuietButton
+      label={percent === undefined ? t("files.save") : t("files.saving", { percent })}
+      aria-label={t("files.saveNamed", { name })}
+      disabled={percent !== undefined}
+      onClick={() => run(save).then(() => setPercent(undefined))}
+    />
+  );
+}
+
+/** As bytes of no kind: what it calls itself decides nothing. */
+function offer(bytes: Uint8Array<ArrayBuffer>, name: string): void {
+  const url = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
+  const link = document.createElement("a");
+  link.href = url;
+  link.download = name;
+  link.click();
+  // The browser has what it needs once the click was handled.
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}

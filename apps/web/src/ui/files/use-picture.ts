@@ -1,0 +1,52 @@
+// A file's bytes as a picture on the page, if they are one: whole, or the preview that its uploader made of it.
+import type { Attachment } from "@parley/client/browser";
+import { useEffect, useState } from "react";
+import { sayProblem } from "../../text/problem-text.ts";
+import { useChat } from "../common/chat-context.ts";
+
+export type PictureState =
+  | { readonly kind: "waiting"; readonly percent: number }
+  | { readonly kind: "shown"; readonly image: { src: string; width: number; height: number } }
+  /** The bytes are of no picture that the page shows, whatever the file is called. */
+  | { readonly kind: "none" }
+  | { readonly kind: "failed"; readonly problem: string };
+
+const WAITING: PictureState = { kind: "waiting", percent: 0 };
+
+/** `what`: "nothing" = no byte of it is fetched. */
+export function usePicture(file: Attachment, what: "preview" | "whole" | "nothing"): PictureState {
+  const { client } = useChat();
+  const [state, setState] = useState(WAITING);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a file's id stands for all of it, for ever
+  useEffect(() => {
+    if (what === "nothing") return;
+    const abort = new AbortController();
+    const { signal } = abort;
+    let url = "";
+    const set = (next: PictureState) => !signal.aborted && setState(next);
+    const load = async () => {
+      const { downloadFile, downloadPreview } = await import("../../chat/transfers.ts");
+      const onProgress = ({ done }: { done: number }) =>
+        set({ kind: "waiting", percent: Math.round((done / file.size) * 100) });
+      const bytes =
+        what === "preview"
+          ? await downloadPreview(client, file, { signal })
+          : await downloadFile(client, file, { signal, onProgress });
+      const { pictureOf } = await import("../../chat/pictures.ts");
+      const picture = pictureOf(bytes, what);
+      if (signal.aborted) return;
+      if (picture === undefined) return set({ kind: "none" });
+      url = URL.createObjectURL(new Blob([bytes], { type: picture.mediaType }));
+      set({ kind: "shown", image: { src: url, width: picture.width, height: picture.height } });
+    };
+    setState(WAITING);
+    load().catch((cause: unknown) =>
+      sayProblem(cause, (problem) => set({ kind: "failed", problem })),
+    );
+    return () => {
+      abort.abort();
+      if (url !== "") URL.revokeObjectURL(url);
+    };
+  }, [client, file.fileId, what]);
+  return state;
+}

@@ -1,0 +1,40 @@
+// A message list with its composer, for a room or a thread.
+import { t } from "../../text/t.ts";
+import { useAction } from "../common/hooks.ts";
+import { lazyPart } from "../common/lazy.tsx";
+import { Alert } from "../common/parts.tsx";
+import { Composer } from "../composer/composer.tsx";
+import { useWriting, type Writing } from "../composer/writing.ts";
+import { useMessageActs } from "./message-acts.ts";
+import { type ListProps, MessageList } from "./message-list.tsx";
+import type { Place } from "./place.ts";
+import { stillSelected } from "./selection.ts";
+import { TypingLine } from "./typing-line.tsx";
+
+const SelectionBar = lazyPart(async () => (await import("./selection-bar.tsx")).SelectionBar);
+
+interface ConversationProps extends Place, Pick<ListProps, "empty" | "children"> {
+  readonly field: Writing["field"];
+  readonly isClosed?: boolean;
+}
+
+export function Conversation({ field, isClosed, ...place }: ConversationProps) {
+  const { room, threadRootSeq, view } = place;
+  const { run, problem, dismiss } = useAction();
+  const writing = useWriting(place, field);
+  const { acts, selection, stopSelecting } = useMessageActs(place, writing.acts, run);
+  const seqs = selection && stillSelected(selection, view.messages);
+  return (
+    <>
+      <MessageList {...place} sends={writing.sends} selected={selection?.seqs} acts={acts} />
+      {threadRootSeq === 0 && <TypingLine roomId={room.id} />}
+      {seqs && <SelectionBar roomId={room.id} seqs={seqs} onDone={stopSelecting} />}
+      <Alert text={problem} onDismiss={dismiss} />
+      {isClosed ? (
+        <p className="empty">{t("thread.over")}</p>
+      ) : (
+        <Composer key={writing.key} writing={writing} />
+      )}
+    </>
+  );
+}

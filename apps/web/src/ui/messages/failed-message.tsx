@@ -1,0 +1,63 @@
+// What can be done about a message that could not be sent, or not be deleted.
+import type { OutboxItem } from "@parley/client/browser";
+import type { Chat } from "../../chat/chat.ts";
+import { draftOf, saveDraft } from "../../chat/saved.ts";
+import { t } from "../../text/t.ts";
+import { useChat } from "../common/chat-context.ts";
+import { CopyButton } from "../common/copy-button.tsx";
+import { useProblemText } from "../common/hooks.ts";
+import { Alert, Button, QuietButton } from "../common/parts.tsx";
+
+interface FailedActsProps {
+  readonly item: OutboxItem;
+  /** It is a draft again. */
+  readonly onRewritten: (item: OutboxItem) => void;
+}
+
+export function FailedActs({ item, onRewritten }: FailedActsProps) {
+  const chat = useChat();
+  return (
+    <>
+      <Button
+        label={t("app.tryAgain")}
+        onClick={() => chat.client.retryFailed(item.clientMessageId)}
+      />
+      <Button
+        label={t("message.edit")}
+        onClick={() => {
+          backToDraft(chat, item);
+          onRewritten(item);
+        }}
+      />
+      <CopyButton
+        text={item.body}
+        label={t("app.copy")}
+        shownIn={(button) => button.closest(".message")?.querySelector(".body")}
+      />
+      <Button
+        label={t("app.delete")}
+        onClick={() => chat.client.dismissFailed(item.clientMessageId)}
+      />
+    </>
+  );
+}
+
+export function NotDeleted({ item }: { readonly item: OutboxItem }) {
+  const { client } = useChat();
+  const id = item.clientMessageId;
+  const why = useProblemText(item.failure);
+  return (
+    <Alert text={t("message.notDeleted", { why })} onDismiss={() => client.dismissFailed(id)}>
+      <QuietButton label={t("app.tryAgain")} onClick={() => client.retryFailed(id)} />
+    </Alert>
+  );
+}
+
+/** A message that failed becomes a draft again, above what is being written there. */
+function backToDraft(chat: Chat, item: OutboxItem): void {
+  const { roomId, threadRootSeq = 0, body, files = [], queuedAtMs: atMs } = item;
+  const draft = draftOf(chat.scope, roomId, threadRootSeq);
+  saveDraft(chat.scope, roomId, threadRootSeq, draft === "" ? body : `${body}\n\n${draft}`);
+  chat.uploads(roomId, threadRootSeq).restore(files.map((file) => ({ ...file, atMs })));
+  chat.client.dismissFailed(item.clientMessageId);
+}

@@ -1,0 +1,65 @@
+import type { Message } from "@parley/client/browser";
+import { useEffect, useMemo, useState, useSyncExternalStore } from "react";
+import { t } from "../../text/t.ts";
+import { useAuthor, useBlocked, useChat } from "../common/chat-context.ts";
+import { fullTime, plainName } from "../common/format.ts";
+import { QuietButton } from "../common/parts.tsx";
+import { linkTo } from "../common/route.ts";
+import { Attachments } from "../files/attachments.tsx";
+import { Markdown, wordsOf } from "../markdown/markdown.tsx";
+
+export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
+  const { body, deleted, pinned } = message;
+  const [isShown, setIsShown] = useState(false);
+  const hasMentions = message.mentionsRoom || message.mentions.length > 0;
+  return (
+    <div className="body" dir="auto">
+      {deleted ? (
+        <p className="deleted">{t("message.deleted")}</p>
+      ) : isBlocked && !isShown ? (
+        <p className="deleted">
+          {t("message.blocked")}{" "}
+          <QuietButton label={t("app.show")} onClick={() => setIsShown(true)} />
+        </p>
+      ) : (
+        <>
+          {body !== "" && <Markdown text={body} hasMentions={hasMentions} />}
+          <Attachments files={message.attachments} />
+        </>
+      )}
+      {pinned && !deleted && <small className="pinned">{t("message.pinned")}</small>}
+      {message.version > 0 && !deleted && (
+        <small className="edited" title={fullTime(message.editedAtMs)}>
+          {t("message.edited")}
+        </small>
+      )}
+    </div>
+  );
+}
+
+/** The message that `message` replies to. It is fetched unless the list has it `loaded`. */
+export function Quote({ message, loaded }: { message: Message; loaded: Message | undefined }) {
+  const { roomId, replyToSeq: seq } = message;
+  const chat = useChat();
+  const { quotes } = useMemo(() => chat.timeline(roomId), [chat, roomId]);
+  const found = useSyncExternalStore(quotes.subscribe, () => quotes.of(seq));
+  const quoted = loaded ?? found;
+  const author = useAuthor(quoted ?? undefined);
+  const blocked = useBlocked().has(quoted?.authorId ?? 0) && t("message.blocked");
+  const isMissing = quoted === undefined;
+  useEffect(() => {
+    if (isMissing) quotes.want(seq);
+  }, [quotes, seq, isMissing]);
+  return (
+    <a className="quote" {...linkTo(roomId, seq, quoted?.threadRootSeq)}>
+      {quoted == null ? (
+        t("message.answers", { seq: `${seq}` })
+      ) : (
+        <>
+          <bdi className="author">{plainName(author)}</bdi>{" "}
+          <bdi>{quoted.deleted ? t("message.quoteDeleted") : blocked || wordsOf(quoted)}</bdi>
+        </>
+      )}
+    </a>
+  );
+}

@@ -1,0 +1,106 @@
+import { type Message, mentionsAccount } from "@parley/client/browser";
+import { type ComponentProps, memo, type SyntheticEvent, useState } from "react";
+import { t } from "../../text/t.ts";
+import { useAuthor, useBlocked, useChat } from "../common/chat-context.ts";
+import { clockTime, fullTime, plainName } from "../common/format.ts";
+import { Button } from "../common/parts.tsx";
+import { linkTo } from "../common/route.ts";
+import { Avatar } from "../people/avatar.tsx";
+import { ThreadLink } from "../threads/thread-links.tsx";
+import { Author } from "./author.tsx";
+import { MessageActions } from "./message-actions.tsx";
+import type { MessageActs } from "./message-acts.ts";
+import { MessageBody, Quote } from "./message-body.tsx";
+import { Reactions } from "./reactions.tsx";
+import { Tick } from "./tick.tsx";
+import { Withdrawn } from "./unsent-row.tsx";
+
+interface MessageRowProps {
+  readonly message: Message;
+  readonly isGrouped: boolean;
+  readonly isTarget: boolean;
+  /** The message it replies to, if that is loaded. */
+  readonly quoted: Message | undefined;
+  /** Undefined unless it can be selected right now. */
+  readonly isSelected: boolean | undefined;
+  readonly unreadReplies: number;
+  readonly acts: MessageActs;
+}
+
+export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
+  const { message, isGrouped, isTarget, quoted, isSelected, unreadReplies, acts } = props;
+  const { roomId, seq, threadRootSeq, sentAtMs } = message;
+  const { accountId } = useChat();
+  const author = useAuthor(message);
+  const isBlocked = useBlocked().has(message.authorId);
+  const isOwn = message.authorId === accountId;
+  const isForMe = !isOwn && !isBlocked && mentionsAccount(message, accountId);
+  const { tabIndex, isVisited, handlers } = useRowFocus();
+  const when = fullTime(sentAtMs);
+  const link = linkTo(roomId, seq, threadRootSeq);
+  // Tab stops only at the first time of a group.
+  const time = (
+    <a className="time" {...link} title={when} tabIndex={isGrouped ? tabIndex : undefined}>
+      <time dateTime={new Date(sentAtMs).toISOString()}>{clockTime(sentAtMs)}</time>
+    </a>
+  );
+  const hasActions = !message.deleted && isSelected === undefined;
+  return (
+    <article
+      tabIndex={-1}
+      {...handlers}
+      className={`message${isGrouped ? " grouped" : ""}${isTarget ? " target" : ""}${isForMe ? " for-me" : ""}`}
+      data-seq={seq}
+    >
+      {isSelected !== undefined && (
+        <input
+          type="checkbox"
+          checked={isSelected}
+          aria-label={t("message.choose", { author: plainName(author), when })}
+          onChange={({ nativeEvent }) =>
+            acts.select(message, nativeEvent instanceof MouseEvent && nativeEvent.shiftKey)
+          }
+        />
+      )}
+      {isGrouped ? time : <Avatar id={message.authorId} name={author} />}
+      <div className="content">
+        {!isGrouped && (
+          <header>
+            <Author id={message.authorId} name={author} tabIndex={tabIndex} />
+            {time}
+          </header>
+        )}
+        {message.replyToSeq > 0 && <Quote message={message} loaded={quoted} />}
+        <MessageBody message={message} isBlocked={isBlocked} />
+        {isOwn && <Withdrawn message={message} />}
+        {message.reactions.length > 0 && <Reactions message={message} onReact={acts.react} />}
+        {acts.isInRoom && <ThreadLink message={message} unread={unreadReplies} />}
+      </div>
+      {isOwn && <Tick clientMessageId={message.clientMessageId} revision={message.revision} />}
+      {hasActions && (isVisited ? <MessageActions {...props} tabIndex={tabIndex} /> : <Reveal />)}
+    </article>
+  );
+});
+
+function useRowFocus() {
+  // Tab skips a row's controls unless the row itself has been focused.
+  const [tabIndex, setTabIndex] = useState<0 | -1>(-1);
+  // The toolbar costs more to render than the row, so it waits for a pointer or the focus.
+  const [isVisited, setIsVisited] = useState(false);
+  const handlers: ComponentProps<"article"> = {
+    onPointerEnter: () => setIsVisited(true),
+    onFocus: ({ currentTarget, target }) => {
+      setIsVisited(true);
+      if (target === currentTarget) setTabIndex(0);
+    },
+    onBlur: (event) => event.currentTarget.contains(event.relatedTarget) || setTabIndex(-1),
+  };
+  return { tabIndex, isVisited, handlers };
+}
+
+/** Lets a screen reader bring up the toolbar. It then disappears, so it passes the focus on. */
+function Reveal() {
+  const pass = (event: SyntheticEvent) => event.currentTarget.closest("article")?.focus();
+  const label = t("message.actions");
+  return <Button className="sr-only" label={label} tabIndex={-1} onFocus={pass} onClick={pass} />;
+}

@@ -1,0 +1,44 @@
+// The emoji that a message was given: how many gave each, and who.
+import type { Message } from "@parley/client/browser";
+import { useSyncExternalStore } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../common/chat-context.ts";
+import { plainName } from "../common/format.ts";
+import type { MessageActs } from "./message-acts.ts";
+
+interface ReactionsProps {
+  readonly message: Message;
+  readonly onReact: MessageActs["react"];
+}
+
+export function Reactions({ message, onReact }: ReactionsProps) {
+  const { accountId, people } = useChat();
+  // Names may come after the message.
+  useSyncExternalStore(people.subscribe, () => people.of(message.roomId));
+  return (
+    <ul className="reactions" aria-label={t("message.reactions")}>
+      {message.reactions.map(({ emoji, count, accountIds }) => {
+        const isMine = accountIds.includes(accountId);
+        const names = accountIds.map((id) => people.usernameOf(id)).filter((name) => name !== "");
+        return (
+          <li key={emoji}>
+            <button
+              type="button"
+              aria-pressed={isMine}
+              aria-label={`${emoji}, ${count}`}
+              title={names.map(plainName).join(", ") + (names.length < count ? " …" : "")}
+              onClick={() => onReact(message, emoji, !isMine)}
+            >
+              {emoji} {count}
+            </button>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+export function isGiven(message: Message, emoji: string, accountId: number): boolean {
+  const reaction = message.reactions.find((one) => one.emoji === emoji);
+  return reaction?.accountIds.includes(accountId) ?? false;
+}

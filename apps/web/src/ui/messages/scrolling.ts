@@ -1,0 +1,128 @@
+// Where the list opens, when it loads more, and how it holds its position.
+import { useVirtualizer, type VirtualItem, type Virtualizer } from "@tanstack/react-virtual";
+import { useEffect, useLayoutEffect, useRef, useState } from "react";
+import { useHealth } from "../common/chat-context.ts";
+import type { Place } from "./place.ts";
+import { AT_END_PX, useAtEnd, useStaysAtEnd } from "./reading.ts";
+import type { Row } from "./rows.ts";
+
+type List = Virtualizer<HTMLDivElement, Element>;
+
+/** Estimated heights of a one-line row. */
+const GROUPED_PX = 29;
+const UNGROUPED_PX = 58;
+/** The next page loads this close to an edge. */
+const ROWS_AHEAD = 8;
+
+export function useScrolling(place: Place, rows: readonly Row[]) {
+  const { view, target, isOpening } = place;
+  const scroller = useRef<HTMLDivElement>(null);
+  // Scrolling to a row retries by index until it holds. Until then nothing may load above it, and
+  // a glimpse of the end does not count as reading.
+  const [placing, setPlacing] = useState<"awaited" | "toRow" | "toEnd" | "done">("awaited");
+  const isAimed = placing === "toRow";
+  // Follow new messages, but not a page of history that loads below.
+  const wasAtEnd = useRef(view.atEnd);
+  const list = useVirtualizer({
+    count: rows.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: (at) => {
+      const row = rows[at];
+      return row !== undefined && "isGrouped" in row && !row.isGrouped ? UNGROUPED_PX : GROUPED_PX;
+    },
+    getItemKey: (at) => rows[at]?.key ?? at,
+    overscan: 10,
+    anchorTo: "end",
+    followOnAppend: view.atEnd && wasAtEnd.current && !isAimed,
+    scrollEndThreshold: 40,
+    measureElement: heightOf,
+  });
+  list.shouldAdjustScrollPositionOnItemSizeChange = isAbove;
+  useEffect(() => {
+    wasAtEnd.current = view.atEnd;
+  }, [view.atEnd]);
+  // Open at the target, the first unread message or the end. Move again only for a new target.
+  const placedFor = useRef(-1);
+  useLayoutEffect(() => {
+    if (placedFor.current === target || !view.loaded || rows.length === 0) return;
+    const at = rows.findIndex((row) =>
+      target > 0 ? row.kind === "message" && row.message.seq === target : row.kind === "unread",
+    );
+    if (at < 0 && (isOpening || (target > 0 && view.loading))) return;
+    const isFirst = placedFor.current < 0;
+    placedFor.current = target;
+    if (at >= 0) list.scrollToIndex(at, { align: target > 0 ? "center" : "start" });
+    else if (isFirst) list.scrollToEnd();
+    setPlacing(at >= 0 ? "toRow" : "toEnd");
+    void whenStill(scroller.current).then(() => setPlacing("done"));
+  }, [rows, target, isOpening, view.loaded, view.loading, list]);
+  usePaging(place, list, placing === "done" || (view.loaded && rows.length === 0));
+  const { isAtEnd, isSeen } = useAtEnd(scroller, rows.length);
+  useEndAnchor(list, rows, placing === "done" && isAtEnd && view.atEnd);
+  useStaysAtEnd(scroller, isAimed ? undefined : list.scrollToEnd);
+  return { scroller, list, isAtEnd, isSeen, isAimed };
+}
+
+function usePaging({ source, view }: Place, list: List, isReady: boolean): void {
+  const { hasOlder, atEnd, problem, messages } = view;
+  const { count } = list.options;
+  const items = list.getVirtualItems();
+  const [first, last] = [items[0]?.index ?? 0, items.at(-1)?.index ?? 0];
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a page of replies adds no rows
+  useEffect(() => {
+    if (!isReady || problem !== "") return;
+    if (first < ROWS_AHEAD && hasOlder) void source.loadOlder();
+    if (last > count - ROWS_AHEAD && !atEnd) void source.loadNewer();
+  }, [source, isReady, first, last, count, messages.length, hasOlder, atEnd, problem]);
+  const { kind } = useHealth();
+  useEffect(() => {
+    if (kind === "online") source.retry();
+  }, [kind, source]);
+}
+
+/**
+ * Stays at the end when the library loses its anchor. That happens when all rows are replaced, and
+ * when a list that fits the viewport loses its first row to older messages.
+ */
+function useEndAnchor(list: List, rows: readonly Row[], isAtEnd: boolean): void {
+  const fitted = useRef(true);
+  const newestKey = useRef("");
+  // biome-ignore lint/correctness/useExhaustiveDependencies: once per first row
+  useLayoutEffect(() => {
+    const isReplaced = rows.every(({ key }) => key !== newestKey.current);
+    if (isAtEnd && (fitted.current || isReplaced)) list.scrollToEnd();
+  }, [rows[0]?.key]);
+  useEffect(() => {
+    fitted.current = list.getTotalSize() < (list.scrollElement?.clientHeight ?? 0) + AT_END_PX;
+    newestKey.current = rows.at(-1)?.key ?? "";
+  });
+}
+
+/** As the library does it, but not rounded: the halves of pixels of ten rows above would show as a jump. */
+function heightOf(element: Element, entry: ResizeObserverEntry | undefined, list: List): number {
+  const key = list.options.getItemKey(list.indexFromElement(element));
+  return (
+    entry?.borderBoxSize[0]?.blockSize ??
+    list.itemSizeCache.get(key) ??
+    element.getBoundingClientRect().height
+  );
+}
+
+/**
+ * A row above what one looks at pushes nothing when its height changes: also while one scrolls up, when it loses its author's name to an older
+ * row that came in above it (the library lets that one jump).
+ */
+function isAbove(item: VirtualItem, _delta: number, { itemSizeCache, scrollOffset }: List) {
+  const top = scrollOffset ?? 0;
+  return itemSizeCache.has(item.key) ? item.end <= top : item.start < top;
+}
+
+/** Resolves when it has stood still for some frames. */
+async function whenStill(element: Element | null): Promise<void> {
+  for (let [frames, last] = [0, Number.NaN]; frames < 4; ) {
+    await new Promise(requestAnimationFrame);
+    const now = element?.scrollTop ?? 0;
+    frames = now === last ? frames + 1 : 0;
+    last = now;
+  }
+}

@@ -1,0 +1,34 @@
+// Choosing several messages: how many are chosen, and what can be done with them.
+import { t } from "../../text/t.ts";
+import { useChat } from "../common/chat-context.ts";
+import { useAction, useWindowEvent } from "../common/hooks.ts";
+import { isDialogOpen } from "../common/modal.tsx";
+import { Alert, Button, QuietButton } from "../common/parts.tsx";
+import { SELECTED_MAX } from "./selection.ts";
+
+interface SelectionBarProps {
+  readonly roomId: number;
+  /** In their order. */
+  readonly seqs: readonly number[];
+  readonly onDone: () => void;
+}
+
+export function SelectionBar({ roomId, seqs, onDone }: SelectionBarProps) {
+  const chat = useChat();
+  const { run, isBusy, problem } = useAction();
+  useWindowEvent("keydown", ({ key }) => key === "Escape" && !isDialogOpen() && onDone());
+  const count = seqs.length;
+  const counted = t(count < SELECTED_MAX ? "selection.count" : "selection.countMost", { count });
+  const remove = () =>
+    confirm(t("selection.confirm", { count })) &&
+    run(() => chat.client.call("delete", { roomId, seqs: [...seqs] }).then(onDone));
+  return (
+    <div className="selection" role="toolbar" aria-label={t("selection.label")}>
+      <span role="status">{count === 0 ? t("selection.hint") : counted}</span>
+      <Alert text={problem} />
+      <span className="spacer" />
+      <Button label={t("app.delete")} disabled={count === 0 || isBusy} onClick={remove} />
+      <QuietButton label={t("selection.done")} onClick={onDone} />
+    </div>
+  );
+}

@@ -1,0 +1,27 @@
+// That something waits, where the page is only a tab among others: a number in its title, and a dot in its icon.
+import { useEffect } from "react";
+import { t } from "../../text/t.ts";
+import { useRooms } from "../common/chat-context.ts";
+import { waitingIn } from "../common/format.ts";
+
+const SHOWN_MAX = 999;
+const ICON = "/icon.svg";
+const ICON_UNREAD = "/icon-unread.svg";
+
+export function useAttention(): void {
+  const { rooms } = useRooms();
+  // What was marked to come back to counts as one.
+  const waiting = rooms.reduce(
+    (sum, room) => sum + (waitingIn(room) || (room.markedSeq > 0 ? 1 : 0)),
+    0,
+  );
+  useEffect(() => show(waiting), [waiting]);
+  useEffect(() => () => show(0), []);
+}
+
+function show(waiting: number): void {
+  const count = waiting > SHOWN_MAX ? `${SHOWN_MAX}+` : waiting;
+  document.title = waiting === 0 ? t("app.name") : t("app.titleWaiting", { count });
+  const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
+  if (link !== null) link.href = waiting === 0 ? ICON : ICON_UNREAD;
+}

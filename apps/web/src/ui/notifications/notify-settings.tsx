@@ -1,0 +1,60 @@
+import type { Notify } from "@parley/client/browser";
+import { useState } from "react";
+import {
+  canNotify,
+  chooseNotify,
+  keepQuiet,
+  notifyChoice,
+  QUIET_ALWAYS,
+  type Quiet,
+  quietUntil,
+} from "../../chat/notify-choice.ts";
+import { t } from "../../text/t.ts";
+import { Choice } from "../common/form.tsx";
+import { momentName } from "../common/format.ts";
+import { useStore } from "../common/hooks.ts";
+
+const LEVELS = [
+  ["none", t("settings.notifyNone")],
+  ["mentions", t("settings.notifyMentions")],
+  ["all", t("settings.notifyAll")],
+] as const;
+
+export function NotifyChoice() {
+  const [choice, setChoice] = useState(notifyChoice);
+  const [isRefused, setRefused] = useState(false);
+  if (!canNotify()) return null;
+  const choose = async (wanted: Notify) => {
+    const granted = await chooseNotify(wanted);
+    setChoice(granted);
+    setRefused(granted !== wanted);
+  };
+  return (
+    <>
+      <Choice label={t("settings.notify")} value={choice} options={LEVELS} onChange={choose} />
+      {isRefused && <p role="alert">{t("settings.notifyRefused")}</p>}
+    </>
+  );
+}
+
+const PAUSES = [
+  ["off", t("settings.quietOff")],
+  ["hour", t("settings.quietHour")],
+  ["morning", t("settings.quietMorning")],
+  ["always", t("settings.quietAlways")],
+] as const;
+
+export function QuietChoice() {
+  const untilMs = useStore(quietUntil);
+  if (!canNotify()) return null;
+  const value = untilMs === 0 ? "off" : untilMs === QUIET_ALWAYS ? "always" : "on";
+  const until = () => t("settings.quietUntil", { when: momentName(untilMs, Date.now()) });
+  return (
+    <Choice<Quiet | "on" | "off">
+      label={t("settings.quiet")}
+      value={value}
+      options={value === "on" ? [["on", until()], ...PAUSES] : PAUSES}
+      onChange={(pause) => pause !== "on" && keepQuiet(pause === "off" ? undefined : pause)}
+    />
+  );
+}

@@ -1,0 +1,29 @@
+// Somebody in a list of people: face, name, whether they are there, and what else is to be said of them.
+import type { Account } from "@parley/client/browser";
+import { serverNowMs, useChat, usePresent } from "../common/chat-context.ts";
+import { plainName, presenceText } from "../common/format.ts";
+import { Face } from "./avatar.tsx";
+
+interface PersonProps {
+  readonly account: Account;
+  /** Said after the username, as far as there is something. */
+  readonly also?: readonly string[];
+}
+
+export function Person({ account, also = [] }: PersonProps) {
+  const chat = useChat();
+  const present = usePresent(account) ?? account;
+  const said = [...also, presenceText(present, serverNowMs(chat))].filter((text) => text !== "");
+  return (
+    <>
+      <Face account={present} />
+      <span className="person">
+        <bdi>{plainName(account.displayName === "" ? account.username : account.displayName)}</bdi>{" "}
+        <small>
+          <bdi>@{plainName(account.username)}</bdi>
+          {said.map((text) => `, ${text}`)}
+        </small>
+      </span>
+    </>
+  );
+}

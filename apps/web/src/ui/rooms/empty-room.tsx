@@ -1,0 +1,20 @@
+// Where nothing was said yet: what one can begin with.
+import type { Room } from "@parley/client/browser";
+import { t } from "../../text/t.ts";
+import { useChat } from "../common/chat-context.ts";
+import { isDirect } from "../common/format.ts";
+import { useOpenDialog } from "../common/open-dialog.ts";
+import { Button } from "../common/parts.tsx";
+import { RoomMark } from "./room-mark.tsx";
+
+export function EmptyRoom({ room }: { readonly room: Room }) {
+  const open = useOpenDialog();
+  const { accountId } = useChat();
+  return (
+    <div className="empty-room">
+      <RoomMark room={room} />
+      <p>{t(room.peer?.id === accountId ? "list.emptyNotes" : "list.empty")}</p>
+      {!isDirect(room) && <Button label={t("list.invite")} onClick={() => open("members")} />}
+    </div>
+  );
+}

@@ -1,0 +1,61 @@
+import { type Invite, invitePath, newSecret } from "@parley/client/browser";
+import { useState } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../common/chat-context.ts";
+import { CopyButton } from "../common/copy-button.tsx";
+import { Choice, LinkField } from "../common/form.tsx";
+import { DAY_MS, fullTime, plainName } from "../common/format.ts";
+import { useLoaded } from "../common/hooks.ts";
+import { Button, QuietButton } from "../common/parts.tsx";
+import type { RoomPartProps } from "./members-dialog.tsx";
+
+const DURATIONS: readonly [number, string][] = [
+  [DAY_MS, t("links.day")],
+  [7 * DAY_MS, t("links.week")],
+  [0, t("links.always")],
+];
+
+export function InviteLinks({ room: { id: roomId }, run }: RoomPartProps) {
+  const { client } = useChat();
+  const [ttlMs, setTtlMs] = useState(7 * DAY_MS);
+  const [link, setLink] = useState("");
+  const { value, reload } = useLoaded(() => client.call("listInvites", { roomId }), roomId);
+  const create = async () => {
+    const secret = newSecret();
+    await client.call("createInvite", { roomId, secret, ttlMs });
+    setLink(`${location.origin}${invitePath(secret)}`);
+    await reload();
+  };
+  const revoke = (inviteId: number) =>
+    run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
+  return (
+    <details>
+      <summary>{t("links.title")}</summary>
+      <div className="line">
+        <Choice label={t("links.duration")} value={ttlMs} options={DURATIONS} onChange={setTtlMs} />
+        <Button label={t("links.make")} onClick={() => run(create, t("links.made"))} />
+      </div>
+      {link !== "" && (
+        <div className="line">
+          <LinkField label={t("links.link")} link={link} />
+          <CopyButton key={link} label={t("app.copy")} text={link} />
+        </div>
+      )}
+      <ul className="people">
+        {value?.invites.map((invite) => (
+          <li key={invite.id}>
+            <small className="spacer">{summaryOf(invite)}</small>
+            <QuietButton label={t("links.revoke")} onClick={() => revoke(invite.id)} />
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+function summaryOf({ maker, useCount: count, usesMax: most, expiresAtMs }: Invite): string {
+  const values = { maker: plainName(maker?.username ?? ""), count, most };
+  const uses = most === 0 ? t("links.used", values) : t("links.usedOf", values);
+  if (expiresAtMs === 0) return uses;
+  return `${uses} · ${t("links.expires", { when: fullTime(expiresAtMs) })}`;
+}

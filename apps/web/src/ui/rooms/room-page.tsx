@@ -1,0 +1,49 @@
+import type { Room } from "@parley/client/browser";
+import { useEffect, useRef } from "react";
+import { t } from "../../text/t.ts";
+import { Boundary, WentWrong } from "../common/boundary.tsx";
+import { useChat } from "../common/chat-context.ts";
+import { roomName } from "../common/format.ts";
+import { useAction } from "../common/hooks.ts";
+import { lazyPart } from "../common/lazy.tsx";
+import { Alert, QuietButton } from "../common/parts.tsx";
+import { goTo, type Route } from "../common/route.ts";
+import { Conversation } from "../messages/conversation.tsx";
+import { useTimeline } from "../messages/place.ts";
+import { ThreadNews } from "../threads/thread-links.tsx";
+import { EmptyRoom } from "./empty-room.tsx";
+import { RoomHeader } from "./room-header.tsx";
+
+const ThreadPanel = lazyPart(async () => (await import("../threads/thread-panel.tsx")).ThreadPanel);
+
+export function RoomPage({ room, seq, thread }: Omit<Route, "roomId"> & { readonly room: Room }) {
+  const chat = useChat();
+  const { run, problem, dismiss } = useAction();
+  const field = useRef<HTMLTextAreaElement>(null);
+  const timeline = useTimeline(room, seq, thread);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: reload when the member count changes
+  useEffect(() => chat.people.load(room.id), [chat, room.id, room.memberCount]);
+  const closeThread = () => {
+    goTo(room.id);
+    field.current?.focus();
+  };
+  const brokenThread = (again: () => void) => (
+    <WentWrong onAgain={again}>
+      <QuietButton label={t("room.closeThread")} onClick={closeThread} />
+    </WentWrong>
+  );
+  return (
+    <div className="room-and-thread" data-thread={thread > 0}>
+      <section className="room-page" aria-label={roomName(room, chat.accountId)}>
+        <RoomHeader room={room} run={run} />
+        <Alert text={problem} onDismiss={dismiss} />
+        <Conversation {...timeline} field={field} empty={<EmptyRoom room={room} />}>
+          <ThreadNews room={room} openThread={thread} />
+        </Conversation>
+      </section>
+      <Boundary key={thread} instead={brokenThread}>
+        {thread > 0 && <ThreadPanel room={room} rootSeq={thread} seq={seq} onClose={closeThread} />}
+      </Boundary>
+    </div>
+  );
+}

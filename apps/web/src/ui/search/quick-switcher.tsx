@@ -1,0 +1,92 @@
+// Ctrl-K, a few letters, Enter.
+import type { Account, Room } from "@parley/client/browser";
+import { type ReactNode, useState } from "react";
+import { t } from "../../text/t.ts";
+import { useChat, useRooms } from "../common/chat-context.ts";
+import { compareNames, roomName, talkName, unreadOf } from "../common/format.ts";
+import { useAction } from "../common/hooks.ts";
+import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
+import { type Closable, Modal } from "../common/modal.tsx";
+import { useOpenDialog } from "../common/open-dialog.ts";
+import { Alert, Button } from "../common/parts.tsx";
+import { enterRoom, goTo } from "../common/route.ts";
+import { usePeopleNamed } from "../people/find-people.ts";
+import { RoomMark } from "../rooms/room-mark.tsx";
+
+const SHOWN_MAX = 12;
+
+/** Names that begin with what was typed come first, then words that do, then the rest; unread before read. */
+export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
+  const wanted = text.trim().toLowerCase();
+  const ranked = rooms.flatMap((room) => {
+    const name = roomName(room, ownId).toLowerCase();
+    const at = name.indexOf(wanted);
+    if (at < 0) return [];
+    const rank = at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
+    return [{ room, rank, name, isUnread: unreadOf(room) > 0 }];
+  });
+  ranked.sort(
+    (one, other) =>
+      one.rank - other.rank ||
+      Number(other.isUnread) - Number(one.isUnread) ||
+      one.name.length - other.name.length ||
+      compareNames(one.name, other.name),
+  );
+  return ranked.slice(0, SHOWN_MAX).map(({ room }) => room);
+}
+
+export function QuickSwitcher({ onClose }: Closable): ReactNode {
+  const { client, accountId } = useChat();
+  const { rooms } = useRooms();
+  const open = useOpenDialog();
+  const { run, problem } = useAction();
+  const [text, setText] = useState("");
+  const { people, whenFound } = usePeopleNamed(text);
+  const known = new Set(rooms.map(({ peer }) => peer?.id));
+  // `people` may still be the answer to a shorter text.
+  const isOffered = ({ id, username }: Account) =>
+    !known.has(id) && username.toLowerCase().startsWith(text.trim().toLowerCase());
+  // Rooms come first, so that nothing moves when the people arrive.
+  const list = useListbox([...matches(rooms, text, accountId), ...people.filter(isOffered)]);
+  const pick = (one: Room | Account | undefined) => {
+    if (one === undefined) open("directory", text);
+    else if ("username" in one) {
+      void run(() => enterRoom(client.call("openDirect", { username: one.username }), onClose));
+    } else {
+      onClose();
+      goTo(one.id);
+    }
+  };
+  return (
+    <Modal title={t("switcher.title")} onClose={onClose}>
+      <Combobox
+        list={list}
+        aria-label={t("switcher.field")}
+        value={text}
+        onChange={(event) => {
+          setText(event.target.value);
+          list.reset();
+        }}
+        onEnter={async () => pick(list.active ?? (await whenFound())?.[0])}
+      />
+      <Alert text={problem} />
+      {list.items.length === 0 && <p className="empty">{t("switcher.nothing")}</p>}
+      <Listbox list={list} className="picks" label={t("switcher.matches")} onPick={pick}>
+        {(one) => <Match one={one} />}
+      </Listbox>
+      <Button label={t("switcher.find")} onClick={() => open("directory", text)} />
+    </Modal>
+  );
+}
+
+function Match({ one }: { readonly one: Room | Account }) {
+  const { accountId } = useChat();
+  const isPerson = "username" in one;
+  return (
+    <>
+      <RoomMark room={isPerson ? undefined : one} />
+      <bdi>{isPerson ? talkName(one, accountId) : roomName(one, accountId)}</bdi>
+      {!isPerson && unreadOf(one) > 0 && <span className="badge">{unreadOf(one)}</span>}
+    </>
+  );
+}

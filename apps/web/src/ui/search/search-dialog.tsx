@@ -1,0 +1,174 @@
+// Ctrl-Shift-F, some words, Enter: a message in its place.
+import { type Room, type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
+import { memo, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from "react";
+import { type PlainKey, t } from "../../text/t.ts";
+import { serverNowMs, useChat, useRooms } from "../common/chat-context.ts";
+import { clockTime, dayName, isDirect, plainName, roomName } from "../common/format.ts";
+import { useAction } from "../common/hooks.ts";
+import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
+import { Modal } from "../common/modal.tsx";
+import { QuietButton, Status } from "../common/parts.tsx";
+import { goToMessage } from "../common/route.ts";
+import { useWhileTyping } from "../common/while-typing.ts";
+import { lineOf } from "../markdown/markdown.tsx";
+import type { DialogProps } from "../shell/dialogs.tsx";
+import { searchLocalDays } from "./local-days.ts";
+
+/** What can be said of a message beside its words: how it is written, and what for. */
+const FILTERS: readonly (readonly [filter: string, what: PlainKey])[] = [
+  ["from:@", "search.from"],
+  ["in:#", "search.in"],
+  ["before:", "search.before"],
+  ["has:link", "search.has"],
+];
+
+function useSearch(query: string) {
+  const chat = useChat();
+  const more = useAction();
+  const first = useWhileTyping(query, async (signal) => {
+    if (query === "") return undefined;
+    more.dismiss();
+    return await searchLocalDays((request) => chat.client.search(request, { signal }), query);
+  });
+  const { value: found, setValue, whenFound } = first;
+  const forget = useEffectEvent((roomId: number) => {
+    const isKept = ({ message }: SearchHit) => message?.roomId !== roomId;
+    setValue((now) => now && { ...now, hits: now.hits.filter(isKept) });
+  });
+  useEffect(() => chat.onRoomGone(forget), [chat]);
+  const loadMore = () =>
+    found &&
+    more.run(async () => {
+      const next = await searchLocalDays(
+        (request) => chat.client.search(request),
+        found.query,
+        found.pageToken,
+      );
+      setValue((now) => (now === found ? { ...next, hits: [...found.hits, ...next.hits] } : now));
+    });
+  return { found, whenFound, loadMore, isBusy: more.isBusy, why: first.problem || more.problem };
+}
+
+/** With a `room`, the field starts with a filter for it. */
+export function SearchDialog({ room, onClose }: DialogProps) {
+  const { accountId } = useChat();
+  const { rooms } = useRooms();
+  const [text, setText] = useState(() => filterOf(room, accountId));
+  const { found, whenFound, loadMore, isBusy, why } = useSearch(text.trim());
+  const list = useListbox(found?.hits ?? []);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: new results start at the top
+  useLayoutEffect(list.reset, [found?.query]);
+  const field = useRef<HTMLInputElement>(null);
+  const open = (hit: SearchHit | undefined) => {
+    if (hit?.message === undefined) return;
+    onClose();
+    goToMessage(hit.message);
+  };
+  const add = (filter: string) => {
+    setText(`${text.trimEnd()} ${filter}`.trimStart());
+    field.current?.focus();
+  };
+  const isCurrent = found?.query === text.trim();
+  return (
+    <Modal title={t("search.title")} onClose={onClose} className="wide">
+      <Combobox
+        ref={field}
+        list={list}
+        aria-label={t("search.field")}
+        value={text}
+        onChange={(event) => setText(event.target.value)}
+        onEnter={async () => open(isCurrent ? list.active : (await whenFound())?.hits[0])}
+        placeholder={t("search.example")}
+        spellCheck="false"
+      />
+      {/* Not an alert: half-typed filters fail all the time. */}
+      <Status text={why} />
+      {list.items.length === 0 && (
+        <div className="search-help">
+          {found && why === "" && (
+            <p role="status">{t(found.pageToken ? "search.nothingYet" : "search.nothing")}</p>
+          )}
+          <p>{t("search.help")}</p>
+          <ul>
+            {FILTERS.map(([filter, what]) => (
+              <li key={filter}>
+                <button type="button" className="quiet" onClick={() => add(filter)}>
+                  <code>{filter}</code>
+                </button>{" "}
+                {t(what)}
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
+      <Listbox list={list} className="picks hits" label={t("search.found")} onPick={open}>
+        {(hit) => <Hit hit={hit} room={rooms.find(({ id }) => id === hit.message?.roomId)} />}
+      </Listbox>
+      {found?.pageToken && (
+        <QuietButton
+          label={t(isBusy ? "search.looking" : "search.more")}
+          disabled={isBusy}
+          onClick={loadMore}
+        />
+      )}
+    </Modal>
+  );
+}
+
+interface HitProps {
+  readonly hit: SearchHit;
+  readonly room: Room | undefined;
+}
+
+const Hit = memo(function Hit({ hit, room }: HitProps) {
+  const chat = useChat();
+  const { message } = hit;
+  if (message === undefined) return null;
+  const where =
+    room === undefined
+      ? t("search.elsewhere")
+      : `${isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`;
+  const day = dayName(message.sentAtMs, serverNowMs(chat));
+  return (
+    <>
+      <small>
+        <bdi>{where}</bdi> · {day}, {clockTime(message.sentAtMs)}
+      </small>
+      <span>
+        <bdi className="author">{plainName(message.author)}</bdi>{" "}
+        <bdi>
+          {wordsOfHit(hit).map(({ text, isMatch }, at) =>
+            // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one text, which never change places
+            isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
+          )}
+        </bdi>
+      </span>
+    </>
+  );
+});
+
+/**
+ * Around what was matched, while the marks are taken out of a text. To whoever reads Markdown they are letters, beside which they stand; Unicode
+ * sets them aside for such use within a program.
+ */
+const [OPEN, CLOSE] = ["\ufdd0", "\ufdd1"];
+const MATCH = /\ufdd0([^\ufdd0\ufdd1]*)\ufdd1/;
+
+/** One line of a hit, as it is read in its room. */
+export function wordsOfHit(hit: SearchHit): readonly SnippetPart[] {
+  const written = snippetOf(hit);
+  const marked = written.map(({ text, isMatch }) => (isMatch ? OPEN + text + CLOSE : text));
+  const pieces = lineOf(marked.join("")).split(MATCH);
+  // What was matched may be what nobody sees, such as a link's address.
+  if (pieces.length === 1 && hit.ranges.length > 0) return written;
+  return pieces.map((text, at) => ({ text, isMatch: at % 2 === 1 }));
+}
+
+/** For the room that one is in, with a space after it for what follows. A name with a quotation mark can't be written as a filter. */
+function filterOf(room: Room | undefined, ownAccountId: number): string {
+  if (room === undefined) return "";
+  if (isDirect(room)) return room.peer === undefined ? "" : `in:@${room.peer.username} `;
+  const name = roomName(room, ownAccountId);
+  if (name.includes('"')) return "";
+  return /\s/.test(name) ? `in:"${name}" ` : `in:#${name} `;
+}

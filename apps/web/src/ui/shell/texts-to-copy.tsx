@@ -1,0 +1,29 @@
+// Texts that are not sent, for whoever wrote them to take along.
+import { LIMITS } from "@parley/client/browser";
+import { t } from "../../text/t.ts";
+import { CopyButton } from "../common/copy-button.tsx";
+
+/** Browsers take minutes to lay out what is far longer than any message; UTF-16 units. */
+const SHOWN_MAX = LIMITS.bodyBytesMax;
+
+function shown(text: string): string {
+  return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)} …` : text;
+}
+
+interface TextsToCopyProps {
+  readonly texts: readonly string[];
+  readonly label: string;
+}
+
+export function TextsToCopy({ texts, label }: TextsToCopyProps) {
+  return (
+    <>
+      <textarea readOnly rows={6} aria-label={label} value={texts.map(shown).join("\n\n")} />
+      <CopyButton
+        text={texts.join("\n\n")}
+        label={t("leftovers.copyAll")}
+        shownIn={(button) => button.parentElement?.querySelector("textarea")}
+      />
+    </>
+  );
+}

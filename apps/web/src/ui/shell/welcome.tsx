@@ -1,0 +1,122 @@
+// Where no room is open: what to do next.
+import { type Room, RoomVisibility } from "@parley/client/browser";
+import { useState } from "react";
+import type { Chat } from "../../chat/chat.ts";
+import { canNotify } from "../../chat/notify-choice.ts";
+import { keyNames } from "../../text/keys.ts";
+import { rich, t } from "../../text/t.ts";
+import { useChat, useRooms } from "../common/chat-context.ts";
+import { roomName, waitingIn } from "../common/format.ts";
+import { type Run, useAction, useLoaded } from "../common/hooks.ts";
+import { useOpenDialog } from "../common/open-dialog.ts";
+import { Alert, Button, PrimaryButton, Status } from "../common/parts.tsx";
+import { enterRoom, goTo } from "../common/route.ts";
+import { NotifyChoice } from "../notifications/notify-settings.tsx";
+import { Joinable } from "../rooms/directory.tsx";
+import { RoomMark } from "../rooms/room-mark.tsx";
+
+/** The room that everybody can begin in. */
+const GENERAL = "general";
+
+interface WelcomeProps {
+  /** The address names a room that one is not in. */
+  readonly isMissing: boolean;
+  /** Why one is here. */
+  readonly notice: string;
+}
+
+export function Welcome({ isMissing, notice }: WelcomeProps) {
+  const chat = useChat();
+  const open = useOpenDialog();
+  const { loaded, rooms } = useRooms();
+  const { run, problem } = useAction();
+  // Who has not been asked yet would have to find it among the preferences.
+  const [isToAsk] = useState(() => canNotify() && Notification.permission === "default");
+  const start = () => run(() => enterRoom(createOrJoinGeneral(chat)));
+  if (!loaded)
+    return (
+      <div className="welcome">
+        <h1 className="sr-only">{t("app.name")}</h1>
+        <p role="status">{t("welcome.loading")}</p>
+      </div>
+    );
+  return (
+    <div className="welcome">
+      <Status text={notice} />
+      {isMissing && <p className="notice">{t("welcome.missing")}</p>}
+      <h1>{rich("welcome.hello", { name: <bdi>{chat.signIn.username}</bdi> })}</h1>
+      {rooms.length === 0 ? (
+        <>
+          <p>{t("welcome.first")}</p>
+          <PrimaryButton label={t("welcome.open")} onClick={start} />
+          <OpenRooms run={run} />
+        </>
+      ) : (
+        <>
+          <News rooms={rooms} />
+          <p>{rich("welcome.choose", { keys: <kbd>{keyNames("Ctrl K")}</kbd> })}</p>
+        </>
+      )}
+      <p className="row-buttons">
+        <Button label={t("sidebar.find")} onClick={() => open("directory")} />
+        <Button label={t("welcome.newRoom")} onClick={() => open("new-room")} />
+      </p>
+      {isToAsk && <NotifyChoice />}
+      <Alert text={problem} />
+    </div>
+  );
+}
+
+async function createOrJoinGeneral({ client }: Chat) {
+  const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+  return await client.call("createRoom", { name: GENERAL, visibility }).catch(async () => {
+    const { rooms } = await client.call("listRooms", { public: true, pattern: GENERAL });
+    return await client.call("joinRoom", { roomId: rooms[0]?.id ?? 0 });
+  });
+}
+
+const SHOWN_MAX = 5;
+
+/** What whoever is in no room yet can join at once. */
+function OpenRooms({ run }: { readonly run: Run }) {
+  const { client } = useChat();
+  const found = useLoaded(() => client.call("listRooms", { public: true, pageSize: SHOWN_MAX }));
+  const rooms = found.value?.rooms.filter(({ name }) => name !== GENERAL) ?? [];
+  if (rooms.length === 0) return null;
+  const join = ({ id: roomId }: Room) => run(() => enterRoom(client.call("joinRoom", { roomId })));
+  return (
+    <>
+      <p>{t("welcome.others")}</p>
+      <ul className="picks news">
+        {rooms.map((room) => (
+          <Joinable key={room.id} room={room} onJoin={() => join(room)} />
+        ))}
+      </ul>
+    </>
+  );
+}
+
+/** Where somebody has written meanwhile, the most first. */
+function News({ rooms }: { readonly rooms: readonly Room[] }) {
+  const { accountId } = useChat();
+  const waiting = rooms
+    .filter((room) => waitingIn(room) > 0)
+    .sort((one, other) => waitingIn(other) - waitingIn(one));
+  if (waiting.length === 0) return null;
+  return (
+    <>
+      <p>{t("welcome.new")}</p>
+      <ul className="picks news">
+        {waiting.slice(0, SHOWN_MAX).map((room) => (
+          <li key={room.id}>
+            <button type="button" onClick={() => goTo(room.id)}>
+              <RoomMark room={room} />
+              <bdi>{roomName(room, accountId)}</bdi>
+              <span className="action">{t("welcome.newIn", { count: waitingIn(room) })}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

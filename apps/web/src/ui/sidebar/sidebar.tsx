@@ -1,0 +1,171 @@
+// Rooms and people, what is unread, and how the connection is.
+import type { Room } from "@parley/client/browser";
+import { memo, type ReactNode, useMemo } from "react";
+import type { Chat } from "../../chat/chat.ts";
+import { keepQuiet, QUIET_ALWAYS, quietUntil } from "../../chat/notify-choice.ts";
+import { keyNames } from "../../text/keys.ts";
+import { t } from "../../text/t.ts";
+import { HealthPill } from "../cluster/health-pill.tsx";
+import { useChat, useRooms, useShown } from "../common/chat-context.ts";
+import {
+  compareNames,
+  isDirect,
+  momentName,
+  plainName,
+  roomName,
+  unreadOf,
+} from "../common/format.ts";
+import { type Run, useAction, useStore } from "../common/hooks.ts";
+import { Icon, IconButton } from "../common/icon.tsx";
+import { useOpenDialog } from "../common/open-dialog.ts";
+import { Alert, QuietButton } from "../common/parts.tsx";
+import { Avatar } from "../people/avatar.tsx";
+import { RoomLink } from "./room-link.tsx";
+
+/** Each name is made once, not with every comparison: there may be thousands of rooms. */
+function byName(rooms: readonly Room[], ownId: number): readonly Room[] {
+  const named = rooms.map((room) => ({ room, name: roomName(room, ownId) }));
+  named.sort((one, other) => compareNames(one.name, other.name));
+  return named.map(({ room }) => room);
+}
+
+/** Not rendered anew for what happens beside it, such as a dialog that opens. */
+export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoomId: number }) {
+  const open = useOpenDialog();
+  const chat = useChat();
+  const { rooms } = useRooms();
+  const { run, problem, dismiss } = useAction();
+  const sorted = useMemo(() => byName(rooms, chat.accountId), [rooms, chat.accountId]);
+  const starred = sorted.filter((room) => room.starred);
+  // A conversation begins with its first word: until then only who is about to write it sees it.
+  const direct = sorted.filter(
+    (room) => isDirect(room) && !room.starred && (room.lastSeq > 0 || room.id === openRoomId),
+  );
+  const others = sorted.filter((room) => !isDirect(room) && !room.starred);
+  useShown(rooms.flatMap(({ peer }) => peer?.id ?? []));
+  const hasUnread = rooms.some((room) => unreadOf(room) > 0 || room.markedSeq > 0);
+  const common = { openRoomId, run };
+  return (
+    <nav className="sidebar" aria-label={t("sidebar.label")}>
+      <header>
+        <p className="brand">
+          <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
+        </p>
+        <button type="button" className="switch field" onClick={() => open("switcher")}>
+          <span>{t("sidebar.jump")}</span> <kbd>{keyNames("Ctrl K")}</kbd>
+        </button>
+        <button type="button" className="switch" onClick={() => open("directory")}>
+          <Icon name="browse" /> <span>{t("sidebar.find")}</span>
+        </button>
+        <button type="button" className="switch" onClick={() => open("search")}>
+          <Icon name="search" /> <span>{t("sidebar.search")}</span>
+        </button>
+      </header>
+      <div className="lists">
+        <Section title={t("sidebar.starred")} rooms={starred} {...common} />
+        <Section title={t("sidebar.rooms")} rooms={others} {...common}>
+          {hasUnread && (
+            <IconButton
+              icon="checkAll"
+              label={t("sidebar.markAllRead")}
+              onClick={() => markAllRead(chat, rooms)}
+            />
+          )}
+          <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open("new-room")} />
+        </Section>
+        <Section title={t("sidebar.direct")} rooms={direct} {...common} />
+      </div>
+      <footer>
+        <Alert text={problem} onDismiss={dismiss} />
+        <QuietLine />
+        <HealthPill onOpen={() => open("cluster")} />
+        <div className="me">
+          <Avatar id={chat.accountId} name={chat.signIn.username} />
+          <bdi>{plainName(chat.signIn.username)}</bdi>
+          <IconButton
+            icon="settings"
+            label={t("sidebar.account")}
+            title={t("sidebar.accountHint")}
+            onClick={() => open("settings")}
+          />
+          <IconButton icon="leave" label={t("sidebar.signOut")} onClick={() => open("sign-out")} />
+        </div>
+      </footer>
+    </nav>
+  );
+});
+
+function markAllRead(chat: Chat, rooms: readonly Room[]): void {
+  for (const room of rooms) {
+    if (room.unreadCount > 0) chat.reads.seen(room.id, room.lastSeq);
+    for (const { threadRootSeq, unreadCount } of room.threads) {
+      if (unreadCount > 0) chat.reads.seen(room.id, room.lastSeq, threadRootSeq);
+    }
+    chat.unmark(room);
+  }
+}
+
+function QuietLine() {
+  const untilMs = useStore(quietUntil);
+  if (untilMs === 0) return null;
+  return (
+    <p className="me do-not-disturb">
+      <span>
+        <Icon name="bellOff" />{" "}
+        {untilMs === QUIET_ALWAYS
+          ? t("sidebar.quiet")
+          : t("sidebar.quietUntil", { when: momentName(untilMs, Date.now()) })}
+      </span>
+      <span className="spacer" />
+      <QuietButton label={t("sidebar.quietEnd")} onClick={() => keepQuiet(undefined)} />
+    </p>
+  );
+}
+
+interface SectionProps {
+  readonly title: string;
+  readonly rooms: readonly Room[];
+  readonly openRoomId: number;
+  readonly run: Run;
+  /** What can be done with it; a section that offers something is there without a room, too. */
+  readonly children?: ReactNode;
+}
+
+/** Of a thousand rooms the browser styles and lays out only the groups that are seen. */
+const GROUP_SIZE = 32;
+const LINE_REM = 2;
+
+function Section({ title, rooms, openRoomId, run, children }: SectionProps) {
+  if (rooms.length === 0 && children === undefined) return null;
+  return (
+    <section>
+      <header>
+        <h2>{title}</h2>
+        {children}
+      </header>
+      {/* biome-ignore lint/a11y/useSemanticElements: a <ul> holds nothing but items */}
+      <div role="list">
+        {groups(rooms).map((group, at) => (
+          <div
+            // biome-ignore lint/suspicious/noArrayIndexKey: when a room comes in, each group takes one line from the group before
+            key={at}
+            role="none"
+            className="room-group"
+            style={{ containIntrinsicBlockSize: `auto ${LINE_REM * group.length}rem` }}
+          >
+            {group.map((room) => (
+              <RoomLink key={room.id} room={room} isOpen={room.id === openRoomId} run={run} />
+            ))}
+          </div>
+        ))}
+      </div>
+    </section>
+  );
+}
+
+function groups(rooms: readonly Room[]): readonly (readonly Room[])[] {
+  const count = Math.ceil(rooms.length / GROUP_SIZE);
+  return Array.from({ length: count }, (_, at) =>
+    rooms.slice(at * GROUP_SIZE, (at + 1) * GROUP_SIZE),
+  );
+}

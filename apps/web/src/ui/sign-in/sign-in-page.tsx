@@ -1,0 +1,96 @@
+import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
+import { useId, useState } from "react";
+import { keeping, type SavedSignIn } from "../../chat/saved.ts";
+import { t } from "../../text/t.ts";
+import { Field, PasswordField, type Submit } from "../common/form.tsx";
+import { useAction, useLoaded, useStore } from "../common/hooks.ts";
+import { Alert, PrimaryButton, QuietButton, Status } from "../common/parts.tsx";
+import { invitation } from "../rooms/invitation.ts";
+import { logIn, signInOf, useVisitor, VisitorForm } from "./visitor.tsx";
+
+interface SignInPageProps {
+  readonly notice: string;
+  /** The secret of an invite. */
+  readonly invite: string | undefined;
+  /** `roomId` is the room that the invite led to, if any. */
+  readonly onSignedIn: (signIn: SavedSignIn, roomId?: number) => void;
+}
+
+export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps) {
+  const { client, isOffline } = useVisitor();
+  const ask = async () => client?.call("getRegistration", { inviteSecret: invite });
+  const { value: registration, reload } = useLoaded(ask, client);
+  const { run, isBusy, problem, dismiss } = useAction();
+  const [wantsNew, setWantsNew] = useState(invite !== "");
+  const refusal = registration && refusalOf(registration);
+  const isNew = wantsNew && !refusal;
+  const keepsNothing = useStore(keeping) === "forbidden";
+  const enter = async (username: string, password: string, setupToken: string) => {
+    if (client === undefined) return;
+    if (!isNew) return onSignedIn(await logIn(client, username, password));
+    const inviteSecret = registration && !registration.invite ? "" : invite;
+    const response = await client.register({ username, password, setupToken, inviteSecret });
+    onSignedIn(signInOf(client, response), response.room?.id);
+  };
+  const submit: Submit = async (value) => {
+    const work = () => enter(value("username").trim(), value("password"), value("setup").trim());
+    // A refusal may mean that the rules for signing up have changed.
+    if (!(await run(work)) && isNew) await reload();
+  };
+  const toggle = () => {
+    setWantsNew(!isNew);
+    dismiss();
+  };
+  return (
+    <VisitorForm lead={t("signIn.lead")} onSubmit={submit}>
+      <Status text={notice} />
+      {keepsNothing && <Status text={t("signIn.keepsNothing")} />}
+      {invite !== "" && registration && <Status text={invitation(registration.invite)} />}
+      <Credentials isNew={isNew} />
+      {isNew && registration?.setupTokenNeeded && (
+        <Field label={t("signIn.setupToken")} name="setup" required />
+      )}
+      <Alert text={problem} />
+      {isOffline && <Status text={t("signIn.offline")} />}
+      <PrimaryButton
+        type="submit"
+        label={t(isNew ? "signIn.create" : "signIn.enter")}
+        disabled={isBusy}
+      />
+      {refusal ? (
+        <p className="hint">{refusal}</p>
+      ) : (
+        <QuietButton label={t(isNew ? "signIn.haveAccount" : "signIn.newHere")} onClick={toggle} />
+      )}
+    </VisitorForm>
+  );
+}
+
+function Credentials({ isNew }: { readonly isNew: boolean }) {
+  const id = useId();
+  const hintId = isNew ? id : undefined;
+  const least = LIMITS.passwordBytesMin;
+  return (
+    <>
+      <Field
+        label={t("signIn.username")}
+        name="username"
+        autoComplete="username"
+        autoCapitalize="none"
+        spellCheck={false}
+        required
+        maxLength={LIMITS.usernameBytesMax}
+        autoFocus
+      />
+      <PasswordField label={t("signIn.password")} isNew={isNew} aria-describedby={hintId} />
+      {isNew && <small id={hintId}>{t("signIn.passwordHint", { least })}</small>}
+    </>
+  );
+}
+
+/** Why this visitor can't sign up. Empty if they can. */
+function refusalOf({ mode, invite }: CallResult<"getRegistration">): string {
+  if (mode === RegistrationMode.REGISTRATION_MODE_OPEN) return "";
+  if (mode !== RegistrationMode.REGISTRATION_MODE_INVITE_ONLY) return t("signIn.closed");
+  return invite === undefined ? t("signIn.inviteOnly") : "";
+}

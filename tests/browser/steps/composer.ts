@@ -1,0 +1,18 @@
+import type { Locator, Page } from "playwright-core";
+import { until } from "../../harness/dev-cluster.ts";
+
+export function composer(page: Page) {
+  return page.locator(".composer textarea");
+}
+
+/** Types and presses Enter; resolves when the field is empty again, which means durable in the outbox. */
+export async function say(page: Page, text: string): Promise<void> {
+  await composer(page).fill(text);
+  await composer(page).press("Enter");
+  await until(async () => (await composer(page).inputValue()) === "", "the field to be empty");
+}
+
+/** The field in which a message is being edited. */
+export function editor(page: Page): Locator {
+  return page.getByRole("textbox", { name: "Edit message" });
+}

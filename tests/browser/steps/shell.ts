@@ -1,0 +1,97 @@
+import type { Locator, Page } from "playwright-core";
+import { composer } from "./composer.ts";
+
+export async function fillSignUp(page: Page, username: string): Promise<void> {
+  await page.getByLabel("Username").fill(username);
+  await page.getByLabel("Password").fill("a long password");
+}
+
+/** The first account of a publicly reachable instance needs `setupToken`. */
+export async function signUp(page: Page, username: string, setupToken?: string): Promise<void> {
+  await page.getByRole("button", { name: "Create an account" }).click();
+  await fillSignUp(page, username);
+  if (setupToken !== undefined) await page.getByLabel("Setup token").fill(setupToken);
+  await page.getByRole("button", { name: "Create account" }).click();
+  await page.getByRole("navigation").waitFor();
+}
+
+export async function signIn(
+  page: Page,
+  username: string,
+  password = "a long password",
+): Promise<void> {
+  await page.getByLabel("Username").fill(username);
+  await page.getByLabel("Password").fill(password);
+  await page.getByRole("button", { name: "Sign in" }).click();
+}
+
+/** Where a new account goes first. */
+export function openFirstRoom(page: Page): Promise<void> {
+  return page.getByRole("button", { name: "Open #general" }).click();
+}
+
+export async function createRoom(page: Page, name: string, topic = ""): Promise<void> {
+  await page.getByRole("navigation").getByRole("button", { name: "New room" }).click();
+  await page.getByLabel("Name", { exact: true }).fill(name);
+  if (topic !== "") await page.getByLabel("Topic").fill(topic);
+  await page.getByRole("button", { name: "Create room" }).click();
+  await page.getByRole("heading", { name }).waitFor();
+}
+
+export async function joinRoom(page: Page, name: string): Promise<void> {
+  await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
+  await page.getByPlaceholder("Search by name").fill(name);
+  await page
+    .getByRole("dialog")
+    .getByRole("button", { name: `${name} ` })
+    .first()
+    .click();
+  // A composer may be there already: the one of the room that was open.
+  await page.getByRole("heading", { name }).waitFor();
+  await composer(page).waitFor();
+}
+
+/** Takes a step that asks for confirmation, and returns the question. `Person` accepts it. */
+export async function confirming(page: Page, step: () => Promise<unknown>): Promise<string> {
+  const [dialog] = await Promise.all([page.waitForEvent("dialog"), step()]);
+  return dialog.message();
+}
+
+/** With a `count`, waits until the room has that many members. */
+export function openMembers(page: Page, count?: number): Promise<void> {
+  const name = count === undefined ? /^\d+ member/ : `${count} member`;
+  return page.getByRole("button", { name }).click();
+}
+
+/** The members must be open. */
+export function actOnMember(page: Page, username: string, name: string): Promise<void> {
+  const row = page.locator(".people li", { hasText: `@${username}` });
+  return row.getByRole("button", { name, exact: true }).click();
+}
+
+export async function openRoomSettings(page: Page): Promise<void> {
+  await openMembers(page);
+  await page.getByText("Room settings").click();
+}
+
+export function openAccount(page: Page): Promise<void> {
+  return page.getByRole("button", { name: "Account", exact: true }).click();
+}
+
+export function openCluster(page: Page): Promise<void> {
+  return page.locator(".pill").click();
+}
+
+export async function chooseOption(select: Locator, option: string): Promise<void> {
+  await select.selectOption(option);
+}
+
+export function connected(page: Page): Promise<void> {
+  return page.locator('.pill[data-kind="online"]').waitFor();
+}
+
+/** Waits for a connection, and returns the id of its node. */
+export async function servingNode(page: Page): Promise<number> {
+  const text = await page.locator('.pill[data-kind="online"]').textContent();
+  return Number(/node (\d+)/.exec(text ?? "")?.[1]);
+}
