@@ -1,5 +1,5 @@
-// Makes the icon of the page, and the pictures of the README: a cluster of its own, people in a real Chromium, and a node that is really killed.
-// Run: node scripts/screenshots.mjs (needs Debian's chromium; writes docs/images).
+// Makes the page's icon and the README's pictures, with a real cluster and Chromium. Run `node
+// scripts/screenshots.mjs`. It writes to docs/images.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,7 +43,7 @@ const nodes = () => JSON.parse(readFileSync(join(folder, "cluster.json"), "utf8"
 const origin = (id) => `http://${nodes().find((node) => node.id === id).http}`;
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
 
-// The icon for what takes no SVG: telephones and notifications. They cut its corners themselves.
+// Phones and notifications need a PNG, and round its corners themselves.
 const drawing = await browser.newPage({ viewport: { width: 512, height: 512 } });
 const svg = readFileSync(join(root, "apps/web/public/icon.svg"), "utf8").replace(' rx="14"', "");
 await drawing.setContent(`<body style="margin:0;display:grid">${svg}`);

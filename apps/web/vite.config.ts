@@ -1,5 +1,4 @@
-// Builds what every node serves: one page, its script and styles under hashed names, and the service
-// worker with the list of them. Run by `npm start` when the sources changed (scripts/build-web.mjs).
+// Builds the page that every node serves. Run by scripts/build-web.mjs.
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +6,7 @@ import { gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 
-/** Tells the worker which files make up this build; its own bytes change with them, and so it is updated. */
+/** Writes the list of assets into the worker. That changes its bytes, so browsers update it. */
 function listOfFiles(): Plugin {
   return {
     name: "parley-list-of-files",
@@ -31,7 +30,7 @@ function listOfFiles(): Plugin {
   };
 }
 
-/** Puts `<name>.gz` beside every file that is smaller so: a node that packed them itself would be busy with that while somebody waits. */
+/** Compresses at build time, so that nodes need not do it per request. */
 function packedFiles(): Plugin {
   return {
     name: "parley-packed-files",
@@ -45,14 +44,29 @@ function packedFiles(): Plugin {
   };
 }
 
-/** What is known of a module of the build. */
+/** The encoder of a generated message that only servers send. */
+const SERVER_ENCODER =
+  /^ {2}encode\(\s*\w+: (?:\w+Response|ServerFrame|Reply|Event|Account|Room|Message),.*?^ {2}\},$/gms;
+
+/** Tree shaking can't drop half of a codec. The page only decodes these messages. */
+function withoutServerEncoders(): Plugin {
+  return {
+    name: "parley-without-server-encoders",
+    enforce: "pre",
+    transform: {
+      filter: { id: /\/protocol\/src\/generated\// },
+      handler: (code) => code.replace(SERVER_ENCODER, ""),
+    },
+  };
+}
+
 interface Modules {
   getModuleInfo(
     id: string,
   ): { readonly isEntry: boolean; readonly importers: readonly string[] } | null;
 }
 
-/** Whether the page needs a module before it shows anything: what only dialogs have in common it does not. */
+/** Whether an entry imports the module statically. */
 function isNeededFirst(id: string, modules: Modules, seen = new Set<string>()): boolean {
   if (seen.has(id)) return false;
   seen.add(id);
@@ -64,20 +78,20 @@ function isNeededFirst(id: string, modules: Modules, seen = new Set<string>()): 
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: "warn",
-  plugins: [react(), listOfFiles(), packedFiles()],
+  plugins: [withoutServerEncoders(), react(), listOfFiles(), packedFiles()],
   build: {
     target: "es2023",
-    // A page under a strict policy has no data: URLs and no inline script.
+    // The content security policy forbids data: URLs and inline scripts.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    // The largest is the table of emoji: data, loaded when it is first needed.
+    // The emoji table is the largest chunk, and loads on demand.
     chunkSizeWarningLimit: 800,
     rolldownOptions: {
       input: ["index.html", "src/service-worker.ts"].map(
         (name) => `${import.meta.dirname}/${name}`,
       ),
       output: {
-        // What the page and the dialogs that come later have in common: in several pieces it compresses less.
+        // The first download compresses best as one chunk.
         codeSplitting: {
           groups: [
             {

@@ -1,5 +1,5 @@
-// `npm run bench:journeys`: how long people wait in the page, in a real Chromium against five real nodes on this machine: medians of
-// `--samples` tries, beside the bound that each is meant to keep. Failovers are real: `kill -9`, SIGSTOP.
+// `npm run bench:journeys`: median wait times in Chromium against five local nodes, each beside its
+// bound. Failovers use real signals.
 import { parseArgs } from "node:util";
 import type { Page } from "playwright-core";
 import { CHROMIUM, launchChromium, Person } from "../../tests/browser/chromium.ts";
@@ -19,7 +19,7 @@ const { values } = parseArgs({
   options: {
     samples: { type: "string", default: "20" },
     failovers: { type: "string", default: "5" },
-    /** Messages in each of the 1,000 rooms; 0 leaves out what needs them. */
+    /** Messages in each of the 1,000 rooms. 0 skips those journeys. */
     each: { type: "string", default: "100" },
   },
 });
@@ -125,7 +125,7 @@ try {
       "the page's node to be ready",
     );
   }
-  // Stopped instead of killed: only its silence tells.
+  // A stopped node can only be detected by its silence.
   for (let at = 0; at < failovers; at += 1) {
     const serving = await servingNode(ann.page);
     const text = `silence ${at}`;
@@ -175,7 +175,7 @@ try {
   await Promise.all([ann.context.close(), bob.context.close()]);
   if (each > 0) await largeChat({ cluster, browser, times, samples, each });
 } finally {
-  // Also of a run that broke off.
+  // Print even if the run failed.
   console.log(times.table());
   await browser.close();
   await cluster.destroy();

@@ -1,4 +1,4 @@
-// Journeys in a chat of a thousand rooms: jumping to one, searching in all, coming back after much was said.
+// Journeys in a chat with a thousand rooms.
 import type { ParleyClient } from "@parley/client";
 import type { Browser, Page } from "playwright-core";
 import { Person } from "../../tests/browser/chromium.ts";
@@ -59,7 +59,7 @@ async function say(writer: ParleyClient, roomIds: readonly number[], each: numbe
   }
 }
 
-/** Milliseconds from a key to when `selector` is there and painted; the key is pressed as a person does. */
+/** Milliseconds from a real key press until `selector` is painted. */
 async function fromKey(page: Page, key: string, selector: string): Promise<number> {
   const done = page.evaluate(
     (wanted) =>
@@ -77,7 +77,7 @@ async function fromKey(page: Page, key: string, selector: string): Promise<numbe
       }),
     selector,
   );
-  // The listener stands once the page has run what was sent before.
+  // A round trip ensures that the listener is installed.
   await page.evaluate(() => {});
   await page.keyboard.press(key);
   return await done;
@@ -95,7 +95,7 @@ async function jump(page: Page, at: number, times: Times): Promise<void> {
   times.note("Ctrl-K among 1,000 rooms: Enter → the room", 50, there);
 }
 
-/** `unread`: what each room must say of it by then; 0 = whatever it says. */
+/** Also waits for the badges, unless `unread` is 0. */
 async function comeBack(page: Page, home: string, times: Times, unread: number): Promise<void> {
   const before = performance.now();
   await page.goto(home);

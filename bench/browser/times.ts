@@ -1,11 +1,9 @@
-// What the journeys took, beside what each may take.
 import type { Page } from "playwright-core";
 import { DELIVERED } from "../../tests/browser/steps/messages.ts";
 import { until } from "../../tests/harness/dev-cluster.ts";
 import { median, table } from "../stats.ts";
 
 export class Times {
-  /** In the order in which they are shown. */
   readonly #boundsMs = new Map<string, number>();
   readonly #samples = new Map<string, number[]>();
 
@@ -39,7 +37,7 @@ export interface Seen {
   tick?: number;
 }
 
-/** Watches for a message with this text from now on; the page keeps what it sees in `window.seen`. */
+/** Records in `window.seen` when a message with this text appears. */
 export function watch(page: Page, text: string): Promise<void> {
   return page.evaluate(
     ({ wanted, tick }) => {

@@ -1,4 +1,4 @@
-// A Chromium that reaches the nodes by lines of its own, which give trouble on demand (harness/troubled-line.ts).
+// A Chromium that reaches the nodes through proxies that fail on demand.
 import type { Browser } from "playwright-core";
 import type { DevCluster } from "../harness/dev-cluster.ts";
 import { type Trouble, TroubledLine, throughLines } from "../harness/troubled-line.ts";
@@ -6,7 +6,6 @@ import { launchChromium } from "./chromium.ts";
 
 export class BadNetwork {
   readonly browser: Browser;
-  /** In the order of the nodes. */
   readonly lines: readonly TroubledLine[];
 
   private constructor(browser: Browser, lines: readonly TroubledLine[]) {
@@ -14,7 +13,6 @@ export class BadNetwork {
     this.lines = lines;
   }
 
-  /** `random`: see seeded-random.ts. */
   static async open(cluster: DevCluster, random: (bound: number) => number): Promise<BadNetwork> {
     const lines = await Promise.all(
       cluster.nodes.map(({ http }) => TroubledLine.open(http, random)),
@@ -28,12 +26,11 @@ export class BadNetwork {
     return line;
   }
 
-  /** Of every line. */
   set trouble(trouble: Trouble) {
     for (const line of this.lines) line.trouble = trouble;
   }
 
-  /** As it was at first, for another test: to launch a Chromium takes as long as a short one. */
+  /** Resets it for reuse, because launching Chromium is slow. */
   async calm(): Promise<void> {
     this.trouble = "pass";
     for (const line of this.lines) line.cutEvery(undefined);

@@ -1,12 +1,11 @@
-// Browsers that people have one after another, because a new one takes three times as long until its page is there.
+// Reuses browser contexts, because a new one loads the page three times slower.
 import type { Browser, BrowserContext } from "playwright-core";
 import { VIEWPORT } from "./chromium.ts";
 
-/** How people find their browsers, unless they ask for more. */
 export const ORDINARY = {
   viewport: VIEWPORT,
   serviceWorkers: "block",
-  // Nobody is there to see dialogs glide into their places, and each click waits until they have.
+  // Every click would wait for animations.
   reducedMotion: "reduce",
 } as const;
 
@@ -27,12 +26,12 @@ export class BrowserPool {
     return context;
   }
 
-  /** For whoever comes next. Emptied of what it has of `origins`, and as large as at first; what else was changed in it stays. */
+  /** Resets storage, viewport and theme for the next user. Other changes persist. */
   async giveBack(context: BrowserContext, origins: readonly string[]): Promise<void> {
     const [page, ...others] = context.pages();
     if (page === undefined || !this.#taken.delete(context)) return await context.close();
     await Promise.all(others.map((tab) => tab.close()));
-    // Nothing of the one before goes on there meanwhile. On a page of another site it would lose what makes it quick.
+    // Stop the old page, but stay on the site to keep the warm process.
     const isAtRest = await page.goto(`${origins[0]}/livez`).catch(() => null);
     // The test has just killed that node.
     if (isAtRest === null) return await context.close();

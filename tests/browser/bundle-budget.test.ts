@@ -1,4 +1,4 @@
-// What a browser loads before it shows anything is bounded, so that it stays quick on slow lines.
+// Bounds the first download, for slow connections.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";

@@ -14,7 +14,7 @@ import { createRoom, joinRoom, signUp } from "./steps/shell.ts";
 const NAMED = process.env.PARLEY_CHROMIUM ?? "";
 const isThere = (path: string) => path !== "" && existsSync(path);
 
-/** With all that its user can set in it. Undefined = there is none here, and what needs it skips (npm test says so before it begins). */
+/** The full browser, with user settings. Tests that need it are skipped without it. */
 export const WHOLE_CHROMIUM = [
   NAMED,
   "/usr/bin/chromium",
@@ -22,16 +22,15 @@ export const WHOLE_CHROMIUM = [
   "/usr/bin/google-chrome",
 ].find(isThere);
 
-/** Without windows and settings, if that is there: half again as fast. Undefined = none. */
+/** Prefers the headless shell, which is 1.5 times as fast. */
 export const CHROMIUM = [NAMED, "/usr/bin/chromium-headless-shell", WHOLE_CHROMIUM ?? ""].find(
   isThere,
 );
 
-/** The script that puts axe into a page: of the package's own dependency, because the package itself puts it there anew for each look. */
+/** Loaded directly, because the Playwright wrapper injects it again for every check. */
 const AXE_PACKAGE = createRequire(import.meta.url).resolve("@axe-core/playwright");
 const AXE = readFileSync(createRequire(AXE_PACKAGE).resolve("axe-core/axe.min.js"), "utf8");
 
-/** As much of it as is used here. */
 interface Axe {
   run(options: object): Promise<{
     readonly violations: readonly {
@@ -41,12 +40,12 @@ interface Axe {
   }>;
 }
 
-/** Leads to this machine. A browser trusts a page that comes from there with less than one from 127.0.0.1. */
+/** Resolves to loopback, but is not a secure context. */
 export const ELSEWHERE = "chat.example.org";
 
 export const CHROMIUM_ARGS = [
   "--no-sandbox",
-  // No page here lives for long enough to make good for the time that it takes to optimise its code.
+  // Test pages are too short-lived to gain from optimizing compilers.
   "--js-flags=--no-maglev --no-turbofan",
   "--disable-background-networking",
   `--host-resolver-rules=MAP ${ELSEWHERE} 127.0.0.1`,
@@ -67,9 +66,8 @@ export class Person {
   readonly name: string;
   readonly context: BrowserContext;
   readonly page: Page;
-  /** What the pages complained about. */
   readonly complaints: string[] = [];
-  /** `alert`, `confirm`, `prompt`: what stood in the way. */
+  /** The messages of native dialogs, all of which are accepted. */
   readonly modals: string[] = [];
 
   private constructor(name: string, context: BrowserContext, page: Page) {
@@ -83,7 +81,7 @@ export class Person {
     return Person.in(await browser.newContext({ viewport: VIEWPORT }), name, origin);
   }
 
-  /** With a browser that was set up for them, in its first tab. `prepare`: what the first load finds there, and no later one. */
+  /** Uses the context's first tab. `prepare` applies to the first load only. */
   static async in(
     context: BrowserContext,
     name: string,
@@ -99,7 +97,7 @@ export class Person {
     return person;
   }
 
-  /** The clicks on its page from now on, in `clicks`: journeys have bounds. Before the page is loaded. */
+  /** Counts real clicks. Call it before loading the page. */
   async countClicks(): Promise<{ readonly clicks: number }> {
     const counted = { clicks: 0 };
     this.page.on("console", (message) => {
@@ -111,7 +109,6 @@ export class Person {
     return counted;
   }
 
-  /** Another tab of the same browser. */
   async tab(url: string): Promise<Page> {
     const page = await this.context.newPage();
     this.#watch(page);
@@ -140,7 +137,7 @@ export class Person {
   }
 }
 
-/** As it is: Playwright's `evaluate` would hand it over as an argument, which takes twice as long. */
+/** Playwright's `evaluate` would take twice as long. */
 async function putAxe(page: Page): Promise<void> {
   const session = await page.context().newCDPSession(page);
   await session.send("Runtime.evaluate", { expression: AXE });
@@ -151,23 +148,22 @@ async function putAxe(page: Page): Promise<void> {
 export const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
 
 /**
- * Nothing that a screen reader or a keyboard would stumble over, once the page shows itself; `what` was looked at, for the failure. `rules`: only these
- * of axe's; left out: all. It looks from within the page: a second page, opened and closed for it, can take the focus along when it goes, and Chromium
- * then gives it to the first thing on the page.
+ * Runs axe, or only the given `rules`. `what` labels a failure. It runs within the page, because
+ * opening and closing a second page can move the focus.
  */
 export async function hasNoViolations(
   page: Page,
   what = "",
   rules: readonly string[] = [],
 ): Promise<void> {
-  // Every view has its heading there. Until then there is nothing to find fault with but that.
+  // Every view has a heading once it has rendered.
   await page.locator("main h1").filter({ visible: true }).first().waitFor();
   if (!(await page.evaluate(() => "axe" in globalThis))) await putAxe(page);
   const found = await page.evaluate(
     async (only) => {
       const { axe } = globalThis as unknown as { readonly axe: Axe };
       const { violations } = await axe.run({
-        // To tell of all that is well takes as long as to look.
+        // Reporting passes would double the time.
         resultTypes: ["violations"],
         // WCAG 2.2 AA, which axe leaves out by itself.
         rules: { "target-size": { enabled: true } },
@@ -180,7 +176,7 @@ export async function hasNoViolations(
   expect(found, what).toEqual([]);
 }
 
-/** In both schemes, beginning with the one that it has; they differ in nothing but colours. */
+/** Checks both themes, which differ only in colour. */
 export async function isReadable(page: Page, what: string): Promise<void> {
   const isDark = await page.evaluate(() => matchMedia("(prefers-color-scheme: dark)").matches);
   const [now, then] = isDark ? (["dark", "light"] as const) : (["light", "dark"] as const);

@@ -1,4 +1,4 @@
-// Far more than a person types: a megabyte pasted, ten thousand emoji, a thousand rooms. Said plainly, nothing is lost, and the page stays quick.
+// With extreme input the page explains the limit, loses nothing and stays responsive.
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
@@ -11,10 +11,10 @@ import { delivered } from "./steps/messages.ts";
 const stage = sharedStage();
 
 const ROOMS = 1_000;
-/** What nobody would call frozen; several times what a quiet machine takes. */
+/** Several times what an idle machine takes. */
 const TASK_MS_MAX = 1_000;
 
-/** How long the page answered nobody, since the last look: the longest task, milliseconds. */
+/** The returned function gives the longest task since its last call, in milliseconds. */
 async function watchTasks(page: Page): Promise<() => Promise<number>> {
   await page.evaluate(() => {
     const tasks: number[] = [];
@@ -62,7 +62,7 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await until(async () => (await clipboard()) === paste, "all of it to be copied");
     await page.getByRole("button", { name: "Discard" }).click();
     await said.waitFor({ state: "detached" });
-    // What is only a few times too long can be made shorter where it is.
+    // Moderately long text stays in the field.
     await fillClipboard("many words ".repeat(2_000));
     await composer(page).press("Control+v");
     await page.getByText("22,000 of 16,384 bytes").waitFor();

@@ -1,4 +1,4 @@
-// Once before all browser tests: the page is built where its sources changed, and the cluster is started that the files share.
+// Builds the page if needed, and starts the cluster that all files share.
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { TestProject } from "vitest/node";

@@ -1,4 +1,4 @@
-// A room of ten thousand messages, read from its end to its beginning: what it costs is counted, as the page's own React and engine see it.
+// Counts the renders, rows and memory that reading a very long room takes.
 import type { ParleyClient } from "@parley/client";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -17,7 +17,6 @@ const HEAP_BYTES_MAX = 60 * 1024 * 1024;
 let scribe: ParleyClient;
 let roomId: number;
 
-/** Bytes that are in use once all garbage is gone. */
 async function heapBytes(page: Page): Promise<number> {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("HeapProfiler.collectGarbage");
@@ -26,7 +25,7 @@ async function heapBytes(page: Page): Promise<number> {
   return usedSize;
 }
 
-/** From the next load on, `window.rowRenders` counts how often React renders a message's row: the way its developer tools tell. */
+/** From the next load, counts row renders in `window.rowRenders` via React's DevTools hook. */
 async function countRenders(page: Page): Promise<void> {
   await page.addInitScript(() => {
     interface Fiber {
@@ -64,7 +63,7 @@ async function countRenders(page: Page): Promise<void> {
   });
 }
 
-/** Scrolls up by some pixels, and says how far what was seen has moved by the time that all is quiet, beyond those pixels. */
+/** Scrolls up, and returns how far the content drifted afterwards, in pixels. */
 function scrollUp(page: Page, px: number): Promise<number> {
   return page.getByRole("log").evaluate(async (scroller, by) => {
     const middle = scroller.getBoundingClientRect().top + scroller.clientHeight / 3;
@@ -94,7 +93,7 @@ describe.skipIf(CHROMIUM === undefined)(
     beforeAll(async () => {
       scribe = await sdkPerson(stage.cluster, "scribe");
       [roomId = 0] = await createRooms(scribe, ["chronicle"]);
-      // Of several heights, so that what is guessed of those that were never mounted is wrong.
+      // Mixed heights make the list's estimates wrong.
       const texts = Array.from({ length: MESSAGES }, (_, at) =>
         at % 7 === 0 ? `line ${at + 1}\n\nwith a second paragraph` : `line ${at + 1}`,
       );
@@ -115,7 +114,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const mounted = () => page.locator(".message").count();
       expect(await mounted()).toBeLessThanOrEqual(MOUNTED_MAX);
 
-      // What arrives renders its own row and hardly another one.
+      // A new message should re-render few other rows.
       const arriving = 20;
       const renders = () =>
         page.evaluate(() => (window as unknown as { rowRenders: number }).rowRenders);

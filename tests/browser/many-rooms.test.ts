@@ -1,4 +1,4 @@
-// A busy person's chat: a thousand rooms. Any of them is a few keys away, and coming back after much was said is quick and costs little.
+// Switching rooms and catching up stay cheap with a thousand rooms.
 import type { ParleyClient } from "@parley/client";
 import { ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
@@ -12,7 +12,7 @@ import { composer } from "./steps/composer.ts";
 const stage = sharedStage();
 
 const ROOMS = 1_000;
-/** So that more was said than is caught up with event by event. */
+/** Too many to catch up on event by event. */
 const MESSAGES_EACH = 6;
 const EVENTS_MAX = 2_000;
 

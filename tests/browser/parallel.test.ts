@@ -1,5 +1,4 @@
-// Each of these tests waits for most of its time, so three of them run at once, whichever file they stand in; vitest runs files one after the other.
-// Nothing is timed here.
+// These tests mostly wait, so three run at once. That needs them in one file. None is timed.
 import "./serial.ts";
 import "./parallel/colours.ts";
 import "./parallel/blocks.ts";

@@ -1,4 +1,3 @@
 import { sharedStage } from "./stage.ts";
 
-/** Of all tests in `parallel/`. */
 export const stage = sharedStage();

@@ -1,12 +1,12 @@
-// Somebody who uses the chat from a program: fills rooms faster than anybody types, while a browser looks on.
+// SDK clients, which fill rooms faster than a browser can.
 import { ParleyClient, RoomVisibility } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import type { DevCluster } from "../harness/dev-cluster.ts";
 
-/** As `Person` has it. */
+/** The same as in steps/shell.ts. */
 const PASSWORD = "a long password";
 
-/** Of the first account of the cluster that all files share: it owns the instance. */
+/** The first account, which owns the instance. */
 export const OWNER = "owner";
 
 /** Makes the first account, unless somebody has. */

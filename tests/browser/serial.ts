@@ -1,11 +1,11 @@
-// Tests that harm their cluster, or change its instance: so they have one of their own, one after the other, while others run beside them.
+// These tests kill nodes or change the instance, so they take turns on their own cluster.
 import { describe } from "vitest";
 
 describe("one by one", { concurrent: true }, async () => {
-  // Its first account is to be made there.
+  // This one creates the first account.
   await import("./serial/chaos-panel.ts");
   await import("./serial/web-app.ts");
   await import("./serial/cluster-view.ts");
-  // After it nobody comes in without an invite.
+  // This one leaves sign-ups invite-only.
   await import("./serial/invites.ts");
 });

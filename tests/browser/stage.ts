@@ -1,5 +1,4 @@
-// Where the browser tests play: one cluster of real processes, which `global-setup.ts` starts, and one Chromium for all files; or, where the
-// instance must be new, a cluster of the suite's own.
+// The cluster and the Chromium that browser tests run against.
 import type { ParleyClient } from "@parley/client";
 import type { Browser, BrowserContext } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, inject, type RunnerTestCase } from "vitest";
@@ -12,17 +11,17 @@ import { composer } from "./steps/composer.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
-    /** The directory of the cluster that all files share. Its first account, which owns the instance, is `OWNER`. */
+    /** The shared cluster's directory. */
     readonly clusterDir: string;
   }
 }
 
-/** Of tests that share people, or a cluster of their own: they run beside others, but not beside each other. */
+/** For tests that share people or a cluster, and so must not overlap. */
 export const ONE_BY_ONE = { concurrent: false } as const;
 
 const OPEN_MS_MAX = 180_000;
 
-/** One for all files, which one process runs; it ends with that. */
+/** Shared by all files, and ends with the process. */
 let sharedChromium: Promise<Browser> | undefined;
 let browsers: BrowserPool | undefined;
 
@@ -31,9 +30,9 @@ export interface Place {
   readonly node?: number;
   /** The public room that is open in the page, see `enter`; left out: none. */
   readonly room?: string;
-  /** What else is open in it; left out: the page without a room. */
+  /** The path to open when there is no `room`. */
   readonly path?: string;
-  /** Whether the page has its worker, which answers reloads while the node is dead, and tells of messages. It costs as much as a fourth of the page. */
+  /** Enables the service worker, which adds a quarter to the page's cost. */
   readonly hasWorker?: boolean;
   /** Left out: the one that all share. */
   readonly browser?: Browser;
@@ -69,7 +68,7 @@ export class Stage {
     this.#inUse.clear();
   }
 
-  /** What can be seen in every page that is open: said of a test that failed. */
+  /** Describes every open page, for a failed test. */
   async shown(): Promise<string> {
     const pages = this.#browser?.contexts().flatMap((context) => context.pages()) ?? [];
     const texts = pages.map((page) =>
@@ -101,7 +100,7 @@ export class Stage {
     return context;
   }
 
-  /** Somebody at a node's page, who is not signed in. `url`: another page than the one without a room. */
+  /** A visitor who is not signed in. */
   async arrive(name: string, node = 1, url = this.originOf(node)): Promise<Person> {
     return await Person.in(await this.#take(), name, url, (page) =>
       page.addInitScript(() => {
@@ -116,12 +115,11 @@ export class Stage {
     return await this.#seated(await sdkReturns(this.cluster, name), place);
   }
 
-  /** Somebody with a new account, signed in: where how one gets there is not what is tested. */
+  /** A new account, signed in without using the form. */
   async member(name: string, place: Place = {}): Promise<Person> {
     return await this.#seated(await sdkPerson(this.cluster, name), place);
   }
 
-  /** In a browser instead of the program. */
   async #seated(client: ParleyClient, place: Place): Promise<Person> {
     try {
       return await this.browserOf(client, place);
@@ -130,7 +128,7 @@ export class Stage {
     }
   }
 
-  /** A browser of somebody who is signed in with a program. */
+  /** A browser with the session of an SDK client. */
   async browserOf(client: ParleyClient, place: Place = {}): Promise<Person> {
     const { node = 1, room = "", browser, hasWorker = false } = place;
     const { account, token } = client;
@@ -160,7 +158,7 @@ export class Stage {
   }
 
   /**
-   * These people are done. Whoever comes next may have their browsers. If one was changed in more than its size and its colours, close its context
+   * Frees their browsers for reuse. If more than size and theme was changed, close the context
    * instead.
    */
   async dismiss(...people: readonly Person[]): Promise<void> {
@@ -169,7 +167,7 @@ export class Stage {
     await Promise.all(people.map(({ context }) => this.#pool.giveBack(context, origins)));
   }
 
-  /** The id of a public room: made when the file's tests name it first, joined by all others. */
+  /** Creates the public room on first use, and joins it after that. Returns its id. */
   async enter(client: ParleyClient, name: string): Promise<number> {
     const existing = this.#rooms.get(name);
     if (existing !== undefined) {
@@ -188,8 +186,8 @@ async function tellOfFailure(stage: Stage, { name, result }: RunnerTestCase): Pr
 }
 
 /**
- * The cluster and the Chromium that all files share, for this file's tests. They choose names of people and rooms that no other file has, and put back what
- * they change of the instance; nodes that they killed or stopped run again when the next file begins.
+ * Tests on the shared cluster must use unique names and undo changes to the instance. Killed or
+ * stopped nodes are restarted for them.
  */
 export function sharedStage(): Stage {
   const stage = new Stage();
@@ -198,7 +196,7 @@ export function sharedStage(): Stage {
     await cluster.heal();
     await stage.open(cluster);
   }, OPEN_MS_MAX);
-  // Also after a test of the same file: what it started again may not listen yet.
+  // A node that an earlier test restarted may not be listening yet.
   beforeEach(() => stage.cluster.heal(), OPEN_MS_MAX);
   afterEach(({ task }) => tellOfFailure(stage, task));
   // Nobody else is there any more.
@@ -206,7 +204,7 @@ export function sharedStage(): Stage {
   return stage;
 }
 
-/** A new cluster for this suite alone, in the Chromium that all share. Nobody has an account yet. */
+/** A new cluster without accounts, for one suite. */
 export function ownStage(nodes?: number): Stage {
   const stage = new Stage();
   let cluster: DevCluster | undefined;

@@ -1,4 +1,3 @@
-// Files in messages, as people handle them.
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -16,7 +15,7 @@ export function choose(page: Page, ...files: Chosen[]): Promise<void> {
   return page.locator('.composer input[type="file"]').setInputFiles(files);
 }
 
-/** One of megabytes, by way of the disk, as a person does: what a test hands to the page itself takes seconds of its time. */
+/** Goes through the disk, because passing megabytes to the page takes seconds. */
 export async function chooseLarge(
   page: Page,
   { dir }: DevCluster,
@@ -33,7 +32,6 @@ export async function sendFiles(page: Page): Promise<void> {
   await until(async () => (await page.locator(".uploads li").count()) === 0, "the message taken");
 }
 
-/** What comes when somebody saves it. */
 export async function saved(page: Page, name: string): Promise<Buffer> {
   const coming = page.waitForEvent("download");
   await page

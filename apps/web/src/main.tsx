@@ -1,4 +1,4 @@
-// The page. Whoever reads on: `chat/` is what it knows (no React), `ui/` is what it shows.
+// The entry point. `chat/` holds state without React, and `ui/` renders it.
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { showColours } from "./chat/colours.ts";
@@ -26,7 +26,7 @@ createRoot(root).render(
 
 void loadProblemTexts();
 
-// Only where the browser has workers: on plain http:// beyond loopback it does not.
+// Service workers need HTTPS or loopback.
 if ("serviceWorker" in navigator) {
   navigator.serviceWorker.register("/sw.js", { type: "module" }).catch((cause: unknown) => {
     console.warn("The page can't be reloaded while its node is down:", cause);

@@ -1,5 +1,5 @@
-// Keeps the page at hand, so that it can be reloaded when the node that served it is dead. It answers for the page and the build's own
-// files, nothing else; the chat goes over WebSockets, which no worker sees. Of notifications it takes the clicks.
+// Caches the page and its assets, so that a reload works when the node that served it is dead. It
+// also handles clicks on notifications. Chat traffic uses WebSockets and bypasses it.
 export {};
 
 declare const self: ServiceWorkerGlobalScope;
@@ -12,11 +12,11 @@ interface Build {
 
 const build = JSON.parse("__PARLEY_BUILD__") as Build;
 const CACHE = `parley-page-${build.version}`;
-/** Where nodes can be reached; kept over versions. */
+/** Node origins, kept across versions. */
 const NODES_CACHE = "parley-nodes";
 const NODES_KEY = "/nodes";
 const SHELL = "/";
-/** Where the page is, as the nodes have it. What else they answer, such as `/metrics`, is theirs. */
+/** The page's routes. Other paths, such as `/metrics`, go to the node. */
 const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password)?$/;
 const SMALL_FILES = ["/icon.svg", "/icon.png", "/icon-unread.svg", "/manifest.webmanifest"];
 const NODES_MAX = 64;
@@ -42,7 +42,7 @@ self.addEventListener("activate", (event) => {
   );
 });
 
-/** The page tells which nodes there are; the next page may dial these. */
+/** The page reports the current nodes, for the next load's policy. */
 self.addEventListener("message", (event) => {
   const data: unknown = event.data;
   if (!isNodes(data)) return;
@@ -51,7 +51,7 @@ self.addEventListener("message", (event) => {
   );
 });
 
-/** Opens the message in a tab that is there, the one that was looked at last before others, or in a new one. */
+/** Opens the message in the most recently focused tab, or in a new one. */
 self.addEventListener("notificationclick", (event) => {
   const { notification } = event;
   notification.close();
@@ -85,7 +85,7 @@ async function file(request: Request): Promise<Response> {
   return (await cache.match(request)) ?? fetch(request);
 }
 
-/** The page as it was served, but for the nodes that it may dial: those are today's. */
+/** The cached page, with the current nodes in its policy. */
 async function page(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);
   const shell = await cache.match(SHELL);
@@ -109,12 +109,12 @@ async function knownNodes(): Promise<readonly string[]> {
   return isNodes({ nodes: stored }) ? (stored as string[]) : [];
 }
 
-/** As the nodes' own policy has them. */
+/** Matches the policy that nodes serve. */
 function connectSources(origin: string): readonly string[] {
   return [origin, origin.replace(/^http/, "ws")];
 }
 
-/** Origins alone: what goes into a policy must not be able to end a directive. */
+/** Accepts origins only, so that no value can end a policy directive. */
 function isNodes(data: unknown): data is { readonly nodes: readonly string[] } {
   if (typeof data !== "object" || data === null || !("nodes" in data)) return false;
   const { nodes } = data;

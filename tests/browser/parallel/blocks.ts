@@ -1,5 +1,3 @@
-// Blocking somebody, in a real Chromium: what they write is folded, and they can write to one no more. And muting them: in a room they
-// can't write.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
@@ -32,7 +30,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
       await nuisance(page).waitFor({ state: "detached" });
       await page.locator(".quote", { hasText: "bill Blocked." }).waitFor();
     }
-    // Who is blocked calls nobody.
+    // A blocked person's mentions are not highlighted.
     await say(bill.page, "@tess, are you there?");
     const folded = other.getByRole("button", { name: "Show", exact: true });
     await folded.nth(1).waitFor();
@@ -44,7 +42,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     await tess.page.getByText("bill is no longer blocked.").waitFor();
     await tess.page.keyboard.press("Escape");
     await nuisance(tess.page).waitFor();
-    // From somebody's message to a talk with them.
+    // Start a direct message from the author's name.
     await tess.page
       .getByRole("log")
       .getByRole("button", { name: "bill", exact: true })

@@ -1,5 +1,4 @@
-// The servers behind a page are others than when it was loaded: one has joined, whom the page's policy does not name; or another cluster is at the
-// same addresses (`--fresh`, a restored backup), and nothing of the old one is shown, or sent, as if it were of the new one.
+// The servers change under an open page: a node joins, or another cluster takes the addresses.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test, vi } from "vitest";
@@ -52,7 +51,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.evaluate(() => Object.assign(window, { isTheFirst: true }));
       // The only server that the page may dial is out of reach, also for whoever loads it anew.
       network.trouble = "refused";
-      // Nobody looks at it: so it waits for nobody.
+      // A hidden page reloads without waiting to be idle.
       await page.evaluate(() => Object.defineProperty(document, "hidden", { get: () => true }));
       await page.waitForFunction(() => !("isTheFirst" in window));
       await expect.poll(() => servingNode(page)).toBe(2);

@@ -1,5 +1,4 @@
-// Every view, with something in it, in the light and in the dark scheme and on a phone: axe finds nothing that is hard to read, and nothing that
-// a screen reader would stumble over.
+// Runs axe on every view, in both themes and on a phone.
 import { invitePath, newSecret, type ParleyClient, passwordPath } from "@parley/client";
 import { uploadFile } from "@parley/client/files";
 import type { Locator, Page } from "playwright-core";
@@ -19,7 +18,7 @@ const FORMATTED =
   "A **bold** word, [a link](https://example.org), `code`, ~~gone~~.\n\n> quoted\n\n- one\n- two\n\n| a | b |\n| - | - |\n| 1 | 2 |";
 const CODE = "```ts\nconst a: number = 1; // why\n```\n\n```diff\n- old\n+ new\n```";
 
-/** Of programs: they fill the room in which a browser looks around. */
+/** SDK clients that fill the rooms. */
 let people: {
   readonly owner: ParleyClient;
   readonly otto: ParleyClient;
@@ -28,7 +27,7 @@ let people: {
 let gallery: number;
 let gable: number;
 
-/** Messages of every sort in the gallery, from the owner and from others, some of them unread; and rooms beside it that have something new. */
+/** Creates every kind of message, some unread. */
 async function fillRooms(): Promise<void> {
   const { owner, otto, rolf } = people;
   [gallery = 0, gable = 0] = await createRooms(owner, ["gallery", "gable"]);
@@ -202,7 +201,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const { otto } = people;
       const [ottoman = 0] = await createRooms(otto, ["ottoman"]);
       await otto.call("createInvite", { roomId: ottoman, secret, ttlMs: 0 });
-      // In the other room: what is unread in the gallery is looked at meanwhile.
+      // Another test needs the gallery to stay unread.
       const owner = await stage.returns(OWNER, { path: `/r/${gable}` });
       const { page } = owner;
       await row(page, "here too").waitFor();
@@ -215,7 +214,7 @@ describe.skipIf(CHROMIUM === undefined)(
         await page.setViewportSize(PHONE);
         await hasNoViolations(page, `${what} on a phone`);
         await page.setViewportSize(VIEWPORT);
-        // Of a search that is not empty, the first one only empties it.
+        // In a search field with text, Escape would only clear it.
         await page.keyboard.press("Escape");
         await dialog.waitFor({ state: "detached" });
       };

@@ -1,5 +1,4 @@
-// A device that is not as it should be: its browser lets the page keep nothing or has no room for it, its clock is wrong, or the page came over plain
-// http, so that it is trusted with less. The chat goes on, and says what is off.
+// Blocked or full storage, a wrong clock, and plain HTTP.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,7 +36,7 @@ const fill = () => {
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
-/** Runs in the page before all else: its clock differs by so much. */
+/** Shifts the page's clock. */
 const wrongBy = (ms: number) => {
   const Right = Date;
   class Wrong extends Right {
@@ -103,7 +102,7 @@ describe.skipIf(CHROMIUM === undefined)(
         for (const text of ["one", "two", "three"]) await say(page, text);
         await delivered(page, "three");
         expect(await bodies(page)).toEqual(["one", "two", "three"]);
-        // A draft goes with one from room to room, and whoever leaves is asked.
+        // The draft survives switching rooms, and leaving the page asks first.
         await composer(page).fill("half a thought");
         for (const room of ["general", "lounge"]) {
           await page.keyboard.press("Control+k");
@@ -185,7 +184,7 @@ describe.skipIf(CHROMIUM === undefined)(
           await say(page, said.at(-1) ?? "");
           await delivered(page, said.at(-1) ?? "");
         }
-        // Of a program: its clock is right.
+        // The SDK client's clock is right.
         said.push(`zelda, round ${round}.`);
         await zelda.send(roomId, said.at(-1) ?? "");
       }
@@ -200,7 +199,7 @@ describe.skipIf(CHROMIUM === undefined)(
         for (const ms of ofXena) expect(Math.abs(ms - beganMs)).toBeLessThan(DAY_MS / 4);
       };
       await isSame();
-      // What is edited says when, by the same clock.
+      // Edit times use the servers' clock too.
       await composer(yuri.page).press("ArrowUp");
       await editor(yuri.page).waitFor();
       await editor(yuri.page).fill("yuri, corrected.");
@@ -248,12 +247,12 @@ describe.skipIf(CHROMIUM === undefined)(
 
       const rita = await Person.arrive(stage.browser, "rita", origin);
       const { page } = rita;
-      // The node listens on loopback alone, and everybody who reaches the public URL could be the first.
+      // A public URL makes the first account need the setup token, even on loopback.
       await rita.signUp(readFileSync(join(dir, "n1/parley.db-setup.token"), "utf8").trim());
       await rita.createRoom("plain");
       await say(page, "plain words");
       await delivered(page, "plain words");
-      // Without what browsers give to pages over TLS alone, their SHA-256 among it.
+      // Uploads must work without `crypto.subtle`.
       await choose(page, {
         name: "plain.txt",
         mimeType: "text/plain",

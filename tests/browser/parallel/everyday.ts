@@ -26,13 +26,13 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     const ella = await stage.browserOf(client, { room: "archive" });
     await client.close();
     await ella.page.getByText("message 150", { exact: true }).waitFor();
-    // The last of them by the outbox of the page itself.
+    // Send the last few from the page.
     for (let at = 151; at <= 160; at += 1) await say(ella.page, `message ${at}`);
     await delivered(ella.page, "message 160");
     await ella.page.reload();
     await ella.page.getByText("message 160", { exact: true }).waitFor();
     const scroller = ella.page.getByRole("log");
-    // The newest stays in sight where the field takes room from the list.
+    // The newest message stays visible as the composer grows.
     const belowPx = () =>
       scroller.evaluate(({ scrollHeight, scrollTop, clientHeight }) =>
         Math.round(scrollHeight - scrollTop - clientHeight),
@@ -48,7 +48,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
       });
       return await ella.page.getByText("message 1", { exact: true }).isVisible();
     }, "the first message");
-    // Whoever writes while looking further up is taken to what they wrote.
+    // Sending while scrolled up jumps to the new message.
     await say(ella.page, "message 161");
     await delivered(ella.page, "message 161");
     await scroller.evaluate((element) => {
@@ -56,7 +56,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     });
     await ella.page.getByRole("button", { name: "Jump to latest" }).click();
     await ella.page.getByText("message 160", { exact: true }).waitFor();
-    // A link to one message works on any node, also where one has to sign in first; and back leads back.
+    // A permalink works on any node, even after signing in, and so does Back.
     const room = new URL(ella.page.url()).pathname;
     const target = ella.page.locator(".message.target", { hasText: "message 20" });
     await ella.page.goto(`${stage.originOf(1)}${room}/20`);
@@ -128,7 +128,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
       stage.member("hal", { node: 2 }),
     ]);
     await client.close();
-    // Before the page has one's rooms, Enter looks for others.
+    // Until the rooms have loaded, Enter would search elsewhere.
     await gus.page.getByRole("navigation").getByRole("link", { name: "beta" }).waitFor();
     await gus.page.keyboard.press("Control+k");
     await gus.page.keyboard.type("be");
@@ -138,7 +138,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await gus.page.getByRole("heading", { name: "gamma" }).waitFor();
     await gus.page.keyboard.press("Alt+ArrowUp");
     await gus.page.getByRole("heading", { name: "beta" }).waitFor();
-    // Also a talk with somebody whom one has never written to.
+    // It also starts new direct messages.
     await gus.page.keyboard.press("Control+k");
     await gus.page.keyboard.type("hal");
     await gus.page.keyboard.press("Enter");
@@ -146,7 +146,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await hal.joinRoom("beta");
     const tab = await hal.tab(hal.page.url());
     await composer(tab).waitFor();
-    // A mention, completed from two letters; whom it means sees it counted, until it is read.
+    // A mention is completed from two letters, and counted until read.
     await gus.page.getByRole("link", { name: "beta" }).click();
     await hal.page.getByRole("navigation").getByRole("button", { name: "New room" }).click();
     await hal.page.getByLabel("Name", { exact: true }).fill("cabin");

@@ -1,5 +1,4 @@
-// Files in messages: chosen, dropped and pasted, seen and saved by others; and files that are not what they say. One after the other, between the same
-// two people.
+// These tests share two people, so they run in order.
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
@@ -16,7 +15,7 @@ const PNG = Buffer.from(
   "base64",
 );
 
-/** As a drop or a paste brings it. Resolves with whether the page has dealt with it: else the browser would. */
+/** Drops or pastes a file. Resolves with whether the page handled it. */
 async function hand(
   to: Locator,
   event: "drop" | "paste",
@@ -143,11 +142,11 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
       const { page } = flo;
       await hand(page.getByRole("log"), "drop", "dropped.txt", "dropped");
       await hand(composer(page), "paste", "pasted.txt", "pasted");
-      // Where there is nothing to take it, it is not opened in the page's place either.
+      // A file dropped elsewhere must not replace the page.
       expect(await hand(page.getByRole("navigation"), "drop", "lost.txt", "lost")).toBe(true);
       expect(await page.locator(".uploads li").count()).toBe(2);
       await page.getByRole("button", { name: "Remove dropped.txt" }).click();
-      // As the text is, it is kept while one looks into another room.
+      // Files survive switching rooms.
       const back = page.url();
       await flo.createRoom("corridor");
       expect(await page.locator(".uploads").count()).toBe(0);
@@ -155,7 +154,7 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
       await until(() => page.url() === back, "the room again");
       await page.locator(".uploads", { hasText: "pasted.txt" }).waitFor();
       await until(async () => (await page.locator(".uploads progress").count()) === 0, "it is up");
-      // So it is over a reload: the servers have it.
+      // They survive a reload too.
       await page.reload();
       await page.locator(".uploads", { hasText: "pasted.txt" }).waitFor();
       await until(async () => (await page.locator(".uploads progress").count()) === 0, "it is up");

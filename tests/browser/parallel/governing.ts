@@ -1,4 +1,3 @@
-// Who may what, by the buttons: two people, a room and an account, from the first invitation to their end.
 import { RoomVisibility } from "@parley/client";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
@@ -114,7 +113,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await thyme.page.getByText("Messages from before you joined").waitFor({ state: "detached" });
       await chooseOption(owner.page.getByLabel("Role for thyme"), "owner");
       await owner.page.getByRole("dialog").getByText("@thyme, owner").waitFor();
-      // Then for everybody, which is asked first.
+      // Making it public asks first.
       await owner.page.getByLabel("Private (invite only)").uncheck();
       const question = await confirming(owner.page, () => press(owner.page, "Save"));
       const finds = await sdkPerson(stage.cluster, "caraway");

@@ -1,5 +1,4 @@
-// The line between a page and its nodes at its worst: dead, cut again and again, or full of what no node has said. Nothing is lost, nothing is
-// there twice, and the page says what is happening.
+// On dead, flapping or corrupt connections nothing is lost or duplicated, and the page says why.
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, type TestContext, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
@@ -13,13 +12,13 @@ import { composer, say } from "../steps/composer.ts";
 import { bodies, delivered } from "../steps/messages.ts";
 import { connected, openCluster, servingNode, signIn } from "../steps/shell.ts";
 
-/** As the SDK has it. */
+/** Matches the SDK. */
 const CATCH_UP_EVENTS_MAX = 2_000;
 const SEED = Number(process.env.PARLEY_SEED ?? Math.floor(Math.random() * 1e9));
 const texts = (prefix: string, count: number) =>
   Array.from({ length: count }, (_, at) => `${prefix} ${at + 1}.`);
 
-/** Those that no test has at the moment. */
+/** Networks that are free for reuse. */
 const calm: BadNetwork[] = [];
 
 /** For one test alone: nobody else is in trouble. */
@@ -43,7 +42,7 @@ async function arrive(
   return [await stage.member(name, { browser, room: `room of ${name}`, hasWorker }), network];
 }
 
-/** Everything is there once and in order, on the page and in the cluster, and nothing complained. */
+/** Each message is on the page and in the cluster once, in order. */
 async function isWhole(person: Person, written: readonly string[]): Promise<void> {
   const { page } = person;
   await delivered(page, written.at(-1) ?? "");
@@ -61,7 +60,7 @@ async function isWhole(person: Person, written: readonly string[]): Promise<void
   expect(person.modals).toEqual([]);
 }
 
-/** Somebody else signs in where there is something unsent of an earlier sign-in. */
+/** Signs in as someone else in a browser that holds unsent text. */
 async function unsentOfEarlier(page: Page): Promise<void> {
   await signIn(page, "ottar");
   await page.getByText("1 unsent message from an earlier").waitFor();
@@ -89,7 +88,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const { page } = hana;
       const written = texts("word", 10);
       for (const text of written.slice(0, 4)) await say(page, text);
-      // What a device has open ends when it loses its network.
+      // Going offline ends open connections.
       network.trouble = "refused";
       await hana.context.setOffline(true);
       for (const text of written.slice(4)) await say(page, text);
@@ -202,7 +201,7 @@ describe.skipIf(CHROMIUM === undefined)(
       network.trouble = "html";
       await page.reload();
       await page.locator(".message", { hasText: "from before" }).waitFor();
-      await page.getByText("Connecting…").waitFor();
+      await page.getByText(/^Connecting…/).waitFor();
       await say(page, "written in the hotel");
       await page.getByText("1 message will be sent later").waitFor();
       await page.reload();

@@ -1,5 +1,4 @@
-// Everything by keyboard: somebody without a pointer makes an account and a room, writes, answers, reacts, finds, and opens whatever opens. Nothing
-// holds the focus, nothing loses it, and axe finds nothing on the way.
+// Everything works without a pointer, and the focus is never trapped or lost.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
@@ -8,10 +7,10 @@ import { stage } from "../parallel.ts";
 import { say } from "../steps/composer.ts";
 import { delivered } from "../steps/messages.ts";
 
-/** More steps than this from one thing to another on the page are not "by keyboard". */
+/** Anything further away does not count as reachable. */
 const TABS_MAX = 40;
 
-/** What has the focus, as a screen reader would call it. */
+/** The accessible name of the focused element. */
 function focused(page: Page): Promise<string> {
   return page.evaluate(() => {
     const element = document.activeElement;
@@ -26,7 +25,7 @@ function focused(page: Page): Promise<string> {
   });
 }
 
-/** Presses Tab until what is called so has the focus. */
+/** Presses Tab until `name` has the focus. */
 async function tabTo(page: Page, name: string | RegExp, key = "Tab"): Promise<void> {
   const seen: string[] = [];
   for (let presses = 0; presses < TABS_MAX; presses += 1) {
@@ -38,7 +37,7 @@ async function tabTo(page: Page, name: string | RegExp, key = "Tab"): Promise<vo
   throw new Error(`${TABS_MAX} times ${key} do not lead to ${name}: ${seen.join(" | ")}`);
 }
 
-/** All that has the focus on one way around, until it is where it was. */
+/** The names of all tab stops, in one full cycle. */
 async function wayAround(page: Page): Promise<readonly string[]> {
   const marked = () =>
     page.evaluate(() => {
@@ -84,7 +83,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await keyboard.press("Enter");
       await page.getByRole("heading", { name: "quay" }).waitFor();
 
-      // The composer has the focus. So many messages that to pass each with Tab would be a trap of its own.
+      // Send enough messages that tabbing through them would be a trap.
       await until(async () => (await focused(page)).startsWith("Message #"), "the composer");
       for (let at = 1; at <= 15; at += 1) {
         await keyboard.type(`word ${at}`);
@@ -93,7 +92,7 @@ describe.skipIf(CHROMIUM === undefined)(
       }
       await delivered(page, "word 15");
       await hasNoViolations(page);
-      // A screen reader comes to a message without the focus; there it finds a button that leads on.
+      // Screen readers reach a message without focusing it, and find this button.
       for (const [text, way] of [
         ["word 12", "click"],
         ["word 11", "focus"],

@@ -1,5 +1,4 @@
-// The page in the languages that are made from English: a text that did not come from the catalogue has no brackets around it, and one that
-// finds no room is cut off.
+// In the pseudo-locales, hard-coded text lacks brackets and tight layouts overflow.
 import type { Page } from "playwright-core";
 import { describe, expect, test, vi } from "vitest";
 import { englishProblems } from "../../../apps/web/src/text/english/problems.ts";
@@ -20,7 +19,7 @@ const DATA = ".emoji-picker .grid, .emoji-picker button";
 /** Names are shortened where there is no room for them. */
 const MAY_BE_CUT = "bdi, .names, .topic, pre, .table, .emoji-picker";
 
-/** The texts of the page, also those for screen readers, that stand outside of the brackets. */
+/** Text outside brackets, including text for screen readers. */
 function strangers(page: Page): Promise<string[]> {
   return page.evaluate(
     ({ theirs, data }) => {
@@ -58,11 +57,11 @@ function strangers(page: Page): Promise<string[]> {
   );
 }
 
-/** The elements with words of the page that are wider than what shows them, or stand out of it. */
+/** Text that is clipped or overflows its area. */
 function cutOff(page: Page): Promise<string[]> {
   return page.evaluate((names) => {
     const found = new Set<string>();
-    // One pixel of it stands there, for screen readers.
+    // Text for screen readers is one pixel wide.
     const isForReaders = (element: Element) => element.getBoundingClientRect().width <= 1;
     for (const area of document.querySelectorAll(".sidebar, main, dialog[open]")) {
       const limits = area.getBoundingClientRect();
@@ -91,7 +90,7 @@ function cutOff(page: Page): Promise<string[]> {
             found.add(`wider than its button: ${words}`);
         }
       }
-      // What is chosen in a list of choices can't wrap; a button grows with its words.
+      // Selects and buttons can't wrap.
       for (const field of area.querySelectorAll("select, input, button")) {
         const box = field.getBoundingClientRect();
         if (box.width > 0 && (box.left < limits.left - 1 || box.right > limits.right + 1))
@@ -102,7 +101,7 @@ function cutOff(page: Page): Promise<string[]> {
   }, MAY_BE_CUT);
 }
 
-/** As if the language ran from right to left, or from left to right. */
+/** Flips the page's direction. */
 function turn(page: Page): Promise<void> {
   return page.evaluate(() => {
     const root = document.documentElement;

@@ -1,4 +1,3 @@
-// Names that want to pass for others: refused where they are chosen, with a reason, and where they are shown nobody is taken for somebody else.
 import type { Locator } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM } from "../chromium.ts";
@@ -108,7 +107,7 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await composer(page).press("Enter");
     await delivered(page, "after");
 
-    // The name ends with a mark, which stands at its left end and not behind the sentence.
+    // The name's final "!" belongs at its left end.
     const inOrder = async (within: Locator, ...letters: readonly string[]) => {
       await within.waitFor();
       const places = await Promise.all(letters.map((letter) => leftOf(within, letter)));
@@ -118,7 +117,7 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await inOrder(page.locator(".room[aria-current]"), "#", "!", "ם", "י");
     await inOrder(page.locator(".message").first().locator("header"), "ל", "י", ":");
     const answer = page.locator(".message", { has: page.locator(".quote") });
-    // Turned is what they wrote, as far as it goes: the author stands before it, and what follows is read as ever.
+    // The override affects only the quoted text.
     await inOrder(answer.locator(".quote"), "ל", "י", "exe", "g");
     await inOrder(answer.locator(".body"), "a", "f", "t", "e", "r");
     await openMembers(page, 1);

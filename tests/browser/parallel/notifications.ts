@@ -1,4 +1,3 @@
-// What a browser tells of while nobody looks at the chat: once for all of its tabs, and nothing that one of them shows to somebody.
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
@@ -10,7 +9,7 @@ import { chooseOption, openAccount } from "../steps/shell.ts";
 /** Chromium without windows shows no notifications. */
 let browser: Browser;
 
-/** As a tab behind others is, and one that somebody looks at. */
+/** Simulates a focused or background tab. */
 const setLookedAt = (page: Page, isLookedAt: boolean) =>
   page.evaluate((looked) => {
     Object.defineProperty(document, "visibilityState", {
@@ -20,7 +19,7 @@ const setLookedAt = (page: Page, isLookedAt: boolean) =>
     document.hasFocus = () => looked;
   }, isLookedAt);
 
-/** All that any tab has told, in its order. */
+/** The notifications shown by all tabs. */
 const told = async (pages: readonly Page[]) => {
   const all = pages.map((page) =>
     page.evaluate(() => (window as unknown as { told: string[] }).told),
@@ -51,7 +50,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         const { installabilityErrors } = await session.send("Page.getInstallabilityErrors");
         return installabilityErrors.map(({ errorId }) => errorId).join();
       };
-      // What tests are in is never offered anything.
+      // Test contexts are incognito, which always prevents installing.
       await until(async () => (await problems()) === "in-incognito", "nothing else in the way");
       const { icons } = await (await fetch(`${stage.originOf(1)}/manifest.webmanifest`)).json();
       for (const { src, type } of icons) {
@@ -94,7 +93,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
 
       await say("**is** anybody _there_?");
       await until(async () => (await told(tabs)).length > 0, "it is told");
-      // The first tab is looked at: what it shows, the second one does not tell.
+      // While the first tab is focused, the second must not notify.
       await setLookedAt(first, true);
       await say("I see you");
       await first.locator(".message", { hasText: "I see you" }).waitFor();

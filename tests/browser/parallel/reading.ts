@@ -1,4 +1,3 @@
-// What waits to be read: shown where one looks, kept apart by room, and put back to be read again.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
@@ -13,7 +12,7 @@ const icon = (page: Page) => page.locator('link[rel="icon"]').getAttribute("href
 const hasTitle = (page: Page, title: string) =>
   until(async () => (await page.title()) === title, `the title ${title}`);
 
-/** The number of the message under the line above what is new, as far as it can be seen; 0 = the line can't be seen. */
+/** The sequence number below the "New" line, or 0 if the line is out of view. */
 const firstNew = (page: Page) =>
   page.getByRole("log").evaluate((scroller) => {
     const line = scroller.querySelector(".unread-line");
@@ -50,7 +49,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await library.click();
     await page.getByText("chapter 3").waitFor();
     await hasTitle(page, "Parley");
-    // Put back: counted as one thing to come back to, also after a reload.
+    // An unread mark counts as one, even after a reload.
     const second = page.locator(".message", { hasText: "chapter 2" });
     await actOn(second, "Mark unread");
     await hasTitle(page, "(1) Parley");
@@ -73,12 +72,12 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     expect(below).toBe(true);
     await hasTitle(page, "Parley");
     await expect.poll(marked).toBe(0);
-    // All at once: what is unread, and what was marked, here with another device.
+    // "Mark all as read" also clears a mark set on another device.
     await page.getByRole("navigation").getByRole("link", { name: "lobby" }).click();
     await device.call("setRoomPreference", { roomId, markedSeq: 2 });
     await hasTitle(page, "(1) Parley");
     await max.send(roomId, "chapter 4");
-    // The title says 1 before it has come as well, for what is marked.
+    // The mark already makes the title say 1, so wait for the badge.
     await library.getByText("1 unread").waitFor();
     await hasTitle(page, "(1) Parley");
     await page.getByRole("button", { name: "Mark all as read" }).click();
@@ -112,7 +111,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       await page.getByRole("heading", { name }).waitFor();
     };
     await hasTitle(page, "(200) Parley");
-    // From the memory of the page, which has an older end, and after a reload.
+    // Once from a stale timeline in memory, and once after a reload.
     for (const again of [false, true]) {
       if (again) await page.reload();
       await to("stacks");
@@ -136,13 +135,13 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await until(async () => (await firstNew(page)) === 30, "the line above what was marked");
     await page.getByRole("button", { name: "Jump to latest" }).click();
     await page.locator('.message[data-seq="260"]').waitFor();
-    // An answer says what it is about, however long ago that was, as it is now.
+    // A quote shows the current state of even a very old message.
     await author.send(roomId, "as I wrote then", { replyToSeq: 9 });
     const quote = page.locator(".message", { hasText: "as I wrote then" }).locator(".quote");
     await quote.and(page.getByText("olga page 9", { exact: true })).waitFor();
     await author.call("delete", { roomId, seqs: [9] });
     await quote.getByText("(deleted)").waitFor();
-    // Names are those of now, too.
+    // Names are current too.
     await author.call("updateProfile", { displayName: "Olga of the stacks" });
     await page.getByText("Olga of the stacks").first().waitFor();
     await author.call("deleteAccount", { password: "a long password" });
@@ -168,7 +167,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     const { page } = uli;
     await page.getByText("before 3", { exact: true }).waitFor();
     await hasTitle(page, "Parley");
-    // All that title and sidebar say from now on.
+    // Record every title and badge from now on.
     await page.evaluate(() => {
       const said = new Set<string>();
       Object.assign(globalThis, { said });
@@ -196,7 +195,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await hasTitle(page, "(40) Parley");
     await setLookedAt(true);
     await hasTitle(page, "Parley");
-    // Whoever has it beside them goes on at the end; the others go up.
+    // The list stays at the end, and offers a way back.
     await page.getByText("missed 40", { exact: true }).waitFor();
     const up = page.getByRole("button", { name: "Where you left off" });
     await up.waitFor();
@@ -204,7 +203,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await up.click();
     await expect.poll(() => firstNew(page)).toBe(10);
     await up.waitFor({ state: "detached" });
-    // What was seen a moment ago is read, though the page goes before it would have said so.
+    // A pending read mark survives leaving the page.
     await page.getByRole("button", { name: "Jump to latest" }).click();
     await write("last", 3);
     await page.getByText("last 3", { exact: true }).waitFor();
@@ -278,12 +277,12 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await seen(gil.page, "land in sight").waitFor();
     await seen(gil.page, "ahoy").waitFor({ state: "detached" });
     await hasNoViolations(gil.page);
-    // Who comes now has read nothing of it, and takes no place in it when ivy's goes.
+    // A newcomer has read nothing, so no receipt replaces ivy's.
     const dara = await sdkPerson(stage.cluster, "dara");
     await stage.enter(dara, "pier");
     const choice = ivy.page.getByLabel(/read receipts/);
     await openAccount(ivy.page);
-    // Until a node has said what holds, it is neither on nor to be changed, and `uncheck` would find nothing to do.
+    // The box is unchecked until the setting loads, and `uncheck` would do nothing.
     await until(() => choice.isChecked(), "the choice as it is");
     await choice.uncheck();
     await ivy.page.getByText("Read receipts are off.").waitFor();

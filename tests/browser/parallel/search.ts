@@ -1,4 +1,3 @@
-// Searching in the page: by keyboard and by mouse, from anywhere to the message in its place.
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
@@ -33,11 +32,11 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     const field = page.getByRole("combobox", { name: "Search terms" });
     const hits = page.getByRole("dialog").getByRole("option");
 
-    // The first click opens it, and it says what can be asked.
+    // The first click opens the search and its help.
     await page.getByRole("button", { name: "Search messages" }).click();
     await page.getByText("Use quotes for an exact phrase").waitFor();
     await hasNoViolations(page);
-    // What is typed finds something before the word is complete, and it is read as in its room.
+    // A partial word matches, and hits show no Markdown.
     await field.fill("utr");
     await expect
       .poll(() => hits.allTextContents())
@@ -63,7 +62,7 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await page.keyboard.type(" from:");
     await page.getByText("Add a value right after from:").waitFor();
     expect(await hits.count()).toBe(0);
-    // At once: of a part of a name there is nobody.
+    // Insert it whole, because a partial name finds no one.
     await page.keyboard.insertText("@noah");
     await until(async () => (await hits.count()) === 20, "a page");
     await page.getByRole("button", { name: "Show older" }).click();
@@ -83,7 +82,7 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await page.keyboard.press("Escape");
     await thread.waitFor({ state: "detached" });
 
-    // From within a room, in that room. What was deleted is not found any more, nor by whom.
+    // Search one room. Deleted messages are not found.
     await page.getByRole("button", { name: "Search", exact: true }).click();
     await expect.poll(() => field.inputValue()).toBe('in:"old papers" ');
     await page.keyboard.type("which");

@@ -1,4 +1,3 @@
-// What a browser still has of the chat when somebody is signed out in it: of their own will, or because the sign-in was ended elsewhere.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
@@ -8,7 +7,7 @@ import { sdkReturns } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { delivered } from "../steps/messages.ts";
 
-/** What the browser keeps of the chat: names of databases, and what stands in local storage. */
+/** Database names and local storage values. */
 const kept = (page: Page) =>
   page.evaluate(async () => {
     const databases = await indexedDB.databases();

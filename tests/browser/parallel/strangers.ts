@@ -1,4 +1,3 @@
-// What strangers try: texts and names that want to be more, and pages of other origins.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, test } from "vitest";

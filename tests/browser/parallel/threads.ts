@@ -1,4 +1,3 @@
-// Threads in two real browsers: a talk beside the room, unread for who follows it, with an address of its own.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
@@ -97,7 +96,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await room(page).getByRole("link", { name: "1 reply" }).press("Enter");
     await panel(page).waitFor();
 
-    // Who follows no more is told of nothing, until somebody calls them.
+    // After unfollowing, only a mention counts as unread.
     await panel(page).getByRole("button", { name: "Following" }).click();
     await panel(page).getByRole("button", { name: "Follow", exact: true }).waitFor();
     await page.getByRole("link", { name: "shed" }).click();
@@ -106,7 +105,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await reply(theo.page, "@thea?");
     await page.getByRole("link", { name: "kitchen" }).locator(".badge.mention").waitFor();
     await expect.poll(() => badge(page).textContent()).toBe("1 unread");
-    // However far above the message of the thread is, one click leads to what is new in it.
+    // One click reaches new replies, however old the root is.
     await page.getByRole("link", { name: "kitchen" }).click();
     const news = room(page).getByRole("button", { name: "1 new reply in a thread" });
     await news.waitFor();
@@ -128,7 +127,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await actOn(inRoom(theo.page, "lunch?"), "Reply");
     await say(theo.page, "something of mine");
     await openThreadOf(theo.page, "something of mine");
-    // What is answered stands in the room, and not in this thread.
+    // The quoted message is in the room, not in this thread.
     await inThread(theo.page, "something of mine").getByText("thea lunch?").waitFor();
     await reply(theo.page, "and more of it");
     await confirming(theo.page, () => actOn(inRoom(theo.page, "something of mine"), "Delete"));

@@ -1,4 +1,3 @@
-// Who types and who is there, in two real browsers at two different nodes.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM } from "../chromium.ts";
@@ -11,7 +10,7 @@ import { openAccount, servingNode } from "../steps/shell.ts";
 const line = (page: Page) => page.locator(".typing bdi");
 const announced = (page: Page) => page.locator(".typing [role=status]");
 
-/** All that the line has said from now on, changes within a moment too. */
+/** Records every text of the typing line, however brief. */
 async function recordLine(page: Page): Promise<() => Promise<readonly string[]>> {
   await page.evaluate(() => {
     const said: string[] = [];
@@ -27,7 +26,7 @@ async function recordLine(page: Page): Promise<() => Promise<readonly string[]>>
   return () => page.evaluate(() => (window as unknown as { saidByLine: string[] }).saidByLine);
 }
 
-/** A key now and then until it shows: one signal may be lost. */
+/** Keeps typing, because a signal may be lost. */
 async function typeUntilShown(from: Page, to: Page, text: string): Promise<void> {
   for (;;) {
     await composer(from).pressSequentially("…");
@@ -53,7 +52,7 @@ describe.skipIf(CHROMIUM === undefined)(
         stage.member("uma", { room: "workshop" }),
         stage.member("vic", { node: 2, room: "workshop" }),
       ]);
-      // Whoever is signed in takes any of the nodes.
+      // A signed-in page may connect to any node.
       while ((await servingNode(vic.page)) === (await servingNode(uma.page)))
         await vic.page.reload();
       const before = await composer(vic.page).boundingBox();

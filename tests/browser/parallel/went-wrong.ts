@@ -1,4 +1,4 @@
-// A rendering error, in a real Chromium: it takes along the part of the page that it is in, nothing around it, and nothing that was written.
+// A rendering error breaks only its own part of the page, and loses no text.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
@@ -6,7 +6,7 @@ import { stage } from "../parallel.ts";
 import { composer, say } from "../steps/composer.ts";
 import { bodies, delivered } from "../steps/messages.ts";
 
-/** Runs in the page before its own scripts: whoever shows the text that `sessionStorage` names throws, also after a reload; "" = nobody does. */
+/** Makes rendering throw for the text named in `sessionStorage`. */
 function breakable(): void {
   for (const name of ["split", "match"] as const) {
     const original = String.prototype[name];
@@ -24,7 +24,7 @@ function setBroken(page: Page, text: string): Promise<void> {
   return page.evaluate((now) => sessionStorage.setItem("broken", now), text);
 }
 
-/** Everything is rendered anew, and what shows the text fails. */
+/** Reloads with rendering of `text` broken. */
 async function reloadBroken(page: Page, text: string): Promise<void> {
   await setBroken(page, text);
   await page.reload();

@@ -1,4 +1,3 @@
-// What the page offers to those who write: emoji by picture and by name, code in colours, and taking back several messages at once.
 import { ClientFrame, messageOf, ParleyError, type Request, ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
@@ -9,7 +8,7 @@ import { composer, editor, say } from "../steps/composer.ts";
 import { actOn, bodies, delivered, refusedEarlier } from "../steps/messages.ts";
 import { confirming } from "../steps/shell.ts";
 
-/** What the page's policy forbade, from now on. */
+/** Records content security policy violations. */
 async function watchPolicy(page: Page): Promise<() => Promise<readonly string[]>> {
   await page.evaluate(() => {
     const seen: string[] = [];
@@ -65,7 +64,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await page.getByRole("button", { name: "👍, 1" }).click();
     await until(async () => (await page.locator(".reactions").count()) === 0, "it taken back");
     await actOn(page.locator(".message"), "Add reaction");
-    // What is often used is found before what is only called so, too; what was chosen last is the first.
+    // Frequently used emoji rank first, led by the most recent.
     const first = page.getByRole("gridcell").first();
     await expect.poll(() => first.textContent()).toBe("👍");
     await page.getByLabel("Search emoji").pressSequentially("fire");
@@ -227,7 +226,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
       "const re = /a+/g;",
     ].join("\n");
     await say(page, `\`\`\`ts\n${code}\n\`\`\``);
-    // Letters find the field, wherever one has clicked. Until the code ends, Enter begins its next line.
+    // Typing anywhere focuses the composer. Inside a fence, Enter adds a line.
     await page.locator(".message pre").first().click();
     await page.keyboard.type("```yaml\nkey: [1, true, ~] # note\n```\n");
     await page.locator(".message pre", { hasText: /^key: \[1, true, ~\] # note$/ }).waitFor();

@@ -1,4 +1,4 @@
-// The chaos panel of `parley dev` in a real Chromium: nodes are killed and cut off by its buttons while the checker counts.
+// The chaos panel of `parley dev` kills and isolates nodes while its checker counts.
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, PATIENCE_MS } from "../chromium.ts";
@@ -9,7 +9,6 @@ describe.skipIf(CHROMIUM === undefined)(
   "the chaos panel",
   { timeout: 300_000, concurrent: false },
   () => {
-    /** The panel's link. */
     let panel: string;
 
     beforeAll(async () => {
@@ -29,7 +28,7 @@ describe.skipIf(CHROMIUM === undefined)(
       page.on("pageerror", (error) => complaints.push(error.message));
       await page.goto(link());
       const checker = page.locator("#checker");
-      // The first account of an instance is to be a person's.
+      // A person must create the first account.
       await checker.click();
       await page.getByText("make an account of your own first").waitFor();
       const owner = await stage.arrive("owner");
@@ -89,7 +88,7 @@ describe.skipIf(CHROMIUM === undefined)(
       };
       const card = (node: number) =>
         page.locator("li").filter({ has: page.getByText(`node ${node}`, { exact: true }) });
-      /** Two for a moment: who is cut off has not noticed yet. */
+      /** An isolated leader briefly still claims to lead. */
       const leadersBut = async (one: number) => {
         const names = await page
           .locator("li", { hasText: "leads" })
@@ -135,7 +134,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await until(async () => (await lag()) < 10, "it to catch up");
       await goesOn();
 
-      // Clients too: whoever is there moves on to another node.
+      // Isolation cuts off clients too, so the page moves on.
       const serving = await servingNode(person.page);
       await press(`Isolate node ${serving}`);
       await expect.poll(() => servingNode(person.page)).not.toBe(serving);

@@ -1,4 +1,3 @@
-// What a page tells of its cluster: who is there, whom it does not reach, and on how many disks a message is.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { seededRandom } from "../../harness/seeded-random.ts";
@@ -9,7 +8,6 @@ import { storedOn } from "../steps/messages.ts";
 import { connected, openCluster, servingNode } from "../steps/shell.ts";
 import { stage } from "./stage.ts";
 
-/** A node's line in the view of the cluster, which is open. */
 const row = (page: Page, node: number) =>
   page
     .getByRole("dialog")
@@ -33,7 +31,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const serving = await servingNode(page);
       const lost = (serving % 3) + 1;
       network.lineOf(lost).trouble = "refused";
-      // Whoever loses its node tries one of the others: that one sooner or later.
+      // Cut connections until the page tries the unreachable node.
       while (network.lineOf(lost).refusals === 0) {
         const left = await servingNode(page);
         network.lineOf(left).cut();
@@ -61,7 +59,7 @@ describe.skipIf(CHROMIUM === undefined)(
         })
         .toEqual(["follower", "leader"]);
 
-      // P1: on how many disks a message is, is told after a reload and on another device, too.
+      // P1: the replica count is also shown after a reload and on another device.
       await page.keyboard.press("Escape");
       await say(page, "on two");
       await storedOn(page, "on two", 2, 3);

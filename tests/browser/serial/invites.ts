@@ -1,4 +1,3 @@
-// By a link from nothing to a friend's message, in a real Chromium.
 import { beforeAll, describe, test } from "vitest";
 import { CHROMIUM, Person } from "../chromium.ts";
 import { haveOwner, OWNER } from "../sdk-person.ts";

@@ -32,7 +32,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await openFirstRoom(ada.page);
       await say(ada.page, "Hello, **world**");
       await delivered(ada.page, "Hello, world");
-      // The same form signs in and makes an account: two fields, and the last click may as well be Enter.
+      // The last click could be Enter instead.
       expect(counted.clicks).toBe(3);
       await expect.poll(() => ada.page.locator(".message strong").textContent()).toBe("world");
       await hasNoViolations(ada.page);
@@ -151,7 +151,7 @@ describe.skipIf(CHROMIUM === undefined)(
       stage.cluster.kill(2);
       stage.cluster.kill(3);
       await one.locator('.pill:not([data-kind="online"])').waitFor();
-      // What can't wait in the outbox is refused soon, and not done later; its text stays.
+      // An edit can't wait in the outbox. It fails quickly and keeps its text.
       await composer(one).press("ArrowUp");
       const change = editor(one);
       await change.fill("nought");
@@ -216,7 +216,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByText("This message was deleted.").waitFor();
       const shown = (await bodies(page)).map((body) => body.trim());
       expect(shown).toEqual(["lights on", "This message was deleted.", "lights off"]);
-      // What a node answers beside the page is not the page's, though it has been here.
+      // The service worker leaves the node's other paths alone.
       await page.goto(`${stage.originOf(3)}/livez`);
       expect(await page.locator("body").textContent()).toContain('"live":true');
       expect(edgar.modals).toEqual([]);

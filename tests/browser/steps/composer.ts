@@ -5,7 +5,7 @@ export function composer(page: Page) {
   return page.locator(".composer textarea");
 }
 
-/** Types and presses Enter; resolves when the field is empty again, which means durable in the outbox. */
+/** Resolves once the field is empty, which means that the outbox has stored the message. */
 export async function say(page: Page, text: string): Promise<void> {
   await composer(page).fill(text);
   await composer(page).press("Enter");

@@ -25,8 +25,8 @@ export function storedOn(page: Page, text: string, replicas: number, nodes: numb
 }
 
 /**
- * The bodies of the messages that are mounted, in their order. `allTextContents` says the same, but puts all of Playwright's own script into the
- * page's world first, on each load; so do `waitForFunction` and a locator's `evaluate`.
+ * The texts of the mounted messages. `allTextContents`, `waitForFunction` and a locator's
+ * `evaluate` are slower: they inject Playwright's script on every load.
  */
 export function bodies(page: Page): Promise<readonly string[]> {
   return page.evaluate(() =>
@@ -34,7 +34,7 @@ export function bodies(page: Page): Promise<readonly string[]> {
   );
 }
 
-/** A message of the open room that was refused for good earlier is in the outbox; the page is reloaded. */
+/** Puts a permanently failed message into the open room's outbox, and reloads. */
 export async function refusedEarlier(page: Page, body: string): Promise<void> {
   await page.evaluate(async (text) => {
     const { clusterId, accountId } = JSON.parse(localStorage.getItem("parley:sign-in") ?? "{}");

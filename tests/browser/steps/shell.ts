@@ -46,7 +46,7 @@ export async function joinRoom(page: Page, name: string): Promise<void> {
     .getByRole("button", { name: `${name} ` })
     .first()
     .click();
-  // A composer may be there already: the one of the room that was open.
+  // The previous room's composer may still be there.
   await page.getByRole("heading", { name }).waitFor();
   await composer(page).waitFor();
 }

@@ -1,9 +1,8 @@
-// What was uploaded outlives its page, each file for its own day, and is one page's at a time.
 import { LIMITS } from "@parley/client/browser";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type ArrivedFile, arrivedStore, loadedPage } from "./arrived.ts";
 
-/** As local storage: its keys are its own properties. */
+/** Like local storage, its keys are its own properties. */
 class StubStorage {
   [key: string]: unknown;
 
@@ -20,11 +19,11 @@ class StubStorage {
   }
 }
 
-/** Web Locks as far as they are used here: who holds a name, and who waits for it. */
+/** A minimal Web Locks implementation. */
 class StubLocks {
   readonly #tails = new Map<string, Promise<void>>();
 
-  /** Of a tab, until it is closed. */
+  /** A tab's locks, held until it closes. */
   tab() {
     const closing = Promise.withResolvers<void>();
     const request = async (
@@ -57,7 +56,7 @@ function file(id: string, atMs = Date.now()): ArrivedFile {
   return { clientFileId: id, name: `${id}.txt`, size: 1, atMs };
 }
 
-/** What a page is given that opens room 7, a while later. */
+/** The files that a page gets when it opens room 7. */
 function offeredTo(page: ReturnType<typeof loadedPage>) {
   const store = arrivedStore("me", 7, 0, page);
   const ids: string[] = [];

@@ -1,31 +1,31 @@
-// Files that were uploaded for a message in the making outlive the page that chose them, as its text does: whoever opens the room next has them.
-// One page at a time: each keeps its own, under an id whose Web Lock it holds while it is there, and what it leaves is taken once that is free.
+// A draft's uploaded files outlive the page, like its text. Each page stores them under an id whose
+// Web Lock it holds. Another page adopts them once that lock is free.
 import { LIMITS, newSecret, type OutboxFile } from "@parley/client/browser";
 import { draftKey, keptKeys, keptValue, write } from "./saved.ts";
 
 export interface ArrivedFile extends OutboxFile {
-  /** When its upload began: servers forget it a day later. Milliseconds since the Unix epoch. */
+  /** When the upload began. Servers drop unsent files a day later. */
   readonly atMs: number;
 }
 
 export interface ArrivedStore {
-  /** Hands on, now or in a moment, what pages have left that are gone. */
+  /** Calls `take`, now or shortly, with the files that closed pages left behind. */
   load(take: (files: readonly ArrivedFile[]) => void): void;
   save(files: readonly ArrivedFile[]): void;
 }
 
 interface LoadedPage {
   readonly id: string;
-  /** Undefined where browsers have none, over plain HTTP: then every page takes what it finds. */
+  /** Undefined over plain HTTP. Then every page takes whatever it finds. */
   readonly locks: LockManager | undefined;
 }
 
-/** A page that is reloaded goes only when the next one is there already. */
+/** On a reload, the old page releases its lock only after the new one has started. */
 const GOING_MS = 2_000;
 
 let ownPage: LoadedPage | undefined;
 
-/** Others tell by the lock that it is there. */
+/** Holds a lock for the page's lifetime, so that other pages know it is open. */
 export function loadedPage(locks: LockManager | undefined): LoadedPage {
   const id = newSecret();
   locks?.request(lockOf(id), () => new Promise(() => {})).catch(() => {});
@@ -41,7 +41,6 @@ function thisPage(): LoadedPage {
   return ownPage;
 }
 
-/** `scope`: see `scopeOf`. */
 export function arrivedStore(
   scope: string,
   roomId: number,
@@ -63,7 +62,7 @@ export function arrivedStore(
         else {
           const signal = AbortSignal.timeout(GOING_MS);
           locks.request(lockOf(ownerId), { signal }, claim).catch((cause: unknown) => {
-            // Locks that the browser's settings forbid keep nobody out.
+            // If the browser blocks locks, no page holds one.
             if (cause instanceof Error && cause.name === "SecurityError") claim();
           });
         }

@@ -1,4 +1,4 @@
-// Whom this account has blocked: as the servers had it at the start, and as events have changed it since.
+// The accounts that this user has blocked, kept current by events.
 import type { ChatSync, ParleyClient } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
@@ -8,7 +8,6 @@ export class Blocked extends Store {
   readonly #client: ParleyClient;
   readonly #stops: (() => void)[];
   #ids = NOBODY;
-  /** How new it is. */
   #revision = 0;
 
   constructor(client: ParleyClient, sync: Pick<ChatSync, "onEvents" | "onReset">) {
@@ -45,7 +44,7 @@ export class Blocked extends Store {
   #set(ids: readonly number[], revision: number): void {
     if (revision < this.#revision) return;
     this.#revision = revision;
-    // Each message that is shown asks for them: what is told again is no news.
+    // Every visible message subscribes, so skip updates that change nothing.
     if (ids.length === this.#ids.size && ids.every((id) => this.#ids.has(id))) return;
     this.#ids = new Set(ids);
     this.notify();

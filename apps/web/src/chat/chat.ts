@@ -1,4 +1,4 @@
-// The signed-in chat: the SDK's client with its outbox, cache and monitors, put together for a page.
+// The signed-in chat: the SDK's client with its outbox, cache and monitors.
 import {
   ChatSync,
   Deliveries,
@@ -44,9 +44,9 @@ import { Timeline, type TimelineSource } from "./timeline.ts";
 import { Uploads } from "./uploads.ts";
 
 export interface ChatEvents {
-  /** The session is over: revoked, expired, or the nodes are another cluster's now. */
+  /** The session was revoked or expired, or the nodes now belong to another cluster. */
   readonly onSignedOut: (why: string) => void;
-  /** Why messages live no longer than the page; undefined = they are durable. */
+  /** Reports why the outbox is in memory only, or undefined once it is durable. */
   readonly onDurability: (problem: ParleyError | undefined) => void;
 }
 
@@ -54,7 +54,7 @@ export interface ChatEvents {
 const TIMELINES_MAX = 30;
 /** Threads likewise; the servers have the others. */
 const THREADS_MAX = 10;
-/** Nobody waits for it, so it may wait for a majority. */
+/** Clearing a mark runs in the background, so it can wait for a quorum. */
 const UNMARK_MS_MAX = 60_000;
 
 export class Chat {
@@ -75,9 +75,9 @@ export class Chat {
   readonly subjects = new Subjects();
   readonly #cache: IndexedDbCache;
   readonly #timelines = new Map<number, Timeline>();
-  /** By room and number of the message that they are about. */
+  /** By `threadKey`. */
   readonly #threads = new Map<string, Thread>();
-  /** Files that are chosen, by where they are to go. */
+  /** By `threadKey`. */
   readonly #uploads = new Map<string, Uploads>();
   readonly #goneListeners = new Set<(roomId: number) => void>();
   readonly #stops: (() => void)[];
@@ -129,7 +129,7 @@ export class Chat {
         this.people.reset();
         for (const list of this.#lists) list.reset();
       }),
-      // Whichever comes first, the answer or the event: the row never goes away in between.
+      // The row must not vanish if the response arrives before the event.
       client.onOutbox((change) => {
         if (change.kind !== "committed") return;
         const { message } = change.result;
@@ -139,13 +139,13 @@ export class Chat {
     ];
   }
 
-  /** Called when the person is no longer in a room, and nothing of it is kept. Returns how to stop it. */
+  /** Fires after the user loses a room and its data is purged. */
   onRoomGone(listener: (roomId: number) => void): () => void {
     this.#goneListeners.add(listener);
     return () => this.#goneListeners.delete(listener);
   }
 
-  /** The SDK's cache has forgotten the room already; what was not sent stays in the outbox, to be copied. */
+  /** The SDK purges its own cache. Unsent messages stay in the outbox, to be copied. */
   #purge(roomId: number): void {
     const isOfRoom = (key: string) => key.startsWith(`${roomId}:`);
     this.#timelines.delete(roomId);
@@ -160,7 +160,7 @@ export class Chat {
     for (const listener of [...this.#goneListeners]) listener(roomId);
   }
 
-  /** After everything was loaded anew: nobody has told which rooms are no longer there. */
+  /** A full resync does not report which rooms are gone. */
   #purgeOthers(): void {
     const present = new Set(this.sync.rooms.getSnapshot().rooms.map(({ id }) => id));
     const known = [
@@ -171,7 +171,7 @@ export class Chat {
     for (const roomId of new Set(known)) if (!present.has(roomId)) this.#purge(roomId);
   }
 
-  /** Files that were chosen for a message that is being written there: they are kept while one looks elsewhere, as its text is. */
+  /** A draft's files, which survive switching rooms. */
   uploads(roomId: number, threadRootSeq: number): Uploads {
     const key = threadKey(roomId, threadRootSeq);
     const known = this.#uploads.get(key);
@@ -181,13 +181,13 @@ export class Chat {
     return uploads;
   }
 
-  /** Whether files that are on their way, or a message that is being changed, would be lost with the page. */
+  /** Whether closing the page would lose an upload or an edit. */
   get hasUnkept(): boolean {
     const uploads = [...this.#uploads.values()];
     return this.subjects.isChanging || uploads.some(({ isUnderWay }) => isUnderWay);
   }
 
-  /** Paints from the cache at once; connects by itself. Rejects only when the outbox can't be opened at all. */
+  /** Starts from the cache and connects in the background. Rejects only without an outbox. */
   static async open(signIn: SavedSignIn, events: ChatEvents): Promise<Chat> {
     const { clusterId, accountId, token, tokenRevision } = signIn;
     const name = outboxName(clusterId, accountId);
@@ -206,7 +206,7 @@ export class Chat {
       quorumPatienceMs: QUORUM_PATIENCE_MS,
     });
     let chat: Chat | undefined;
-    // Whoever may not read any more has nothing here to read; what they wrote and is not sent stays.
+    // Losing the session wipes the cache but keeps unsent messages.
     const signedOut = async (why: string) => {
       saveSignIn(undefined);
       events.onSignedOut(why);
@@ -236,24 +236,24 @@ export class Chat {
     return this.signIn.accountId;
   }
 
-  /** The same object for the same room, for as long as it is among the last that were opened. */
+  /** Returns the same object while the room is among the recently opened. */
   timeline(roomId: number): Timeline {
     return cached(this.#timelines, roomId, TIMELINES_MAX, () => new Timeline(roomId, this.#source));
   }
 
-  /** The person writes in a room: called with every key. */
+  /** Called on every key. */
   typing(roomId: number): void {
     if (tellsTyping()) this.client.typing(roomId);
   }
 
-  /** Nothing in the room is to be read again. Where that can't be told, the mark stays until the room is opened the next time. */
+  /** Clears the room's unread mark. If that fails, the next visit tries again. */
   unmark({ id: roomId, markedSeq }: Room): void {
     if (markedSeq === 0) return;
     const options = { deadlineMs: UNMARK_MS_MAX };
     this.client.call("setRoomPreference", { roomId, markedSeq: 0 }, options).catch(() => {});
   }
 
-  /** The same object for the same thread, for as long as it is among the last that were opened. */
+  /** Returns the same object while the thread is among the recently opened. */
   thread(roomId: number, rootSeq: number): Thread {
     return cached(this.#threads, threadKey(roomId, rootSeq), THREADS_MAX, () => {
       const inRoom = this.#timelines.get(roomId)?.getSnapshot().messages ?? [];
@@ -274,7 +274,7 @@ export class Chat {
     },
   };
 
-  /** Ends the session on the servers if they can be reached, and wipes what the browser keeps of it. */
+  /** Ends the session if a server is reachable, and wipes its local data either way. */
   async signOut(): Promise<void> {
     saveSignIn(undefined);
     await this.client.logout({ deadlineMs: 2_000 }).catch(() => {});

@@ -1,4 +1,3 @@
-// What the view of the cluster says of what happened to the connection.
 import type { ClientState, ParleyClient, Trouble } from "@parley/client/browser";
 import { expect, test } from "vitest";
 import { ClusterWatch } from "./cluster-watch.ts";
@@ -6,7 +5,6 @@ import { ClusterWatch } from "./cluster-watch.ts";
 const NODES = [{ id: 1, address: "127.0.0.1:7101" }];
 const CLUSTER = { nodes: NODES, leaderId: 1, term: 3, hasQuorum: true, members: [] };
 
-/** As far as it is looked at here. */
 class StubClient {
   readonly cluster = CLUSTER;
   readonly positions = [];

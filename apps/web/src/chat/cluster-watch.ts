@@ -1,24 +1,23 @@
-// The cluster as the page knows it, and what happened to it while the page was open: for the view behind the health pill.
+// The cluster's state and recent events, for the cluster dialog.
 import { type ParleyClient, platformClock, type Trouble } from "@parley/client/browser";
 import { t } from "../text/t.ts";
 import { Store } from "./store.ts";
 
-/** `voter`: it leads, or may. `unknown`: a node whose program is older does not say. */
+/** Older servers do not report roles. */
 export type NodeRole = "voter" | "learner" | "witness" | "unknown";
 
 export interface NodePicture {
   readonly id: number;
   readonly role: NodeRole;
   readonly isLeader: boolean;
-  /** The node that this page is connected to hears of it. */
+  /** The node that serves this page can hear it. */
   readonly isHeard: boolean;
-  /** It is well, but this browser could not reach it lately. */
+  /** It is healthy, but this browser recently failed to reach it. */
   readonly isUnreached: boolean;
   /** The one that this page is connected to. */
   readonly isOurs: boolean;
-  /** Its clock differs from the others'. */
   readonly isClockOff: boolean;
-  /** How far its disk has the log; undefined = not told. */
+  /** The last revision on its disk, if known. */
   readonly position: number | undefined;
   /** Revisions behind the farthest. */
   readonly lag: number;
@@ -39,7 +38,7 @@ export interface ClusterPicture {
   readonly happenings: readonly ClusterHappening[];
 }
 
-/** By the number of a `MemberRole`. */
+/** Indexed by `MemberRole`. */
 const ROLES: readonly NodeRole[] = ["unknown", "voter", "learner", "witness"];
 
 const HAPPENINGS_MAX = 50;

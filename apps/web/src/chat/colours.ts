@@ -1,4 +1,3 @@
-// Light or dark: as this device has it, or as was chosen in this browser.
 import { read, write } from "./saved.ts";
 
 export const COLOURS = ["device", "light", "dark"] as const;
@@ -16,7 +15,7 @@ export function chooseColours(wanted: Colours): void {
   showColours();
 }
 
-/** Every colour of the page stands there for both; the browser takes those of its scheme. */
+/** The styles use light-dark(), so setting the scheme is enough. */
 export function showColours(): void {
   const chosen = coloursChosen();
   document.documentElement.style.colorScheme = chosen === "device" ? "" : chosen;

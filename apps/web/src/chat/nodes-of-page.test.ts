@@ -1,4 +1,3 @@
-// When a page reloads itself so that it may dial a new member, and when it does not.
 import type { ParleyClient } from "@parley/client/browser";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { NodesOfPage } from "./nodes-of-page.ts";

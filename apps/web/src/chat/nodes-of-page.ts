@@ -1,5 +1,5 @@
-// A page may dial only the nodes that its policy lists. So that the next one lists today's, the worker is told of them; and a page that may
-// not dial a new member reloads itself when nobody is using it and nothing would be lost.
+// A page can dial only the nodes in its content security policy. This tells the service worker
+// about new nodes, and reloads a blocked page once it is idle and nothing would be lost.
 import type { ParleyClient } from "@parley/client/browser";
 import { hasUnkeptDraft, saveServers } from "./saved.ts";
 
@@ -9,7 +9,7 @@ const RELOAD_PAUSE_MS = 60_000;
 
 export class NodesOfPage {
   readonly #client: ParleyClient;
-  /** Beside drafts. */
+  /** Whether a reload would lose anything other than drafts. */
   readonly #wouldLose: () => boolean;
   readonly #stops: readonly (() => void)[];
   #told = "";
@@ -57,15 +57,15 @@ export class NodesOfPage {
     }, 1_000);
   }
 
-  /** The page would be there again, with all that is on it. */
+  /** Whether a reload would succeed and lose nothing. */
   get #isSettled(): boolean {
-    // The worker has the page, also when none of the nodes that it may dial is there any more.
+    // The worker can serve the page even if all known nodes are gone.
     const hasWorker = Boolean(navigator.serviceWorker?.controller);
     const comesBack = this.#client.state.phase === "online" || hasWorker;
     return comesBack && !hasUnkeptDraft() && !this.#wouldLose();
   }
 
-  /** Never in a circle. */
+  /** Prevents reload loops. */
   #mayReload(): boolean {
     try {
       const before = Number(sessionStorage.getItem(RELOADED_AT) ?? 0);

@@ -1,4 +1,3 @@
-// Of which messages a browser tells, and how it shows that.
 import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type NotifiedChat, notifyOf } from "./notifications.ts";

@@ -1,30 +1,27 @@
-// Tells of new messages while nobody looks at the chat in any tab of this browser, once, by the service worker where there is one: on a phone
-// a page alone may not, and what the worker shows outlives the tab.
+// Notifies once per message while no tab is focused. It prefers the service worker: phones require
+// it, and its notifications outlive the tab.
 import { isToldOf, type Message, type Notify, RoomVisibility } from "@parley/client/browser";
 import { t } from "../text/t.ts";
 import type { Chat } from "./chat.ts";
 import { canNotify, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { TabAgreement } from "./tab-agreement.ts";
 
-/** As much of the chat as is looked at here. */
 export type NotifiedChat = Pick<Chat, "accountId" | "scope" | "blocked"> & {
   readonly client: { readonly state: { readonly clockOffsetMs: number } };
   readonly sync: Pick<Chat["sync"], "onEvents" | "rooms">;
 };
 
 export interface NotifyOptions {
-  /** What a message says in a line. */
   readonly wordsOf: (message: Message) => string;
-  /** Where a message is found; on every node alike. */
+  /** The path works on every node. */
   readonly pathOf: (message: Message) => string;
-  /** Goes there, in this tab. */
   readonly open: (path: string) => void;
 }
 
 interface News {
   readonly title: string;
   readonly body: string;
-  /** Of the message, on every device. */
+  /** Identifies the message across devices. */
   readonly key: string;
   readonly path: string;
 }
@@ -39,7 +36,7 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
     isLookedAt,
     id: `${Math.random()}`,
   });
-  // The worker's word that its notification was clicked, and that this is the tab for it.
+  // The worker picks one tab to handle a click on its notification.
   const onWord = ({ data }: MessageEvent<unknown>) => {
     const path = pathIn(data);
     if (path !== undefined) open(path);
@@ -69,7 +66,7 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
   };
 }
 
-/** Undefined: nobody is told of this message. */
+/** Undefined if the message should not notify. */
 function titleOf(chat: NotifiedChat, choice: Notify, message: Message): string | undefined {
   const { accountId, client, sync } = chat;
   const nowMs = Date.now() + client.state.clockOffsetMs;
@@ -82,7 +79,7 @@ function titleOf(chat: NotifiedChat, choice: Notify, message: Message): string |
 }
 
 async function show({ title, body, key, path }: News, open: (path: string) => void): Promise<void> {
-  // No system draws an SVG here.
+  // Notifications can't show SVG icons.
   const options = { body, tag: key, icon: "/icon.png", data: { path } };
   try {
     const registration = await navigator.serviceWorker?.getRegistration();

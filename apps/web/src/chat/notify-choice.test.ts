@@ -1,4 +1,3 @@
-// How long "do not disturb" lasts, and who hears that it begins and ends.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   chooseNotify,

@@ -1,4 +1,4 @@
-// What this browser tells of while nobody looks at the page, and for how long it tells of nothing ("do not disturb").
+// This browser's notification level and "do not disturb" setting.
 import type { Notify, Observable } from "@parley/client/browser";
 import { keptValue, read, write } from "./saved.ts";
 import { Store } from "./store.ts";
@@ -7,16 +7,16 @@ const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
 
 export type Quiet = "hour" | "morning" | "always";
 
-/** The end of what is turned off by hand. */
+/** The end time of "until I turn it off". */
 export const QUIET_ALWAYS = Number.MAX_SAFE_INTEGER;
 
 const NOTIFY_KEY = "parley:notify";
 const QUIET_KEY = "parley:quiet-until";
 const HOUR_MS = 60 * 60 * 1000;
 const MORNING_HOUR = 8;
-/** Whoever is up before it means the morning that comes, not the one after. */
+/** Before this hour, "tomorrow morning" means later today. */
 const NIGHT_ENDS_HOUR = 5;
-/** A longer timer would end at once. */
+/** Very long timers overflow and fire at once. */
 const TIMER_MS_MAX = 24 * HOUR_MS;
 
 /** On plain http:// beyond loopback the browser would refuse. */
@@ -29,7 +29,7 @@ export function notifyChoice(): Notify {
   return NOTIFY.find((one) => one === saved) ?? "none";
 }
 
-/** Asks the browser for leave when it is needed. Resolves with what holds now: "none" when it refuses. */
+/** Asks for permission if needed. Resolves with "none" if that is denied. */
 export async function chooseNotify(choice: Notify): Promise<Notify> {
   const isAllowed =
     choice === "none" || (canNotify() && (await Notification.requestPermission()) === "granted");
@@ -38,7 +38,7 @@ export async function chooseNotify(choice: Notify): Promise<Notify> {
   return chosen;
 }
 
-/** When it ends if it begins now; milliseconds since the Unix epoch by this device's clock. */
+/** By this device's clock. */
 export function quietEndMs(choice: Quiet, nowMs: number): number {
   if (choice === "always") return QUIET_ALWAYS;
   if (choice === "hour") return nowMs + HOUR_MS;
@@ -49,13 +49,13 @@ export function quietEndMs(choice: Quiet, nowMs: number): number {
 
 const changes = new Store();
 
-/** Undefined ends it. It holds for all tabs of this browser. */
+/** Applies to all tabs. Undefined turns it off. */
 export function keepQuiet(choice: Quiet | undefined): void {
   write(QUIET_KEY, choice === undefined ? undefined : String(quietEndMs(choice, Date.now())));
   changes.notify();
 }
 
-/** Until when nothing is told: 0 = it is, else milliseconds since the Unix epoch or `QUIET_ALWAYS`. */
+/** When "do not disturb" ends, or 0 if it is off. */
 export const quietUntil: Observable<number> = {
   getSnapshot: () => {
     const untilMs = keptValue(QUIET_KEY);

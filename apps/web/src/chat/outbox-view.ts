@@ -20,7 +20,7 @@ export class OutboxView extends Store {
 
   readonly getSnapshot = (): readonly OutboxItem[] => this.#items;
 
-  /** Of a message that was taken back, until it is deleted. */
+  /** The outbox item of a cancelled message that is not deleted yet. */
   withdrawnAs(clientMessageId: string): OutboxItem | undefined {
     return this.#withdrawn.get(clientMessageId);
   }

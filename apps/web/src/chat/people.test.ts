@@ -7,7 +7,7 @@ interface Asked {
   answer(...names: readonly string[]): Promise<void>;
 }
 
-/** Who is asked for, and an answer for each; accounts are numbered from 1. */
+/** Records requests and lets the test answer each. Account ids start at 1. */
 function peopleOf() {
   const asked: Asked[] = [];
   const client = {

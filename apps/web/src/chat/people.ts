@@ -1,21 +1,19 @@
-// Who is in the room that is open, and who has changed since. Messages carry usernames alone, as they were: what their authors are called by now,
-// what they call themselves, and whom `@` offers, comes from here.
+// Current names of the open room's members. Messages carry only the username at the time.
 import type { Account, Message, ParleyClient } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
-/** Of more members the others are shown by their usernames, and not offered. */
+/** Further members are shown by username and are not suggested. */
 const MEMBERS_MAX = 200;
-/** Of more that have changed, the first are shown again as their messages have them. */
+/** Beyond this, the oldest changes are forgotten. */
 const TOLD_MAX = 1_000;
 const NOBODY: readonly Account[] = [];
 
-/** For React: `useSyncExternalStore(people.subscribe, () => people.of(roomId))`, or with one of its names. */
 export class People extends Store {
   readonly #client: Pick<ParleyClient, "call">;
   #roomId = 0;
   #members = NOBODY;
   #byId: ReadonlyMap<number, Account> = new Map();
-  /** As events have told of them: nothing that was read is newer. */
+  /** From events, so at least as new as anything loaded. */
   readonly #told = new Map<number, Account>();
 
   constructor(client: Pick<ParleyClient, "call">) {
@@ -23,7 +21,7 @@ export class People extends Store {
     this.#client = client;
   }
 
-  /** The room is looked at, or somebody has come or gone. Without an answer it stays as it was. */
+  /** Keeps the old list if the request fails. */
   load(roomId = this.#roomId): void {
     if (roomId !== this.#roomId) this.#members = NOBODY;
     this.#roomId = roomId;
@@ -37,7 +35,6 @@ export class People extends Store {
     );
   }
 
-  /** Somebody has another name, or none any more. */
   changed(account: Account): void {
     this.#told.set(account.id, account);
     const [oldest = 0] = this.#told.keys();
@@ -45,7 +42,7 @@ export class People extends Store {
     this.#show(this.#members);
   }
 
-  /** Everything was loaded anew elsewhere: nobody has told who has changed. */
+  /** A full resync does not report which accounts changed. */
   reset(): void {
     this.#told.clear();
     this.load();
@@ -62,17 +59,16 @@ export class People extends Store {
     return roomId === this.#roomId ? this.#members : NOBODY;
   }
 
-  /** The username of who has written it; empty without a message. */
   authorOf(message: Message | undefined): string {
     return this.#told.get(message?.authorId ?? 0)?.username ?? message?.author ?? "";
   }
 
-  /** What an account calls itself; empty = nothing, or not known. */
+  /** The display name, or empty if unset or unknown. */
   nameOf(accountId: number): string {
     return this.#byId.get(accountId)?.displayName ?? "";
   }
 
-  /** Empty = not known. */
+  /** Empty if unknown. */
   usernameOf(accountId: number): string {
     return this.#byId.get(accountId)?.username ?? "";
   }

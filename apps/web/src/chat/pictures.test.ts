@@ -1,4 +1,3 @@
-// What is shown as a picture, by its bytes.
 import { expect, test } from "vitest";
 import { pictureOf } from "./pictures.ts";
 

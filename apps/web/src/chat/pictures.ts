@@ -1,8 +1,8 @@
-// Which files are shown as pictures: what their bytes say, and not their names; and none that would fill the memory when it is unpacked.
+// Pictures are detected by content, never by name, and must fit in memory once decoded.
 import { LIMITS } from "@parley/client/browser";
 import { imageSize } from "image-size";
 
-/** SVG is none: it is a program. */
+/** SVG is left out because it can run scripts. */
 const SHOWN: Readonly<Record<string, string>> = {
   png: "image/png",
   jpg: "image/jpeg",
@@ -10,19 +10,18 @@ const SHOWN: Readonly<Record<string, string>> = {
   webp: "image/webp",
   avif: "image/avif",
 };
-/** 4 bytes each once it is unpacked. */
+/** A decoded pixel takes 4 bytes. */
 const PIXELS_MAX = 40_000_000;
-/** Of a preview, which is shown without being asked for: as many as this page makes at the most. */
+/** Previews load unasked, so they may be no larger than the ones this page makes. */
 const PREVIEW_PIXELS_MAX = 640 * 640;
 
 export interface Picture {
   readonly mediaType: string;
-  /** Pixels. */
   readonly width: number;
   readonly height: number;
 }
 
-/** Undefined for what is no picture, or one that is too large. Never throws. */
+/** Undefined if it is not a picture or is too large. Never throws. */
 export function pictureOf(
   bytes: Uint8Array,
   what: "whole" | "preview" = "whole",
@@ -38,9 +37,9 @@ export function pictureOf(
   }
 }
 
-/** What is as small as this is fetched as it is. */
+/** Smaller pictures need no preview. */
 const PREVIEWED_BYTES_MIN = 32 * 1024;
-/** The longest side in pixels, and how good: the first that is small enough is taken. */
+/** Longest side in pixels, and quality. The first that is small enough wins. */
 const PREVIEWS = [
   [640, 0.75],
   [640, 0.5],
@@ -49,7 +48,7 @@ const PREVIEWS = [
   [160, 0.5],
 ] as const;
 
-/** A small picture of what the bytes show, for others to look at before they ask for all of it. Undefined where none is needed or none can be made. */
+/** Undefined if no preview is needed or none can be made. */
 export async function previewOf(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array | undefined> {
   const picture = bytes.length < PREVIEWED_BYTES_MIN ? undefined : pictureOf(bytes);
   if (picture === undefined) return undefined;
@@ -65,7 +64,7 @@ export async function previewOf(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Ar
       all.close();
     }
   } catch {
-    // The browser can't decode it: others may.
+    // This browser can't decode it, but others might.
   }
   return undefined;
 }
@@ -78,6 +77,6 @@ async function drawn(all: ImageBitmap, side: number, quality: number): Promise<B
   const canvas = new OffscreenCanvas(width ?? 1, height ?? 1);
   canvas.getContext("2d")?.drawImage(all, 0, 0, canvas.width, canvas.height);
   const blob = await canvas.convertToBlob({ type: "image/webp", quality });
-  // Some browsers write no WebP, and say so by another type.
+  // Browsers that can't encode WebP return another type.
   return blob.type === "image/webp" ? blob : canvas.convertToBlob({ type: "image/jpeg", quality });
 }

@@ -6,7 +6,7 @@ const message = (seq: number, change: Partial<Message> = {}) =>
   ({ seq, revision: seq, body: `m${seq}`, ...change }) as Message;
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-/** Of a room whose messages up to `historyFloor` the person does not see. */
+/** A room whose messages up to `historyFloor` are hidden. */
 function world() {
   const room = { historyFloor: 0, isOffline: false, gate: Promise.resolve() };
   /** The first and the last of each page. */
@@ -35,7 +35,7 @@ test("what is shown together is asked for together, and once", async () => {
   await settled();
   expect(asked).toEqual(["180-180", "9-30"]);
   expect(shown(9, 12, 30, 180)).toEqual(["m9", "m12", "m30", "m180"]);
-  // What came between them is nobody's business.
+  // The messages in between are not kept.
   expect([quotes.of(10), changes]).toEqual([undefined, 2]);
 });
 

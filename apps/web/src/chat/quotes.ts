@@ -1,19 +1,19 @@
-// What messages of a room answer, where that is not among those that are loaded: it may have been said long before.
+// Fetches quoted messages that are outside the loaded timeline.
 import type { Event, Message } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
-/** The last messages before `beforeSeq` that the person sees, up to `limit`, without a gap. */
+/** Up to `limit` consecutive visible messages before `beforeSeq`. */
 export type QuoteSource = (beforeSeq: number, limit: number) => Promise<readonly Message[]>;
 
-/** How far apart those may be that are asked for together: what is between them comes as well. */
+/** Quotes this close together share one request. */
 const SPAN_MAX = 50;
-/** With more, all are forgotten, and what is shown is asked for again. */
+/** Beyond this the cache is cleared, and visible quotes are fetched again. */
 const KEPT_MAX = 500;
 
 export class Quotes extends Store {
   readonly #source: QuoteSource;
   readonly #known = new Map<number, Message | null>();
-  /** Another set after `reset`: what was asked before is not used after it. */
+  /** `reset` replaces the set, which invalidates requests in flight. */
   #missing = new Set<number>();
   #isLoading = false;
 
@@ -22,7 +22,7 @@ export class Quotes extends Store {
     this.#source = source;
   }
 
-  /** Null = the person does not see it; undefined = not known (any more): `want` it. */
+  /** Null if it is hidden from the user. If undefined, call `want`. */
   of(seq: number): Message | null | undefined {
     return this.#known.get(seq);
   }
@@ -32,12 +32,12 @@ export class Quotes extends Store {
     void this.#load();
   }
 
-  /** There may be a server again. */
+  /** Call after reconnecting. */
   retry(): void {
     void this.#load();
   }
 
-  /** Everything was loaded anew elsewhere, or the person sees more or less than before. */
+  /** Call after a full resync, or when the visible history may have changed. */
   reset(): void {
     this.#missing = new Set(this.#missing);
     this.#known.clear();
@@ -53,12 +53,12 @@ export class Quotes extends Store {
     this.notify();
   }
 
-  /** One page after the other, the newest first. What fails waits for `retry`. */
+  /** Loads page by page, newest first. A failure waits for `retry`. */
   async #load(): Promise<void> {
     if (this.#isLoading) return;
     this.#isLoading = true;
     try {
-      // Those that are shown together are asked for together.
+      // Batch the quotes of one render.
       await Promise.resolve();
       while (this.#missing.size > 0) {
         const missing = this.#missing;
@@ -67,7 +67,7 @@ export class Quotes extends Store {
         const page = await this.#source(last + 1, last - first + 1);
         if (missing !== this.#missing) continue;
         if (this.#known.size > KEPT_MAX) this.#known.clear();
-        // The page may be shorter, and the rest of it another one.
+        // A short page leaves the rest for the next request.
         const from = Math.min(page[0]?.seq ?? first, last);
         for (const seq of missing) {
           if (seq < from || seq > last) continue;
@@ -77,13 +77,13 @@ export class Quotes extends Store {
         this.notify();
       }
     } catch {
-      // The answers say which message they answer.
+      // Replies fall back to showing the message's number.
     } finally {
       this.#isLoading = false;
     }
   }
 
-  /** Of two states the newer. */
+  /** The higher revision wins. */
   #keep(seq: number, message: Message | null): void {
     const known = this.#known.get(seq)?.revision ?? -1;
     if (known < (message?.revision ?? 0)) this.#known.set(seq, message);

@@ -5,7 +5,7 @@ import { ReadMarks } from "./read-marks.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** What the cluster is told, as room:thread:seq. `isAnswered`: whether it says yes. */
+/** Records marks as room:thread:seq. They succeed if `isAnswered`. */
 function marksOf(isAnswered = () => true) {
   const told: string[] = [];
   const client = {
@@ -86,7 +86,7 @@ test("what somebody looks at, or has seen and the servers have not heard of, is 
   marks.seen(7, 6);
   stop();
   expect(unreadIn(seen())).toBe("0,0,1");
-  // The servers have heard of it: what they count came later.
+  // The servers have the mark, so their count is of later messages.
   expect(unreadIn(seen({ readSeq: 6 }))).toBe("2,1,1");
   marks.watch(7, 2);
   expect(unreadIn(seen({ readSeq: 6 }))).toBe("2,1,0");

@@ -1,5 +1,5 @@
-// Tells the cluster how far the person has read: only what was on the screen of a focused page, at most once per room, and per
-// thread of it, in two seconds. Until the servers have heard of it, what was seen counts as read here.
+// Reports how far the user has read, at most once every two seconds per room or thread. Until the
+// servers confirm it, the page counts those messages as read itself.
 import type { ParleyClient, Room } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
@@ -10,9 +10,9 @@ interface Mark {
   readonly threadRootSeq: number;
   /** Seen up to here. */
   wanted: number;
-  /** The servers have been asked to keep this one, whether they answered or not. */
+  /** Sent to the servers. */
   asked: number;
-  /** They have said that they do. */
+  /** Confirmed by the servers. */
   told: number;
   timer: ReturnType<typeof setTimeout> | undefined;
 }
@@ -23,7 +23,7 @@ export class ReadMarks extends Store {
   readonly #client: ParleyClient;
   /** By room and thread. */
   readonly #marks = new Map<string, Mark>();
-  /** Rooms and threads whose end somebody looks at. */
+  /** Rooms and threads whose end the user is looking at. */
   #watched: readonly string[] = [];
 
   constructor(client: ParleyClient) {
@@ -31,7 +31,7 @@ export class ReadMarks extends Store {
     this.#client = client;
   }
 
-  /** `seq` was seen; in a thread of the room, if it is not 0. A lower one than before says nothing. */
+  /** Marks only move forward. */
   seen(roomId: number, seq: number, threadRootSeq = 0): void {
     const key = keyOf(roomId, threadRootSeq);
     let mark = this.#marks.get(key);
@@ -44,22 +44,22 @@ export class ReadMarks extends Store {
     if (mark.timer === undefined) this.#tell(mark);
   }
 
-  /** Tells without a pause what was seen last: the page may be about to go. */
+  /** Sends pending marks now, because the page may be closing. */
   hurry(): void {
     for (const mark of this.#marks.values()) if (mark.wanted > mark.asked) this.#tell(mark);
   }
 
-  /** Another one when `asSeen` may say something else. */
+  /** Changes whenever `asSeen` might. */
   readonly getSnapshot = (): object => this.#watched;
 
-  /** Somebody looks at the end of a room, or of a thread of it, and at all that comes, until what this returns is called. */
+  /** Counts everything that arrives as read, until the returned function is called. */
   watch(roomId: number, threadRootSeq: number): () => void {
     const key = keyOf(roomId, threadRootSeq);
     this.#watch([...this.#watched, key]);
     return () => this.#watch(this.#watched.filter((one) => one !== key));
   }
 
-  /** The room without what is unread by its own word alone; the same object where there is no such thing. */
+  /** Clears unread counts for what the user has seen. Returns `room` itself if none change. */
   asSeen(room: Room): Room {
     const isSeen = (threadRootSeq: number, readSeq: number) => {
       const key = keyOf(room.id, threadRootSeq);
@@ -97,7 +97,7 @@ export class ReadMarks extends Store {
       () => {
         mark.told = Math.max(mark.told, seq);
       },
-      // Without a quorum it can't be told yet: it is tried again after the pause.
+      // The timer retries.
       () => {},
     );
   }

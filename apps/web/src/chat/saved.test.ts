@@ -1,4 +1,4 @@
-// Without local storage, as where it is forbidden: what is kept lives in memory, under the same keys.
+// There is no local storage here, so everything falls back to memory.
 import { expect, test } from "vitest";
 import {
   draftOf,

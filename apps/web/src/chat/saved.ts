@@ -1,5 +1,5 @@
-// What the page keeps between loads beside the databases of the SDK: who is signed in, where the nodes are, drafts. In local storage of this
-// origin, which no other origin can read; where storage is forbidden or full, in memory, and whoever listens is told.
+// The session, node addresses and drafts, in local storage. If that is blocked or full, they stay
+// in memory and `keeping` reports it.
 import type { Observable } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
@@ -18,19 +18,18 @@ const DRAFT = "parley:draft:";
 const ASIDE = ":aside";
 const SERVERS_MAX = 64;
 const PROBE = "parley:probe";
-/** Of a draft that outlives the page; a longer one would leave no room for all else. Browsers keep about 5 Mi for an origin. */
+/** Browsers allow about 5 Mi per origin. A longer draft would crowd out everything else. */
 const DRAFT_CHARACTERS_MAX = 2 * 1024 * 1024;
 
-/** What lives no longer than the page. */
+/** Values that local storage refused. */
 const memory = new Map<string, string>();
 
-/** Why something lives no longer than the page; "" = all is kept. */
+/** Empty if everything is stored. */
 export type KeepingProblem = "" | "forbidden" | "full";
 
 let problem: KeepingProblem = "";
 const changes = new Store();
 
-/** Whether this browser keeps what the page gives it. */
 export const keeping: Observable<KeepingProblem> = {
   subscribe: changes.subscribe,
   getSnapshot: () => problem,
@@ -42,12 +41,11 @@ function setProblem(now: KeepingProblem): void {
   changes.notify();
 }
 
-/** Whether a text that is being written would be lost with the page. */
+/** Whether closing the page would lose a draft. */
 export function hasUnkeptDraft(): boolean {
   return [...memory.keys()].some((key) => key.startsWith(DRAFT));
 }
 
-/** Undefined: nothing is kept there. */
 export function read(key: string): string | undefined {
   const kept = memory.get(key);
   if (kept !== undefined) return kept;
@@ -58,13 +56,13 @@ export function read(key: string): string | undefined {
   }
 }
 
-/** Undefined: keeps it no more. */
+/** Undefined removes the key. */
 export function write(key: string, value: string | undefined): void {
-  // What storage took is not kept here too: another tab may change it.
+  // Stored values are not cached, because another tab may change them.
   memory.delete(key);
   const refusal = value === undefined ? remove(key) : store(key, value);
   if (refusal !== "" && value !== undefined) memory.set(key, value);
-  // There may be room again for what found none.
+  // There may be room again for values that were refused.
   if (refusal === "") {
     for (const [other, kept] of [...memory]) if (store(other, kept) === "") memory.delete(other);
   }
@@ -95,13 +93,13 @@ function refusalOf(cause: unknown): KeepingProblem {
   return cause instanceof Error && cause.name === "QuotaExceededError" ? "full" : "forbidden";
 }
 
-/** Finds out whether anything is kept, before there is something to lose. */
+/** Detects blocked storage before there is anything to lose. */
 export function probeKeeping(): void {
   write(PROBE, "1");
   write(PROBE, undefined);
 }
 
-/** What JSON is kept there; undefined = none that can be read, null = nothing. */
+/** Parses stored JSON. Null if missing, undefined if invalid. */
 export function keptValue(key: string): unknown {
   try {
     return JSON.parse(read(key) ?? "null");
@@ -123,7 +121,7 @@ export function savedSignIn(): SavedSignIn | undefined {
 }
 
 export function saveSignIn(signIn: SavedSignIn | undefined): void {
-  // An older one must not come back in the place of one that finds no room.
+  // If storage is full, the old session must not come back after a reload.
   remove(SIGN_IN);
   write(SIGN_IN, signIn === undefined ? undefined : JSON.stringify(signIn));
 }
@@ -137,7 +135,7 @@ export function onSignInElsewhere(listener: () => void): () => void {
   return () => window.removeEventListener("storage", onStorage);
 }
 
-/** The node that served the page first, then those that it has told of. */
+/** The node that served the page comes first. */
 export function savedServers(): readonly string[] {
   const value = keptValue(SERVERS);
   const servers = Array.isArray(value) ? value.filter((one) => typeof one === "string") : [];
@@ -148,7 +146,7 @@ export function saveServers(servers: readonly string[]): void {
   write(SERVERS, JSON.stringify(servers.slice(0, SERVERS_MAX)));
 }
 
-/** Whether others are told that the person types; they are, unless this device was told not to. */
+/** Whether this browser sends typing indicators. */
 export function tellsTyping(): boolean {
   return read(TYPING) !== "off";
 }
@@ -157,13 +155,11 @@ export function saveTellsTyping(tells: boolean): void {
   write(TYPING, tells ? undefined : "off");
 }
 
-/** Of the room, or of a thread of it. */
 export function draftKey(scope: string, roomId: number, threadRootSeq: number): string {
   const thread = threadRootSeq === 0 ? "" : `:${threadRootSeq}`;
   return `${DRAFT}${scope}:${roomId}${thread}`;
 }
 
-/** `scope`: of whom the draft is, see `scopeOf`. */
 export function draftOf(scope: string, roomId: number, threadRootSeq: number): string {
   return read(draftKey(scope, roomId, threadRootSeq)) ?? "";
 }
@@ -177,7 +173,7 @@ export function saveDraft(
   write(draftKey(scope, roomId, threadRootSeq), text === "" ? undefined : text);
 }
 
-/** What was pasted beside a draft, see `useSetAside`; "" = nothing. */
+/** An oversized paste. See `useSetAside`. */
 export function textAside(scope: string, roomId: number, threadRootSeq: number): string {
   return read(`${draftKey(scope, roomId, threadRootSeq)}${ASIDE}`) ?? "";
 }
@@ -192,7 +188,7 @@ export function saveTextAside(
   write(key, text === "" ? undefined : text);
 }
 
-/** What was being written in a room and its threads, when one is no longer in it. */
+/** Includes the room's threads. */
 export function forgetDrafts(scope: string, roomId: number): void {
   const key = draftKey(scope, roomId, 0);
   for (const one of keptKeys(key)) {
@@ -200,19 +196,18 @@ export function forgetDrafts(scope: string, roomId: number): void {
   }
 }
 
-/** The rooms in which something was being written. */
 export function roomsOfDrafts(scope: string): readonly number[] {
   const prefix = `${DRAFT}${scope}:`;
   const ids = keptKeys(prefix).map((key) => Number.parseInt(key.slice(prefix.length), 10));
   return [...new Set(ids)];
 }
 
-/** What is being written in all rooms and threads, or is kept beside it. */
+/** Includes oversized pastes. */
 export function draftsOf(scope: string): readonly string[] {
   return textsAt(keptKeys(`${DRAFT}${scope}:`));
 }
 
-/** The same on this origin for other clusters or as other accounts. */
+/** Drafts left by other accounts or clusters on this origin. */
 export function draftsOfOthers(scope: string): readonly string[] {
   return textsAt(keysOfOthers(DRAFT, scope));
 }
@@ -221,7 +216,7 @@ function textsAt(keys: readonly string[]): readonly string[] {
   return keys.filter((key) => !key.includes(":files:")).map((key) => read(key) ?? "");
 }
 
-/** That, with the files that were chosen for it. */
+/** Deletes those drafts and their files. */
 export function forgetOthers(scope: string): void {
   for (const key of keysOfOthers(DRAFT, scope)) write(key, undefined);
 }
@@ -230,18 +225,16 @@ function keysOfOthers(kind: string, scope: string): readonly string[] {
   return keptKeys(kind).filter((key) => !`${key}:`.startsWith(`${kind}${scope}:`));
 }
 
-/** Drafts, when the account signs out. */
 export function forgetKept(scope: string): void {
   for (const key of keptKeys(`${DRAFT}${scope}:`)) write(key, undefined);
 }
 
-/** Those that begin so. */
 export function keptKeys(prefix: string): readonly string[] {
   const keys = new Set(memory.keys());
   try {
     for (const key of Object.keys(localStorage)) keys.add(key);
   } catch {
-    // Forbidden: there is none but those in memory.
+    // Storage is blocked.
   }
   return [...keys].filter((key) => key.startsWith(prefix));
 }

@@ -1,10 +1,10 @@
-// What a text in the making is about: the message that it changes, or answers. It is kept while one looks into other rooms, as the text itself is.
+// The message that each draft edits or replies to. It survives switching rooms.
 import type { Message } from "@parley/client/browser";
 
-/** Nothing of it: a new message that answers none. */
+/** Empty for a plain new message. */
 export interface Subject {
   readonly editing?: Message | undefined;
-  /** What is to take the place of its text; left out = nothing was typed yet. */
+  /** The edited text, once the user has typed. */
   readonly changed?: string | undefined;
   readonly replying?: Message | undefined;
 }
@@ -28,7 +28,7 @@ export class Subjects {
     this.#rooms.delete(roomId);
   }
 
-  /** Whether a changed text would be lost with the page. */
+  /** Whether closing the page would lose an edit. */
   get isChanging(): boolean {
     const all = [...this.#rooms.values()].flatMap((room) => [...room.values()]);
     return all.some(({ editing, changed }) => changed !== undefined && changed !== editing?.body);

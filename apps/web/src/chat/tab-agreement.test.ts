@@ -1,8 +1,8 @@
-// Tabs that share a channel: one of them tells, or none while somebody looks at one.
+// Of the tabs on one channel exactly one notifies, or none if one is focused.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ANSWER_MS, TabAgreement, type TabChannel, type TabWord } from "./tab-agreement.ts";
 
-/** Words reach all others, in order, a moment later. */
+/** Delivers to all other tabs, in order, asynchronously. */
 class World {
   readonly #channels: TabChannel[] = [];
 

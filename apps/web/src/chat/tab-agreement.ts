@@ -1,14 +1,14 @@
-// Which tab of a browser tells of something: none while somebody looks at one of them, else exactly one. A tab asks the others, and tells when
-// none of them says "hush" for a moment. Tabs hear of a message at different times, from different nodes: whoever has told says so, and goes on saying so.
+// Picks the one tab that notifies, or none while a tab is focused. A tab asks the others and goes
+// ahead unless one says "hush". Tabs get a message at different times, so they remember what is
+// settled.
 
-/** `ask`: I would tell of this, and whoever has a higher id leaves it to me. `hush`: it is seen here, or told already. */
+/** `ask` claims a key, and the lowest id wins. `hush` means it was seen or already notified. */
 export interface TabWord {
   readonly kind: "ask" | "hush";
   readonly key: string;
   readonly id: string;
 }
 
-/** As much of `BroadcastChannel` as is used here. */
 export interface TabChannel {
   postMessage(word: TabWord): void;
   onmessage: ((event: MessageEvent<TabWord>) => void) | null;
@@ -16,22 +16,21 @@ export interface TabChannel {
 }
 
 export interface TabAgreementOptions {
-  /** Undefined = the browser has none: each tab decides for itself. */
+  /** Without a channel, each tab decides alone. */
   readonly channel: TabChannel | undefined;
   readonly isLookedAt: () => boolean;
-  /** Of this tab, and of no other. */
   readonly id: string;
 }
 
-/** A tab that is looked at answers within a few milliseconds, unless it is busy: to be told a moment later is better than to be told of what one sees. */
+/** Allows for a busy tab. A late notification is better than one for a visible message. */
 export const ANSWER_MS = 1_000;
 const TOLD_MAX = 500;
 
 export class TabAgreement {
   readonly #options: TabAgreementOptions;
-  /** What is asked now, by key. */
+  /** Open claims, by key. */
   readonly #asked = new Map<string, (isMine: boolean) => void>();
-  /** What nobody needs to tell any more, oldest first. */
+  /** Keys that need no notification, oldest first. */
   readonly #settled = new Set<string>();
 
   constructor(options: TabAgreementOptions) {
@@ -39,7 +38,7 @@ export class TabAgreement {
     if (options.channel !== undefined) options.channel.onmessage = ({ data }) => this.#hear(data);
   }
 
-  /** Whether this tab is the one to tell of `key`. */
+  /** Whether this tab should notify for `key`. */
   async claim(key: string): Promise<boolean> {
     if (this.#isSettled(key)) return false;
     if (this.#options.channel !== undefined && !(await this.#ask(key))) return false;
@@ -82,7 +81,7 @@ export class TabAgreement {
     this.#options.channel?.postMessage({ kind, key, id: this.#options.id });
   }
 
-  /** Told already, or seen here: whoever looks away a moment later has seen it all the same. */
+  /** A message stays seen even if the user looks away right after. */
   #isSettled(key: string): boolean {
     if (this.#options.isLookedAt()) this.#settle(key);
     return this.#settled.has(key);

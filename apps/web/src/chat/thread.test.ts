@@ -10,7 +10,7 @@ function message(seq: number, change: Partial<Message> = {}): Message {
   return { seq, threadRootSeq, revision: seq, body: `m${seq}`, ...change } as Message;
 }
 
-/** A thread of as many replies, every third number of the room; each page waits to be let through. */
+/** Replies take every third sequence number. The test releases each page. */
 function world(count: number) {
   const replies = Array.from({ length: count }, (_, at) => message(ROOT + 3 * (at + 1)));
   const asked: number[] = [];
@@ -64,7 +64,7 @@ describe("a thread", () => {
     thread.apply(event(message(16, { revision: 21, body: "edited" }), "messageChanged"));
     thread.apply(event(message(16), "messageChanged"));
     expect(thread.getSnapshot().messages[2]?.body).toBe("edited");
-    // What is not at hand is not wanted.
+    // Changes to messages that are not loaded are ignored.
     thread.apply(event(message(11), "messageChanged"));
     expect(seqs(thread)).toEqual([ROOT, 13, 16, 20]);
   });

@@ -1,17 +1,17 @@
-// One thread as the page shows it: the message that it is about, then the replies. Their numbers have gaps, because they are the room's; so
-// what is at hand is the newest pages and what came after them. Of each message the state of the highest revision is kept (P5).
+// A thread's root and its newest replies. Replies share the room's sequence numbers, so gaps are
+// normal. Each message keeps its highest revision (P5).
 import type { CallResult, Event, Message } from "@parley/client/browser";
 import { sayProblem } from "../text/problem-text.ts";
 import { Store } from "./store.ts";
 import { EMPTY, PAGE, sameItems, type TimelineView } from "./timeline.ts";
 
-/** The newest replies before `beforeSeq` (0 = the newest of all), with the message that they are about. */
+/** The root, and the newest replies before `beforeSeq` (0 for the very newest). */
 export type ThreadSource = (
   beforeSeq: number,
   limit: number,
 ) => Promise<Pick<CallResult<"thread">, "root" | "messages">>;
 
-/** Pages that are looked through for one reply at the most. */
+/** Bounds the search for one reply. */
 const PAGES_TO_SHOW_MAX = 40;
 
 export class Thread extends Store {
@@ -22,10 +22,10 @@ export class Thread extends Store {
   /** The first reply of the pages so far; 0 = none is loaded. */
   #oldestSeq = 0;
   #view = EMPTY;
-  /** Counts loads from scratch; what was asked before one is not used after it. */
+  /** Counts full loads, to discard responses from before one. */
   #generation = 0;
 
-  /** `known`: what the room's timeline has of it, to be shown until the newest page is there. */
+  /** `known` comes from the room's timeline and is shown until the first page loads. */
   constructor(roomId: number, rootSeq: number, known: readonly Message[], source: ThreadSource) {
     super();
     this.roomId = roomId;
@@ -37,12 +37,11 @@ export class Thread extends Store {
 
   readonly getSnapshot = (): TimelineView => this.#view;
 
-  /** The message that it is about, where that is at hand. */
   get root(): Message | undefined {
     return this.#messages.get(this.rootSeq);
   }
 
-  /** Loads the newest replies unless there are some, and older ones until `seq` (0 = none in particular) is among them. */
+  /** Loads the newest replies, then older ones until `seq` is among them. */
   async show(seq: number): Promise<void> {
     if (!this.#view.loaded && !this.#view.loading) await this.#load();
     for (let page = 0; page < PAGES_TO_SHOW_MAX; page += 1) {
@@ -52,12 +51,11 @@ export class Thread extends Store {
     }
   }
 
-  /** Everything was loaded anew elsewhere. */
+  /** Call after a full resync. */
   reset(): void {
     if (this.#view.loaded || this.#view.loading) void this.#load();
   }
 
-  /** After a problem: what could not be loaded is asked for again. */
   retry(): void {
     if (this.#view.problem === "") return;
     if (this.#view.loaded) this.#show({ problem: "" });
@@ -69,7 +67,7 @@ export class Thread extends Store {
     await this.#page(this.#oldestSeq);
   }
 
-  /** What is newer comes by itself. */
+  /** Newer replies arrive as events. */
   async loadNewer(): Promise<void> {}
 
   apply(event: Event): void {
@@ -79,20 +77,20 @@ export class Thread extends Store {
       this.#put(change.value);
       this.#show({});
     } else if (change?.$case === "roomReset") this.#restart();
-    // What was said before one came may have been opened.
+    // Earlier history may have become visible.
     else if (change?.$case === "roomChanged" && this.root === undefined && this.#view.loaded) {
       this.reset();
     }
   }
 
-  /** A new message of the room: of an event, or the answer to one's own send. */
+  /** Takes a message from an event or from the response to a send. */
   add(message: Message): void {
     if (message.threadRootSeq !== this.rootSeq) return;
     this.#put(message);
     this.#show({});
   }
 
-  /** After coming back to the room: what one saw of it is not all there any more. */
+  /** After rejoining the room, some loaded messages may be hidden. */
   #restart(): void {
     this.#messages.clear();
     this.#oldestSeq = 0;
@@ -113,7 +111,7 @@ export class Thread extends Store {
       if (generation !== this.#generation) return;
       const hasOlder = messages.length === PAGE;
       this.#oldestSeq = messages[0]?.seq ?? this.#oldestSeq;
-      // What was known before may stand beyond a gap.
+      // There may be a gap between this page and older known replies.
       if (beforeSeq === 0 && hasOlder) this.#forgetOlder();
       if (root === undefined) this.#messages.delete(this.rootSeq);
       for (const message of root === undefined ? messages : [root, ...messages]) this.#put(message);

@@ -26,9 +26,9 @@ function message(seq: number, change: Partial<Message> = {}): Message {
 /** A room with messages 1 … `last`. */
 class Room implements TimelineSource {
   last: number;
-  /** Messages up to it are not given. */
+  /** Messages up to here are hidden. */
   historyFloor = 0;
-  /** The browser keeps this one alone: a page that ends with it has no more. */
+  /** The only cached message. A page that ends with it has no others. */
   keptSeq = 0;
   /** Set: the next page waits for it. */
   gate: Promise<void> | undefined;
@@ -187,7 +187,7 @@ describe("a timeline", () => {
     again.resolve();
     await settled();
     timeline.apply(event(message(7)));
-    // 4 and 5 are not in this room's pages: what stands after a gap is one's own, ahead of its elders.
+    // 4 and 5 are not in the pages. Own messages can arrive ahead of earlier ones.
     expect(seqs(timeline)).toEqual([1, 2, 3, 6, 7]);
   });
 

@@ -1,22 +1,21 @@
-// One room's messages as the page shows them: a stretch without a gap, that grows at both ends. Events, pages of history and the answers
-// to one's own sends may come in any order; of each message the state of the highest revision is kept (P5).
+// A contiguous range of a room's messages that grows at both ends. Events, history and send
+// responses arrive in any order. Each message keeps its highest revision (P5).
 import type { Event, HistoryResult, Message } from "@parley/client/browser";
 import { sayProblem } from "../text/problem-text.ts";
 import { Quotes } from "./quotes.ts";
 import { Store } from "./store.ts";
 
 export interface TimelineView {
-  /** Ascending, without a gap but for one's own newest, which may be ahead of the events. */
+  /** Ascending and contiguous, except that own messages may be ahead of the events. */
   readonly messages: readonly Message[];
   readonly loaded: boolean;
   readonly hasOlder: boolean;
-  /** False = what is shown ends before the newest message. */
+  /** Whether the newest message is loaded. */
   readonly atEnd: boolean;
   readonly loading: boolean;
   readonly problem: string;
 }
 
-/** Where the messages come from. */
 export interface TimelineSource {
   /** Up to `limit` messages below `beforeSeq` (0 = the newest). */
   older(roomId: number, beforeSeq: number, limit: number): Promise<HistoryResult>;
@@ -25,7 +24,7 @@ export interface TimelineSource {
 }
 
 export const PAGE = 50;
-/** Further up from there. Who goes back that far reads quickly, and even a hundred of the longest fit into one frame. */
+/** People skim old history. Even a hundred of the longest messages fit in one frame. */
 const OLDER_PAGE = 100;
 export const EMPTY: TimelineView = {
   messages: [],
@@ -38,19 +37,19 @@ export const EMPTY: TimelineView = {
 
 export class Timeline extends Store {
   readonly roomId: number;
-  /** What its messages answer, and those of its threads. */
+  /** Shared with the room's threads. */
   readonly quotes: Quotes;
   readonly #source: TimelineSource;
   /** Without a gap. */
   #stretch: readonly Message[] = [];
-  /** What came while everything was being loaded: the page may be older. Undefined = it is not. */
+  /** Messages that arrive during a full load, whose result may be older. */
   #meanwhile: Message[] | undefined;
-  /** Own messages that are committed but whose elders have not arrived. */
+  /** Own committed messages whose predecessors have not arrived. */
   #ahead: readonly Message[] = [];
   #view: TimelineView = EMPTY;
-  /** Counts loads from scratch; what was asked before one is not used after it. */
+  /** Counts full loads, to discard responses from before one. */
   #generation = 0;
-  /** Counts changes of the room: what was asked before one may not know that there is more. */
+  /** Counts room changes, which can reveal history while a request is in flight. */
   #changes = 0;
 
   constructor(roomId: number, source: TimelineSource) {
@@ -70,7 +69,7 @@ export class Timeline extends Store {
     if (!this.#view.loaded && !this.#view.loading) void this.#load(0);
   }
 
-  /** Shows the surroundings of `seq`, or with 0 the newest. Does nothing when they are shown already. */
+  /** Loads the messages around `seq`, or the newest for 0, unless they are loaded. */
   async show(seq: number): Promise<void> {
     const isShown =
       seq === 0
@@ -79,13 +78,12 @@ export class Timeline extends Store {
     if (!isShown) await this.#load(seq);
   }
 
-  /** Everything was loaded anew elsewhere. */
+  /** Call after a full resync. */
   reset(): void {
     this.quotes.reset();
     if (this.#view.loaded || this.#view.loading) void this.#load(0);
   }
 
-  /** After a problem: what could not be loaded is asked for again. */
   retry(): void {
     this.quotes.retry();
     if (this.#view.problem === "") return;
@@ -121,7 +119,7 @@ export class Timeline extends Store {
       this.#meanwhile?.push(change.value);
       this.#join([change.value], {});
     } else if (change?.$case === "roomReset") this.reset();
-    // What was said before one came may have been opened: whether there is more is asked anew.
+    // Earlier history may have become visible.
     else if (change?.$case === "roomChanged") {
       this.#changes += 1;
       const [first] = this.#stretch;
@@ -130,7 +128,7 @@ export class Timeline extends Store {
     }
   }
 
-  /** A new message: of an event, or the answer to one's own send. */
+  /** Takes a message from an event or from the response to a send. */
   add(message: Message): void {
     this.#meanwhile?.push(message);
     if (!this.#view.loaded || !this.#view.atEnd) return;
@@ -148,11 +146,11 @@ export class Timeline extends Store {
       let before = seq === 0 ? 0 : seq + PAGE / 2;
       let { messages } = await this.#source.older(this.roomId, before, PAGE);
       if (messages.length === 0 && before > 0) {
-        // All around it is hidden from whoever came later: what they see begins further on.
+        // That part of the history is hidden from this user.
         before = 0;
         ({ messages } = await this.#source.older(this.roomId, 0, PAGE));
       }
-      // The browser may keep a few of them, and not the one that is looked for.
+      // The cache may return a short page that misses the target.
       for (let first = messages[0]?.seq ?? 0; before > 0 && first > seq; ) {
         const page = await this.#source.older(this.roomId, first, PAGE);
         messages = [...page.messages, ...messages];
@@ -187,7 +185,7 @@ export class Timeline extends Store {
     }
   }
 
-  /** A page without a gap that touches or overlaps the stretch; one that does not is not taken. */
+  /** Ignores a page that would leave a gap. */
   #join(page: readonly Message[], change: Partial<TimelineView>): void {
     const [from, to] = [page[0]?.seq ?? 0, page.at(-1)?.seq ?? 0];
     const [first, last] = [this.#stretch[0]?.seq, this.#stretch.at(-1)?.seq];
@@ -216,7 +214,7 @@ export function sameItems<T>(left: readonly T[], right: readonly T[]): boolean {
   return left.length === right.length && left.every((one, at) => one === right[at]);
 }
 
-/** By sequence; of two states of one message the newer. */
+/** Merges by sequence number. The higher revision wins. */
 function merged(left: readonly Message[], right: readonly Message[]): readonly Message[] {
   // The common case: new messages at the end.
   if ((right[0]?.seq ?? 0) > (left.at(-1)?.seq ?? 0)) return [...left, ...right];

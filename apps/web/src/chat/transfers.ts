@@ -1,2 +1,2 @@
-// Loaded with the first file that comes or goes: most pages have none.
+// Loaded with the first upload or download.
 export { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";

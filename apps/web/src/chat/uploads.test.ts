@@ -1,4 +1,3 @@
-// Files that are chosen: on their way at once, again on demand, given up, and also where the page came without TLS.
 import { sha256 } from "@noble/hashes/sha2.js";
 import { LIMITS, type ParleyClient, ParleyError } from "@parley/client/browser";
 import { afterEach, expect, test, vi } from "vitest";
@@ -12,7 +11,7 @@ interface Asked {
   readonly sha256: Uint8Array;
 }
 
-/** Takes what it is given, or answers as `refuse` says. */
+/** Accepts uploads unless `refuse` says otherwise. */
 function server(refuse: () => ParleyError | undefined = () => undefined) {
   const asked: Asked[] = [];
   const call = async (_name: string, fields: Asked) => {

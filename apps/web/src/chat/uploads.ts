@@ -1,4 +1,4 @@
-// Files on their way to a message that is being written: each is uploaded as soon as it is chosen, and again on demand when that failed.
+// A draft's files. Each starts uploading as soon as it is picked.
 import {
   fileNameOf,
   LIMITS,
@@ -13,14 +13,14 @@ import { Store } from "./store.ts";
 export interface Upload {
   readonly id: string;
   readonly name: string;
-  /** Bytes, and how many of them have arrived. */
+  /** In bytes, like `done`. */
   readonly size: number;
   readonly done: number;
-  /** When it was chosen, milliseconds since the Unix epoch. */
+  /** When it was picked. */
   readonly atMs: number;
-  /** Set once it is whole. */
+  /** Set once the upload has finished. */
   readonly file: OutboxFile | undefined;
-  /** Why it broke off; undefined = it has not. */
+  /** Undefined unless the upload failed. */
   readonly failure: unknown;
 }
 
@@ -29,7 +29,6 @@ interface Running {
   readonly abort: AbortController;
 }
 
-/** Made for `useSyncExternalStore`. */
 export class Uploads extends Store {
   readonly #client: ParleyClient;
   readonly #store: ArrivedStore;
@@ -43,32 +42,31 @@ export class Uploads extends Store {
     store.load((left) => this.restore(left));
   }
 
-  /** Takes those that are uploaded already, as far as there is room. */
+  /** Adopts files that are already uploaded, as many as fit. */
   restore(files: readonly ArrivedFile[]): void {
     const taken = files.map(({ atMs, ...file }) => {
       const { clientFileId: id, name, size } = file;
       return { id, name, size, done: size, atMs, file, failure: undefined };
     });
-    // What was chosen here meanwhile has its place.
+    // Files picked here take priority.
     const room = LIMITS.filesPerMessageMax - this.#uploads.length;
     this.#set([...taken.slice(0, room), ...this.#uploads]);
   }
 
   readonly getSnapshot = (): readonly Upload[] => this.#uploads;
 
-  /** Whether something would be lost with the page. */
   get isUnderWay(): boolean {
     return this.#uploads.some(({ file }) => file === undefined);
   }
 
-  /** Throws a ParleyError, and takes none, when there would be more than a message has room for. */
+  /** Throws a ParleyError and adds nothing if there would be too many. */
   add(sources: readonly File[]): void {
     if (this.#uploads.length + sources.length > LIMITS.filesPerMessageMax) {
       const { filesPerMessageMax: limit } = LIMITS;
       throw new ParleyError("TOO_LARGE", "too many files", { subject: "files", limit });
     }
     for (const source of sources) {
-      // Nobody else has it. Browsers make UUIDs over TLS only.
+      // `crypto.randomUUID` needs HTTPS.
       const id = newSecret();
       const { size } = source;
       const name = fileNameOf(source.name);
@@ -97,7 +95,7 @@ export class Uploads extends Store {
     for (const { clientFileId } of files) this.remove(clientFileId);
   }
 
-  /** There is no message any more that they could belong to. */
+  /** Call when the draft is gone. */
   drop(): void {
     for (const { id } of this.#uploads) this.remove(id);
   }
@@ -107,7 +105,7 @@ export class Uploads extends Store {
     if (running === undefined) return;
     const { source, abort } = running;
     try {
-      // Before it is read: nobody wants a film in memory to be told that it is too large.
+      // Check before reading a huge file into memory.
       if (source.size > LIMITS.fileBytesMax) {
         const { fileBytesMax: limit } = LIMITS;
         throw new ParleyError("TOO_LARGE", "the file is too large", { subject: "file", limit });

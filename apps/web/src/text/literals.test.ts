@@ -1,4 +1,4 @@
-// Nothing that a person reads stands in the code: it would be English for everybody. Read from the syntax of every file of the page.
+// All wording must come from the catalogue, or it could not be translated.
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseAst } from "vite";
@@ -15,20 +15,20 @@ interface Syntax {
 }
 
 const LETTER = /\p{L}/u;
-/** Two words, side by side: no name of an option, a class or an event has a space in it. */
+/** Names of options, classes and events contain no spaces. */
 const WORDS = /\p{L}\S* +\p{L}/u;
 /** The attributes that are read, or read out. */
 const READ = new Set(["aria-label", "aria-description", "aria-roledescription", "title", "alt"])
   .add("placeholder")
   .add("label")
   .add("text");
-/** What is written the same in all languages: keys, and what is typed as a command. */
+/** Keys and commands are the same in all languages. */
 const UNTRANSLATED = new Set(["kbd", "code"]);
-/** As they stand on keyboards. */
+/** Key combinations. */
 const KEYS = /^(?:Ctrl|Shift) (?:Shift )?\p{L}+$/u;
 /** Attributes with lists of names. */
 const LISTS = new Set(["className", "rel"]);
-/** For developers, or in the languages of the browser. */
+/** These take CSS, not wording. */
 const NOT_READ = new Set(["matchMedia", "querySelector", "querySelectorAll", "closest"]).add(
   "matches",
 );
@@ -50,7 +50,7 @@ function nameOf(node: unknown): string {
   return typeof node.name === "string" ? node.name : "";
 }
 
-/** The texts of a string or a template; none of anything else. */
+/** The texts of a string or template literal. */
 function textsOf(node: Syntax): string[] {
   if (node.type === "Literal") return typeof node.value === "string" ? [node.value] : [];
   if (node.type !== "TemplateLiteral") return [];
@@ -58,7 +58,7 @@ function textsOf(node: Syntax): string[] {
   return quasis.map(({ value }) => value.cooked);
 }
 
-/** What an expression can come out as: both ways of a condition, not what it compares or calls with. */
+/** The values that an expression can yield, without its conditions and arguments. */
 function outcomesOf(node: Syntax): Syntax[] {
   switch (node.type) {
     case "ConditionalExpression":

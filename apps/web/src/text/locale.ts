@@ -1,10 +1,7 @@
-// Which language the page speaks: English, or one of two made from it by code, which show what is not ready to be translated.
+// The page is in English. Two pseudo-locales reveal what is not ready for translation.
 import { pseudo } from "./pseudo.ts";
 
-/**
- * `en-XA` is English with accents, longer, and in brackets; `ar-XB` is the same from right to left. The tags are those that Android and
- * Chromium give to their pseudo-locales; no language has the regions XA and XB.
- */
+/** The tags follow Android and Chromium. `ar-XB` is `en-XA` from right to left. */
 const LOCALES = ["en", "en-XA", "ar-XB"] as const;
 type Locale = (typeof LOCALES)[number];
 
@@ -14,7 +11,7 @@ function known(tag: string | null): Locale | undefined {
   return LOCALES.find((one) => one === tag);
 }
 
-/** As the address asks (`?locale=en-XA`, which then holds for this tab), or as was chosen in this browser. */
+/** `?locale=en-XA` selects a locale for the tab's lifetime. */
 function localeOfPage(): Locale {
   if (globalThis.document === undefined) return "en";
   const asked = known(new URLSearchParams(location.search).get("locale"));
@@ -22,7 +19,7 @@ function localeOfPage(): Locale {
     if (asked !== undefined) sessionStorage.setItem(KEY, asked);
     return asked ?? known(sessionStorage.getItem(KEY)) ?? "en";
   } catch {
-    // Forbidden storage: as the address asks.
+    // Storage is blocked.
     return asked ?? "en";
   }
 }
@@ -31,7 +28,7 @@ export const locale = localeOfPage();
 export const isPseudo = locale !== "en";
 export const direction = locale === "ar-XB" ? "rtl" : "ltr";
 
-/** English as in the region of this device: a German one counts 24 hours and begins with the day. */
+/** English with the device's regional formats, such as a 24-hour clock in Germany. */
 function tagOfFormats(): string {
   const own = globalThis.navigator?.language;
   if (own === undefined || own.startsWith("en")) return own ?? "en";
@@ -54,7 +51,7 @@ export function pluralOf(count: number): Intl.LDMLPluralRule {
   return plurals.select(count);
 }
 
-/** Writes moments, milliseconds since 1970, in the zone of this device. */
+/** Formats Unix milliseconds in this device's time zone. */
 export function dateFormat(options: Intl.DateTimeFormatOptions): (ms: number) => string {
   const format = new Intl.DateTimeFormat(tag, options);
   return (ms) => (isPseudo ? pseudo([format.format(ms)]) : format.format(ms));

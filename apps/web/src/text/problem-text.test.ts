@@ -1,11 +1,10 @@
-// The first problem of a page, and the texts that come after the page.
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { englishProblems } from "./english/problems.ts";
 
 const ERROR = new ParleyError("BANNED", "the words of a server");
 
-/** As a page has it that was just loaded; `texts` come when that is settled. */
+/** A freshly loaded page whose error texts arrive when `texts` settles. */
 async function freshPage(texts: Promise<unknown>) {
   vi.resetModules();
   const problems = await vi.importActual("./problems.ts");

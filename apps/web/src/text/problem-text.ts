@@ -1,23 +1,22 @@
-// What is said of something that failed. The texts come after the page itself, and whoever meets a problem before them waits for them a moment;
-// without them, and for a reason that is not among them, it is said as the server said it.
+// Error texts load after the page, and an early error waits briefly for them. The fallback is the
+// server's own message.
 import type { Problem } from "./problems.ts";
 import { filledIn, t } from "./t.ts";
 
 let texts: typeof import("./problems.ts") | undefined;
 
-/** Never rejects: where they can't be loaded, it is tried again with the next problem. */
+/** Never rejects. The next error retries a failed load. */
 export async function loadProblemTexts(): Promise<void> {
   texts ??= await import("./problems.ts").catch(() => undefined);
 }
 
-/** Whether nothing is left to wait for. */
 export function hasProblemTexts(): boolean {
   return texts !== undefined;
 }
 
 const WAIT_MS = 1_000;
 
-/** Hands on what is said of `cause`: at once, or when the texts have come, or the moment is over. */
+/** Calls `say` at once if the texts are loaded, and otherwise within `WAIT_MS`. */
 export function sayProblem(cause: unknown, say: (text: string) => void): void {
   if (texts !== undefined) {
     say(problemText(cause));
@@ -27,7 +26,7 @@ export function sayProblem(cause: unknown, say: (text: string) => void): void {
   void Promise.race([loadProblemTexts(), moment]).then(() => say(problemText(cause)));
 }
 
-/** `cause`: a ParleyError, what was kept of one, or whatever else was thrown. */
+/** Takes a ParleyError, a stored copy of one, or anything else that was thrown. */
 export function problemText(cause: unknown): string {
   void loadProblemTexts();
   const problem = isProblem(cause) ? cause : { reason: "INTERNAL", message: messageOf(cause) };

@@ -1,4 +1,3 @@
-// Whatever servers answer with, the page says it in its own language.
 import { validatePassword, validateRoomName, validateUsername } from "@parley/chat";
 import { ParleyError, REASONS, type Reason, SUBJECTS } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
@@ -13,7 +12,6 @@ const beyond = new Set<string>(BEYOND_THE_PAGE);
 
 beforeAll(loadProblemTexts);
 
-/** What is said of the error that this throws. */
 function said(action: () => unknown): string {
   try {
     action();

@@ -1,4 +1,4 @@
-// From the reason of an error, and what it is about, to a text in the page's language. Loaded after the page is shown: see problem-text.ts.
+// Maps an error's reason and subject to a text. Loaded lazily by problem-text.ts.
 import type { Reason, Subject } from "@parley/client/browser";
 import { englishProblems } from "./english/problems.ts";
 import { dateFormat } from "./locale.ts";
@@ -6,7 +6,7 @@ import type { Plural } from "./t.ts";
 
 export type ProblemKey = keyof typeof englishProblems;
 
-/** What an error says of itself, also one that was kept with a message or came from a newer server. */
+/** Also fits stored errors and those from newer servers. */
 export interface Problem {
   readonly reason: string;
   readonly message: string;
@@ -16,7 +16,7 @@ export interface Problem {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** Nobody meets them in the page: they are for operators, between servers, or the SDK's to mend. */
+/** These concern operators, peers or the SDK, and never reach the page. */
 export const BEYOND_THE_PAGE = [
   "TOO_OLD",
   "WIPED_DISK",
@@ -38,7 +38,7 @@ export const BEYOND_THE_PAGE = [
 
 type BySubject = Readonly<Partial<Record<Subject, ProblemKey>> & { other: ProblemKey }>;
 
-/** `other`: about anything else, or by a server that does not say. */
+/** `other` covers any other subject, or none. */
 export const PROBLEMS: Readonly<
   Record<Exclude<Reason, (typeof BEYOND_THE_PAGE)[number]>, ProblemKey | BySubject>
 > = {
@@ -145,21 +145,20 @@ export const PROBLEMS: Readonly<
   INTERNAL: "wentWrong",
 };
 
-/** So `ParleyError.fromWire` marks a reason that this page does not know. */
+/** How `ParleyError.fromWire` marks an unknown reason. */
 const UNKNOWN_REASON = /^[A-Z]+(?:_[A-Z]+)*: /;
 const moment = dateFormat({ dateStyle: "medium", timeStyle: "short" });
 const MEBIBYTE = 1024 * 1024;
 
-/** Of what a `Date` can hold. */
+/** The limit of `Date`. */
 const LATEST_MS = 8.64e15;
 
-/** A text with what is to be filled in. */
 export interface Saying {
   readonly text: string | Plural;
   readonly values: Readonly<Record<string, string | number>>;
 }
 
-/** Undefined: the page has no text for it. */
+/** Undefined if the page has no text for it. */
 export function sayingOf(problem: Problem): Saying | undefined {
   const { reason, message, subject = "", limit = 0, named = "", retryAfterMs = 0 } = problem;
   if (reason === "INTERNAL" && UNKNOWN_REASON.test(message)) return undefined;

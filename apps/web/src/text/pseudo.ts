@@ -1,5 +1,5 @@
-// English as no translator wrote it: accented, longer and in brackets, so that a text which did not come from the catalogue stands out, and one
-// that finds no room is cut off in front of everybody's eyes.
+// Pseudo-localization. Accents and brackets expose hard-coded text, and the extra length exposes
+// tight layouts.
 
 export const OPEN = "⟦";
 export const CLOSE = "⟧";
@@ -10,7 +10,7 @@ const VOWELS = "aeiouAEIOU";
 /** Translations of short texts grow the most. */
 const SHORT_CHARACTERS = 12;
 
-/** Longer by about 40 %, a text of one or two words by up to twice; breaks between words stay where they are. */
+/** Lengthens text by about 40%, and short labels by up to 100%. */
 export function accented(text: string): string {
   const isShort = text.length < SHORT_CHARACTERS;
   let vowels = 0;
@@ -24,7 +24,7 @@ export function accented(text: string): string {
     .join("");
 }
 
-/** `pieces`: what is not to be accented, such as names and numbers, has been put between them already. */
+/** Adds brackets without accents. */
 export function pseudo(pieces: readonly string[]): string {
   return `${OPEN}${pieces.join("")}${CLOSE}`;
 }

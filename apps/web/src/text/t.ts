@@ -4,7 +4,7 @@ import { english } from "./english.ts";
 import { formatNumber, isPseudo, pluralOf } from "./locale.ts";
 import { accented, CLOSE, OPEN } from "./pseudo.ts";
 
-/** What is counted is the slot `count`. */
+/** The `count` slot picks the form. */
 export interface Plural {
   readonly one: string;
   readonly other: string;
@@ -22,14 +22,13 @@ type SlotsOf<Entry> = Entry extends Plural
 type Values<Entry, Value> = [SlotsOf<Entry>] extends [never]
   ? []
   : [values: Readonly<Record<SlotsOf<Entry>, Value>>];
-/** The texts of a catalogue that need nothing filled in. */
 export type PlainKey = {
   [Key in keyof Texts]: [SlotsOf<Texts[Key]>] extends [never] ? Key : never;
 }[keyof Texts];
 
 const SLOT = /\{(\w+)\}/;
 
-/** Words and the values of slots, in turn. */
+/** Alternates between literal text and slot values. */
 function piecesOf<Value>(
   message: string | Plural,
   values: Readonly<Record<string, Value>>,
@@ -47,16 +46,15 @@ function piecesOf<Value>(
   return isPseudo ? [OPEN, ...pieces, CLOSE] : pieces;
 }
 
-/** Letters that are written from right to left. */
 const RIGHT_TO_LEFT =
   /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
-/** In FIRST STRONG ISOLATE … POP DIRECTIONAL ISOLATE a text has its own direction, and does not turn the words, numbers and marks beside it. */
+/** Unicode isolates keep a right-to-left value from reordering the text around it. */
 function isolated(value: string | number): string | number {
   return typeof value === "string" && RIGHT_TO_LEFT.test(value) ? `\u2068${value}\u2069` : value;
 }
 
-/** A text of any catalogue; numbers are written as the language writes them, and names from right to left are isolated. */
+/** Formats numbers and isolates right-to-left values. */
 export function filledIn(
   message: string | Plural,
   values: Readonly<Record<string, string | number>>,

@@ -1,4 +1,3 @@
-// What no other chat shows: the servers, who leads, how far each disk is, and what happened lately.
 import { type ClusterPicture, type NodePicture, troubleText } from "../../chat/cluster-watch.ts";
 import { t } from "../../text/t.ts";
 import { useChat, useHealth } from "../common/chat-context.ts";
@@ -30,12 +29,11 @@ const ROLES = {
   unknown: "cluster.unknown",
 } as const;
 
-/** What it is, as far as it does that now. */
 function standingOf(node: NodePicture, hasLeader: boolean): string {
   const other = node.role === "voter" && hasLeader ? "cluster.follower" : ROLES[node.role];
   const role = t(node.isLeader ? "cluster.leader" : other);
   if (!node.isHeard) {
-    // A voter that is not heard of follows nobody.
+    // An offline voter is not a follower.
     return node.role === "voter" ? t("cluster.notHeard") : t("cluster.roleNotHeard", { role });
   }
   return node.isUnreached ? t("cluster.roleUnreached", { role }) : role;

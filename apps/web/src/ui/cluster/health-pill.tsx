@@ -1,4 +1,3 @@
-// One dot and one name; a sentence only when something lasts. Never in the way.
 import type { Health } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { useHealth } from "../common/chat-context.ts";

@@ -1,4 +1,4 @@
-// A rendering error takes along the part of the page that it is in, and nothing around it. React tells the console of it.
+// Confines a rendering error to one part of the page. React logs it.
 import { Component, type PropsWithChildren, type ReactNode } from "react";
 import { t } from "../../text/t.ts";
 import { type Closable, Modal } from "./modal.tsx";
@@ -6,7 +6,7 @@ import { PrimaryButton } from "./parts.tsx";
 
 interface BoundaryProps {
   readonly children: ReactNode;
-  /** What is shown when the children can't be; `again` renders them anew. Left out = words, and a button for that. */
+  /** The fallback. `again` retries the children. */
   readonly instead?: (again: () => void) => ReactNode;
 }
 
@@ -14,7 +14,7 @@ interface BoundaryState {
   readonly hasFailed: boolean;
 }
 
-/** With another `key` its children are rendered again. */
+/** A new `key` resets it. */
 export class Boundary extends Component<BoundaryProps, BoundaryState> {
   override state: BoundaryState = { hasFailed: false };
 
@@ -40,7 +40,7 @@ export function WentWrong({ onAgain, children }: PropsWithChildren<{ onAgain: ()
   );
 }
 
-/** Around a dialog: its place is taken by one that can be closed. */
+/** Replaces a broken dialog with one that can be closed. */
 export function DialogBoundary({ onClose, children }: PropsWithChildren<Closable>) {
   return (
     <Boundary
@@ -55,7 +55,6 @@ export function DialogBoundary({ onClose, children }: PropsWithChildren<Closable
   );
 }
 
-/** Around everything. */
 export function PageBoundary({ children }: PropsWithChildren) {
   return (
     <Boundary

@@ -1,4 +1,3 @@
-// The signed-in chat, for everything below the shell.
 import {
   type Account,
   LIMITS,
@@ -32,25 +31,24 @@ export const useHealth = () => useStore(useChat().health);
 export const useOutbox = () => useStore(useChat().outbox);
 export const useBlocked = () => useStore(useChat().blocked);
 
-/** With what is unread in them as this person sees it, also before the servers have heard how far they have read. */
+/** Unread counts reflect what the user has seen, even before the servers know. */
 export function useRooms(): RoomList {
   const { sync, reads } = useChat();
   const list = useStore(sync.rooms);
   const seen = useStore(reads);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: with each other snapshot
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `asSeen` depends on `seen`
   return useMemo(() => {
     const rooms = list.rooms.map((room) => reads.asSeen(room));
     return rooms.every((room, at) => room === list.rooms[at]) ? list : { ...list, rooms };
   }, [list, reads, seen]);
 }
 
-/** The username of who has written a message, as it is now; empty without one. */
 export function useAuthor(message: Message | undefined): string {
   const { people } = useChat();
   return useSyncExternalStore(people.subscribe, () => people.authorOf(message));
 }
 
-/** How far the others in a small room have read, as far as they show it. */
+/** Read receipts, which only small rooms have. */
 export function useReaders({ id, memberCount }: Room): readonly Reader[] {
   const { readers } = useChat();
   const isSmall = memberCount <= LIMITS.receiptMembersMax;
@@ -58,7 +56,7 @@ export function useReaders({ id, memberCount }: Room): readonly Reader[] {
   return useSyncExternalStore(readers.subscribe, () => readers.of(id));
 }
 
-/** Whether an admin has forbidden this person to write in a room; ends by itself. */
+/** Whether an admin has muted the user. Re-renders when the mute expires. */
 export function useMayNotWrite(room: Room): boolean {
   const chat = useChat();
   const nowMs = serverNowMs(chat);
@@ -74,14 +72,14 @@ export function useMayNotWrite(room: Room): boolean {
   return isForbidden;
 }
 
-/** Whoever is shown is kept current for as long as they are. */
+/** Subscribes to these accounts' presence while mounted. */
 export function useShown(accountIds: readonly number[]): void {
   const { presences } = useChat();
   const key = accountIds.join();
   useEffect(() => presences.show(key === "" ? [] : key.split(",").map(Number)), [presences, key]);
 }
 
-/** An account as it is now, online or not, where that is told; else as it was when it was read. */
+/** The account with its live presence, if known. */
 export function usePresent(account: Account | undefined): Account | undefined {
   const { presences } = useChat();
   const presence = useSyncExternalStore(presences.subscribe, () => presences.of(account?.id ?? 0));
@@ -92,7 +90,7 @@ export function usePresent(account: Account | undefined): Account | undefined {
 
 const SKEW_SHOWN_MS = 1_000;
 
-/** The servers' time, anew when their day turns or it is found to differ by more than thought; milliseconds since the Unix epoch. */
+/** Server time. Re-renders at midnight and when the clock offset changes. */
 export function useServerNowMs(): number {
   const chat = useChat();
   const [, look] = useState(0);
@@ -121,7 +119,7 @@ export function useServerNowMs(): number {
   return serverNowMs(chat);
 }
 
-/** The servers' time; this device's clock may be wrong by a day. Milliseconds since the Unix epoch. */
+/** Server time in Unix milliseconds. The device's clock may be far off. */
 export function serverNowMs(chat: Chat): number {
   return Date.now() + chat.client.state.clockOffsetMs;
 }

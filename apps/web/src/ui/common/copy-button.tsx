@@ -1,5 +1,5 @@
-// Copies a text, and says so. On plain HTTP browsers have no clipboard for pages: then the older way, and where that is refused too, the text is
-// selected for the keyboard.
+// Plain HTTP has no clipboard API. Copying then falls back to `execCommand`, and finally to
+// selecting the text.
 import { useState } from "react";
 import { keyNames } from "../../text/keys.ts";
 import { t } from "../../text/t.ts";
@@ -9,7 +9,7 @@ interface CopyButtonProps {
   readonly text: string;
   readonly label: string;
   readonly className?: string;
-  /** What shows the text, given the button; undefined = nothing does. */
+  /** Finds the element to select if copying fails. */
   readonly shownIn?: (button: HTMLElement) => Element | null | undefined;
 }
 
@@ -38,12 +38,12 @@ async function isCopied(text: string): Promise<boolean> {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    // There is none, or the browser's settings forbid it.
+    // The clipboard is missing or blocked.
     return isCopiedByEvent(text);
   }
 }
 
-/** Nothing need be selected, or laid out, for it. */
+/** Needs no selection, and so no layout. */
 function isCopiedByEvent(text: string): boolean {
   const listening = new AbortController();
   const { signal } = listening;

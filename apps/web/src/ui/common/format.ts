@@ -1,4 +1,3 @@
-// Times and names as people read them.
 import {
   type Account,
   type Room,
@@ -18,31 +17,31 @@ const day = dateFormat({ weekday: "long", day: "numeric", month: "long" });
 const dayWithYear = dateFormat({ dateStyle: "full" });
 const shortMoment = dateFormat({ dateStyle: "medium", timeStyle: "short" });
 
-/** The time of today, or of another day with its date. `nowMs`: by the servers' clock. */
+/** The time, with the date unless it is today. */
 export function momentName(ms: number, nowMs: number): string {
   return (dayKey(ms) === dayKey(nowMs) ? clockTime : shortMoment)(ms);
 }
 
-/** The same for all moments of one day of this device's zone. */
+/** Identifies a day in this device's time zone. */
 export function dayKey(ms: number): string {
   const date = new Date(ms);
   return `${date.getFullYear()}-${date.getMonth()}-${date.getDate()}`;
 }
 
-/** Until the next day of this device's zone; at least a millisecond. */
+/** Until local midnight, and at least 1. */
 export function dayLeftMs(ms: number): number {
   const date = new Date(ms);
   const nextMs = new Date(date.getFullYear(), date.getMonth(), date.getDate() + 1).getTime();
   return Math.max(1, Math.ceil(nextMs - ms));
 }
 
-/** A moment of the day before; a day of 24 hours before would be another one where clocks are put forward. */
+/** Subtracting 24 hours would be wrong when the clocks change. */
 function dayBeforeMs(ms: number): number {
   const date = new Date(ms);
   return new Date(date.getFullYear(), date.getMonth(), date.getDate() - 1, 12).getTime();
 }
 
-/** `nowMs`: by the servers' clock. */
+/** `nowMs` is server time. */
 export function dayName(ms: number, nowMs: number): string {
   if (dayKey(ms) === dayKey(nowMs)) return t("day.today");
   if (dayKey(ms) === dayKey(dayBeforeMs(nowMs))) return t("day.yesterday");
@@ -50,7 +49,7 @@ export function dayName(ms: number, nowMs: number): string {
   return (sameYear ? day : dayWithYear)(ms);
 }
 
-/** "online", "last seen 14:02", "last seen Monday 2 March"; "" of one who never was. `nowMs`: by the servers' clock. */
+/** "online" or "last seen 14:02". Empty if they have never been online. */
 export function presenceText({ online, lastSeenMs }: Account, nowMs: number): string {
   if (online) return t("presence.online");
   if (lastSeenMs === 0) return "";
@@ -59,7 +58,7 @@ export function presenceText({ online, lastSeenMs }: Account, nowMs: number): st
   return t("presence.lastSeen", { when });
 }
 
-/** Names may hold characters that turn the direction of what follows, or that can't be seen. A joiner of pictures is neither. */
+/** Invisible and direction-changing characters, except joiners within emoji. */
 const INVISIBLE =
   /(?!\u200d)[\p{Cc}\p{Cf}\u2028\u2029]|(?<!\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d/gu;
 
@@ -68,7 +67,7 @@ export function plainName(name: string): string {
   return visible.trim() === "" ? t("name.none") : visible;
 }
 
-/** Of names, as people sort them; many times quicker than `localeCompare`. */
+/** Much faster than `localeCompare`. */
 export const compareNames = new Intl.Collator().compare;
 
 export function isDirect(room: Room): boolean {
@@ -78,7 +77,6 @@ export function isDirect(room: Room): boolean {
 export const isRoomAdmin = (room: Room) => !isDirect(room) && room.role >= RoomRole.ROOM_ROLE_ADMIN;
 export const isRoomOwner = (room: Room) => room.role === RoomRole.ROOM_ROLE_OWNER;
 
-/** Whether a display name says no more than the username. */
 export function isSameName(username: string, displayName: string): boolean {
   return displayName === "" || displayName.toLowerCase() === username.toLowerCase();
 }
@@ -88,7 +86,6 @@ export function roomName(room: Room, ownAccountId: number): string {
   return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);
 }
 
-/** Of a conversation with somebody. */
 export function talkName({ id, username, displayName }: Account, ownAccountId: number): string {
   if (id === ownAccountId) return t("name.self");
   // The username is unique and comes first; a display name may be anybody's.
@@ -105,7 +102,7 @@ export function mentionsOf(room: Room): number {
   return unreadInAll(room).mentions;
 }
 
-/** How much of a room calls for attention: of a muted one only what mentions the account. */
+/** In a muted room only mentions count. */
 export function waitingIn(room: Room): number {
   return room.muted ? mentionsOf(room) : unreadOf(room);
 }
@@ -117,20 +114,18 @@ export function mutedText({ writeForbiddenUntilMs: untilMs }: Room, nowMs: numbe
 
 const encoder = new TextEncoder();
 
-/** Bytes of a text as it travels. */
 export function bytesOf(text: string): number {
   return encoder.encode(text).length;
 }
 
-/** Why a text is no message yet; "" = it is not too long. */
+/** Empty if the text fits in `most` bytes. */
 export function tooLongText(text: string, most: number): string {
-  // Three bytes at most for each unit.
+  // A UTF-16 unit takes at most three bytes.
   if (text.length * 3 <= most) return "";
   const bytes = bytesOf(text);
   return bytes <= most ? "" : t("composer.tooLong", { bytes, most });
 }
 
-/** In thousands of bytes, one at least. */
 export function fileSize(bytes: number): string {
   return t("files.size", { size: Math.ceil(bytes / 1000) });
 }

@@ -1,7 +1,7 @@
-// The page's icons: one weight, one size of square, in the colour of the text beside them.
+// Icons share one size and weight, and take the text's colour.
 import type { ButtonHTMLAttributes } from "react";
 
-/** Lines in a square of 24; what is written from right to left mirrors those that point somewhere (styles). */
+/** Paths on a 24 × 24 grid. The styles mirror directional ones for right-to-left. */
 const OUTLINES = {
   attach:
     "M20 11.5l-8.2 8.2a5 5 0 0 1-7.1-7.1l8.4-8.4a3.4 3.4 0 0 1 4.8 4.8l-8.3 8.3a1.7 1.7 0 0 1-2.4-2.4l7.6-7.6",
@@ -50,11 +50,9 @@ export function Icon({ name }: { readonly name: IconName }) {
 
 interface IconButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly icon: IconName;
-  /** What it does, for whoever points at it or can't see it. */
   readonly label: string;
 }
 
-/** `title`: where it is to say more than the label. */
 export function IconButton({ icon, label, className = "", ...rest }: IconButtonProps) {
   const named = { title: label, "aria-label": label };
   return (

@@ -1,6 +1,5 @@
 import type { KeyboardEvent } from "react";
 
-/** Whether keys make text there. */
 export function isTyping(target: EventTarget): boolean {
   return (
     target instanceof HTMLElement && target.matches("input, textarea, select, [contenteditable]")

@@ -1,4 +1,4 @@
-// A dialog of the browser's own: it keeps the focus inside, gives it back, and closes with Escape.
+// A native dialog, which traps and restores the focus and closes on Escape.
 import type { Room } from "@parley/client/browser";
 import { type ReactNode, useId, useLayoutEffect, useRef } from "react";
 import { t } from "../../text/t.ts";
@@ -21,7 +21,7 @@ interface ModalProps extends Closable {
 export function Modal({ title, onClose, children, className = "" }: ModalProps) {
   const ref = useRef<HTMLDialogElement>(null);
   const titleId = useId();
-  // In layout effects: once it is out of the page, closing it would give the focus to nobody.
+  // It must close before it leaves the DOM, or the focus is not restored.
   useLayoutEffect(() => {
     const dialog = ref.current;
     dialog?.showModal();
@@ -29,7 +29,7 @@ export function Modal({ title, onClose, children, className = "" }: ModalProps) 
     return () => dialog?.close();
   }, []);
   return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: Escape is the dialog's own; the click is for the backdrop
+    // biome-ignore lint/a11y/useKeyWithClickEvents: Escape does what a backdrop click does
     <dialog
       ref={ref}
       className={`modal ${className}`}

@@ -1,8 +1,8 @@
-// A part of the page that comes later: its node may be dead just then, and another one, or the same, has it soon.
+// A lazy import fails while the page's node is down.
 
 const RETRY_MS = 1_000;
 
-/** Asks until it is there: a lazy component that fails would take the whole page with it. */
+/** Retries forever, because React never retries a failed lazy component. */
 export async function retryImport<Part>(load: () => Promise<Part>): Promise<Part> {
   for (;;) {
     try {

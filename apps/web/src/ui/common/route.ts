@@ -1,5 +1,5 @@
-// Where the page is: `/` or `/r/ROOM` or `/r/ROOM/SEQ`, the last two also with `?thread=SEQ`, or for a moment `/join#SECRET`. Paths name no
-// node, so that a link works on every one of them.
+// Routes are `/`, `/r/ROOM` and `/r/ROOM/SEQ`, optionally with `?thread=SEQ`. They name no node, so
+// links work on all of them.
 import { inviteSecretIn, type Message, passwordSecretIn, type Room } from "@parley/client/browser";
 import { type MouseEvent, useSyncExternalStore } from "react";
 import { Store } from "../../chat/store.ts";
@@ -9,7 +9,7 @@ export interface Route {
   readonly roomId: number;
   /** The message that a permalink points at; 0 = none. */
   readonly seq: number;
-  /** The message whose thread is open beside the room; 0 = none. Then `seq` is one of its replies. */
+  /** The root of the open thread, or 0. With a thread, `seq` is one of its replies. */
   readonly thread: number;
 }
 
@@ -21,7 +21,7 @@ function here(): string {
   return globalThis.location === undefined ? "/" : location.pathname + location.search;
 }
 
-/** What is no number of ours is nothing. */
+/** Invalid numbers become 0. */
 export function parse(path: string): Route {
   const match = /^\/r\/(\d{1,15})(?:\/(\d{1,15}))?\/?(?:\?(.*))?$/.exec(path);
   const thread = new URLSearchParams(match?.[3] ?? "").get("thread") ?? "";
@@ -50,30 +50,28 @@ export function goTo(roomId: number, seq = 0, thread = 0): void {
   changed();
 }
 
-/** The secret of the invite by whose link the page was opened; undefined = by none. */
+/** The secret of a `/join#SECRET` link. */
 export function inviteInAddress(): string | undefined {
   return inviteSecretIn(location.pathname + location.hash);
 }
 
-/** The same for a link that sets a password. */
 export function passwordLinkInAddress(): string | undefined {
   return passwordSecretIn(location.pathname + location.hash);
 }
 
-/** A link has been followed: nobody finds its secret in the address or the history. */
+/** Removes a used link's secret from the address and the history. */
 export function forgetLink(): void {
   if ((inviteInAddress() ?? passwordLinkInAddress()) === undefined) return;
   history.replaceState(null, "", "/");
   changed();
 }
 
-/** The same place by its better name: going back does not lead to the other one. */
+/** Replaces the route without adding a history entry. */
 export function correct(route: Route): void {
   history.replaceState(null, "", pathOf(route));
   changed();
 }
 
-/** To a message: in its thread, if it stands in one. */
 export function goToMessage(message: Message): void {
   goTo(message.roomId, message.seq, message.threadRootSeq);
 }

@@ -1,11 +1,11 @@
-// Files that are dropped on the page. Where nobody takes one, a browser opens it in the page's place.
+// Unless a dropped file is handled, the browser navigates to it.
 import { type RefObject, useEffect, useEffectEvent } from "react";
 
 function hasFiles({ dataTransfer }: DragEvent): boolean {
   return dataTransfer?.types.includes("Files") ?? false;
 }
 
-/** Takes what is dropped anywhere on the room, or the thread, in which a field is. */
+/** Takes files dropped anywhere on the field's room or thread. */
 export function useDroppedFiles(
   field: RefObject<HTMLElement | null>,
   onFiles: (files: FileList | null) => void,
@@ -31,7 +31,7 @@ export function useDroppedFiles(
   }, [field]);
 }
 
-/** The page stays, wherever a file is dropped. */
+/** Ignores files dropped elsewhere. */
 export function refuseOtherDrops(): void {
   for (const kind of ["dragover", "drop"] as const) {
     window.addEventListener(kind, (event) => {

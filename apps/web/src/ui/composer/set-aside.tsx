@@ -1,5 +1,5 @@
-// What is pasted or dropped and is far longer than any message: browsers take seconds to minutes to lay out very many lines in a field, so it is
-// kept beside the field, over a reload too, until its owner has copied it elsewhere or gives it up.
+// A huge paste can take browsers minutes to lay out in a field. It is saved beside the draft
+// instead, until the user discards it.
 import { LIMITS } from "@parley/client/browser";
 import { type ClipboardEvent, type DragEvent, useState } from "react";
 import { saveTextAside, textAside } from "../../chat/saved.ts";
@@ -9,7 +9,7 @@ import { bytesOf } from "../common/format.ts";
 import { lazyPart } from "../common/lazy.tsx";
 import { Alert, QuietButton } from "../common/parts.tsx";
 
-/** Up to here it can be made shorter in the field; UTF-16 units. */
+/** In UTF-16 units. Shorter text can be trimmed in the field. */
 const FIELD_MAX = 4 * LIMITS.bodyBytesMax;
 
 const CopyButton = lazyPart(async () => (await import("../common/copy-button.tsx")).CopyButton);
@@ -25,7 +25,7 @@ export function useSetAside(roomId: number, threadRootSeq: number) {
     const next = given.getData("text/plain");
     if (next.length <= FIELD_MAX) return;
     event.preventDefault();
-    // What is kept already is somebody's, too.
+    // Never overwrite an earlier paste.
     keep(text === "" ? next : `${text}\n${next}`);
   };
   return {

@@ -1,4 +1,3 @@
-// Files chosen for the message that is being written, and how far each has come.
 import { type ChangeEvent, useRef } from "react";
 import type { Upload, Uploads } from "../../chat/uploads.ts";
 import { t } from "../../text/t.ts";

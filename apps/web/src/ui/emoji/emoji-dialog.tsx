@@ -1,4 +1,4 @@
-// Every emoji, by category and by name. The grid and the table are loaded when the dialog opens for the first time.
+// The picker and its data load when it first opens.
 import type { EmojiPickerListEmojiProps, EmojiPickerListRowProps } from "frimousse";
 import { useState } from "react";
 import { t } from "../../text/t.ts";

@@ -1,4 +1,4 @@
-// Emoji by name: what the picker shows, and what `:` completes. The table is about 100 KB on the wire, and so it is loaded when it is first needed.
+// Data for the picker and for `:` completion. It is about 100 KB, so it loads on demand.
 import {
   asTyped,
   emojiCandidates,
@@ -14,7 +14,6 @@ import { bytesOf } from "../common/format.ts";
 const TONES = ["light", "medium-light", "medium", "medium-dark", "dark"] as const;
 
 export interface EmojiTable {
-  /** For the picker. */
   readonly data: EmojiData;
   readonly named: readonly NamedEmoji[];
 }
@@ -23,7 +22,7 @@ export type EmojiFinder = (begun: string) => readonly NamedEmoji[];
 
 let table: Promise<EmojiTable> | undefined;
 
-/** One load for all who ask; after one that failed, the next asks again. */
+/** Callers share one load. After a failure the next call retries. */
 export function emojiTable(): Promise<EmojiTable> {
   table ??= loadTable().catch((cause: unknown) => {
     table = undefined;
@@ -32,7 +31,6 @@ export function emojiTable(): Promise<EmojiTable> {
   return table;
 }
 
-/** Finds emoji by what is begun of a name. */
 export async function emojiFinder(): Promise<EmojiFinder> {
   const { named } = await emojiTable();
   return (begun) => emojiCandidates(named, begun);

@@ -1,4 +1,4 @@
-// The emoji that stand first in the picker, and so are found first: those that were chosen in this browser last, then what many like.
+// The picker's first category: recently used emoji, then popular ones.
 import type { EmojiData } from "frimousse";
 import { keptValue, write } from "../../chat/saved.ts";
 
@@ -20,7 +20,7 @@ export function saveEmojiUse(emoji: string): void {
   write(KEY, JSON.stringify([emoji, ...others].slice(0, OFTEN_MAX)));
 }
 
-/** With a category of them before all others, out of which they are taken: the picker shows as chosen whatever is the same emoji. */
+/** Moves them rather than copying, because the picker would highlight both copies. */
 export function withOftenUsed(data: EmojiData, label: string): EmojiData {
   const often = oftenUsed().flatMap((emoji) => {
     const one = data.emojis.find(

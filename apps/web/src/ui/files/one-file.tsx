@@ -1,4 +1,4 @@
-// A file of a message: pictures are shown small, everything is offered for saving. Nothing of it is ever run or opened by the page.
+// Shows pictures inline and offers every file for saving. The page never runs or opens a file.
 import type { Attachment } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { plainName } from "../common/format.ts";
@@ -9,7 +9,7 @@ import { FileChip, Viewer } from "./attachments.tsx";
 import { SaveButton } from "./save-button.tsx";
 import { usePicture } from "./use-picture.ts";
 
-/** Larger ones without a preview are shown when they are asked for. */
+/** Larger pictures without a preview load on request. */
 const SHOWN_UNASKED_BYTES_MAX = 1024 * 1024;
 const PICTURE_NAME = /\.(png|jpe?g|gif|webp|avif)$/i;
 
@@ -23,7 +23,7 @@ export function OneFile({ file }: { readonly file: Attachment }) {
   const state = usePicture(file, what);
   const { run, problem } = useAction();
   const said = state.kind === "failed" ? state.problem : problem;
-  // A preview that is no picture says nothing of the file itself.
+  // The file may be a picture even if its preview is not.
   const isOffered =
     isNamedSo && (what === "nothing" || (what === "preview" && state.kind === "none"));
   const label = t("files.showNamed", { name });

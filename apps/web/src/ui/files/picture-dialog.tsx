@@ -1,4 +1,3 @@
-// A picture as large as the window lets it be.
 import type { Attachment } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { plainName } from "../common/format.ts";

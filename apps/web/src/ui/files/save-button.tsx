@@ -1,4 +1,3 @@
-// Saving a file of a message on the device.
 import type { Attachment } from "@parley/client/browser";
 import { useState } from "react";
 import { t } from "../../text/t.ts";
@@ -29,7 +28,7 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
   );
 }
 
-/** As bytes of no kind: what it calls itself decides nothing. */
+/** The generic type keeps the browser from interpreting the file. */
 function offer(bytes: Uint8Array<ArrayBuffer>, name: string): void {
   const url = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
   const link = document.createElement("a");

@@ -1,4 +1,4 @@
-// A file's bytes as a picture on the page, if they are one: whole, or the preview that its uploader made of it.
+// Downloads a file or its preview, and shows it if it is a picture.
 import type { Attachment } from "@parley/client/browser";
 import { useEffect, useState } from "react";
 import { sayProblem } from "../../text/problem-text.ts";
@@ -7,17 +7,17 @@ import { useChat } from "../common/chat-context.ts";
 export type PictureState =
   | { readonly kind: "waiting"; readonly percent: number }
   | { readonly kind: "shown"; readonly image: { src: string; width: number; height: number } }
-  /** The bytes are of no picture that the page shows, whatever the file is called. */
+  /** Not a supported picture, whatever its name. */
   | { readonly kind: "none" }
   | { readonly kind: "failed"; readonly problem: string };
 
 const WAITING: PictureState = { kind: "waiting", percent: 0 };
 
-/** `what`: "nothing" = no byte of it is fetched. */
+/** "nothing" skips the download. */
 export function usePicture(file: Attachment, what: "preview" | "whole" | "nothing"): PictureState {
   const { client } = useChat();
   const [state, setState] = useState(WAITING);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: a file's id stands for all of it, for ever
+  // biome-ignore lint/correctness/useExhaustiveDependencies: files are immutable
   useEffect(() => {
     if (what === "nothing") return;
     const abort = new AbortController();

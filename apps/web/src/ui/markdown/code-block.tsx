@@ -1,4 +1,4 @@
-// Fenced code, in colours once its language's grammar is there; until then, and without one, as it was written.
+// Fenced code. It is plain until the grammars load, or if they fail to.
 import { memo, useMemo } from "react";
 import { useLoaded } from "../common/hooks.ts";
 
@@ -6,7 +6,7 @@ let highlight: typeof import("./highlight.ts") | undefined;
 
 interface CodeBlockProps {
   readonly code: string;
-  /** As it stands behind the fence; empty = none. */
+  /** As written after the fence. May be empty. */
   readonly language: string;
 }
 
@@ -25,7 +25,7 @@ export const CodeBlock = memo(function CodeBlock({ code, language }: CodeBlockPr
               kind === "" ? (
                 text
               ) : (
-                // biome-ignore lint/suspicious/noArrayIndexKey: a piece is its place in the code, which does not change
+                // biome-ignore lint/suspicious/noArrayIndexKey: pieces never move
                 <span key={at} className={kind}>
                   {text}
                 </span>

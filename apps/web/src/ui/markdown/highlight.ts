@@ -1,4 +1,4 @@
-// Which words of a piece of code are what. The grammars are 38 KB on the wire, and so this file is loaded with the first code that names its language.
+// The grammars are 38 KB, so this loads with the first code block that names a language.
 import bash from "highlight.js/lib/languages/bash";
 import c from "highlight.js/lib/languages/c";
 import cpp from "highlight.js/lib/languages/cpp";
@@ -58,25 +58,25 @@ const lowlight = createLowlight({
   yaml,
 });
 
-/** Some grammars take quadratically long over what is no code: more than this, or a longer line, stays as it is. */
+/** Some grammars take quadratic time on odd input, so long code and long lines stay plain. */
 export const CODE_CHARACTERS_MAX = 6_000;
 const LINE_CHARACTERS_MAX = 250;
 
 export interface Piece {
   readonly text: string;
-  /** A class of the style sheet, such as `hljs-keyword`; empty = nothing in particular. */
+  /** A CSS class such as `hljs-keyword`, or empty. */
   readonly kind: string;
 }
 
 type HighlightNode = ReturnType<typeof lowlight.highlight>["children"][number];
 
-/** The code in pieces, in order; undefined where the language is not known or the code is too long. */
+/** Undefined if the language is unknown or the code is too long. */
 export function piecesOf(language: string, code: string): readonly Piece[] | undefined {
   const name = language.toLowerCase();
   if (!lowlight.registered(name) || code.length > CODE_CHARACTERS_MAX) return undefined;
   if (code.split("\n").some((line) => line.length > LINE_CHARACTERS_MAX)) return undefined;
   const pieces: Piece[] = [];
-  // A list and not recursion: code may nest deeper than a stack.
+  // Recursion could overflow the stack on deeply nested code.
   const open: { readonly node: HighlightNode; readonly kind: string }[] = [];
   const push = (children: readonly HighlightNode[], kind: string) => {
     for (const node of children.toReversed()) open.push({ node, kind });

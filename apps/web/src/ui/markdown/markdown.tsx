@@ -1,5 +1,5 @@
-// What people write, as elements. The parser makes a tree, and each kind of node that is known here becomes an element: HTML never exists, so
-// nothing that somebody writes can run. What is not known is shown as text.
+// Renders the syntax tree as React elements. No HTML is ever built, so user text can't run. Unknown
+// nodes are shown as typed.
 import type { Message } from "@parley/client/browser";
 import type { Nodes, RootContent } from "mdast";
 import { fromMarkdown } from "mdast-util-from-markdown";
@@ -16,14 +16,14 @@ import { t } from "../../text/t.ts";
 import { plainName } from "../common/format.ts";
 import { CodeBlock } from "./code-block.tsx";
 
-/** Deeper than this it is shown as it was written. */
+/** Deeper nesting is shown as typed. */
 const DEPTH_MAX = 12;
-/** A parser may take long over what is not meant to be read. */
+/** Text with more marks could stall the parser. */
 const MARKS_MAX = 2_000;
 const EXCERPT_CHARACTERS_MAX = 120;
-/** So much of a text is read for it. */
+/** Only this much is parsed for an excerpt. */
 const EXCERPT_SOURCE_MAX = 1_000;
-/** GitHub's, without footnotes: a message has no foot. */
+/** GitHub's syntax without footnotes. */
 const SYNTAX = {
   extensions: [gfmAutolinkLiteral(), gfmStrikethrough(), gfmTable(), gfmTaskListItem()],
   mdastExtensions: [
@@ -35,12 +35,12 @@ const SYNTAX = {
 };
 const SAFE_LINK = /^(?:https?:|mailto:)/i;
 
-/** Whom a text may mention: what servers look up as a name. */
+/** Matches what servers treat as a mention. */
 const MENTION = /((?<![\p{L}\p{M}\p{N}._-])@[\p{L}\p{M}\p{N}._-]*[\p{L}\p{M}\p{N}])/u;
 
 interface Written {
   readonly text: string;
-  /** Somebody is mentioned in it: then names are shown as such. */
+  /** Turns on highlighting of @names. */
   readonly hasMentions?: boolean;
 }
 
@@ -50,7 +50,7 @@ export const Markdown = memo(function Markdown({ text, hasMentions = false }: Wr
   return <>{childrenOf(tree, { text, hasMentions }, 0)}</>;
 });
 
-/** A text with its names in every second place. */
+/** Splitting puts the mentions at odd indexes. */
 function withMentions(text: string): ReactNode {
   const pieces = text.split(MENTION);
   if (pieces.length === 1) return text;
@@ -58,7 +58,7 @@ function withMentions(text: string): ReactNode {
     at % 2 === 0 ? (
       piece
     ) : (
-      // biome-ignore lint/suspicious/noArrayIndexKey: a piece is its place in the text, which does not change
+      // biome-ignore lint/suspicious/noArrayIndexKey: pieces never move
       <span key={at} className="mentioned">
         {piece}
       </span>
@@ -75,14 +75,13 @@ function parsed(text: string): Nodes | undefined {
   }
 }
 
-/** What somebody wrote, without its marks, in one line. */
+/** The text on one line, without formatting. */
 export function lineOf(text: string): string {
   const tree = parsed(text);
   const read = tree === undefined ? "" : readOf(tree);
   return (read.trim() === "" ? text : read).replace(/\s+/g, " ").trim();
 }
 
-/** The beginning of that. */
 export function excerptOf(text: string): string {
   const line = lineOf(text.slice(0, EXCERPT_SOURCE_MAX));
   const characters = [...line];
@@ -91,7 +90,7 @@ export function excerptOf(text: string): string {
     : `${characters.slice(0, EXCERPT_CHARACTERS_MAX).join("")} …`;
 }
 
-/** What stands in one line, and not below one another. */
+/** Nodes whose children are inline. */
 const IN_LINE = new Set(["paragraph", "heading", "strong", "emphasis", "delete", "link"]);
 
 function readOf(node: Nodes): string {
@@ -105,7 +104,7 @@ function childrenOf(node: Nodes, source: Written, depth: number): ReactNode {
   if (!("children" in node)) return null;
   if (depth > DEPTH_MAX) return sourceOf(node, source);
   const children: readonly RootContent[] = node.children;
-  // Positions in the text are the order itself, and do not change under a message.
+  // Source offsets make stable keys.
   return children.map((child, at) => (
     <Fragment key={child.position?.start.offset ?? at}>
       {elementOf(child, source, depth + 1)}
@@ -185,19 +184,18 @@ function elementOf(node: RootContent, source: Written, depth: number): ReactNode
   }
 }
 
-/** Undefined for an item that is no task. */
 function taskClass(checked: boolean | null | undefined): string | undefined {
   if (typeof checked !== "boolean") return undefined;
   return checked ? "task-done" : "task-open";
 }
 
-/** Whether what comes after `text` stands in a block of code that was begun there. */
+/** Whether `text` ends inside a code fence. */
 export function isCodeOpen(text: string): boolean {
-  // What follows the three on their line names the language; with more of them there it is code within a line.
+  // More backticks on the same line would make it inline code.
   return (text.match(/^ {0,3}```[^`\n]*$/gm)?.length ?? 0) % 2 === 1;
 }
 
-/** What a message says in a line: its first words, else its files. */
+/** A one-line summary: the first words, or else the file names. */
 export function wordsOf({ body, attachments }: Pick<Message, "body" | "attachments">): string {
   if (body !== "" || attachments.length === 0) return excerptOf(body);
   return t("files.only", { names: attachments.map(({ name }) => plainName(name)).join(", ") });

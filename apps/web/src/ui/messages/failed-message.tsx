@@ -1,4 +1,3 @@
-// What can be done about a message that could not be sent, or not be deleted.
 import type { OutboxItem } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { draftOf, saveDraft } from "../../chat/saved.ts";
@@ -10,7 +9,7 @@ import { Alert, Button, QuietButton } from "../common/parts.tsx";
 
 interface FailedActsProps {
   readonly item: OutboxItem;
-  /** It is a draft again. */
+  /** Called once it is back in the draft. */
   readonly onRewritten: (item: OutboxItem) => void;
 }
 
@@ -53,7 +52,7 @@ export function NotDeleted({ item }: { readonly item: OutboxItem }) {
   );
 }
 
-/** A message that failed becomes a draft again, above what is being written there. */
+/** Puts a failed message above the current draft. */
 function backToDraft(chat: Chat, item: OutboxItem): void {
   const { roomId, threadRootSeq = 0, body, files = [], queuedAtMs: atMs } = item;
   const draft = draftOf(chat.scope, roomId, threadRootSeq);

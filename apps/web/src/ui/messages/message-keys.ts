@@ -1,8 +1,8 @@
-// Going through messages by keyboard: ↑ and ↓ lead from one to the next, and from there Tab to what can be done with it.
+// ↑ and ↓ move between messages. Tab then reaches a message's actions.
 import type { KeyboardEvent } from "react";
 import { arrowStep, isTyping } from "../common/keyboard.ts";
 
-/** Moves the focus from the list, or from what has it there, to a message, if that is what the key asks for and there is one. */
+/** Returns whether the key moved the focus. */
 export function stepsToMessage(event: KeyboardEvent<HTMLElement>): boolean {
   const { altKey, ctrlKey, metaKey, shiftKey, currentTarget: list, target } = event;
   const step = arrowStep(event);

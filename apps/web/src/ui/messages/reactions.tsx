@@ -1,4 +1,3 @@
-// The emoji that a message was given: how many gave each, and who.
 import type { Message } from "@parley/client/browser";
 import { useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
@@ -13,7 +12,7 @@ interface ReactionsProps {
 
 export function Reactions({ message, onReact }: ReactionsProps) {
   const { accountId, people } = useChat();
-  // Names may come after the message.
+  // Names may load after the message.
   useSyncExternalStore(people.subscribe, () => people.of(message.roomId));
   return (
     <ul className="reactions" aria-label={t("message.reactions")}>

@@ -19,10 +19,10 @@ test("missed is what others write while nobody looks, and what arrives late; not
   expect(arrived(false, 1, "2:60", "2:0")).toBe(true);
   expect(arrived(false, 2, "2:60", "2:0")).toBe(false);
   expect(arrived(false, 1, "2:60", "1:0")).toBe(false);
-  // The device slept, and somebody opens it.
+  // The device wakes from sleep.
   expect(arrived(true, 1, "2:9000", "2:3600", "2:0")).toBe(true);
   // After a failover.
   expect(arrived(true, 1, "2:60", "2:5")).toBe(false);
-  // Nobody has come to the end yet: what is new has its line from when the room was opened.
+  // The user has not reached the end yet, so the line from opening the room applies.
   expect(arrived(false, Number.POSITIVE_INFINITY, "2:60", "2:0")).toBe(false);
 });

@@ -1,4 +1,4 @@
-// Whether somebody sees the end of a list of messages: then it is read, and what comes while nobody does is found again.
+// Tracks whether the user sees the end of a list, and what arrived while they did not.
 import { followedThread, type Message } from "@parley/client/browser";
 import { type RefObject, useEffect, useRef, useState } from "react";
 import { isLookedAt } from "../../chat/notify-choice.ts";
@@ -6,12 +6,11 @@ import { serverNowMs, useChat } from "../common/chat-context.ts";
 import { useWindowEvent } from "../common/hooks.ts";
 import type { Place } from "./place.ts";
 
-/** So near to its end a list is at its end. */
 export const AT_END_PX = 60;
 
 type Scroller = RefObject<HTMLDivElement | null>;
 
-/** Whether the end of the list can be seen; `isSeen`: of the list as it is now, not as it was a moment ago. */
+/** `isSeen` is false until `isAtEnd` has been measured for the current rows. */
 export function useAtEnd(scroller: Scroller, count: number) {
   const [seen, setSeen] = useState({ isAtEnd: true, count: -1 });
   useEffect(() => {
@@ -34,8 +33,8 @@ export function useAtEnd(scroller: Scroller, count: number) {
 }
 
 /**
- * Whoever sees the end goes on seeing it when there is less room for the list: the field grows, or a phone shows its keyboard.
- * `toEnd`: undefined while the list is on its way to another place.
+ * Stays at the end when the list shrinks, as the composer grows or a keyboard opens. `toEnd` is
+ * undefined while scrolling elsewhere.
  */
 export function useStaysAtEnd(scroller: Scroller, toEnd: (() => void) | undefined): void {
   useEffect(() => {
@@ -55,18 +54,17 @@ export function useStaysAtEnd(scroller: Scroller, toEnd: (() => void) | undefine
 
 interface ReadMarkOptions extends Pick<Place, "room" | "threadRootSeq"> {
   readonly messages: readonly Message[];
-  /** Somebody looks at the end of the list, and goes on doing so when something is added to it. */
+  /** The user is looking at the end, and the list scrolls with new messages. */
   readonly isFollowing: boolean;
   /** They have seen the end as it is now. */
   readonly isRead: boolean;
 }
 
-/** What stands at the end of a list that somebody looks at is read. */
 export function useReadMark(options: ReadMarkOptions): void {
   const { room, threadRootSeq, messages, isFollowing, isRead } = options;
   const { reads } = useChat();
   const seq = messages.at(-1)?.seq ?? 0;
-  // Who does not follow a thread has no place there that could move.
+  // Only followed threads have a read position.
   const readSeq =
     threadRootSeq === 0
       ? room.readSeq
@@ -82,13 +80,13 @@ export function useReadMark(options: ReadMarkOptions): void {
   );
 }
 
-/** What is older when it arrives came while the device slept, or the page was not there; a failover is over sooner. */
+/** A message this old on arrival was sent while the device slept. Failovers are shorter. */
 const MISSED_MS = 15_000;
 
 interface Arrival {
   /** Ascending. */
   readonly messages: readonly Message[];
-  /** The last one that was seen; infinite = the end was not seen yet. */
+  /** The last message seen, or infinity until the user reaches the end. */
   readonly seenTo: number;
   readonly ownId: number;
   readonly isLooking: boolean;
@@ -96,7 +94,7 @@ interface Arrival {
   readonly nowMs: number;
 }
 
-/** Whether others have written while nobody saw it come. */
+/** Whether others wrote while the user was away. */
 export function isMissed({ messages, seenTo, ownId, isLooking, nowMs }: Arrival): boolean {
   const unseen = messages.slice(messages.findLastIndex(({ seq }) => seq <= seenTo) + 1);
   const first = unseen.find(({ authorId }) => authorId !== ownId);
@@ -107,13 +105,13 @@ interface MissedOptions {
   readonly messages: readonly Message[];
   readonly isLooking: boolean;
   readonly isRead: boolean;
-  /** What was marked unread takes the place of what was missed before. */
+  /** An unread mark replaces the missed position. */
   readonly markedSeq: number;
-  /** `from`: the number after what was seen last; 0 = nothing is missed. */
+  /** Gets the first missed sequence number, or 0. */
   readonly onMissed: (from: number) => void;
 }
 
-/** Finds out where that begins: the list itself goes on to its end. */
+/** Reports where the missed messages begin. The list still scrolls to its end. */
 export function useMissed(options: MissedOptions): void {
   const { messages, isLooking, isRead, markedSeq, onMissed } = options;
   const chat = useChat();
@@ -123,7 +121,7 @@ export function useMissed(options: MissedOptions): void {
     if (isMissed({ ...arrival, nowMs: serverNowMs(chat) })) onMissed(seenTo.current + 1);
     if (isRead) seenTo.current = messages.at(-1)?.seq ?? 0;
   }, [chat, messages, isLooking, isRead, onMissed]);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: with each other mark
+  // biome-ignore lint/correctness/useExhaustiveDependencies: once per mark
   useEffect(() => onMissed(0), [markedSeq, onMissed]);
 }
 

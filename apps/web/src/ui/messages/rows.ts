@@ -1,4 +1,4 @@
-// From messages to what stands in the list: days, the line above the unread, messages, and what is not committed yet.
+// Turns messages into rows, with day headings and the "New" line.
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { dayKey } from "../common/format.ts";
 
@@ -15,16 +15,16 @@ const GROUP_MS = 5 * 60 * 1000;
 export interface RowsOf {
   readonly messages: readonly Message[];
   readonly unsent: readonly OutboxItem[];
-  /** What is above the first message is not shown to whoever looks. */
+  /** Earlier history is hidden from the user. */
   readonly isHiddenAbove: boolean;
   readonly ownId: number;
-  /** The line stands above the first message from here on that is not one's own; 0 = no line. */
+  /** The line goes above the first message by someone else from here on. 0 for none. */
   readonly unreadFrom: number;
-  /** The line stands above this one, whoever wrote it; 0 = none is marked. */
+  /** The line goes above this message, whoever wrote it. 0 for none. */
   readonly markedSeq: number;
 }
 
-/** An unsent message keeps its row's key when it is committed, whichever side tells of it first. */
+/** A row keeps its key when its message is committed. */
 export function rowsOf(given: RowsOf): readonly Row[] {
   const { messages, unsent, isHiddenAbove, ownId, unreadFrom, markedSeq } = given;
   const rows: Row[] = isHiddenAbove ? [{ kind: "hidden", key: "hidden" }] : [];
@@ -56,9 +56,9 @@ export function rowsOf(given: RowsOf): readonly Row[] {
   let lastOwnMs = before?.authorId === ownId ? before.sentAtMs : Number.NEGATIVE_INFINITY;
   for (const item of unsent) {
     const { clientMessageId, queuedAtMs, replyToSeq, failure, withdrawal } = item;
-    // Committed, it is a message, though it may stand elsewhere.
+    // Already committed, though perhaps not in this list.
     if (own.has(clientMessageId) || (withdrawal?.seq ?? 0) > 0) continue;
-    // As it will be then, so that nothing moves; but for what there is more to say of.
+    // Group it as it will be once committed, so that nothing moves.
     const isPlain = failure === undefined && withdrawal === undefined;
     const isGrouped = isPlain && replyToSeq === 0 && queuedAtMs - lastOwnMs < GROUP_MS;
     rows.push({ kind: "unsent", key: `own:${clientMessageId}`, item, isGrouped });

@@ -98,7 +98,7 @@ function useEndAnchor(list: List, rows: readonly Row[], isAtEnd: boolean): void 
   });
 }
 
-/** As the library does it, but not rounded: the halves of pixels of ten rows above would show as a jump. */
+/** Unlike the library's default, this does not round. Half pixels add up to a visible jump. */
 function heightOf(element: Element, entry: ResizeObserverEntry | undefined, list: List): number {
   const key = list.options.getItemKey(list.indexFromElement(element));
   return (
@@ -109,15 +109,15 @@ function heightOf(element: Element, entry: ResizeObserverEntry | undefined, list
 }
 
 /**
- * A row above what one looks at pushes nothing when its height changes: also while one scrolls up, when it loses its author's name to an older
- * row that came in above it (the library lets that one jump).
+ * Compensates when a row above the viewport resizes, even while scrolling up, which the library
+ * skips. A row shrinks when an older message by its author loads above it.
  */
 function isAbove(item: VirtualItem, _delta: number, { itemSizeCache, scrollOffset }: List) {
   const top = scrollOffset ?? 0;
   return itemSizeCache.has(item.key) ? item.end <= top : item.start < top;
 }
 
-/** Resolves when it has stood still for some frames. */
+/** Resolves once scrolling has stopped for a few frames. */
 async function whenStill(element: Element | null): Promise<void> {
   for (let [frames, last] = [0, Number.NaN]; frames < 4; ) {
     await new Promise(requestAnimationFrame);

@@ -1,12 +1,11 @@
-// Up to where the others have read: under the last message that each of them has.
 import type { Message, Reader } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 
 const NAMES_MAX = 3;
 
 /**
- * By sequence number, whose last message read it is. Nobody stands under their own message, which says it already, nor anywhere when
- * what they have read last is not among `messages`, which are ascending; `atEnd`: nothing follows them.
+ * Maps each sequence number to the people who have read up to it. No one is listed under their own
+ * message, or if their position is not loaded.
  */
 export function seenBy(
   messages: readonly Message[],
@@ -17,7 +16,7 @@ export function seenBy(
   const newest = messages.at(-1)?.seq ?? 0;
   for (const { accountId, username, seq } of readers) {
     if (!atEnd && seq > newest) continue;
-    // Whoever writes has read what stands above.
+    // Writing implies having read everything above.
     const last = messages.findLast((one) => one.seq <= seq || one.authorId === accountId);
     if (last === undefined || last.authorId === accountId) continue;
     const names = seen.get(last.seq);
@@ -27,7 +26,7 @@ export function seenBy(
   return seen;
 }
 
-/** "Seen by ann, bob"; in a conversation of two the name says nothing. */
+/** Direct messages omit the name. */
 export function seenText(names: readonly string[], isDirect: boolean): string {
   if (isDirect) return t("list.seen");
   const others = names.length - NAMES_MAX;

@@ -1,4 +1,3 @@
-// Choosing several messages: how many are chosen, and what can be done with them.
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { useAction, useWindowEvent } from "../common/hooks.ts";
@@ -8,7 +7,6 @@ import { SELECTED_MAX } from "./selection.ts";
 
 interface SelectionBarProps {
   readonly roomId: number;
-  /** In their order. */
   readonly seqs: readonly number[];
   readonly onDone: () => void;
 }

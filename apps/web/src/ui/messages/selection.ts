@@ -1,25 +1,23 @@
-// Several messages that are chosen, to be deleted together.
 import { LIMITS, type Message } from "@parley/client/browser";
 
 export interface Selection {
   readonly seqs: ReadonlySet<number>;
-  /** The one chosen last: a range begins at it. */
+  /** The anchor for range selection. */
   readonly lastSeq: number;
 }
 
 export const NOTHING_SELECTED: Selection = { seqs: new Set(), lastSeq: 0 };
 
-/** What one request takes. */
+/** The limit of one delete request. */
 export const SELECTED_MAX = LIMITS.deleteSeqsMax;
 
-/** With the message if it was not in it, without it if it was. */
 export function toggled({ seqs }: Selection, seq: number): Selection {
   const next = new Set(seqs);
   if (!next.delete(seq) && next.size < SELECTED_MAX) next.add(seq);
   return { seqs: next, lastSeq: seq };
 }
 
-/** With all of `selectable` from the one chosen last to this one. */
+/** Adds everything selectable between the anchor and `seq`. */
 export function extended(
   { seqs, lastSeq }: Selection,
   selectable: readonly number[],
@@ -34,7 +32,7 @@ export function extended(
   return { seqs: next, lastSeq: seq };
 }
 
-/** Without what can't be chosen any more, such as what somebody else deleted meanwhile. */
+/** Leaves out messages that have since been deleted. */
 export function stillSelected(
   { seqs }: Selection,
   messages: readonly Message[],

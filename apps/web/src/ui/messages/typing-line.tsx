@@ -1,10 +1,10 @@
-// Who is typing, under the messages. The line is always there, so that nothing moves when somebody begins.
+// The line is always rendered, so that nothing moves when someone starts typing.
 import { useEffect, useRef, useState, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { plainName } from "../common/format.ts";
 
-/** A screen reader says it once in so long: in a lively talk somebody types all the time. */
+/** Limits screen reader announcements in a busy room. */
 const SAID_GAP_MS = 30_000;
 
 export function TypingLine({ roomId }: { readonly roomId: number }) {
@@ -29,7 +29,7 @@ function typingText(names: readonly string[]): string {
   return more === undefined ? t("list.typingTwo", { name, other }) : t("list.typingMore");
 }
 
-/** What is said of it: that somebody begins, not who joins in, nor the end. */
+/** Announces only that someone has started. */
 function useSaid(text: string): string {
   const [said, setSaid] = useState("");
   const saidAtMs = useRef(Number.NEGATIVE_INFINITY);

@@ -27,7 +27,7 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
   const why = useProblemText(failure);
   const onState = useCallback((listener: () => void) => client.onState(listener), [client]);
   const refusal = useSyncExternalStore(onState, () => client.whyUnsent(clientMessageId));
-  // Whatever else it waits for passes by itself.
+  // Other refusals clear up by themselves.
   const isLasting = refusal?.reason === "DISK_FULL" || refusal?.reason === "WITNESS_LOG_FULL";
   const state = failure ? "message.notSent" : "message.waiting";
   return (
@@ -61,7 +61,7 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
   );
 });
 
-/** What becomes of a message that was taken back too late not to be sent. */
+/** The state of a message that was cancelled too late to stop it. */
 export function Withdrawn({ message }: { readonly message: Message }) {
   const { outbox } = useChat();
   const item = useSyncExternalStore(outbox.subscribe, () =>

@@ -1,4 +1,4 @@
-// That something waits, where the page is only a tab among others: a number in its title, and a dot in its icon.
+// Shows unread messages in the tab's title and icon.
 import { useEffect } from "react";
 import { t } from "../../text/t.ts";
 import { useRooms } from "../common/chat-context.ts";
@@ -10,7 +10,7 @@ const ICON_UNREAD = "/icon-unread.svg";
 
 export function useAttention(): void {
   const { rooms } = useRooms();
-  // What was marked to come back to counts as one.
+  // An unread mark counts as one.
   const waiting = rooms.reduce(
     (sum, room) => sum + (waitingIn(room) || (room.markedSeq > 0 ? 1 : 0)),
     0,

@@ -1,4 +1,3 @@
-// Somebody in a list of people: face, name, whether they are there, and what else is to be said of them.
 import type { Account } from "@parley/client/browser";
 import { serverNowMs, useChat, usePresent } from "../common/chat-context.ts";
 import { plainName, presenceText } from "../common/format.ts";
@@ -6,7 +5,7 @@ import { Face } from "./avatar.tsx";
 
 interface PersonProps {
   readonly account: Account;
-  /** Said after the username, as far as there is something. */
+  /** Extra details after the username. */
   readonly also?: readonly string[];
 }
 

@@ -1,4 +1,3 @@
-// Where nothing was said yet: what one can begin with.
 import type { Room } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";

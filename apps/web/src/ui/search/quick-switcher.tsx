@@ -1,4 +1,3 @@
-// Ctrl-K, a few letters, Enter.
 import type { Account, Room } from "@parley/client/browser";
 import { type ReactNode, useState } from "react";
 import { t } from "../../text/t.ts";
@@ -15,7 +14,7 @@ import { RoomMark } from "../rooms/room-mark.tsx";
 
 const SHOWN_MAX = 12;
 
-/** Names that begin with what was typed come first, then words that do, then the rest; unread before read. */
+/** Ranks name prefixes, then word prefixes, then other matches. Unread rooms win ties. */
 export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
   const wanted = text.trim().toLowerCase();
   const ranked = rooms.flatMap((room) => {

@@ -1,4 +1,3 @@
-// Ctrl-Shift-F, some words, Enter: a message in its place.
 import { type Room, type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
 import { memo, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from "react";
 import { type PlainKey, t } from "../../text/t.ts";
@@ -14,7 +13,6 @@ import { lineOf } from "../markdown/markdown.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { searchLocalDays } from "./local-days.ts";
 
-/** What can be said of a message beside its words: how it is written, and what for. */
 const FILTERS: readonly (readonly [filter: string, what: PlainKey])[] = [
   ["from:@", "search.from"],
   ["in:#", "search.in"],
@@ -138,7 +136,7 @@ const Hit = memo(function Hit({ hit, room }: HitProps) {
         <bdi className="author">{plainName(message.author)}</bdi>{" "}
         <bdi>
           {wordsOfHit(hit).map(({ text, isMatch }, at) =>
-            // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one text, which never change places
+            // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
             isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
           )}
         </bdi>
@@ -148,23 +146,21 @@ const Hit = memo(function Hit({ hit, room }: HitProps) {
 });
 
 /**
- * Around what was matched, while the marks are taken out of a text. To whoever reads Markdown they are letters, beside which they stand; Unicode
- * sets them aside for such use within a program.
+ * Noncharacters that bracket matches while formatting is stripped. Markdown treats them as letters.
  */
 const [OPEN, CLOSE] = ["\ufdd0", "\ufdd1"];
 const MATCH = /\ufdd0([^\ufdd0\ufdd1]*)\ufdd1/;
 
-/** One line of a hit, as it is read in its room. */
 export function wordsOfHit(hit: SearchHit): readonly SnippetPart[] {
   const written = snippetOf(hit);
   const marked = written.map(({ text, isMatch }) => (isMatch ? OPEN + text + CLOSE : text));
   const pieces = lineOf(marked.join("")).split(MATCH);
-  // What was matched may be what nobody sees, such as a link's address.
+  // The match may be in hidden text, such as a link's address.
   if (pieces.length === 1 && hit.ranges.length > 0) return written;
   return pieces.map((text, at) => ({ text, isMatch: at % 2 === 1 }));
 }
 
-/** For the room that one is in, with a space after it for what follows. A name with a quotation mark can't be written as a filter. */
+/** A name with a quotation mark can't be written as a filter. */
 function filterOf(room: Room | undefined, ownAccountId: number): string {
   if (room === undefined) return "";
   if (isDirect(room)) return room.peer === undefined ? "" : `in:@${room.peer.username} `;

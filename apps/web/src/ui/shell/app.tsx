@@ -1,4 +1,3 @@
-// The page as a whole: signing in, or the chat.
 import type { ParleyError } from "@parley/client/browser";
 import { type PropsWithChildren, useCallback, useEffect, useState } from "react";
 import { Chat } from "../../chat/chat.ts";

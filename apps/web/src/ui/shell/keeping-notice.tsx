@@ -1,4 +1,4 @@
-// What a reload would take, where the browser's storage is forbidden or full.
+// Warns of what a reload would lose when storage is blocked or full.
 import type { ParleyError } from "@parley/client/browser";
 import { type KeepingProblem, keeping } from "../../chat/saved.ts";
 import { formatList } from "../../text/locale.ts";

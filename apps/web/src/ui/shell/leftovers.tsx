@@ -1,5 +1,5 @@
-// Texts that were not sent and can't be sent from here, for whoever wrote them to copy: messages and drafts that were written on this origin for another
-// cluster or as another account, and messages for rooms that one is no longer in.
+// Lets the user copy text that can't be sent: it belongs to another account, another cluster, or a
+// room they have left.
 import { deleteOutbox, leftovers, outboxName } from "@parley/client/browser";
 import { useState } from "react";
 import { draftsOfOthers, forgetOthers } from "../../chat/saved.ts";
@@ -70,7 +70,6 @@ interface KeptTextsProps {
   readonly onForget: () => void;
 }
 
-/** Nothing where there are none. */
 function KeptTexts({ texts, banner, why, onForget }: KeptTextsProps) {
   const [isOpen, setIsOpen] = useState(false);
   if (texts.length === 0) return null;

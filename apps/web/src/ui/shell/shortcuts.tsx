@@ -2,7 +2,6 @@ import { keyNames } from "../../text/keys.ts";
 import { type PlainKey, rich, t } from "../../text/t.ts";
 import { type Closable, Modal } from "../common/modal.tsx";
 
-/** Where a key counts, when it is not everywhere. */
 const IN_MESSAGES = "keys.inMessages";
 
 const KEYS: readonly (readonly [keys: string, what: PlainKey, where?: "keys.inMessages"])[] = [

@@ -1,9 +1,8 @@
-// Texts that are not sent, for whoever wrote them to take along.
 import { LIMITS } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { CopyButton } from "../common/copy-button.tsx";
 
-/** Browsers take minutes to lay out what is far longer than any message; UTF-16 units. */
+/** In UTF-16 units. Far longer text takes browsers minutes to lay out. */
 const SHOWN_MAX = LIMITS.bodyBytesMax;
 
 function shown(text: string): string {

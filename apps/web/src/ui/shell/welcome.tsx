@@ -1,4 +1,4 @@
-// Where no room is open: what to do next.
+// Shown while no room is open.
 import { type Room, RoomVisibility } from "@parley/client/browser";
 import { useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
@@ -15,13 +15,11 @@ import { NotifyChoice } from "../notifications/notify-settings.tsx";
 import { Joinable } from "../rooms/directory.tsx";
 import { RoomMark } from "../rooms/room-mark.tsx";
 
-/** The room that everybody can begin in. */
 const GENERAL = "general";
 
 interface WelcomeProps {
-  /** The address names a room that one is not in. */
+  /** The URL names a room that the user is not in. */
   readonly isMissing: boolean;
-  /** Why one is here. */
   readonly notice: string;
 }
 
@@ -30,7 +28,7 @@ export function Welcome({ isMissing, notice }: WelcomeProps) {
   const open = useOpenDialog();
   const { loaded, rooms } = useRooms();
   const { run, problem } = useAction();
-  // Who has not been asked yet would have to find it among the preferences.
+  // Ask here, so that new users need not find the setting.
   const [isToAsk] = useState(() => canNotify() && Notification.permission === "default");
   const start = () => run(() => enterRoom(createOrJoinGeneral(chat)));
   if (!loaded)
@@ -77,7 +75,6 @@ async function createOrJoinGeneral({ client }: Chat) {
 
 const SHOWN_MAX = 5;
 
-/** What whoever is in no room yet can join at once. */
 function OpenRooms({ run }: { readonly run: Run }) {
   const { client } = useChat();
   const found = useLoaded(() => client.call("listRooms", { public: true, pageSize: SHOWN_MAX }));
@@ -96,7 +93,6 @@ function OpenRooms({ run }: { readonly run: Run }) {
   );
 }
 
-/** Where somebody has written meanwhile, the most first. */
 function News({ rooms }: { readonly rooms: readonly Room[] }) {
   const { accountId } = useChat();
   const waiting = rooms

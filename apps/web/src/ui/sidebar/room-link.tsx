@@ -1,4 +1,4 @@
-// A room's line in the sidebar. There may be thousands of them: what a line need not know, it is not told of.
+// There may be thousands of these, so their props are minimal and stable.
 import type { Account, Room } from "@parley/client/browser";
 import { memo } from "react";
 import { t } from "../../text/t.ts";
@@ -77,7 +77,7 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, run }: RoomLinkPr
   );
 });
 
-/** Apart from rooms of many: only those with one other person look at who is there. */
+/** Separate, so that only direct messages subscribe to presence. */
 function PeerName({ peer, name }: { readonly peer: Account | undefined; readonly name: string }) {
   const present = usePresent(peer);
   return (

@@ -1,4 +1,3 @@
-// Rooms and people, what is unread, and how the connection is.
 import type { Room } from "@parley/client/browser";
 import { memo, type ReactNode, useMemo } from "react";
 import type { Chat } from "../../chat/chat.ts";
@@ -22,14 +21,14 @@ import { Alert, QuietButton } from "../common/parts.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { RoomLink } from "./room-link.tsx";
 
-/** Each name is made once, not with every comparison: there may be thousands of rooms. */
+/** Computes each name once, because there may be thousands of rooms. */
 function byName(rooms: readonly Room[], ownId: number): readonly Room[] {
   const named = rooms.map((room) => ({ room, name: roomName(room, ownId) }));
   named.sort((one, other) => compareNames(one.name, other.name));
   return named.map(({ room }) => room);
 }
 
-/** Not rendered anew for what happens beside it, such as a dialog that opens. */
+/** Memoized, so that opening a dialog does not re-render every room. */
 export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoomId: number }) {
   const open = useOpenDialog();
   const chat = useChat();
@@ -37,7 +36,7 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
   const { run, problem, dismiss } = useAction();
   const sorted = useMemo(() => byName(rooms, chat.accountId), [rooms, chat.accountId]);
   const starred = sorted.filter((room) => room.starred);
-  // A conversation begins with its first word: until then only who is about to write it sees it.
+  // An empty direct message is listed only while it is open.
   const direct = sorted.filter(
     (room) => isDirect(room) && !room.starred && (room.lastSeq > 0 || room.id === openRoomId),
   );
@@ -127,11 +126,11 @@ interface SectionProps {
   readonly rooms: readonly Room[];
   readonly openRoomId: number;
   readonly run: Run;
-  /** What can be done with it; a section that offers something is there without a room, too. */
+  /** Header buttons. A section that has them is shown even when empty. */
   readonly children?: ReactNode;
 }
 
-/** Of a thousand rooms the browser styles and lays out only the groups that are seen. */
+/** The browser lays out only the groups that are visible. */
 const GROUP_SIZE = 32;
 const LINE_REM = 2;
 
@@ -147,7 +146,7 @@ function Section({ title, rooms, openRoomId, run, children }: SectionProps) {
       <div role="list">
         {groups(rooms).map((group, at) => (
           <div
-            // biome-ignore lint/suspicious/noArrayIndexKey: when a room comes in, each group takes one line from the group before
+            // biome-ignore lint/suspicious/noArrayIndexKey: groups are positional
             key={at}
             role="none"
             className="room-group"
