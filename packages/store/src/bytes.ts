@@ -2,6 +2,7 @@
  * Compact binary records: what crosses threads as one transferred buffer instead of thousands of
  * cloned objects, and what is stored under a checksum. Little-endian; a `u53` is a safe integer.
  */
+import { crc32 } from "node:zlib";
 
 const TWO_32 = 0x1_0000_0000;
 const INITIAL_BYTES = 1024;
@@ -19,10 +20,6 @@ export class ByteWriter {
     this.view = new DataView(this.buffer.buffer);
   }
 
-  get byteLength(): number {
-    return this.length;
-  }
-
   u8(value: number): this {
     this.reserve(1);
     this.view.setUint8(this.length, value);
@@ -38,10 +35,7 @@ export class ByteWriter {
   }
 
   u53(value: number): this {
-    this.reserve(8);
-    putU53(this.view, this.length, value);
-    this.length += 8;
-    return this;
+    return this.u32(value >>> 0).u32(Math.floor(value / TWO_32));
   }
 
   /** Length and bytes. */
@@ -61,19 +55,24 @@ export class ByteWriter {
     return this.bytes(encoder.encode(value));
   }
 
-  /** What was written, in a buffer of its own that can be transferred. Ends the writer's use. */
+  /** Appends the CRC-32 of everything before it. */
+  checksum(): this {
+    return this.u32(crc32(this.finish()));
+  }
+
+  /** A view of what was written. */
   finish(): Uint8Array<ArrayBuffer> {
     return this.buffer.subarray(0, this.length);
   }
 
-  /** A copy of what was written. The writer begins anew, in the buffer that it has. */
+  /** A copy of what was written. The writer starts over. */
   take(): ArrayBuffer {
     const { length } = this;
     this.length = 0;
     return this.buffer.buffer.slice(0, length);
   }
 
-  /** Begins anew in the buffer that it has, over what `finish` gave. */
+  /** Starts over, overwriting what `finish` returned. */
   reset(): this {
     this.length = 0;
     return this;
@@ -82,9 +81,7 @@ export class ByteWriter {
   private reserve(more: number): void {
     const needed = this.length + more;
     if (needed <= this.buffer.byteLength) return;
-    let size = this.buffer.byteLength * 2;
-    while (size < needed) size *= 2;
-    const grown = new Uint8Array(size);
+    const grown = new Uint8Array(Math.max(needed, this.buffer.byteLength * 2));
     grown.set(this.buffer.subarray(0, this.length));
     this.buffer = grown;
     this.view = new DataView(grown.buffer);
@@ -100,6 +97,13 @@ export class ByteReader {
   constructor(buffer: Uint8Array) {
     this.buffer = buffer;
     this.view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
+  }
+
+  /** For a record that ends with its checksum. Undefined = it is damaged. */
+  static checked(record: Uint8Array): ByteReader | undefined {
+    const body = record.subarray(0, -4);
+    const isWhole = body.length > 0 && new ByteReader(record.subarray(-4)).u32() === crc32(body);
+    return isWhole ? new ByteReader(body) : undefined;
   }
 
   get atEnd(): boolean {
@@ -119,9 +123,9 @@ export class ByteReader {
   }
 
   u53(): number {
-    const value = getU53(this.view, this.position);
-    this.position += 8;
-    return value;
+    const low = this.u32();
+    const high = this.u32();
+    return high === 0 ? low : high * TWO_32 + low;
   }
 
   /** A view into the buffer, not a copy. */
@@ -134,23 +138,19 @@ export class ByteReader {
     return value;
   }
 
+  /** A count, then so many items. */
+  list<Item>(read: (reader: ByteReader) => Item): Item[] {
+    const items: Item[] = [];
+    for (let left = this.u32(); left > 0; left--) items.push(read(this));
+    return items;
+  }
+
   text(): string {
     return decoder.decode(this.bytes());
   }
 }
 
-export function putU53(view: DataView, offset: number, value: number): void {
-  view.setUint32(offset, value >>> 0, true);
-  view.setUint32(offset + 4, Math.floor(value / TWO_32), true);
-}
-
-export function getU53(view: DataView, offset: number): number {
-  const low = view.getUint32(offset, true);
-  const high = view.getUint32(offset + 4, true);
-  return high === 0 ? low : high * TWO_32 + low;
-}
-
-/** Bytes that fill their buffer, so that posting them to a thread does not clone what lies around. */
+/** Posting a view to a thread would clone its whole buffer, so a view is copied first. */
 export function wholeBuffer(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   const { buffer } = bytes;
   if (buffer instanceof ArrayBuffer && buffer.byteLength === bytes.byteLength) {

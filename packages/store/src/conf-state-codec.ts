@@ -2,7 +2,6 @@
  * The membership as stored in the chat file, where it is opaque. The same membership gives the same
  * bytes on every node.
  */
-import { crc32 } from "node:zlib";
 import type { Membership } from "@parley/cluster/ports";
 import type { ConfState } from "@parley/raft";
 import { ByteReader, ByteWriter } from "./bytes.ts";
@@ -10,9 +9,8 @@ import { ByteReader, ByteWriter } from "./bytes.ts";
 type Server = Membership["servers"][number];
 
 const VERSION = 2;
-/** Without the servers: of a cluster that never changed, whose bootstrap record has them. */
+/** For a cluster that never changed: its bootstrap record has the servers. */
 const VERSION_WITHOUT_SERVERS = 1;
-const CHECKSUM_BYTES = 4;
 
 export function encodeConfState(state: Membership): Uint8Array<ArrayBuffer> {
   const writer = writeConfState(VERSION, state);
@@ -20,12 +18,12 @@ export function encodeConfState(state: Membership): Uint8Array<ArrayBuffer> {
   for (const { nodeId, raftId, serverUuid, address, httpAddress, role } of state.servers) {
     writer.u53(nodeId).u53(raftId).text(serverUuid).text(address).text(httpAddress).u8(role);
   }
-  return withChecksum(writer);
+  return writer.checksum().finish();
 }
 
 /** The configuration alone, as the core knows it. */
 export function encodeConfiguration(state: ConfState): Uint8Array<ArrayBuffer> {
-  return withChecksum(writeConfState(VERSION_WITHOUT_SERVERS, state));
+  return writeConfState(VERSION_WITHOUT_SERVERS, state).checksum().finish();
 }
 
 function writeConfState(version: number, state: ConfState): ByteWriter {
@@ -37,19 +35,10 @@ function writeConfState(version: number, state: ConfState): ByteWriter {
   return writer.u8(state.autoLeave ? 1 : 0);
 }
 
-function withChecksum(writer: ByteWriter): Uint8Array<ArrayBuffer> {
-  const body = writer.finish();
-  return new ByteWriter(body.byteLength + CHECKSUM_BYTES).raw(body).u32(crc32(body)).finish();
-}
-
-/** Throws a TypeError for bytes that neither {@link encodeConfState} nor {@link encodeConfiguration} made. */
+/** Reads both encodings. Throws a TypeError for anything else. */
 export function decodeConfState(bytes: Uint8Array): Membership {
-  const body = bytes.subarray(0, -CHECKSUM_BYTES);
-  const checksum = new ByteReader(bytes.subarray(-CHECKSUM_BYTES));
-  if (bytes.byteLength <= CHECKSUM_BYTES || checksum.u32() !== crc32(body)) {
-    throw new TypeError("the stored membership is damaged");
-  }
-  const reader = new ByteReader(body);
+  const reader = ByteReader.checked(bytes);
+  if (reader === undefined) throw new TypeError("the stored membership is damaged");
   const version = reader.u8();
   if (version !== VERSION && version !== VERSION_WITHOUT_SERVERS) {
     throw new TypeError(`a membership of the unknown layout ${version}`);
@@ -66,9 +55,7 @@ export function decodeConfState(bytes: Uint8Array): Membership {
   }
   const nextRaftId = reader.u53();
   const lastChangeId = reader.text();
-  const servers: Server[] = [];
-  for (let left = reader.u32(); left > 0; left--) servers.push(readServer(reader));
-  return { ...confState, servers, nextRaftId, lastChangeId };
+  return { ...confState, servers: reader.list(readServer), nextRaftId, lastChangeId };
 }
 
 function readServer(reader: ByteReader): Server {
@@ -83,7 +70,5 @@ function readServer(reader: ByteReader): Server {
 }
 
 function readIds(reader: ByteReader): number[] {
-  const ids: number[] = [];
-  for (let left = reader.u32(); left > 0; left--) ids.push(reader.u53());
-  return ids;
+  return reader.list(() => reader.u53());
 }

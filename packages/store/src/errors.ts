@@ -16,25 +16,16 @@ export type StorageErrorKind =
   | "disk-full"
   /** The operating system refused a write, a read or a sync. */
   | "io"
-  /** What was asked for makes no sense; a read that is refused so harms nothing else. */
+  /** The request makes no sense. A read that is refused this way harms nothing else. */
   | "invalid"
-  /** The program met what cannot be, and stops rather than guess. */
+  /** An invariant is broken. */
   | "defect"
   | "closed";
 
-/** A storage error as plain data, so that it crosses threads. */
-export interface StorageErrorData {
-  readonly kind: StorageErrorKind;
-  readonly file: string;
-  readonly message: string;
-  readonly entryIndex: number | undefined;
-}
-
-/** What happened to which file, and in its message what to do about it. */
+/** The message says what happened to which file, and what to do about it. */
 export class StorageError extends Error {
   override readonly name = "StorageError";
   readonly kind: StorageErrorKind;
-  /** The path of the file that it is about. */
   readonly file: string;
   /** The log entry that it is about, if it is about one. */
   readonly entryIndex: number | undefined;
@@ -46,13 +37,12 @@ export class StorageError extends Error {
     this.entryIndex = entryIndex;
   }
 
-  toData(): StorageErrorData {
-    const { kind, file, message, entryIndex } = this;
-    return { kind, file, message, entryIndex };
+  static at(kind: StorageErrorKind, file: string, what: string): StorageError {
+    return new StorageError(kind, file, `${file}: ${what}`);
   }
 
-  static fromData(data: StorageErrorData): StorageError {
-    return new StorageError(data.kind, data.file, data.message, data.entryIndex);
+  static closed(file: string): StorageError {
+    return new StorageError("closed", file, `${file} is closed`);
   }
 
   /** Whatever SQLite, the file system or the code threw while working on `file`. */
@@ -62,6 +52,20 @@ export class StorageError extends Error {
     const text = cause instanceof Error ? cause.message : String(cause);
     return new StorageError(kind, file, `${file}: ${doing} failed: ${text}. ${ADVICE[kind]}`);
   }
+}
+
+/** Runs `work`, and turns whatever it throws into a StorageError. */
+export function attempt<Result>(file: string, doing: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (cause) {
+    throw StorageError.from(cause, file, doing);
+  }
+}
+
+export function opened<Handle>(handle: Handle | undefined, file: string): Handle {
+  if (handle === undefined) throw StorageError.closed(file);
+  return handle;
 }
 
 const ADVICE: Readonly<Record<StorageErrorKind, string>> = {
@@ -77,51 +81,27 @@ const ADVICE: Readonly<Record<StorageErrorKind, string>> = {
   closed: "",
 };
 
-// Primary result codes of SQLite (sqlite3.h).
-const SQLITE_PERM = 3;
-const SQLITE_BUSY = 5;
-const SQLITE_LOCKED = 6;
-const SQLITE_NOMEM = 7;
-const SQLITE_READONLY = 8;
-const SQLITE_IOERR = 10;
-const SQLITE_CORRUPT = 11;
-const SQLITE_FULL = 13;
-const SQLITE_CANTOPEN = 14;
-const SQLITE_NOTADB = 26;
-
-/** Whether SQLite says that what is in a file makes no sense. */
-export function isSqliteDamage(cause: unknown): cause is Error {
-  if (!(cause instanceof Error) || !("errcode" in cause)) return false;
-  const code = typeof cause.errcode === "number" ? cause.errcode & 0xff : 0;
-  return code === SQLITE_CORRUPT || code === SQLITE_NOTADB;
-}
+/** By SQLite's primary result code (sqlite3.h). */
+const SQLITE_KINDS: Readonly<Record<number, StorageErrorKind>> = {
+  3: "io", // PERM
+  5: "locked", // BUSY
+  6: "locked", // LOCKED
+  7: "io", // NOMEM
+  8: "io", // READONLY
+  10: "io", // IOERR
+  13: "disk-full", // FULL
+  14: "io", // CANTOPEN
+};
 
 function kindOf(cause: unknown): StorageErrorKind {
   if (typeof cause !== "object" || cause === null) return "defect";
-  if ("errcode" in cause && typeof cause.errcode === "number") {
-    switch (cause.errcode & 0xff) {
-      case SQLITE_BUSY:
-      case SQLITE_LOCKED:
-        return "locked";
-      case SQLITE_FULL:
-        return "disk-full";
-      case SQLITE_PERM:
-      case SQLITE_NOMEM:
-      case SQLITE_READONLY:
-      case SQLITE_IOERR:
-      case SQLITE_CANTOPEN:
-        return "io";
-      default:
-        // SQLITE_CORRUPT and NOTADB, but also a column or table that is suddenly not there: the
-        // statements never change, so the file has.
-        return "corrupt";
-    }
-  }
+  // Any other code is damage, even a missing table: the statements never change, so the file has.
+  if ("errcode" in cause) return SQLITE_KINDS[Number(cause.errcode) & 0xff] ?? "corrupt";
   const code = "code" in cause ? cause.code : undefined;
   if (code === "ENOSPC" || code === "EDQUOT") return "disk-full";
   // The chat's ProgramTooOldError, which not every thread here has loaded.
   if (code === "ERR_PROGRAM_TOO_OLD") return "newer";
-  // An integer that no JavaScript number holds can only come from a damaged row: none was written.
+  // No integer beyond a JavaScript number was ever written, so the row is damaged.
   if (code === "ERR_OUT_OF_RANGE") return "corrupt";
   return "syscall" in cause ? "io" : "defect";
 }

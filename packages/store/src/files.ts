@@ -1,83 +1,62 @@
-/** The names of a node's files, all beside the configured `db_path`, what makes them durable, and who may read them. */
+/** A node's files, all beside its `db_path`: their names, durability and permissions. */
 import {
   chmodSync,
   closeSync,
+  fstatSync,
   fsyncSync,
   mkdirSync,
   openSync,
   readdirSync,
+  readSync,
+  renameSync,
   rmSync,
   statSync,
+  writeFileSync,
+  writeSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 
-const GENERATION_DIGITS = 6;
+const padded = (number: number): string => String(number).padStart(6, "0");
 
-/** The high-water record of the raft file `dbPath`. */
-export function highWaterPath(dbPath: string): string {
-  return `${dbPath}-highwater`;
+// "Files" in DESIGN.md says what each one holds.
+export const highWaterPath = (dbPath: string): string => `${dbPath}-highwater`;
+export const convertPath = (dbPath: string): string => `${dbPath}-convert`;
+export const segmentPath = (dbPath: string, n: number): string => `${dbPath}-log-${padded(n)}`;
+export const chatPath = (dbPath: string, n: number): string => `${dbPath}-chat-${padded(n)}`;
+export const corruptPath = (chatFile: string): string => `${chatFile}-corrupt`;
+export const suspectPath = (chatFile: string): string => `${chatFile}-suspect`;
+export const sealPath = (chatFile: string): string => `${chatFile}-seal`;
+export const copyPath = (dbPath: string, copyId: string): string => `${dbPath}-copy-${copyId}`;
+export const incomingPath = (dbPath: string): string => `${dbPath}-incoming`;
+
+/** For each file whose path starts with `prefix`, the rest of its name. */
+export function suffixesOf(prefix: string): string[] {
+  const start = basename(prefix);
+  const names = readdirSync(dirname(prefix)).filter((name) => name.startsWith(start));
+  return names.map((name) => name.slice(start.length));
 }
 
-/** Lies beside a log in SQLite that the next start is to convert. */
-export function convertPath(dbPath: string): string {
-  return `${dbPath}-convert`;
+/** In ascending order. */
+export function segmentNumbers(dbPath: string): number[] {
+  const numbers = suffixesOf(`${dbPath}-log-`).filter((suffix) => /^\d{6,}$/.test(suffix));
+  return numbers.map(Number).sort((a, b) => a - b);
 }
 
-/** A segment of the log. */
-export function segmentPath(dbPath: string, number: number): string {
-  return `${dbPath}-log-${String(number).padStart(GENERATION_DIGITS, "0")}`;
-}
-
-/**
- * A chat file. Generations only rise, so a new file never meets the `-wal` of an older one; the raft
- * file says which one is current.
- */
-export function chatPath(dbPath: string, generation: number): string {
-  return `${dbPath}-chat-${String(generation).padStart(GENERATION_DIGITS, "0")}`;
-}
-
-/** Where a damaged chat file is put aside, to be looked at. */
-export function corruptChatPath(dbPath: string, generation: number): string {
-  return `${chatPath(dbPath, generation)}-corrupt`;
-}
-
-/** Lies beside a chat file that was found to be damaged while it was in use: the next start verifies it, however large it is. */
-export function suspectPath(chatFile: string): string {
-  return `${chatFile}-suspect`;
-}
-
-/** A copy that is made for somebody else. */
-export function copyPath(dbPath: string, copyId: string): string {
-  return `${dbPath}-copy-${copyId}`;
-}
-
-/** A copy that is being received; what is known of it stands beside it, in `incomingHeadPath`. */
-export function incomingPath(dbPath: string): string {
-  return `${dbPath}-incoming`;
-}
-
-export function incomingHeadPath(dbPath: string): string {
-  return `${dbPath}-incoming-head`;
-}
-
-/** A database and what SQLite keeps beside it. */
 export function removeWithSidecars(path: string): void {
-  for (const suffix of ["", "-wal", "-shm", "-journal"]) rmSync(path + suffix, { force: true });
+  for (const suffix of ["", "-wal", "-shm", "-journal", "-suspect", "-seal"]) {
+    rmSync(path + suffix, { force: true });
+  }
 }
 
 /**
- * What a process that died may have left: copies that it made, and chat files that became current never, or
- * no longer. A new generation must not meet their `-wal`. Damaged files that were put aside stay.
+ * Removes what a dead process may have left: outgoing snapshots, and chat files of other
+ * generations, whose WAL a new file must not meet. Damaged files that were set aside stay.
  */
 export function removeLeftovers(dbPath: string, generation: number): void {
-  const current = basename(chatPath(dbPath, generation));
-  const chat = `${basename(dbPath)}-chat-`;
-  const copy = `${basename(dbPath)}-copy-`;
-  for (const name of readdirSync(dirname(dbPath))) {
-    const isChat =
-      name.startsWith(chat) && /^[0-9]{6,}(-wal|-shm|-suspect)?$/.test(name.slice(chat.length));
-    const isOldChat = isChat && name !== current && !name.startsWith(`${current}-`);
-    if (isOldChat || name.startsWith(copy)) rmSync(join(dirname(dbPath), name), { force: true });
+  for (const suffix of suffixesOf(dbPath)) {
+    const chat = /^-chat-(\d{6,})(-wal|-shm|-suspect|-seal)?$/.exec(suffix);
+    const isLeftover = chat === null ? suffix.startsWith("-copy-") : Number(chat[1]) !== generation;
+    if (isLeftover) rmSync(dbPath + suffix, { force: true });
   }
 }
 
@@ -86,8 +65,8 @@ function isFolder(path: string): boolean {
 }
 
 /**
- * Makes a folder, and those that lead to it, for its owner alone, durably. One that is there stays as somebody made it. One by one, because Node's
- * `recursive` never ends where the system takes no folder, as in /proc.
+ * Creates a folder and its parents, durably and for the owner alone. Existing ones stay as they
+ * are. Node's `recursive` would never end where no folder can be made, as in /proc.
  */
 export function makeFolder(folder: string): void {
   const path = resolve(folder);
@@ -104,16 +83,11 @@ export function makeFolder(folder: string): void {
   syncDirectoryOf(path);
 }
 
-/**
- * Takes the files of a node from all but their owner: they hold the chat. New ones are so by the process' umask, others may have been
- * copied here, or made by a program that let everybody read them.
- */
+/** Makes a node's files private. The umask covers new ones, but not those copied here. */
 export function closeToOthers(dbPath: string): void {
-  const own = basename(dbPath);
-  for (const name of readdirSync(dirname(dbPath))) {
-    if (name !== own && !name.startsWith(`${own}-`)) continue;
+  for (const suffix of suffixesOf(dbPath)) {
     try {
-      chmodSync(join(dirname(dbPath), name), 0o600);
+      if (suffix === "" || suffix.startsWith("-")) chmodSync(dbPath + suffix, 0o600);
     } catch {
       // Somebody else's, or a file system without modes: no reason not to serve.
     }
@@ -122,10 +96,36 @@ export function closeToOthers(dbPath: string): void {
 
 /** Makes the creation, renaming or removal of files in `path`'s directory durable. */
 export function syncDirectoryOf(path: string): void {
-  const directory = openSync(dirname(path), "r");
+  withFile(dirname(path), "r", fsyncSync);
+}
+
+export function syncFile(path: string): void {
+  withFile(path, "r+", fsyncSync);
+}
+
+/** Durable and atomic: a crash leaves the old content or the new. */
+export function replaceFile(path: string, content: Uint8Array): void {
+  writeFileSync(`${path}-new`, content, { flush: true, mode: 0o600 });
+  renameSync(`${path}-new`, path);
+  syncDirectoryOf(path);
+}
+
+export function withFile<Result>(path: string, flags: string, use: (fd: number) => Result): Result {
+  const fd = openSync(path, flags, 0o600);
   try {
-    fsyncSync(directory);
+    return use(fd);
   } finally {
-    closeSync(directory);
+    closeSync(fd);
   }
+}
+
+/** Returns fewer bytes where the file ends. */
+export function readAt(fd: number, position: number, length: number): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(Math.max(0, Math.min(length, fstatSync(fd).size - position)));
+  return bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, position));
+}
+
+export function writeAll(fd: number, bytes: Uint8Array, position: number): void {
+  if (writeSync(fd, bytes, 0, bytes.length, position) === bytes.length) return;
+  throw Object.assign(new Error("there was no room for all of it"), { code: "ENOSPC" });
 }

@@ -1,9 +1,8 @@
-/** Where a node keeps its files, as its `db_path` says: whether that can be, in words for who wrote it. */
+/** Whether a `db_path` can be used, with errors that an operator understands. */
 import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { StorageError } from "./errors.ts";
-import { highWaterPath, makeFolder } from "./files.ts";
-import { segmentNumbers } from "./segment-files.ts";
+import { highWaterPath, makeFolder, segmentNumbers, suffixesOf } from "./files.ts";
 
 const USABLE = constants.R_OK | constants.W_OK;
 
@@ -24,6 +23,17 @@ export function preparePlace(dbPath: string): void {
     if (why !== undefined) throw unusable(dbPath, why);
     throw StorageError.from(cause, dbPath, "preparing its folder");
   }
+}
+
+/** Like {@link preparePlace}, but also refuses a place that has a node's files. */
+export function mustBeEmpty(dbPath: string): void {
+  preparePlace(dbPath);
+  const [suffix] = suffixesOf(dbPath);
+  if (suffix === undefined) return;
+  const what =
+    `there is data of a node already (${basename(dbPath)}${suffix}). A new cluster begins with ` +
+    "empty folders: move the data away, or name another db_path.";
+  throw StorageError.at("invalid", dbPath, what);
 }
 
 function unusable(dbPath: string, why: string): StorageError {
@@ -47,17 +57,14 @@ function reasonOf(cause: unknown): string | undefined {
   }
 }
 
-/**
- * What to say when the raft log can't be read: a file beside which neither a high-water record nor a segment lies was never one, or is no use to anybody. It was
- * not written to.
- */
-export function foreignFile(cause: StorageError, dbPath: string): StorageError | undefined {
+/** An unreadable file without a high-water record or a segment beside it is no raft file. */
+export function foreignFile(cause: unknown, dbPath: string): StorageError | undefined {
   const isOwn = existsSync(highWaterPath(dbPath)) || segmentNumbers(dbPath).length > 0;
-  if (cause.kind !== "corrupt" || isOwn) return undefined;
+  if (isOwn || !(cause instanceof StorageError) || cause.kind !== "corrupt") return undefined;
   return unusable(dbPath, "the file there is nothing that Parley wrote. Name another db_path");
 }
 
-/** By the number that `statfs` gives; SQLite's write-ahead log needs memory that all its readers share. */
+/** By `statfs` type. SQLite's WAL needs shared memory, which these can't give. */
 const NETWORK_FILE_SYSTEMS: ReadonlyMap<number, string> = new Map([
   [0x6969, "NFS"],
   [0x517b, "SMB"],

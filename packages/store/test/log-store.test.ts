@@ -1,7 +1,7 @@
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { SqliteLogStore } from "../src/index.ts";
-import { SegmentLogStore } from "../src/segment-log-store.ts";
+import { SegmentLogStore } from "../src/log/segments/store.ts";
 import { entriesOf, hardStateOf, logStoreContract } from "./contract/log-store-contract.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
 import { MemoryLogDisk, MemoryLogStore } from "./support/memory.ts";

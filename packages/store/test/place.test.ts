@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { LogEngine } from "../src/log-engine.ts";
+import { LogEngine } from "../src/log/sqlite/engine.ts";
 import { networkFileSystemOf } from "../src/place.ts";
 import { type ScratchDirectory, scratchDirectory } from "./scratch-directory.ts";
 

@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { LogEngine } from "../src/log-engine.ts";
+import { LogEngine } from "../src/log/sqlite/engine.ts";
 import { type ScratchDirectory, scratchDirectory } from "./scratch-directory.ts";
 
 let scratch: ScratchDirectory;

@@ -1,4 +1,4 @@
-// Looking at a disk that may be the last one: every byte stays as it is, also what nobody can make sense of.
+// Looking at what may be the last disk changes no byte of it, not even a damaged one.
 import { createHash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,8 +6,8 @@ import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { segmentPath } from "../src/files.ts";
 import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
-import { surveyDisk } from "../src/recover.ts";
-import { SegmentLogStore } from "../src/segment-log-store.ts";
+import { SegmentLogStore } from "../src/log/segments/store.ts";
+import { surveyDisk } from "../src/offline/recover.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { silentLogger } from "./fake-chat-store.ts";
@@ -26,7 +26,7 @@ afterEach(() => {
   killed.remove();
 });
 
-/** What a server leaves that was killed: its files as they are while it runs. Half of its log is applied. */
+/** The files of a killed server that had applied half of its log. */
 async function leaveDisk(storeAt: (dbPath: string) => SegmentLogStore | SqliteLogStore) {
   const { dbPath } = running;
   const log = storeAt(dbPath);

@@ -1,4 +1,4 @@
-// The full-text index beside the threads: made in the background, carried by copies, made for files that have none.
+// The search index is built in the background, travels in snapshots, and is added where missing.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -6,9 +6,9 @@ import { crc32 } from "node:zlib";
 import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
 import { LAG_REVISIONS_MAX } from "../../chat/src/search/index-table.ts";
-import { hashAndSync } from "../src/copy-out.ts";
 import { chatPath } from "../src/files.ts";
 import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
+import { hashAndSync } from "../src/snapshots/head.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { silentLogger } from "./fake-chat-store.ts";

@@ -1,8 +1,8 @@
-// A witness's state in the raft file: it may lag behind its log, but never behind where the log begins.
+// A witness's saved state may lag behind its log, but never behind the log's start.
 import type { CopyHead, LogStore } from "@parley/cluster/ports";
 import { expect, test } from "vitest";
 import { SqliteLogStore, type WitnessFile, WitnessStore } from "../src/index.ts";
-import { SegmentLogStore } from "../src/segment-log-store.ts";
+import { SegmentLogStore } from "../src/log/segments/store.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { entriesOf, entryOf, hardStateOf } from "./contract/log-store-contract.ts";
 import { scratchDirectory } from "./scratch-directory.ts";

@@ -1,4 +1,4 @@
-// What every CopyStore must do, and installing what it received; the memory and the SQLite one run the same
+// What every CopyStore must do, installing included. The memory and the SQLite one run the same
 // suite. Two disks: copies go from the first to the second.
 import type { ChatStore } from "@parley/chat/server";
 import type { CopyHead, LogStore, Membership } from "@parley/cluster/ports";
@@ -122,7 +122,7 @@ export function copyStoreContract(name: string, makeHarness: () => CopyStoreHarn
     test("entries that continue the copy stay, those in conflict with it go", async () => {
       await write(from, 1, 100);
       const head = await from.chat.copies.make("one");
-      // A longer log than the copy, of which nothing is applied: as of a node that lost its chat file.
+      // Like a node that lost its chat file: the log is longer than the copy, and unapplied.
       await to.log.append({ hardState: { term: 1, vote: 1, commit: 0 }, entries: logEntries(150) });
       await to.chat.copies.receive(head);
       await send(head, 0);

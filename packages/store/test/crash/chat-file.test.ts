@@ -13,7 +13,8 @@ import { DatabaseSync } from "node:sqlite";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
 import { afterEach, beforeEach, describe, expect, TestRunner, test } from "vitest";
-import { ChatFile, ChatFileDamage } from "../../src/chat-file.ts";
+import { ChatFile } from "../../src/chat/file.ts";
+import { ChatFileDamage } from "../../src/chat/verify.ts";
 import { StorageError } from "../../src/errors.ts";
 import { chatPath } from "../../src/files.ts";
 import { SqliteChatStore, SqliteLogStore } from "../../src/index.ts";
@@ -24,7 +25,6 @@ import { type Child, startChild } from "./child.ts";
 import { seededRandom } from "./log-model.ts";
 
 const ENTRIES = chatEntries(600);
-const VERIFY_ALL = Number.MAX_SAFE_INTEGER;
 const seed = Math.trunc(Math.random() * 2 ** 31);
 const random = seededRandom(seed);
 
@@ -40,10 +40,10 @@ afterEach(async () => {
 });
 
 function openFile(path: string): ChatFile {
-  return ChatFile.open(path, { ChatMachine }, undefined, 0, VERIFY_ALL);
+  return new ChatFile(path, { ChatMachine });
 }
 
-/** The state hash at every applied index, from an undamaged machine: what a file may be found at. */
+/** The state hash at every applied index, from an undamaged machine. */
 function referenceHashes(): string[] {
   const machine = ChatMachine.open(new DatabaseSync(":memory:"));
   const hashes = [machine.recomputeHash()];
@@ -69,14 +69,14 @@ function openPicture(path: string, hashes: readonly string[]): number | undefine
   try {
     file = openFile(path);
   } catch (cause) {
-    // The one byte of the schema's version looks like a newer program's file, which is refused as well.
+    // A flipped schema version looks like a newer program's file, which is refused as well.
     const isRefused =
       cause instanceof ChatFileDamage || StorageError.from(cause, path, "").kind === "newer";
     if (isRefused) return undefined;
     throw cause;
   }
-  const { appliedIndex } = file;
-  expect(file.stateHash(0)?.hash, `seed ${seed}`).toBe(hashes[appliedIndex]);
+  const { appliedIndex } = file.machine;
+  expect(file.machine.stateHash(0)?.hash, `seed ${seed}`).toBe(hashes[appliedIndex]);
   file.close();
   const db = new DatabaseSync(path, { readOnly: true });
   const reader = new ChatReader(db);
@@ -85,7 +85,7 @@ function openPicture(path: string, hashes: readonly string[]): number | undefine
   return appliedIndex;
 }
 
-/** Where the file holds the bodies of messages; those found twice are left out: one may be in unused room. */
+/** Where the file holds message bodies. Duplicates are left out: one may be in unused room. */
 function bodiesIn(main: Buffer): { readonly at: number; readonly bytes: number }[] {
   const db = new DatabaseSync(join(directory.path, "chat"), { readOnly: true });
   const rows = db.prepare("SELECT body FROM messages WHERE body <> ''").all();
@@ -102,7 +102,7 @@ describe("a damaged chat file", () => {
     const hashes = referenceHashes();
     const path = join(directory.path, "chat");
     const file = openFile(path);
-    file.apply(ENTRIES, undefined);
+    file.machine.apply(ENTRIES, undefined);
     file.commit();
     file.close();
     const main = readFileSync(path);
@@ -130,11 +130,11 @@ describe("a damaged chat file", () => {
     const hashes = referenceHashes();
     const path = join(directory.path, "chat");
     const file = openFile(path);
-    file.apply(ENTRIES.slice(0, 200), undefined);
+    file.machine.apply(ENTRIES.slice(0, 200), undefined);
     const durable = file.checkpoint();
     expect(durable).toBe(200);
     for (let at = 200; at < ENTRIES.length; at += 20) {
-      file.apply(ENTRIES.slice(at, at + 20), undefined);
+      file.machine.apply(ENTRIES.slice(at, at + 20), undefined);
       file.commit();
     }
     const main = readFileSync(path);
@@ -246,29 +246,29 @@ describe("durable_applied", () => {
   test("is in the main file alone", () => {
     const path = join(directory.path, "chat");
     const file = openFile(path);
-    file.apply(ENTRIES.slice(0, 100), undefined);
+    file.machine.apply(ENTRIES.slice(0, 100), undefined);
     expect(file.durableApplied).toBe(0);
     expect(file.checkpoint()).toBe(100);
-    file.apply(ENTRIES.slice(100, 200), undefined);
+    file.machine.apply(ENTRIES.slice(100, 200), undefined);
     expect(file.durableApplied).toBe(100);
     const alone = join(directory.path, "alone");
     copyFileSync(path, alone);
     file.close();
     const found = openFile(alone);
-    expect(found.appliedIndex).toBe(100);
+    expect(found.machine.appliedIndex).toBe(100);
     found.close();
   });
 
   test("does not move while a reader keeps the checkpoint from finishing", () => {
     const path = join(directory.path, "chat");
     const file = openFile(path);
-    file.apply(ENTRIES.slice(0, 100), undefined);
+    file.machine.apply(ENTRIES.slice(0, 100), undefined);
     expect(file.checkpoint()).toBe(100);
-    file.apply(ENTRIES.slice(100, 200), undefined);
+    file.machine.apply(ENTRIES.slice(100, 200), undefined);
     const reader = new DatabaseSync(path, { readOnly: true });
     reader.exec("BEGIN");
     reader.prepare("SELECT count(*) FROM messages").get();
-    file.apply(ENTRIES.slice(200, 300), undefined);
+    file.machine.apply(ENTRIES.slice(200, 300), undefined);
     expect(file.checkpoint()).toBe(100);
     reader.exec("COMMIT");
     expect(file.checkpoint()).toBe(300);
@@ -295,7 +295,7 @@ describe("durable_applied", () => {
     const alone = join(directory.path, "alone");
     copyFileSync(chatPath(dbPath, 1), alone);
     const found = openFile(alone);
-    expect(found.appliedIndex).toBe(store.durableApplied);
+    expect(found.machine.appliedIndex).toBe(store.durableApplied);
     found.close();
   });
 
@@ -328,7 +328,7 @@ describe("durable_applied", () => {
 test("what was deleted is in no WAL any more, once nobody reads", () => {
   const path = join(directory.path, "chat");
   const file = openFile(path);
-  file.apply(ENTRIES, undefined);
+  file.machine.apply(ENTRIES, undefined);
   const reader = new DatabaseSync(path, { readOnly: true });
   reader.exec("BEGIN");
   reader.prepare("SELECT count(*) FROM messages").get();
@@ -343,7 +343,7 @@ test("what was deleted is in no WAL any more, once nobody reads", () => {
 test("deleted bodies leave the chat file", () => {
   const path = join(directory.path, "chat");
   const file = openFile(path);
-  file.apply(ENTRIES, undefined);
+  file.machine.apply(ENTRIES, undefined);
   file.checkpoint();
   const rows = new DatabaseSync(path, { readOnly: true });
   const deleted = rows
@@ -424,11 +424,13 @@ describe("a process that is killed while it applies", () => {
 
       const path = chatPath(directory.dbPath, 1);
       const file = openFile(path);
-      expect(file.appliedIndex, `seed ${seed}`).toBeGreaterThanOrEqual(Math.max(seen, durable));
-      applied = file.appliedIndex;
+      expect(file.machine.appliedIndex, `seed ${seed}`).toBeGreaterThanOrEqual(
+        Math.max(seen, durable),
+      );
+      applied = file.machine.appliedIndex;
       const reference = ChatMachine.open(new DatabaseSync(":memory:"));
       reference.apply(chatEntries(applied));
-      expect(file.stateHash(0), `seed ${seed}`).toEqual(reference.stateHash(0));
+      expect(file.machine.stateHash(0), `seed ${seed}`).toEqual(reference.stateHash(0));
       file.close();
     }
   });

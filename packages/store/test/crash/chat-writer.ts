@@ -1,5 +1,5 @@
-// A process that applies the chat script to a chat file until it is killed, and says after each batch
-// how far it has come: `applied`, the newest revision that was `seen` by a reader, and what is durable by then.
+// A process that applies the chat script until it is killed. After each batch it prints what is
+// applied, what a reader has seen, and what is durable.
 // Arguments: db_path, batch.
 import { writeSync } from "node:fs";
 import { SqliteChatStore, SqliteLogStore } from "../../src/index.ts";

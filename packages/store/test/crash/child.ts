@@ -8,7 +8,7 @@ export interface Child {
   readonly pid: number;
   /** The lines so far. */
   readonly lines: readonly string[];
-  /** Resolves when a line fits, also one that is there already; rejects when the process ends first. */
+  /** Resolves with the first line that fits, old or new. Rejects if the process ends first. */
   waitFor(fits: (line: string, lines: readonly string[]) => boolean): Promise<string>;
   kill(): void;
   /** Resolves with the exit code (null: killed) once the output has been read to its end. */

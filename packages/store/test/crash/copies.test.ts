@@ -1,4 +1,4 @@
-// P1, P9: a process that is killed with -9 anywhere in copying, installing and compacting leaves the old or the new,
+// P1, P9: a kill -9 while copying, installing or compacting leaves the old state or the new,
 // and never a log that begins after what the chat file has.
 import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, TestRunner, test } from "vitest";

@@ -1,4 +1,4 @@
-// A process that goes through every phase of copies until it is killed: appends and applies on a first node,
+// A process that repeats every phase of a snapshot until it is killed: it applies on one node,
 // compacts its log, copies its chat file, sends the copy to a second node and installs it there.
 // Arguments: db_path of the first, db_path of the second.
 import { writeSync } from "node:fs";

@@ -1,8 +1,9 @@
-// P1 and P9: torn and damaged files are detected and named; nothing but the original is ever served.
+// P1, P9: torn and damaged files are detected and named. Only the original is ever served.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { LogEngine } from "../../src/log-engine.ts";
+import { LogEngine } from "../../src/log/sqlite/engine.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
 import {
+  append as appendTo,
   type Image,
   lastIndexBySqlite,
   openImage,
@@ -26,16 +27,16 @@ let acknowledgedOfTail = 0;
 beforeAll(() => {
   directory = scratchDirectory();
   const engine = LogEngine.open(directory.dbPath);
-  engine.setIdentity({ serverUuid: "uuid", bootstrap: new Uint8Array([1]) });
+  engine.save({ identity: { serverUuid: "uuid", bootstrap: new Uint8Array([1]) } });
   let lastIndex = 0;
   const append = (term: number, count: number): void => {
     const write = { first: lastIndex + 1, last: lastIndex + count, term, vote: 2 };
-    engine.append([toLogWrite(write)]);
+    appendTo(engine, toLogWrite(write));
     model = modelAfter(model, write);
     lastIndex += count;
   };
   for (let round = 0; round < 40; round++) append(1 + (round >> 3), 10);
-  engine.checkpoint();
+  engine.file.checkpoint();
   for (let round = 0; round < 40; round++) append(6 + (round >> 3), 1 + (round % 7));
   const { record } = takeImage(directory.dbPath);
   acknowledgedOfTail = lastIndex;

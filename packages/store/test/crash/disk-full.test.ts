@@ -1,4 +1,4 @@
-// A full disk: a clear error, a store that stays broken, nothing acknowledged lost, and a start that
+// A full disk: a clear error, a store that stays broken, no acknowledged loss, and a start that
 // works once there is room.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, statfsSync } from "node:fs";
@@ -7,7 +7,7 @@ import type { ChatStore } from "@parley/chat/server";
 import type { LogStore } from "@parley/cluster/ports";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore, SqliteLogStore, type StorageError } from "../../src/index.ts";
-import { surveyDisk } from "../../src/recover.ts";
+import { surveyDisk } from "../../src/offline/recover.ts";
 import { chatEntries } from "../contract/chat-script.ts";
 import { THREE_VOTERS } from "../contract/chat-store-contract.ts";
 import { readWhole } from "../contract/log-store-contract.ts";

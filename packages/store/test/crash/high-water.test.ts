@@ -2,21 +2,22 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { highWaterPath } from "../../src/files.ts";
+import { SqliteLogStore } from "../../src/index.ts";
+import { LogEngine } from "../../src/log/sqlite/engine.ts";
 import {
   decodeHighWater,
   encodeHighWater,
   type FoundRecord,
+  findLoss,
   type HighWater,
+  HighWaterFile,
   type LogSummary,
   loweredHighWater,
   newestHighWater,
   raisedHighWater,
-  recoveryVerdict,
-} from "../../src/high-water.ts";
-import { HighWaterFile } from "../../src/high-water-file.ts";
-import { LogEngine } from "../../src/log-engine.ts";
+} from "../../src/log/sqlite/high-water.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
-import { type Image, openImage, restoreImage, takeImage } from "./image.ts";
+import { append, type Image, openImage, restoreImage, takeImage } from "./image.ts";
 import { modelEntry, toLogWrite } from "./log-model.ts";
 
 let directory: ScratchDirectory;
@@ -24,7 +25,7 @@ let engine: LogEngine;
 beforeEach(() => {
   directory = scratchDirectory();
   engine = LogEngine.open(directory.dbPath);
-  engine.append([toLogWrite({ first: 1, last: 10, term: 3, vote: 2 })]);
+  append(engine, toLogWrite({ first: 1, last: 10, term: 3, vote: 2 }));
 });
 afterEach(() => {
   engine.close();
@@ -41,7 +42,7 @@ function recordAfter(record: Uint8Array, highWater: HighWater): Uint8Array {
   writeFileSync(path, record);
   const found = HighWaterFile.find(path);
   if (found.kind !== "found") throw new Error("no record to start from");
-  const file = HighWaterFile.open(path, found.highWater);
+  const file = new HighWaterFile(path, found.highWater);
   file.write(highWater);
   file.close();
   return new Uint8Array(readFileSync(path));
@@ -50,7 +51,7 @@ function recordAfter(record: Uint8Array, highWater: HighWater): Uint8Array {
 describe("a crash around an append", () => {
   test("after the log's transaction, before the record: the log is longer, and whole", () => {
     const before = image();
-    engine.append([toLogWrite({ first: 11, last: 12, term: 4, vote: 1 })]);
+    append(engine, toLogWrite({ first: 11, last: 12, term: 4, vote: 1 }));
     const opening = openImage({ ...image(), record: before.record }, directory.path);
     expect(opening).toMatchObject({ kind: "opened", log: { term: 4, vote: 1 } });
     if (opening.kind === "opened") expect(opening.log.terms).toHaveLength(12);
@@ -58,18 +59,18 @@ describe("a crash around an append", () => {
 
   test("what is found beyond the record is recorded before the log is used", () => {
     const before = image();
-    engine.append([toLogWrite({ first: 11, last: 12, term: 4, vote: 1 })]);
+    append(engine, toLogWrite({ first: 11, last: 12, term: 4, vote: 1 }));
     engine.close();
     writeFileSync(highWaterPath(directory.dbPath), before.record);
     engine = LogEngine.open(directory.dbPath);
-    expect(engine.highWater).toMatchObject({ term: 4, vote: 1, lastIndex: 12, lastTerm: 4 });
+    expect(engine.record.highWater).toMatchObject({ term: 4, vote: 1, lastIndex: 12, lastTerm: 4 });
     const found = HighWaterFile.find(highWaterPath(directory.dbPath));
     expect(found).toMatchObject({ kind: "found", highWater: { lastIndex: 12 } });
   });
 
   test("the record before the log would be found out: it is never ahead", () => {
     const before = image();
-    engine.append([toLogWrite({ first: 11, last: 12, term: 3, vote: 2 })]);
+    append(engine, toLogWrite({ first: 11, last: 12, term: 3, vote: 2 }));
     const opening = openImage({ ...before, record: image().record }, directory.path);
     expect(opening).toMatchObject({ kind: "refused", error: { kind: "wiped" } });
   });
@@ -79,7 +80,7 @@ describe("a crash around the replacement of a suffix", () => {
   const replacement = toLogWrite({ first: 6, last: 7, term: 4, vote: 1 });
 
   function lowered(before: Image): Uint8Array {
-    const record = loweredHighWater(engine.highWater, 6, 3);
+    const record = loweredHighWater(engine.record.highWater, 6, 3);
     if (record === undefined) throw new Error("the record speaks of what is replaced");
     return recordAfter(before.record, record);
   }
@@ -93,14 +94,14 @@ describe("a crash around the replacement of a suffix", () => {
   test("after the log's transaction, before the record was raised: the new log is whole", () => {
     const before = image();
     const record = lowered(before);
-    engine.append([replacement]);
+    append(engine, replacement);
     const opening = openImage({ ...image(), record }, directory.path);
     expect(opening).toMatchObject({ kind: "opened", log: { terms: [3, 3, 3, 3, 3, 4, 4] } });
   });
 
   test("after everything: the new log is whole, and the old one is not enough any more", () => {
     const before = image();
-    engine.append([replacement]);
+    append(engine, replacement);
     const after = image();
     expect(openImage(after, directory.path)).toMatchObject({ kind: "opened" });
     // The old log is longer, but it lacks the entry of term 4 and the promise of that term.
@@ -112,10 +113,10 @@ describe("a crash around the replacement of a suffix", () => {
   test("the record is lowered before the transaction that replaces", () => {
     const bounded = scratchDirectory();
     const small = LogEngine.open(bounded.dbPath, { pagesMax: 16 });
-    small.append([toLogWrite({ first: 1, last: 10, term: 3, vote: 2 })]);
-    const { sequence } = small.highWater;
+    append(small, toLogWrite({ first: 1, last: 10, term: 3, vote: 2 }));
+    const { sequence } = small.record.highWater;
     const tooLarge = toLogWrite({ first: 6, last: 600, term: 4, vote: 1 });
-    expect(() => small.append([tooLarge])).toThrow("full");
+    expect(() => append(small, tooLarge)).toThrow("full");
     expect(HighWaterFile.find(highWaterPath(bounded.dbPath))).toEqual({
       kind: "found",
       highWater: {
@@ -135,7 +136,7 @@ describe("a crash around the replacement of a suffix", () => {
 
   test("without lowering first, a healthy node would look wiped", () => {
     const before = image();
-    engine.append([replacement]);
+    append(engine, replacement);
     expect(openImage({ ...image(), record: before.record }, directory.path)).toMatchObject({
       kind: "refused",
       error: { kind: "wiped" },
@@ -153,17 +154,20 @@ describe("a crash around the replacement of a suffix", () => {
   });
 });
 
-test("a change of the commit index alone costs no sync", () => {
-  const before = image();
+test("a change of the commit index alone costs no sync", async () => {
+  const dbPath = restoreImage(image(), directory.path);
+  const store = new SqliteLogStore(dbPath);
+  await store.open();
+  const before = takeImage(dbPath);
   for (let commit = 1; commit <= 10; commit++) {
-    engine.append([{ hardState: { term: 3, vote: 2, commit }, entries: [] }]);
+    await store.append({ hardState: { term: 3, vote: 2, commit }, entries: [] });
   }
-  expect(image()).toEqual(before);
-  expect(engine.state.hardState.commit).toBe(10);
-  engine.append([{ hardState: undefined, entries: [modelEntry(11, 3)] }]);
-  const found = LogEngine.open(restoreImage(image(), directory.path));
+  expect(takeImage(dbPath)).toEqual(before);
+  await store.append({ hardState: undefined, entries: [modelEntry(11, 3)] });
+  const found = LogEngine.open(restoreImage(takeImage(dbPath), directory.path));
   expect(found.state.hardState).toEqual({ term: 3, vote: 2, commit: 10 });
   found.close();
+  await store.close();
 });
 
 describe("a crash while a node is new", () => {
@@ -185,9 +189,9 @@ describe("a crash while a node is new", () => {
     const fresh = scratchDirectory();
     const young = LogEngine.open(fresh.dbPath);
     const before = takeImage(fresh.dbPath);
-    young.setIdentity({ serverUuid: "uuid", bootstrap: undefined });
+    young.save({ identity: { serverUuid: "uuid", bootstrap: undefined } });
     const afterUuid = takeImage(fresh.dbPath);
-    young.setIdentity({ serverUuid: "uuid", bootstrap: new Uint8Array([1]) });
+    young.save({ identity: { serverUuid: "uuid", bootstrap: new Uint8Array([1]) } });
     const { record } = takeImage(fresh.dbPath);
     young.close();
     fresh.remove();
@@ -206,7 +210,7 @@ describe("a crash while a node is new", () => {
   });
 });
 
-describe("recoveryVerdict", () => {
+describe("findLoss", () => {
   const water: HighWater = {
     sequence: 9,
     term: 5,
@@ -238,7 +242,7 @@ describe("recoveryVerdict", () => {
     ],
     ["a log that was compacted up to the record", { compactedIndex: 10, lastIndex: 10 }],
   ])("%s is intact", (_, changes) => {
-    expect(recoveryVerdict(record, logWith(changes))).toEqual({ kind: "intact" });
+    expect(findLoss(record, logWith(changes))).toBeUndefined();
   });
 
   test.each<[string, Partial<LogSummary>]>([
@@ -250,14 +254,12 @@ describe("recoveryVerdict", () => {
     ["an unreadable entry at the last index", { termAt: () => undefined }],
     ["less of an identity", { identity: 1 }],
   ])("%s counts as wiped, and says why", (_, changes) => {
-    const verdict = recoveryVerdict(record, logWith(changes));
-    expect(verdict.kind).toBe("wiped");
-    if (verdict.kind === "wiped") expect(verdict.found.length).toBeGreaterThan(20);
+    expect(findLoss(record, logWith(changes))?.length).toBeGreaterThan(20);
   });
 
   test("a vote that was not given yet binds nothing", () => {
     const unvoted: FoundRecord = { kind: "found", highWater: { ...water, vote: 0 } };
-    expect(recoveryVerdict(unvoted, logWith({ vote: 3 })).kind).toBe("intact");
+    expect(findLoss(unvoted, logWith({ vote: 3 }))).toBeUndefined();
   });
 });
 

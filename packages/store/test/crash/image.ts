@@ -3,9 +3,10 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import type { LogWrite } from "@parley/cluster/ports";
 import { StorageError } from "../../src/errors.ts";
 import { highWaterPath } from "../../src/files.ts";
-import { LogEngine } from "../../src/log-engine.ts";
+import { LogEngine } from "../../src/log/sqlite/engine.ts";
 import { type ModelLog, modelEntry } from "./log-model.ts";
 
 export type ImageFile = "main" | "wal" | "record";
@@ -14,6 +15,10 @@ export interface Image {
   readonly main: Uint8Array;
   readonly wal: Uint8Array;
   readonly record: Uint8Array;
+}
+
+export function append(engine: LogEngine, { hardState, entries }: LogWrite): void {
+  engine.save(hardState === undefined ? {} : { hardState }, entries);
 }
 
 export function takeImage(dbPath: string): Image {
@@ -70,12 +75,12 @@ export function openImage(image: Image, into: string): Opening {
     if (cause instanceof StorageError) return { kind: "refused", error: cause };
     throw cause;
   }
-  const { lastIndex, hardState } = engine.state;
+  const { hardState } = engine.state;
   const terms: number[] = [];
   const refusedReads: number[] = [];
-  for (let index = 1; index <= lastIndex; index++) {
+  for (let index = 1; index <= engine.last.index; index++) {
     try {
-      const [entry] = engine.readSlice(index, index + 1, 0);
+      const [entry] = engine.table.read(index, index + 1, 0);
       const original = modelEntry(index, entry?.term ?? 0);
       if (entry === undefined || !sameEntry(entry, original)) {
         throw new Error(`entry ${index} was served, and it is not what was written`);
@@ -104,7 +109,7 @@ function sameEntry(a: ReturnType<typeof modelEntry>, b: ReturnType<typeof modelE
   );
 }
 
-/** The last index that plain SQLite finds in the image, which checks no more than its own frames. */
+/** The last index that plain SQLite finds in the image. It checks only its own frames. */
 export function lastIndexBySqlite(image: Image, into: string): number {
   const dbPath = restoreImage(image, into);
   const copy = `${dbPath}-plain`;

@@ -1,10 +1,10 @@
 // A process that appends to a log until it is killed, and says what it does: `begin` before it asks
-// for a write, `ack` when the store has acknowledged it. Standard output is written synchronously, so
+// for a write, `ack` when the store has acknowledged it. Standard output is synchronous, so
 // a line is out before the next step is taken.
 // Arguments: db_path, seed, writes under way at once, synchronous, writes at the most.
 import { writeSync } from "node:fs";
 import { SqliteLogStore } from "../../src/index.ts";
-import { SegmentLogStore } from "../../src/segment-log-store.ts";
+import { SegmentLogStore } from "../../src/log/segments/store.ts";
 import { type ModelWrite, plannedWrites, toLogWrite } from "./log-model.ts";
 
 const [dbPath = "", seed = "1", concurrency = "1", synchronous = "FULL", count = "1000000"] =

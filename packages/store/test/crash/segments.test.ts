@@ -16,11 +16,11 @@ import { join } from "node:path";
 import type { LogState } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { convertPath, highWaterPath, segmentPath } from "../../src/files.ts";
+import { convertPath, highWaterPath, segmentNumbers, segmentPath } from "../../src/files.ts";
 import { logStoreAt, SqliteLogStore, type StorageError } from "../../src/index.ts";
-import { SECTOR_BYTES } from "../../src/log-sectors.ts";
-import { createSegment, segmentNumbers } from "../../src/segment-files.ts";
-import { SegmentLogStore } from "../../src/segment-log-store.ts";
+import { createSegment } from "../../src/log/segments/files.ts";
+import { SECTOR_BYTES } from "../../src/log/segments/format.ts";
+import { SegmentLogStore } from "../../src/log/segments/store.ts";
 import { entriesOf, hardStateOf } from "../contract/log-store-contract.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
 import { startChild } from "./child.ts";
@@ -166,7 +166,7 @@ describe("a crash", () => {
   test("in a start, before the last group is written again: the next start does the same", async () => {
     await store.append({ hardState: hardStateOf(1), entries: entriesOf(1, 10) });
     const dbPath = picture();
-    createSegment(dbPath, 2, 1024 * 1024);
+    createSegment(dbPath, 2, 2048);
     const found = await open(dbPath);
     expect(found).toMatchObject({ lastIndex: 9, isUnproven: false });
     expect(found.entries).toEqual(entriesOf(1, 10));

@@ -1,5 +1,5 @@
 // Reads what strace saw of a process (`-f -y`, one file) and checks the order that makes an
-// acknowledgement true (P1): the WAL written and synced, then the high-water record written through,
+// acknowledgement true (P1): the WAL is synced, then the high-water record is written through,
 // and only then the acknowledgement.
 
 export interface TracedCall {
@@ -93,7 +93,7 @@ export function checkSyncBeforeAck(calls: readonly TracedCall[]): TraceReport {
   return { acks, walSyncs, recordWrites, violations };
 }
 
-/** The same for a log in segments: one write that is written through comes before each acknowledgement. */
+/** The same for a log in segments: one `O_DSYNC` write precedes each acknowledgement. */
 export function checkGroupBeforeAck(calls: readonly TracedCall[]): {
   readonly acks: number;
   readonly groups: number;

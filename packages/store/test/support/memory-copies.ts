@@ -1,12 +1,12 @@
-/** Copies without a disk, for tests: the same contract as the SQLite ones (one suite checks both). */
+/** Snapshots in memory, under the same contract suite as those on disk. */
 import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { ChatMachine } from "@parley/chat/machine";
 import type { CopyHead, CopyPiece, CopyStore } from "@parley/cluster/ports";
 import { decodeConfState } from "../../src/conf-state-codec.ts";
-import { isSameCopy, isSameState } from "../../src/copy-head.ts";
 import { StorageError } from "../../src/errors.ts";
+import { isSameCopy, isSameState } from "../../src/snapshots/head.ts";
 
 const NAME = "memory";
 

@@ -11,9 +11,9 @@ import type {
   NodeIdentity,
 } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
-import { ENTRY_OVERHEAD_BYTES } from "../../src/entry-codec.ts";
 import { StorageError } from "../../src/errors.ts";
-import type { LogInstall } from "../../src/log-engine.ts";
+import { ENTRY_OVERHEAD_BYTES } from "../../src/log/codec.ts";
+import type { LogInstall } from "../../src/log/store.ts";
 
 /** What outlives a `MemoryLogStore`: open another one on it to restart. */
 export class MemoryLogDisk {

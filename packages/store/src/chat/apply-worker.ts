@@ -1,0 +1,140 @@
+/** The apply thread: the only one that writes rows to the chat file. */
+import { workerData } from "node:worker_threads";
+import { StorageError } from "../errors.ts";
+import { serve } from "../thread.ts";
+import { packBatch, unpackApplyRequest } from "./codec.ts";
+import { ChatFile, type OpenOptions } from "./file.ts";
+import { ChatFileDamage, loadChat, markSuspect } from "./verify.ts";
+
+/** Answers precede the commit. It follows at the first of these limits, or before a read. */
+const COMMIT_AFTER_MS = 100;
+const COMMIT_ENTRIES = 2_048;
+const COMMIT_BYTES = 4 * 1024 * 1024;
+/** With fewer entries between two commits, there is time for the search index and the seal. */
+const QUIET_ENTRIES = 16;
+
+const chat = await loadChat(workerData);
+let path = "the chat file";
+let file: ChatFile | undefined;
+let failure: StorageError | undefined;
+/** The size of the batch that has just been answered. */
+let answered: number | undefined;
+let uncommittedEntries = 0;
+let uncommittedBytes = 0;
+let commitTimer: NodeJS.Timeout | undefined;
+let nextSlice: NodeJS.Immediate | undefined;
+
+const api = {
+  open,
+  bare: apply,
+  commit: () => usable().machine.commit(),
+  stateHash: (atIndex: number) => usable().machine.stateHash(atIndex),
+  checkpoint: () => usable().checkpoint(),
+  eraseDeleted: () => usable().eraseDeleted(),
+  countLongRead(change: 1 | -1): void {
+    usable().machine.commit();
+    usable().longReads += change;
+  },
+  close(): void {
+    clearTimeout(commitTimer);
+    clearImmediate(nextSlice);
+    if (failure === undefined) file?.commitAndSeal();
+    file?.close();
+  },
+};
+export type ApplyApi = typeof api;
+
+serve(api, fail, () => inBackground(afterAnswer));
+
+/** Answers with a string if the file is damaged. */
+function open(next: string, options: OpenOptions) {
+  const longReads = file === undefined ? 0 : usable().longReads;
+  file?.close();
+  file = undefined;
+  path = next;
+  try {
+    file = new ChatFile(path, chat, options);
+  } catch (cause) {
+    if (cause instanceof ChatFileDamage) return cause.message;
+    throw cause;
+  }
+  file.longReads = longReads;
+  // The first slice drops an older program's index. That takes seconds, and nothing waits yet.
+  if (file.machine.indexingDue) file.machine.indexSlice();
+  inBackground(commit);
+  const state = { accessCache: file.machine.accessSnapshot(), confState: file.membership };
+  return { state, durableApplied: file.durableApplied, needsScrub: file.needsScrub };
+}
+
+function apply(packed: ArrayBuffer): ArrayBuffer {
+  // A writer who had to wait for a slice each time would be slow enough to pass for quiet.
+  clearImmediate(nextSlice);
+  nextSlice = undefined;
+  const { entries, confState } = unpackApplyRequest(packed);
+  const { machine, durableApplied, walFrames } = usable();
+  const batch = machine.apply(entries, confState);
+  answered = entries.length;
+  uncommittedEntries += entries.length;
+  uncommittedBytes += packed.byteLength;
+  return packBatch({ batch, durableApplied, walFrames });
+}
+
+function afterAnswer(file: ChatFile): void {
+  // Index as many messages as have come, so that no load gets further ahead of the index (P11).
+  let left = answered ?? 0;
+  while (left > 0 && file.machine.indexingOverdue) left -= file.machine.indexSlice() || left;
+  if (uncommittedEntries >= COMMIT_ENTRIES || uncommittedBytes >= COMMIT_BYTES) commit(file);
+  else if (answered !== undefined || file.sealingDue) commitSoon();
+  answered = undefined;
+}
+
+function commitSoon(): void {
+  commitTimer ??= setTimeout(inBackground, COMMIT_AFTER_MS, commit);
+}
+
+/** Leaves no timer behind unless the index or the seal has work left. */
+function commit(file: ChatFile): void {
+  const entries = uncommittedEntries;
+  clearTimeout(commitTimer);
+  commitTimer = undefined;
+  uncommittedEntries = 0;
+  uncommittedBytes = 0;
+  file.commit();
+  // While entries come, their answers make the store run the checkpoint on another thread.
+  if (entries === 0 && file.walFrames > 0) file.checkpoint();
+  if (!file.machine.indexingDue && !file.sealingDue) return;
+  commitSoon();
+  if (entries < QUIET_ENTRIES || file.machine.indexingOverdue) {
+    nextSlice ??= setImmediate(inBackground, catchUp);
+  }
+}
+
+/** The index, then the seal, a slice at a time until the next entries come. */
+function catchUp(file: ChatFile): void {
+  nextSlice = undefined;
+  if (file.machine.indexingDue) file.machine.indexSlice();
+  else if (!file.sealSlice()) return;
+  commitSoon();
+  nextSlice = setImmediate(inBackground, catchUp);
+}
+
+/** Nobody waits for this work, so the next call is told of a failure. */
+function inBackground(work: (file: ChatFile) => void): void {
+  try {
+    if (file !== undefined && failure === undefined) work(file);
+  } catch (cause) {
+    fail(cause);
+  }
+}
+
+function fail(cause: unknown, method?: string): StorageError {
+  const doing = method === "open" ? "opening" : "writing";
+  failure ??= StorageError.from(cause, path, `${doing} the chat file`);
+  if (failure.kind === "corrupt") markSuspect(path, failure.message);
+  return failure;
+}
+
+function usable(): ChatFile {
+  if (file === undefined || failure !== undefined) throw failure ?? StorageError.closed(path);
+  return file;
+}

@@ -1,0 +1,54 @@
+/** A read thread. Each query is one short transaction, so checkpoints are not held up. */
+import { DatabaseSync } from "node:sqlite";
+import { workerData } from "node:worker_threads";
+import type { ChatQuery } from "@parley/chat";
+import { opened, StorageError } from "../errors.ts";
+import { serve } from "../thread.ts";
+import { packAnswer } from "./codec.ts";
+import { markSuspect, READ_ONLY, withDatabase } from "./verify.ts";
+
+const CACHE_KIB = 16_384;
+
+const standIn: string | undefined = workerData;
+const { ChatReader }: typeof import("@parley/chat/reader") = await (standIn === undefined
+  ? import("@parley/chat/reader")
+  : import(standIn));
+let path = "the chat file";
+let db: DatabaseSync | undefined;
+let reader: InstanceType<typeof ChatReader> | undefined;
+
+const api = {
+  open(next: string): void {
+    api.close();
+    path = next;
+    db = new DatabaseSync(path, READ_ONLY);
+    db.exec(`PRAGMA cache_size = -${CACHE_KIB}`);
+    reader = new ChatReader(db);
+  },
+  read(query: ChatQuery) {
+    const answer = opened(reader, path).read(query);
+    if (answer.kind === "hash" && answer.hash !== answer.keptHash) {
+      markSuspect(path, "the rows do not fit the state hash");
+    }
+    return packAnswer(answer);
+  },
+  /** Needs a writable connection, but takes no lock that the apply thread would wait for. */
+  checkpoint(): void {
+    withDatabase(path, { ...READ_ONLY, readOnly: false }, (writable) => {
+      writable.exec("PRAGMA synchronous = NORMAL; PRAGMA wal_checkpoint(PASSIVE)");
+    });
+  },
+  close(): void {
+    db?.close();
+    db = undefined;
+    reader = undefined;
+  },
+};
+export type ReadApi = typeof api;
+
+serve(api, (cause) => {
+  const error = StorageError.from(cause, path, "reading the chat file");
+  if (error.kind === "corrupt") markSuspect(path, error.message);
+  // A defect that one query meets must not take the node down.
+  return error.kind === "defect" ? new StorageError("invalid", path, error.message) : error;
+});

@@ -1,0 +1,274 @@
+/** The chat file behind its port: one thread applies, others read. */
+import { existsSync, renameSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
+import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
+import type { CopyHead, Erasure, Logger, Membership } from "@parley/cluster/ports";
+import type { HardState } from "@parley/raft";
+import { attempt, StorageError } from "../errors.ts";
+import {
+  chatPath,
+  corruptPath,
+  removeLeftovers,
+  removeWithSidecars,
+  syncDirectoryOf,
+} from "../files.ts";
+import type { DiskLogStore } from "../log/store.ts";
+import { SnapshotStore } from "../snapshots/store.ts";
+import { type Health, Thread } from "../thread.ts";
+import type { ApplyApi } from "./apply-worker.ts";
+import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
+import type { OpenOptions } from "./file.ts";
+import type { ReadApi } from "./read-worker.ts";
+import type { VerifyLimits } from "./seal.ts";
+
+const APPLY_WORKER = new URL("./apply-worker.ts", import.meta.url);
+const READ_WORKER = new URL("./read-worker.ts", import.meta.url);
+const SCRUB = new URL("./scrub.ts", import.meta.url);
+/** Each round of a checkpoint moves what was applied during the one before, so less and less. */
+const CHECKPOINT_ROUNDS = 3;
+/** With a WAL this long, apply waits for the checkpoint (P11). */
+const WAL_FRAMES_WAIT = 8_000;
+
+export interface SqliteChatStoreOptions extends VerifyLimits {
+  readonly dbPath: string;
+  /** Knows the current generation. It must be open before this store is opened. */
+  readonly owner: DiskLogStore;
+  readonly logger: Logger;
+  /** For tests: a module that stands in for `ChatMachine` and `ChatReader`. */
+  readonly module?: string;
+  /** For tests: a snapshot with more pages finds the disk full. */
+  readonly copyPagesMax?: number;
+}
+
+/** Every rejection is a StorageError, and all but `invalid` reads are final. */
+export class SqliteChatStore implements ChatStore {
+  readonly copies: SnapshotStore;
+  /** Everything up to this index survives a power cut without the log. */
+  durableApplied = 0;
+  private readonly options: SqliteChatStoreOptions;
+  private readonly health: Health = {};
+  private readonly applier: Thread<ApplyApi>;
+  /** `first` loads its code while the file is opened. The others start when they are needed. */
+  private readonly readers: {
+    first: Thread<ReadApi>;
+    second?: Thread<ReadApi>;
+    /** However long a search takes, no other read waits for it. */
+    search?: Thread<ReadApi>;
+  };
+  private path: string;
+  private isOpen = false;
+  /** Something was answered that readers may not see yet. */
+  private isAhead = false;
+  private committed: Promise<void> | undefined;
+  /** The checkpoints under way, one after the other. Never rejects. */
+  private checkpointing: Promise<void> | undefined;
+  private isFirstMovingWal = false;
+  private stopScrub: (() => Promise<void>) | undefined;
+
+  constructor(options: SqliteChatStoreOptions) {
+    const { dbPath, module, copyPagesMax: pagesMax } = options;
+    this.options = options;
+    this.path = `${dbPath}-chat`;
+    this.applier = new Thread(APPLY_WORKER, module, this.path, this.health);
+    this.readers = { first: new Thread(READ_WORKER, module, this.path, this.health) };
+    this.copies = new SnapshotStore({ dbPath, module, pagesMax }, (read) => this.longRead(read));
+  }
+
+  async open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
+    try {
+      removeLeftovers(this.options.dbPath, this.options.owner.chatGeneration);
+      return await this.openCurrent({ initial, logBeginsAfter }, true);
+    } catch (cause) {
+      await this.close().catch(() => {});
+      throw cause;
+    }
+  }
+
+  async apply(request: ApplyRequest): Promise<AppliedBatch> {
+    const packed = await this.applier.callBare(packApplyRequest(request));
+    const { batch, durableApplied, walFrames } = unpackBatch(packed);
+    this.isAhead = true;
+    this.noteDurable(durableApplied);
+    // A failure is kept, and rejects the next call.
+    if (walFrames > 0 && this.checkpointing === undefined) void this.checkpoint();
+    if (walFrames >= WAL_FRAMES_WAIT) await this.checkpointing;
+    return batch;
+  }
+
+  async read(query: ChatQuery): Promise<ChatAnswer> {
+    if (this.isAhead) this.committed = this.applier.call("commit");
+    this.isAhead = false;
+    await this.committed;
+    return unpackAnswer(await this.readerFor(query).call("read", packQuery(query)));
+  }
+
+  private readerFor(query: ChatQuery): Thread<ReadApi> {
+    if (!this.isOpen) throw StorageError.closed(this.path);
+    const { first, second } = this.readers;
+    const isSearch = query.kind === "operation" && query.operation === "search";
+    const isFirstBusier = this.isFirstMovingWal || first.callsPending > (second?.callsPending ?? 0);
+    if (!isSearch && !isFirstBusier) return first;
+    const role = isSearch ? "search" : "second";
+    if (this.readers[role] === undefined) {
+      this.readers[role] = new Thread(READ_WORKER, this.options.module, this.path, this.health);
+      // A failure also rejects the read that follows.
+      this.readers[role].call("open", this.path).catch(() => {});
+    }
+    return this.readers[role];
+  }
+
+  stateHash(atIndex: number): ReturnType<ChatStore["stateHash"]> {
+    return this.applier.call("stateHash", atIndex);
+  }
+
+  async sizeBytes(): Promise<number> {
+    const sizeOf = async (path: string) => (await stat(path).catch(() => undefined))?.size ?? 0;
+    return (await sizeOf(this.path)) + (await sizeOf(`${this.path}-wal`));
+  }
+
+  checkpoint(): Promise<number> {
+    const moved = this.moveWal(this.checkpointing);
+    const end = () => {
+      if (this.checkpointing === ended) this.checkpointing = undefined;
+    };
+    const ended = moved.then(end, end);
+    this.checkpointing = ended;
+    return moved;
+  }
+
+  /**
+   * A read thread waits for the disk while entries are applied. The apply thread moves the last few
+   * pages, because the WAL starts over only if nothing was written meanwhile.
+   */
+  private async moveWal(after: Promise<void> | undefined): Promise<number> {
+    await after;
+    for (let round = 0; round < CHECKPOINT_ROUNDS; round++) {
+      await this.applier.call("commit");
+      this.isFirstMovingWal = true;
+      await this.readers.first.call("checkpoint");
+      this.isFirstMovingWal = false;
+    }
+    this.noteDurable(await this.applier.call("checkpoint"));
+    return this.durableApplied;
+  }
+
+  async eraseDeleted(): Promise<Erasure> {
+    await this.checkpointing;
+    const erasure = await this.applier.call("eraseDeleted");
+    if (erasure === "done") await this.copies.discardAbandoned();
+    return erasure;
+  }
+
+  /** The new file gets its name, then the raft file points to it. Only then does the old one go. */
+  async install(head: CopyHead, hardState: HardState | undefined): Promise<InstalledCopy> {
+    const { dbPath, owner } = this.options;
+    const { index, term } = head;
+    try {
+      await this.stopScrub?.();
+      await this.checkpointing;
+      const before = this.path;
+      const generation = owner.chatGeneration + 1;
+      await this.copies.moveTo(head, chatPath(dbPath, generation));
+      const log = await owner.install({ generation, position: { index, term }, hardState });
+      const chat = await this.openCurrent({ isVerified: true }, false);
+      removeWithSidecars(before);
+      return { log, chat };
+    } catch (cause) {
+      this.health.failure ??= StorageError.from(cause, this.path, "installing a copy");
+      throw this.health.failure;
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.stopScrub?.();
+    await this.checkpointing;
+    await this.copies.close();
+    this.isOpen = false;
+    await Promise.all(Object.values(this.readers).map((reader) => reader.close()));
+    // The last connection moves the WAL into the main file, so it must be the writing one.
+    await this.applier.close();
+  }
+
+  private async openCurrent(how: OpenOptions, mayRebuild: boolean): Promise<ChatStoreState> {
+    const { dbPath, owner, sealBytesMin, verifyBytesMax } = this.options;
+    const path = chatPath(dbPath, owner.chatGeneration);
+    this.path = path;
+    const found = await this.applier.call("open", path, { ...how, sealBytesMin, verifyBytesMax });
+    if (typeof found === "string") {
+      if (!mayRebuild) throw StorageError.at("corrupt", path, found);
+      await this.setAside(found);
+      return await this.openCurrent(how, false);
+    }
+    this.durableApplied = 0;
+    this.noteDurable(found.durableApplied);
+    await Promise.all(Object.values(this.readers).map((reader) => reader.call("open", path)));
+    this.isOpen = true;
+    if (found.needsScrub) await this.startScrub();
+    return found.state;
+  }
+
+  /**
+   * Replaces a damaged file with an empty generation, which the log or a peer's snapshot fills.
+   * The raft file switches first; after that, no remains of the old file matter.
+   */
+  private async setAside(found: string): Promise<void> {
+    const { dbPath, owner, logger } = this.options;
+    const file = this.path;
+    const aside = corruptPath(file);
+    const generation = owner.chatGeneration;
+    logger.error(
+      { file, found, aside, generation: generation + 1 },
+      "the chat file is damaged; it is put aside and made again. What people delete stays in the old one: remove it once it is of no use",
+    );
+    await owner.setChatGeneration(generation + 1);
+    attempt(file, "putting the damaged chat file aside", () => {
+      // Only the newest damaged file is kept (P11).
+      removeWithSidecars(corruptPath(chatPath(dbPath, generation - 1)));
+      for (const suffix of ["", "-wal", "-shm"]) {
+        if (existsSync(file + suffix)) renameSync(file + suffix, aside + suffix);
+      }
+      removeWithSidecars(file);
+      syncDirectoryOf(file);
+    });
+  }
+
+  /** Runs the full check that the start put off. Damage fails the store, and so stops the node. */
+  private async startScrub(): Promise<void> {
+    const { execFile } = await import("node:child_process");
+    const { logger } = this.options;
+    const file = this.path;
+    const scrub = promisify(execFile)(process.execPath, [fileURLToPath(SCRUB), file]);
+    const judged = scrub.then(
+      ({ stdout: found }) => {
+        if (found === "") return logger.info({ file }, "the chat file is verified");
+        const what = "the chat file is damaged; the next start makes it again";
+        this.health.failure ??= StorageError.at("corrupt", file, `${what}: ${found}`);
+        logger.error({ file, found }, what);
+      },
+      ({ message }: Error) => {
+        if (!scrub.child.killed) logger.warn({ file, message }, "the chat file was not verified");
+      },
+    );
+    // The store keeps a failure for the next call.
+    const ended = this.longRead(() => judged).catch(() => judged);
+    this.stopScrub = () => {
+      scrub.child.kill("SIGKILL");
+      return ended;
+    };
+  }
+
+  private async longRead<Result>(read: (path: string) => Promise<Result>): Promise<Result> {
+    await this.applier.call("countLongRead", 1);
+    return await read(this.path).finally(() => this.applier.call("countLongRead", -1));
+  }
+
+  private noteDurable(index: number): void {
+    if (index <= this.durableApplied) return;
+    this.durableApplied = index;
+    // If the log has failed, that stops the node by itself.
+    this.options.owner.noteDurableApplied(index).catch(() => {});
+  }
+}

@@ -1,0 +1,72 @@
+/** The full check of a chat file. SQLite has no page checksums, so it reads every row. */
+import { writeFileSync } from "node:fs";
+import { DatabaseSync, type DatabaseSyncOptions } from "node:sqlite";
+import type { ChatMachine } from "@parley/chat/machine";
+import { StorageError } from "../errors.ts";
+import { suspectPath, syncDirectoryOf } from "../files.ts";
+
+/** The chat's state machine, or a test's stand-in. */
+export interface ChatModule {
+  readonly ChatMachine: { open(db: DatabaseSync): ChatMachine };
+}
+
+export const READ_ONLY: DatabaseSyncOptions = { readOnly: true, timeout: 5_000 };
+
+export class ChatFileDamage extends Error {
+  override readonly name = "ChatFileDamage";
+}
+
+export function loadChat(standIn: string | undefined): Promise<ChatModule> {
+  return standIn === undefined ? import("@parley/chat/machine") : import(standIn);
+}
+
+export function withDatabase<Result>(
+  path: string,
+  options: DatabaseSyncOptions,
+  use: (db: DatabaseSync) => Result,
+): Result {
+  const db = new DatabaseSync(path, options);
+  try {
+    return use(db);
+  } finally {
+    db.close();
+  }
+}
+
+/** Throws {@link ChatFileDamage}. An older program's file gets the tables that it lacks. */
+export function openVerified(db: DatabaseSync, module: ChatModule): ChatMachine {
+  verifyStructure(db);
+  const machine = module.ChatMachine.open(db);
+  verifyHash(machine.recomputeHash(), machine.stateHash(0)?.hash, machine.appliedIndex);
+  return machine;
+}
+
+export function verifyStructure(db: DatabaseSync): void {
+  // Not quick_check: an index that misses a row would let a message be stored twice (P2).
+  const found = db.prepare("PRAGMA integrity_check(1)").get()?.integrity_check;
+  if (found !== "ok") throw new ChatFileDamage(`its structure: ${found}`);
+}
+
+export function verifyHash(ofRows: string, kept: string | undefined, index: number): void {
+  if (kept === undefined || ofRows === kept) return;
+  throw new ChatFileDamage(
+    `the rows hash to ${ofRows}, but ${kept} was computed when index ${index} was applied`,
+  );
+}
+
+/** Whatever a check stumbles over in the file's contents, rather than in the disk, is damage. */
+export function damageOf(cause: unknown, path: string): string | undefined {
+  if (cause instanceof ChatFileDamage) return cause.message;
+  const { kind, message } = StorageError.from(cause, path, "opening the chat file");
+  return kind === "corrupt" || kind === "defect" ? message : undefined;
+}
+
+/** Makes the next start run the full check before it serves, whatever the file's size or seal. */
+export function markSuspect(path: string, found: string): void {
+  try {
+    writeFileSync(suspectPath(path), `${found}\n`, { flush: true });
+    syncDirectoryOf(path);
+  } catch {
+    // The damage is the error to report.
+  }
+}

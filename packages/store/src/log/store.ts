@@ -1,0 +1,289 @@
+/**
+ * The Raft log behind its port: the rules that hold for both formats. Every rejection is a
+ * StorageError, and all but `invalid` reads, compactions and installs are final.
+ */
+import { statfs } from "node:fs/promises";
+import { dirname } from "node:path";
+import type {
+  LogAge,
+  LogPosition,
+  LogState,
+  LogStore,
+  LogWrite,
+  NodeIdentity,
+} from "@parley/cluster/ports";
+import type { Entry, HardState } from "@parley/raft";
+import { StorageError } from "../errors.ts";
+import type { ReadResult } from "./codec.ts";
+import { LogQueue } from "./queue.ts";
+import type { LogContents, RaftState } from "./raft-state.ts";
+
+/** A snapshot that is about to become the current chat file. */
+export interface LogInstall {
+  /** That file is complete and synced under its final name. */
+  readonly generation: number;
+  readonly position: LogPosition;
+  /** Undefined = unchanged, except for the commit index that the snapshot proves. */
+  readonly hardState: HardState | undefined;
+  /** The snapshot itself, on a witness. */
+  readonly witness?: Uint8Array;
+}
+
+/** Told how long each group took to reach the disk. */
+export type OnSync = (syncMs: number) => void;
+export type Changes = Partial<RaftState>;
+export type LoadedLog = LogContents & Pick<LogState, "isUnproven" | "spared">;
+
+export abstract class DiskLogStore implements LogStore {
+  readonly path: string;
+  protected readonly queue: LogQueue;
+  protected last: LogPosition = { index: 0, term: 0 };
+  private readonly onSync: OnSync | undefined;
+  private loaded: RaftState | undefined;
+  private saving: Promise<void> = Promise.resolve();
+  private closing: Promise<void> | undefined;
+
+  constructor(path: string, onSync: OnSync | undefined) {
+    this.path = path;
+    this.onSync = onSync;
+    this.queue = new LogQueue(path, (writes) => this.write(writes));
+  }
+
+  abstract sizeBytes(): Promise<number>;
+  protected abstract load(): Promise<LoadedLog>;
+  /** Durably replaces the log from the first entry's index on, and moves `last`. */
+  protected abstract writeGroup(hardState: HardState, entries: readonly Entry[]): Promise<void>;
+  protected abstract readEntries(lo: number, hi: number, bytesMax: number): Promise<ReadResult>;
+  /** One transaction of the raft file. The entries follow a change of the log's start. */
+  protected abstract commit(changes: Changes, entries: readonly Entry[]): Promise<void>;
+  /** One step towards a log that starts after `index`. Undefined = damage prevents it. */
+  protected abstract planCompaction(index: number): Promise<Changes | undefined>;
+  protected abstract planInstall(position: LogPosition, continues: boolean): Promise<Changes>;
+  /** Leaves nothing on disk of compacted entries. */
+  protected abstract sweep(): Promise<void>;
+  protected abstract release(): Promise<void>;
+
+  async open(): Promise<LogState> {
+    try {
+      const { state, last, ...findings } = await this.load();
+      this.loaded = state;
+      this.last = last;
+      return { ...this.logState, ...findings };
+    } catch (cause) {
+      await this.release().catch(() => {});
+      throw cause;
+    }
+  }
+
+  /**
+   * A newer commit index alone may be lost (Raft paper, figure 2), so it rides with the next group.
+   * It still waits for a write under way, because the caller's next step may rest on that.
+   */
+  append(write: LogWrite): Promise<void> {
+    const { hardState, entries } = write;
+    const isCommitOnly = hardState && entries.length === 0 && !this.isNewVote(hardState);
+    if (!isCommitOnly || !this.queue.isIdle) return this.queue.append(write);
+    this.state.hardState = hardState;
+    return Promise.resolve();
+  }
+
+  /** Whether term or vote changed. Neither may ever be lost. */
+  protected isNewVote({ term, vote }: HardState): boolean {
+    const known = this.loaded?.hardState;
+    return term !== known?.term || vote !== known.vote;
+  }
+
+  private async write(writes: readonly LogWrite[]): Promise<void> {
+    let { hardState } = this.state;
+    const entries: Entry[] = [];
+    for (const write of writes) {
+      const next = write.hardState ?? hardState;
+      if (next.term < hardState.term) this.refuse(`term ${next.term} follows ${hardState.term}`);
+      hardState = next;
+      this.merge(entries, write.entries);
+    }
+    if (entries.length > 0 || this.isNewVote(hardState)) {
+      const begunMs = performance.now();
+      await this.writeGroup(hardState, entries);
+      this.onSync?.(performance.now() - begunMs);
+    }
+    this.state.hardState = hardState;
+  }
+
+  /** Adds `entries` to a group, replacing what it has from their first index on. */
+  private merge(group: Entry[], entries: readonly Entry[]): void {
+    let next = entries[0]?.index;
+    if (next === undefined) return;
+    const start = this.state.compacted.index;
+    const end = (group.at(-1) ?? this.last).index;
+    if (next <= start) this.refuse(`entry ${next} is compacted: the log begins after ${start}`);
+    if (next > end + 1) this.refuse(`entry ${next} does not continue a log that ends at ${end}`);
+    group.length = Math.max(0, next - (group[0]?.index ?? next));
+    for (const entry of entries) {
+      if (entry.index !== next) this.refuse("entries are not contiguous");
+      group.push(entry);
+      next += 1;
+    }
+  }
+
+  async read(lo: number, hi: number, bytesMax: number): Promise<ReadResult> {
+    // It starts in its turn, so it sees earlier writes. Later ones don't wait for its end.
+    const { reading } = await this.queue.run(async () => {
+      const [first, last] = [this.state.compacted.index + 1, this.last.index];
+      if (lo < first || hi <= lo || hi > last + 1) {
+        this.refuse(`entries ${lo} … ${hi - 1} were asked for, but the log has ${first} … ${last}`);
+      }
+      return { reading: this.readEntries(lo, hi, bytesMax) };
+    });
+    const found = await reading;
+    if (!("damagedIndex" in found) || found.damagedIndex <= this.state.durableApplied) return found;
+    throw this.queue.fail(new StorageError("corrupt", this.path, found.found, found.damagedIndex));
+  }
+
+  async compact(index: number, dataFloor = 0): Promise<LogPosition> {
+    const { state } = this;
+    const step = async (): Promise<boolean> => {
+      const applied = state.durableApplied;
+      if (index > applied) {
+        this.refuse(`entries up to ${index} are to go, but only ${applied} is durably applied`);
+      }
+      const cut = index > state.compacted.index ? await this.planCompaction(index) : undefined;
+      if (cut === undefined) return false;
+      await this.save({ ...cut, dataFloor: Math.max(state.dataFloor, dataFloor) });
+      return state.compacted.index < index;
+    };
+    while (await this.queue.run(step));
+    return state.compacted;
+  }
+
+  /**
+   * Switches to a snapshot in one transaction (P1). Entries that continue it stay. All others are
+   * in it, or conflict with it and so were never committed (Raft paper, figure 13).
+   */
+  install({ generation, position, hardState, witness }: LogInstall): Promise<LogState> {
+    return this.queue.run(async () => {
+      const { index, term } = position;
+      const start = this.state.compacted;
+      this.checkGeneration(generation);
+      if (index < start.index) {
+        this.refuse(`a copy as of ${index} leaves a gap: the log begins after ${start.index}`);
+      }
+      if (index === start.index && term !== start.term) {
+        this.refuse(`a copy as of ${index} has term ${term}, but ${start.term} is compacted`);
+      }
+      const known = hardState ?? this.state.hardState;
+      await this.save({
+        ...(index > start.index && (await this.planInstall(position, await this.has(position)))),
+        ...(witness && { witness }),
+        hardState: { ...known, commit: Math.max(known.commit, index) },
+        chatGeneration: generation,
+        durableApplied: index,
+      });
+      return this.logState;
+    });
+  }
+
+  private async has({ index, term }: LogPosition): Promise<boolean> {
+    if (index > this.last.index) return false;
+    const found = await this.readEntries(index, index + 1, 0);
+    if (!("damagedIndex" in found)) return found[0]?.term === term;
+    throw new StorageError("corrupt", this.path, found.found, found.damagedIndex);
+  }
+
+  setIdentity(identity: NodeIdentity): Promise<void> {
+    return this.queue.run(() => this.save({ identity }));
+  }
+
+  get chatGeneration(): number {
+    return this.state.chatGeneration;
+  }
+
+  /** Switches durably to a new, empty chat file. */
+  async setChatGeneration(generation: number): Promise<void> {
+    this.checkGeneration(generation);
+    await this.save({ chatGeneration: generation, durableApplied: 0 });
+  }
+
+  /** The log can do without the entries up to `index`. Saved with the next transaction. */
+  async noteDurableApplied(index: number): Promise<void> {
+    const { state, last } = this;
+    if (index > state.durableApplied && index <= last.index) state.durableApplied = index;
+  }
+
+  get witnessState(): Uint8Array | undefined {
+    return this.state.witness;
+  }
+
+  /** Saves the state of a witness that has applied everything up to `index`. */
+  async noteWitness(index: number, witness: Uint8Array): Promise<void> {
+    await this.save({ witness });
+    await this.noteDurableApplied(index);
+  }
+
+  async noteAge(age: LogAge): Promise<void> {
+    await this.save({ age });
+    await this.sweep();
+  }
+
+  noteProven(): void {}
+
+  async noteStateVersion(_version: number): Promise<void> {}
+
+  async freeBytes(): Promise<number> {
+    const { bavail, bsize } = await statfs(dirname(this.path)).catch((cause: unknown) => {
+      throw StorageError.from(cause, this.path, "asking for the free space");
+    });
+    return bavail * bsize;
+  }
+
+  /** Waits for earlier calls. Safe to call again, and after a failure. */
+  close(): Promise<void> {
+    const saveLast = async () => this.loaded && (await this.save({}));
+    this.closing ??= this.queue.end(saveLast).finally(() => this.release());
+    return this.closing;
+  }
+
+  /** As in the raft file, except that `hardState` and `durableApplied` may be newer. */
+  protected get state(): RaftState {
+    if (this.loaded === undefined) throw StorageError.closed(this.path);
+    return this.loaded;
+  }
+
+  /** Saves run one after the other, so none overwrites a newer state with an older one. */
+  protected save(changes: Changes, entries: readonly Entry[] = []): Promise<void> {
+    const { state } = this;
+    this.saving = this.saving.then(async () => {
+      const { hardState, durableApplied } = state;
+      await this.commit({ hardState, durableApplied, ...changes }, entries).catch(
+        (error: StorageError) => Promise.reject(this.queue.fail(error)),
+      );
+      Object.assign(state, changes);
+    });
+    return this.saving;
+  }
+
+  private get logState(): LogState {
+    const { identity, hardState, compacted, dataFloor, age } = this.state;
+    const { index: compactedIndex, term: compactedTerm } = compacted;
+    const { index: lastIndex, term: lastTerm } = this.last;
+    return {
+      identity,
+      hardState,
+      compactedIndex,
+      compactedTerm,
+      lastIndex,
+      lastTerm,
+      dataFloor,
+      age,
+    };
+  }
+
+  private checkGeneration(generation: number): void {
+    const known = this.chatGeneration;
+    if (generation <= known) this.refuse(`chat generation ${generation} is not above ${known}`);
+  }
+
+  private refuse(what: string): never {
+    throw StorageError.at("invalid", this.path, what);
+  }
+}

@@ -1,0 +1,49 @@
+/** A snapshot's head says what it is. Here that is found out from its file, and compared. */
+import { createHash } from "node:crypto";
+import { fstatSync, fsyncSync } from "node:fs";
+import type { DatabaseSync } from "node:sqlite";
+import type { CopyHead } from "@parley/cluster/ports";
+import { type ChatModule, openVerified } from "../chat/verify.ts";
+import { decodeConfState, encodeConfiguration } from "../conf-state-codec.ts";
+import { StorageError } from "../errors.ts";
+import { readAt, syncDirectoryOf, withFile } from "../files.ts";
+
+type SnapshotState = Pick<CopyHead, "index" | "term" | "confState" | "stateHash">;
+
+const BLOCK_BYTES = 1024 * 1024;
+
+/** Runs the full check, and throws what it finds. Errors call the snapshot `name`. */
+export function verifyContent(db: DatabaseSync, name: string, module: ChatModule): SnapshotState {
+  const machine = openVerified(db, module);
+  const confState = machine.confState();
+  const stateHash = machine.stateHash(0)?.hash;
+  if (confState === undefined || stateHash === undefined) {
+    throw StorageError.at("corrupt", name, "the copy has no membership");
+  }
+  const { appliedIndex: index, appliedTerm: term } = machine;
+  return { index, term, confState: decodeConfState(confState), stateHash };
+}
+
+export function hashAndSync(path: string): Pick<CopyHead, "bytes" | "sha256"> {
+  return withFile(path, "r+", (fd) => {
+    fsyncSync(fd);
+    const hash = createHash("sha256");
+    const bytes = fstatSync(fd).size;
+    for (let at = 0; at < bytes; at += BLOCK_BYTES) hash.update(readAt(fd, at, BLOCK_BYTES));
+    syncDirectoryOf(path);
+    return { bytes, sha256: new Uint8Array(hash.digest()) };
+  });
+}
+
+export function isSameCopy(a: CopyHead, b: CopyHead): boolean {
+  return a.copyId === b.copyId && a.bytes === b.bytes && sameBytes(a.sha256, b.sha256);
+}
+
+export function isSameState(a: SnapshotState, b: SnapshotState): boolean {
+  if (a.index !== b.index || a.term !== b.term || a.stateHash !== b.stateHash) return false;
+  return sameBytes(encodeConfiguration(a.confState), encodeConfiguration(b.confState));
+}
+
+function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  return Buffer.compare(a, b) === 0;
+}

@@ -1,0 +1,164 @@
+/**
+ * A snapshot on its way in. A file beside it has its head and how much of it is durable, so the
+ * transfer resumes where it broke off, even after a restart.
+ */
+import {
+  closeSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
+import { crc32 } from "node:zlib";
+import type { CopyHead, CopyPiece } from "@parley/cluster/ports";
+import { ByteReader, ByteWriter } from "../bytes.ts";
+import { type ChatModule, withDatabase } from "../chat/verify.ts";
+import { encodeConfiguration } from "../conf-state-codec.ts";
+import { StorageError } from "../errors.ts";
+import {
+  incomingPath,
+  removeWithSidecars,
+  replaceFile,
+  syncDirectoryOf,
+  writeAll,
+} from "../files.ts";
+import { hashAndSync, isSameCopy, isSameState, verifyContent } from "./head.ts";
+
+/** After a crash no more than this has to be sent again. */
+const SYNC_BYTES = 4 * 1024 * 1024;
+
+interface Receiving {
+  readonly head: CopyHead;
+  readonly fd: number;
+  received: number;
+  durable: number;
+}
+
+export class IncomingSnapshot {
+  private readonly path: string;
+  private readonly headPath: string;
+  private readonly module: ChatModule;
+  private receiving: Receiving | undefined;
+  private verified: CopyHead | undefined;
+
+  constructor(dbPath: string, module: ChatModule) {
+    this.path = incomingPath(dbPath);
+    this.headPath = `${this.path}-head`;
+    this.module = module;
+  }
+
+  /** Returns how many bytes of this snapshot are durably here. */
+  begin(head: CopyHead): number {
+    this.verified = undefined;
+    const current = this.receiving;
+    if (current !== undefined && isSameCopy(current.head, head)) {
+      this.sync(current);
+      return current.durable;
+    }
+    this.close();
+    const durable = this.found(head);
+    if (durable === undefined) this.discard();
+    const fd = openSync(this.path, durable === undefined ? "w+" : "r+");
+    this.receiving = { head, fd, received: durable ?? 0, durable: durable ?? 0 };
+    // What follows the durable part may be anything.
+    ftruncateSync(fd, durable ?? 0);
+    replaceFile(this.headPath, encodeHead(head, durable ?? 0));
+    return this.receiving.durable;
+  }
+
+  write(offset: number, { bytes, crc32: checksum }: CopyPiece): void {
+    const { receiving } = this;
+    if (receiving === undefined) throw this.error("no copy is being received");
+    if (offset !== receiving.received || offset + bytes.length > receiving.head.bytes) {
+      throw this.error(`the piece at ${offset} does not follow on ${receiving.received}`);
+    }
+    if (crc32(bytes) !== checksum) {
+      throw this.error(`the piece at ${offset} is corrupt: its checksum does not fit`);
+    }
+    try {
+      writeAll(receiving.fd, bytes, offset);
+      receiving.received += bytes.length;
+      if (receiving.received - receiving.durable >= SYNC_BYTES) this.sync(receiving);
+    } catch (cause) {
+      this.discard();
+      throw cause;
+    }
+  }
+
+  /** Verifies SHA-256, structure, rows and membership. A snapshot that fails is dropped. */
+  finish(head: CopyHead): void {
+    const { receiving } = this;
+    if (receiving === undefined || !isSameCopy(receiving.head, head)) {
+      throw this.error("this copy is not being received");
+    }
+    this.close();
+    try {
+      if (!isSameCopy({ ...head, ...hashAndSync(this.path) }, head)) {
+        throw this.error("the copy is corrupt: its SHA-256 does not fit");
+      }
+      const found = withDatabase(this.path, {}, (db) => verifyContent(db, this.path, this.module));
+      if (!isSameState(found, head)) {
+        throw this.error("the copy is corrupt: it is not what its head says");
+      }
+    } catch (cause) {
+      this.discard();
+      throw cause;
+    }
+    this.verified = head;
+  }
+
+  /** Gives the verified copy its final name, durably. Nothing refers to it yet. */
+  moveTo(head: CopyHead, target: string): void {
+    if (this.verified === undefined || !isSameCopy(this.verified, head)) {
+      throw this.error("this copy has not been verified");
+    }
+    removeWithSidecars(target);
+    renameSync(this.path, target);
+    rmSync(this.headPath, { force: true });
+    syncDirectoryOf(target);
+    this.verified = undefined;
+  }
+
+  discard(): void {
+    this.close();
+    this.verified = undefined;
+    removeWithSidecars(this.path);
+    rmSync(this.headPath, { force: true });
+  }
+
+  close(): void {
+    if (this.receiving !== undefined) closeSync(this.receiving.fd);
+    this.receiving = undefined;
+  }
+
+  private sync(receiving: Receiving): void {
+    if (receiving.durable === receiving.received) return;
+    fsyncSync(receiving.fd);
+    receiving.durable = receiving.received;
+    replaceFile(this.headPath, encodeHead(receiving.head, receiving.durable));
+  }
+
+  /** How much of this snapshot an earlier process has left. Undefined = nothing of use. */
+  private found(head: CopyHead): number | undefined {
+    try {
+      const saved = readFileSync(this.headPath);
+      const durable = new ByteReader(saved.subarray(-8)).u53();
+      return saved.equals(encodeHead(head, durable)) ? durable : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  private error(what: string): StorageError {
+    return StorageError.at("invalid", this.path, what);
+  }
+}
+
+function encodeHead(head: CopyHead, durable: number): Uint8Array {
+  const writer = new ByteWriter().text(head.copyId).u53(head.index).u53(head.term);
+  writer.bytes(encodeConfiguration(head.confState)).u53(head.bytes).bytes(head.sha256);
+  const body = writer.text(head.stateHash).u53(durable).finish();
+  return new ByteWriter().u32(crc32(body)).bytes(body).finish();
+}

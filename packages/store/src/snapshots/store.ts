@@ -1,0 +1,85 @@
+/** Snapshots of the chat file behind their port. The work is done in `worker.ts`. */
+import { statSync } from "node:fs";
+import { crc32 } from "node:zlib";
+import type { CopyHead, CopyPiece, CopyStore } from "@parley/cluster/ports";
+import { wholeBuffer } from "../bytes.ts";
+import { StorageError } from "../errors.ts";
+import { incomingPath } from "../files.ts";
+import { Thread } from "../thread.ts";
+import type { SnapshotApi, SnapshotOptions } from "./worker.ts";
+
+const WORKER = new URL("./worker.ts", import.meta.url);
+
+/** Runs `read` on the current chat file, and keeps checkpoints from waiting for it. */
+type LongRead = (read: (chatFile: string) => Promise<CopyHead>) => Promise<CopyHead>;
+
+export class SnapshotStore implements CopyStore {
+  private readonly options: SnapshotOptions;
+  private readonly longRead: LongRead;
+  /** Most nodes never need the thread. */
+  private started: Thread<SnapshotApi> | undefined;
+  private lastSeenMs: number | undefined;
+
+  constructor(options: SnapshotOptions, longRead: LongRead) {
+    this.options = options;
+    this.longRead = longRead;
+    this.lastSeenMs = this.incomingChangedMs();
+  }
+
+  make(copyId: string): Promise<CopyHead> {
+    return this.longRead(async (chatFile) => {
+      const made = await this.thread.call("make", copyId, chatFile);
+      if (typeof made === "string") throw StorageError.at("corrupt", chatFile, made);
+      return made;
+    });
+  }
+
+  async read(copyId: string, offset: number, length: number): Promise<CopyPiece> {
+    const bytes = new Uint8Array(await this.thread.call("read", copyId, offset, length));
+    return { bytes, crc32: crc32(bytes) };
+  }
+
+  remove(copyId: string): Promise<void> {
+    return this.thread.call("remove", copyId);
+  }
+
+  receive(head: CopyHead): Promise<number> {
+    return this.thread.call("receive", head);
+  }
+
+  write(offset: number, { bytes, crc32 }: CopyPiece): Promise<void> {
+    return this.thread.call("write", offset, { bytes: wholeBuffer(bytes), crc32 });
+  }
+
+  finish(head: CopyHead): Promise<void> {
+    return this.thread.call("finish", head);
+  }
+
+  moveTo(head: CopyHead, target: string): Promise<void> {
+    return this.thread.call("move", head, target);
+  }
+
+  discard(): Promise<void> {
+    return this.thread.call("discard");
+  }
+
+  /** Drops an incoming snapshot that has not grown since the last call, or since the start. */
+  async discardAbandoned(): Promise<void> {
+    const changedMs = this.incomingChangedMs();
+    if (changedMs !== undefined && changedMs === this.lastSeenMs) await this.discard();
+    this.lastSeenMs = changedMs;
+  }
+
+  async close(): Promise<void> {
+    await this.started?.close();
+  }
+
+  private get thread(): Thread<SnapshotApi> {
+    this.started ??= new Thread(WORKER, this.options, `${this.options.dbPath}-copy`);
+    return this.started;
+  }
+
+  private incomingChangedMs(): number | undefined {
+    return statSync(incomingPath(this.options.dbPath), { throwIfNoEntry: false })?.mtimeMs;
+  }
+}

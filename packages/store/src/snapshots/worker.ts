@@ -1,0 +1,69 @@
+/** The snapshot thread: makes snapshots, hands out their bytes, and receives those of peers. */
+import { workerData } from "node:worker_threads";
+import type { CopyHead, CopyPiece } from "@parley/cluster/ports";
+import { ChatFileDamage, loadChat, markSuspect, READ_ONLY, withDatabase } from "../chat/verify.ts";
+import { StorageError } from "../errors.ts";
+import { copyPath, readAt, removeWithSidecars, withFile } from "../files.ts";
+import { serve } from "../thread.ts";
+import { hashAndSync, verifyContent } from "./head.ts";
+import { IncomingSnapshot } from "./incoming.ts";
+
+/** See `SqliteChatStoreOptions`. */
+export interface SnapshotOptions {
+  readonly dbPath: string;
+  readonly module: string | undefined;
+  readonly pagesMax: number | undefined;
+}
+
+const { dbPath, module, pagesMax = Infinity }: SnapshotOptions = workerData;
+const chat = await loadChat(module);
+const incoming = new IncomingSnapshot(dbPath, chat);
+
+/** Answers with a string if the chat file itself is damaged. A failure leaves nothing behind. */
+function make(copyId: string, chatFile: string): CopyHead | string {
+  const path = copyPath(dbPath, copyId);
+  removeWithSidecars(path);
+  try {
+    withDatabase(chatFile, READ_ONLY, (db) => {
+      if (Number(db.prepare("PRAGMA page_count").get()?.page_count) > pagesMax) {
+        throw Object.assign(new Error("database or disk is full"), { code: "ENOSPC" });
+      }
+      db.prepare("VACUUM INTO ?").run(path);
+    });
+    const state = withDatabase(path, {}, (db) => verifyContent(db, path, chat));
+    return { copyId, ...hashAndSync(path), ...state };
+  } catch (cause) {
+    removeWithSidecars(path);
+    const error = StorageError.from(cause, path, "making a copy of the chat file");
+    if (!(cause instanceof ChatFileDamage) && error.kind !== "corrupt") throw error;
+    const found = cause instanceof Error ? cause.message : error.message;
+    markSuspect(chatFile, found);
+    return `the chat file is damaged, found while a copy was made: ${found}`;
+  }
+}
+
+function read(copyId: string, offset: number, length: number): ArrayBuffer {
+  const path = copyPath(dbPath, copyId);
+  const bytes = withFile(path, "r", (fd) => readAt(fd, offset, length));
+  if (bytes.length > 0 && bytes.length === bytes.buffer.byteLength) return bytes.buffer;
+  throw StorageError.at("corrupt", path, `it ends before ${offset + length}`);
+}
+
+const api = {
+  make,
+  read,
+  remove: (copyId: string) => removeWithSidecars(copyPath(dbPath, copyId)),
+  receive: (head: CopyHead) => incoming.begin(head),
+  write: (offset: number, piece: CopyPiece) => incoming.write(offset, piece),
+  finish: (head: CopyHead) => incoming.finish(head),
+  move: (head: CopyHead, target: string) => incoming.moveTo(head, target),
+  discard: () => incoming.discard(),
+  close: () => incoming.close(),
+};
+export type SnapshotApi = typeof api;
+
+serve(api, (cause, method) => {
+  const { file, message } = StorageError.from(cause, dbPath, `a copy's ${method}`);
+  // No failure of one snapshot is final for the thread.
+  return new StorageError("invalid", file, message);
+});
