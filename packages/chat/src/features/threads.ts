@@ -137,7 +137,8 @@ export function addReply(
     lastReplyAtMs: reply.sentAtMs,
     participantIds: isShown ? participantIds : [...participantIds, reply.authorId],
   };
-  context.publishMessage(room, root, { thread: ThreadSummary.encode(thread).finish() }); // The author has read everything. The others start with this reply.
+  context.publishMessage(room, root, { thread: ThreadSummary.encode(thread).finish() });
+  // The author has read everything. The others start with this reply.
   startFollowing(context, room, member, root.seq, reply.seq);
   for (const accountId of mentionIds) {
     const mentioned = state.member(room.id, accountId);
