@@ -1,5 +1,5 @@
+import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../cluster/test/support/virtual-clock.ts";
 import { seededRandom } from "../test/support/server-world.ts";
 import { isUuidV7, makeRequestId, requestIdOf, uuidV7TimeMs } from "./request-id.ts";
 

@@ -1,12 +1,8 @@
 // A client in the scripted world, online at node 1, and what tests ask of it again and again.
+
+import { VirtualClock } from "@parley/sim";
 import { type ClientOptions, MemoryOutbox, ParleyClient } from "../src/index.ts";
-import {
-  FakeCluster,
-  type FakeNode,
-  SeededRandom,
-  type SentRequest,
-  VirtualClock,
-} from "./virtual-world.ts";
+import { FakeCluster, type FakeNode, SeededRandom, type SentRequest } from "./virtual-world.ts";
 
 export interface ClientWorld {
   readonly clock: VirtualClock;

@@ -1,4 +1,6 @@
 // What the application shows: the health of the connection, and what became of each message.
+
+import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
 import {
   COMMITTED_KEPT_MAX,
@@ -8,7 +10,7 @@ import {
   type ParleyClient,
 } from "../src/index.ts";
 import { newWorld, startedWorld } from "./client-world.ts";
-import { type FakeNode, VirtualClock } from "./virtual-world.ts";
+import type { FakeNode } from "./virtual-world.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 

@@ -1,8 +1,9 @@
 import type { Event } from "@parley/protocol";
+import { drain as settle } from "@parley/sim";
 import { expect, test } from "vitest";
 import type { SubscriptionItem } from "../src/index.ts";
 import { type ClientWorld, startedWorld } from "./client-world.ts";
-import { type FakeSession, messageEvent, settle } from "./virtual-world.ts";
+import { type FakeSession, messageEvent } from "./virtual-world.ts";
 
 function revisions(items: readonly SubscriptionItem[]): number[] {
   return items.map((item) => (item.kind === "event" ? item.event.revision : -item.revision));

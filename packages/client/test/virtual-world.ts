@@ -16,8 +16,6 @@ import {
 import type { VirtualClock } from "@parley/sim";
 import type { LinkEnd, Random, Transport, TransportEvents } from "../src/ports.ts";
 
-export { drain as settle, VirtualClock } from "@parley/sim";
-
 /** Mulberry32: enough for tests. */
 export class SeededRandom implements Random {
   #state: number;

@@ -27,6 +27,8 @@ export const LIMITS = {
   fileQuotaBytesDefault: 8 * 1024 * 1024 * 1024,
   fileQuotaBytesMin: 8 * 1024 * 1024,
   fileQuotaBytesMax: 2 ** 50,
+  /** @deprecated Use `fileQuotaBytesDefault`. */
+  fileBytesInAllMax: 8 * 1024 * 1024 * 1024,
   /** Files of one account that no message names yet. */
   unsentFilesPerAccountMax: 20,
   /** After it a file that no message names is forgotten. */

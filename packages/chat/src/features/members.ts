@@ -366,7 +366,10 @@ function setRoleOf(context: ApplyContext, room: RoomRow, member: MemberRow, role
 }
 
 export function notAMember({ username: named }: AccountRow): ParleyError {
-  throw new ParleyError("NOT_A_MEMBER", `${named} is not a member.`, { subject: "account", named });
+  return new ParleyError("NOT_A_MEMBER", `${named} is not a member.`, {
+    subject: "account",
+    named,
+  });
 }
 
 export function memberView(account: AccountRow, member: MemberRow): RoomMember {

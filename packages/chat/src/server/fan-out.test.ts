@@ -1,6 +1,6 @@
 import { Event } from "@parley/protocol";
+import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
 import { AccessCache } from "../access-cache.ts";
 import type { AccessChange, AppliedEntry, ChatAnswer, ChatQuery, Delivery } from "../types.ts";
 import { DEFAULT_FAN_OUT_LIMITS, FanOut, type LiveSubscriber } from "./fan-out.ts";

@@ -1,5 +1,5 @@
+import { VirtualClock } from "@parley/sim";
 import { expect, test, vi } from "vitest";
-import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
 import { FlushScheduler, PAUSE_MS_MAX } from "./flush-scheduler.ts";
 
 test.each([

@@ -1,7 +1,7 @@
 // The small bounds (P11): rate of sends, throttle of logins, password hashing, tables.
 import type { ParleyError } from "@parley/protocol";
+import { drain, VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
-import { drain, VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
 import { DEFAULT_TUNING } from "./config.ts";
 import { Passwords } from "./credentials.ts";
 import { BoundedTable, LoginThrottle, remoteHost, SendRate } from "./limits.ts";

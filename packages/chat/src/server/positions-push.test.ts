@@ -1,6 +1,6 @@
 import type { Positions } from "@parley/protocol";
+import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
-import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
 import { LAG_MS, PositionsPush, PUSH_MS_MIN } from "./session-registry.ts";
 
 function world(sessions = 1) {

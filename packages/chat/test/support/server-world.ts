@@ -14,7 +14,7 @@ import {
   type ResponseOf,
   ServerFrame,
 } from "@parley/protocol";
-import { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import { VirtualClock } from "@parley/sim";
 import { raiseStateVersionCommand } from "../../src/commands.ts";
 import { ChatService } from "../../src/server/chat-service.ts";
 import { DEFAULT_TUNING, type NodeTuning } from "../../src/server/config.ts";

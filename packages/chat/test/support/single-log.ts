@@ -11,7 +11,7 @@ import {
   type Positions,
   type StatusResponse,
 } from "@parley/protocol";
-import type { VirtualClock } from "../../../cluster/test/support/virtual-clock.ts";
+import type { VirtualClock } from "@parley/sim";
 import { AccessCache } from "../../src/access-cache.ts";
 import { stampCommand } from "../../src/commands.ts";
 import type { ChatReads } from "../../src/server/ports.ts";

@@ -198,7 +198,11 @@ export class Exchange extends Part {
   };
 
   #isOverdue(): boolean {
-    return this.clock.monotonicMs() - this.#oldestSentAtMs() >= TIMING.unansweredMs;
+    const dueMs = this.clock.monotonicMs() - TIMING.unansweredMs;
+    for (const { primary } of this.#pending.values()) {
+      if (primary !== undefined && primary.sentAtMs <= dueMs) return true;
+    }
+    return false;
   }
 
   #oldestSentAtMs(): number {

@@ -26,7 +26,12 @@ const AS_OF_JITTER_MS = 1_000;
 export class HealthMonitor implements Observable<Health> {
   readonly #client: ParleyClient;
   readonly #clock: Clock;
-  readonly #value = new ObservableValue<Health>({ kind: "closed" });
+  readonly #value = new ObservableValue<Health>({
+    kind: "connecting",
+    waiting: 0,
+    problem: "",
+    trouble: undefined,
+  });
   readonly #stop: () => void;
   #timer: Timer | undefined;
   #unwellSinceMs: number | undefined;

@@ -1,6 +1,7 @@
 // The cache over IndexedDB and what keeps it in step with the cluster.
 import "fake-indexeddb/auto";
 import { type Event, type Message, messageOf, Room } from "@parley/protocol";
+import { drain as settle, VirtualClock } from "@parley/sim";
 import { IDBFactory } from "fake-indexeddb";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -14,7 +15,7 @@ import {
 } from "../../src/browser/index.ts";
 import type { ChatCacheStore } from "../../src/index.ts";
 import { type ClientWorld, newWorld, watch } from "../client-world.ts";
-import { ALICE, type FakeNode, messageAt, settle, VirtualClock } from "../virtual-world.ts";
+import { ALICE, type FakeNode, messageAt } from "../virtual-world.ts";
 
 const WHOSE = { clusterId: "cluster", accountId: ALICE.id };
 

@@ -1,5 +1,6 @@
 // Several tabs of one account over one IndexedDB, with real Web Locks and broadcast channels.
 import "fake-indexeddb/auto";
+import { drain as settle, VirtualClock } from "@parley/sim";
 import { IDBFactory } from "fake-indexeddb";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
@@ -12,7 +13,7 @@ import {
   tabPeers,
 } from "../../src/browser/index.ts";
 import { newWorld, watch } from "../client-world.ts";
-import { type FakeCluster, SeededRandom, settle, VirtualClock } from "../virtual-world.ts";
+import { type FakeCluster, SeededRandom } from "../virtual-world.ts";
 
 interface Tab {
   readonly client: ParleyClient;

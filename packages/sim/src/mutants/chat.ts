@@ -7,7 +7,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "what is applied depends on something that is not in the log",
     edits: [
       {
-        file: "packages/chat/src/apply/messages.ts",
+        file: "packages/chat/src/features/messages.ts",
         search: "const sentAtMs = context.dateMs;",
         replacement: `const around = globalThis as { sends?: number };
   around.sends = (around.sends ?? 0) + 1;
@@ -22,14 +22,14 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a repeated send is stored again",
     edits: [
       {
-        file: "packages/chat/src/apply/apply-command.ts",
-        search: "if (repeated !== undefined) return repeated;",
+        file: "packages/chat/src/state/machine.ts",
+        search: "rules.recognise?.(context, accountId, op.value) ?? ",
         replacement: "",
       },
       {
-        file: "packages/chat/src/schema.ts",
-        search: "CREATE UNIQUE INDEX messages_by_client_id",
-        replacement: "CREATE INDEX messages_by_client_id",
+        file: "packages/chat/src/state/table.ts",
+        search: "name in unique",
+        replacement: 'name in unique && name !== "messages_by_client_id"',
       },
     ],
     caughtBy: ["P2 once"],
@@ -40,7 +40,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "sends in flight do not name the one before them",
     edits: [
       {
-        file: "packages/client/src/send-window.ts",
+        file: "packages/client/src/outbox/send-window.ts",
         search: `this.#predecessor(entry)?.item.clientMessageId ?? "";`,
         replacement: `"";`,
       },
@@ -79,15 +79,9 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "the client gives a request up when its node has no leader",
     edits: [
       {
-        file: "packages/client/src/exchange.ts",
-        search: `    case "BEHIND":
-    case "OUTCOME_UNKNOWN":`,
-        replacement: `    case "BEHIND":`,
-      },
-      {
-        file: "packages/client/src/exchange.ts",
-        search: "      return error.retryAfterMs > 0;",
-        replacement: "      return false;",
+        file: "packages/client/src/session/retry.ts",
+        search: "TRANSIENT.has(error.reason) || error.retryAfterMs > 0",
+        replacement: `TRANSIENT.has(error.reason) && error.reason !== "OUTCOME_UNKNOWN"`,
       },
     ],
     caughtBy: ["P7 quick failover"],
@@ -98,9 +92,9 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a public room can be read after it was deleted",
     edits: [
       {
-        file: "packages/chat/src/room-access.ts",
-        search: "room === undefined || room.deleted || !(",
-        replacement: "room === undefined || !(",
+        file: "packages/chat/src/state/access.ts",
+        search: "!room.deleted && ",
+        replacement: "",
       },
     ],
     caughtBy: ["room access"],
@@ -111,9 +105,9 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a changed password is not stored",
     edits: [
       {
-        file: "packages/chat/src/apply/accounts.ts",
-        search: "  account.passwordHash = passwordHash;\n",
-        replacement: "",
+        file: "packages/chat/src/features/passwords.ts",
+        search: "const change = { passwordHash, ",
+        replacement: "const change = { ",
       },
     ],
     caughtBy: ["ended sign-ins"],
@@ -124,14 +118,14 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a search finds messages of rooms that one is not in",
     edits: [
       {
-        file: "packages/chat/src/read/search.ts",
+        file: "packages/chat/src/features/search.ts",
         search: "if (hiddenUpToSeq === undefined || seq <= hiddenUpToSeq) return false;",
         replacement: "if (hiddenUpToSeq !== undefined && seq <= hiddenUpToSeq) return false;",
       },
       {
-        file: "packages/chat/src/read/search.ts",
-        search: "    if (rooms.size <= ROOMS_ASKED_MAX) ",
-        replacement: "    if (rooms.size < 0) ",
+        file: "packages/chat/src/features/search.ts",
+        search: "if (rooms.size <= ROOMS_ASKED_MAX) ",
+        replacement: "if (rooms.size < 0) ",
       },
     ],
     caughtBy: ["search"],
@@ -142,9 +136,9 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "replies in threads are unread for those who do not follow them, too",
     edits: [
       {
-        file: "packages/chat/src/unread-counts.ts",
-        search: "return last === 0 ? 0 : last - upTo(readSeq);",
-        replacement: "return last < 0 ? last - upTo(readSeq) : 0;",
+        file: "packages/chat/src/features/unread.ts",
+        search: "lastSeq - readSeq - replies - own",
+        replacement: "lastSeq - readSeq - own",
       },
     ],
     caughtBy: ["unread counts"],
@@ -156,8 +150,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/chat/src/server/fan-out.ts",
-        search: "for (const accountId of this.#roomAccounts.get(roomId) ?? []) {",
-        replacement: "for (const accountId of roomId === 0 ? [] : this.#byAccount.keys()) {",
+        search: "this.#roomAccounts.of(roomId)",
+        replacement: "roomId === 0 ? [] : this.#byAccount.keys()",
       },
     ],
     caughtBy: ["typing is for members"],
@@ -168,7 +162,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a session's reads are answered however much of the answers before is not taken yet",
     edits: [
       {
-        file: "packages/chat/src/server/read-queue.ts",
+        file: "packages/chat/src/server/session-requests.ts",
         search: "if (this.#backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {",
         replacement: "if (this.#backlogBytes() < 0) {",
       },

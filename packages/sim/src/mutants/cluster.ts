@@ -136,10 +136,10 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/cluster/src/replication/log-compaction.ts",
-        search: `    let durable = chatStore.durableApplied;
-    if (durable < target) durable = await chatStore.checkpoint();
+        search: `    let durable = ports.store.durableApplied;
+    if (durable < target) durable = await ports.store.checkpoint();
     const index = Math.min(target, durable);`,
-        replacement: `    const index = chatStore.durableApplied < 0 ? 0 : target;`,
+        replacement: `    const index = ports.store.durableApplied < 0 ? 0 : target;`,
       },
     ],
     caughtBy: ["P1 durable"],
@@ -199,7 +199,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a removed server gives the reason that tells the others that they are removed",
     edits: [
       {
-        file: "packages/cluster/src/membership/removal.ts",
+        file: "packages/cluster/src/errors.ts",
         search: `    "NOT_READY",`,
         replacement: `    "REMOVED",`,
       },
@@ -273,7 +273,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
         replacement: "if (version === this.#underWay()) return;",
       },
       {
-        file: "packages/chat/src/apply/apply-command.ts",
+        file: "packages/chat/src/features/upgrades.ts",
         search: "if (stateVersion > state.stateVersion) {",
         replacement: "if (stateVersion !== state.stateVersion) {",
       },
@@ -286,7 +286,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a leader dates messages by its own clock",
     edits: [
       {
-        file: "packages/cluster/src/cluster-clock.ts",
+        file: "packages/cluster/src/time/cluster-clock.ts",
         search: "return Math.floor(this.#median());",
         replacement: "return this.#own.wallMs();",
       },

@@ -1,1 +1,0 @@
-export { drain, VirtualClock } from "@parley/sim";
