@@ -62,17 +62,17 @@ it("nothing is replaced unless that is asked for, and an authority never", async
   await certs("init");
   await certs("node", "1");
   const before = readFileSync(at("node-1.crt"), "utf8");
-  await expect(certs("node", "1")).rejects.toThrow(/is there already; say --replace/);
+  await expect(certs("node", "1")).rejects.toThrow(/already exists\. Use --replace/);
   await certs("node", "1", "--replace");
   expect(readFileSync(at("node-1.crt"), "utf8")).not.toBe(before);
-  await expect(certs("init")).rejects.toThrow(/would cut off every certificate/);
+  await expect(certs("init")).rejects.toThrow(/would invalidate every certificate/);
 });
 
 it("what is missing or makes no sense is told with what to do", async () => {
   await expect(certs("node")).rejects.toThrow(/ca\.crt is missing.*parley certs init/);
   await expect(certs("init", "--cluster", "a b/c")).rejects.toThrow(/letters, digits/);
   await certs("init");
-  await expect(certs("node", "7")).rejects.toThrow(/has no node 7; say .*--host/);
+  await expect(certs("node", "7")).rejects.toThrow(/has no node 7\. Give .*--host/);
   await certs("node", "7", "--host", "10.0.0.7");
   expect(certificate("node-7.crt").checkIP("10.0.0.7")).toBe("10.0.0.7");
   writeFileSync(at("ca.key"), "nothing");

@@ -15,7 +15,7 @@ export function writePair(folder: string, name: string, pair: Issued, replace: b
   const paths = pairIn(folder, name);
   for (const path of [paths.certificate, paths.key]) {
     if (replace || !existsSync(path)) continue;
-    throw new UsageError(`${path} is there already; say --replace to put a new one in its place.`);
+    throw new UsageError(`${path} already exists. Use --replace to overwrite it.`);
   }
   makeFolder(folder);
   replaceDurably(paths.key, pair.key);
@@ -27,7 +27,7 @@ export async function createAuthority(folder: string, cluster: string, days: num
   for (const path of Object.values(pairIn(folder, "ca"))) {
     if (!existsSync(path)) continue;
     throw new UsageError(
-      `${path} is there already: another authority in its place would cut off every certificate that this one made. ` +
+      `${path} already exists. A new CA would invalidate every certificate this one has issued. ` +
         "Use another folder with --dir, or move it away first.",
     );
   }
@@ -41,7 +41,7 @@ export async function loadIssuer(folder: string) {
   for (const path of [certificate, key]) {
     if (existsSync(path)) continue;
     throw new UsageError(
-      `${path} is missing. Make an authority with \`parley certs init\`, or name the folder that holds it with --dir.`,
+      `${path} is missing. Create a CA with \`parley certs init\`, or point --dir at its folder.`,
     );
   }
   const { issue, readAuthority } = await import("./issue.ts");

@@ -70,14 +70,14 @@ export async function makeAuthority(cluster: string, validity: Validity): Promis
 /** Throws unless the pair came from `makeAuthority`. */
 export async function readAuthority(certificate: string, key: string): Promise<Authority> {
   const cluster = ORGANISATION.exec(new x509.X509Certificate(certificate).subject)?.[1];
-  if (cluster === undefined) throw new Error("it is not an authority that Parley made");
+  if (cluster === undefined) throw new Error("this CA was not created by Parley");
   await importKey(key);
   return { cluster, certificate, key };
 }
 
 async function importKey(pem: string): Promise<CryptoKey> {
   const [der] = x509.PemConverter.decode(pem);
-  if (der === undefined) throw new Error("there is no key in it");
+  if (der === undefined) throw new Error("it contains no key");
   return await subtle.importKey("pkcs8", der, ALGORITHM, false, ["sign"]);
 }
 

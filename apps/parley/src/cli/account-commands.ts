@@ -31,14 +31,17 @@ export type ModeName = keyof typeof MODES;
 export const MODE_NAMES = Object.keys(MODES) as ModeName[];
 
 const LINK_HOURS_MAX = LIMITS.passwordLinkTtlMsMax / UNIT_MS.h;
-const NEW_PASSWORD = option("--new-password <password>", SAFER);
-const INVITE = option("--invite <link>", "where an account takes one; - as for the password");
+const NEW_PASSWORD = option("--new-password <password>", `new password; ${SAFER}`);
+const INVITE = option(
+  "--invite <link>",
+  "invite link, if sign-up needs one (- for standard input)",
+);
 
 export const commands: Commands = {
   chat: unconnected({
-    help: "chat at the terminal",
+    help: "chat in the terminal",
     takes: {
-      register: flag("--register", "make the account first"),
+      register: flag("--register", "create an account first"),
       invite: INVITE,
       typing: flag("--no-typing", "don't tell others that you are typing"),
     },
@@ -49,15 +52,12 @@ export const commands: Commands = {
   }),
 
   register: asGuest({
-    help: "make an account, and sign in",
+    help: "create an account and sign in",
     takes: {
-      displayName: option(
-        "--display-name <name>",
-        "the name that others see (default: the username)",
-      ),
+      displayName: option("--display-name <name>", "display name (default: the username)"),
       setupToken: option(
         "--setup-token <token>",
-        "for the first account beyond loopback: what the node printed; - or PARLEY_SETUP_TOKEN, as for the password",
+        "token from the server's log, for the first account of a networked cluster (- for standard input, or set PARLEY_SETUP_TOKEN)",
       ),
       invite: INVITE,
     },
@@ -81,8 +81,8 @@ export const commands: Commands = {
   }),
 
   registration: unconnected({
-    help: "say who may make an account, or, as the instance's owner, change it",
-    takes: { mode: argument("[mode]", "what it is to be").oneOf(MODE_NAMES) },
+    help: "show who can sign up, or change it (instance owner)",
+    takes: { mode: argument("[mode]", "new value").oneOf(MODE_NAMES) },
     async run({ mode, ...flags }) {
       const connect: typeof withAccount = mode === undefined ? withGuest : withAccount;
       await connect(flags, async ({ call, print }) => {
@@ -95,7 +95,7 @@ export const commands: Commands = {
   }),
 
   login: asGuest({
-    help: "sign in; later commands use it",
+    help: "sign in and stay signed in",
     async run(flags, connected) {
       const { username, reply } = await logIn(flags, connected);
       saveSignIn(connected, reply.revision);
@@ -104,7 +104,7 @@ export const commands: Commands = {
   }),
 
   logout: signedIn({
-    help: "end the sign-in that `parley login` left",
+    help: "sign out",
     async run(_, { client, servers, deadlineMs, print }) {
       const saved = savedSignIns().find(servers);
       await client.logout({ deadlineMs });
@@ -116,7 +116,7 @@ export const commands: Commands = {
   accounts: signedIn({
     help: "list accounts",
     takes: {
-      pattern: argument("[pattern]", "of usernames; * stands for any letters, ? for one").or(""),
+      pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
       limit: limitOption(10_000, 200),
     },
     async run({ pattern, limit }, { call, print }) {
@@ -138,9 +138,9 @@ export const commands: Commands = {
     },
   }),
 
-  sessions: group("your sign-ins: list them, end one", {
+  sessions: group("list or revoke your sessions", {
     list: signedIn({
-      help: "list them",
+      help: "list your sessions",
       isDefault: true,
       async run(_, { call, print }) {
         const reply = await call("listSessions");
@@ -149,8 +149,8 @@ export const commands: Commands = {
     }),
 
     revoke: signedIn({
-      help: "end one",
-      takes: { sessionId: argument("<id>", "its number in the list", fromOne) },
+      help: "revoke a session",
+      takes: { sessionId: argument("<id>", "its id in the list", fromOne) },
       async run({ sessionId }, { call, print }) {
         print(await call("revokeSession", { sessionId }), `Session ${sessionId} has ended.`);
       },
@@ -158,8 +158,8 @@ export const commands: Commands = {
   }),
 
   "display-name": signedIn({
-    help: "say, or change, the name that others see of you",
-    takes: { displayName: argument("[name]", "what it is to be").or("") },
+    help: "show or change your display name",
+    takes: { displayName: argument("[name]", "new value").or("") },
     async run({ displayName }, { call, print }) {
       const reply =
         displayName === ""
@@ -170,10 +170,10 @@ export const commands: Commands = {
   }),
 
   passwd: signedIn({
-    help: "change your password; your other sign-ins end",
+    help: "change your password and sign out everywhere else",
     takes: { given: NEW_PASSWORD },
     async run(flags, { call, print }) {
-      const password = await passwordFor(flags, "Present password: ");
+      const password = await passwordFor(flags, "Current password: ");
       const request = { password, newPassword: await newPassword(flags.given) };
       const reply = await call("changePassword", request);
       print(reply, "The password is changed; your other sign-ins have ended.");
@@ -181,7 +181,7 @@ export const commands: Commands = {
   }),
 
   "reset-password": signedIn({
-    help: "for the instance's owner: give somebody a new password",
+    help: "reset someone's password (instance owner)",
     takes: { account: ACCOUNT, given: NEW_PASSWORD },
     async run({ account, given }, { call, print }) {
       const request = { username: account, newPassword: await newPassword(given) };
@@ -191,10 +191,10 @@ export const commands: Commands = {
   }),
 
   "password-link": signedIn({
-    help: "for the instance's owner: a link by which somebody sets their password, once",
+    help: "create a one-time password reset link (instance owner)",
     takes: {
       account: ACCOUNT,
-      hours: option("--hours <n>", "how long it counts", wholeNumber(1, LINK_HOURS_MAX)).or(24),
+      hours: option("--hours <n>", "how long it is valid", wholeNumber(1, LINK_HOURS_MAX)).or(24),
     },
     async run({ account, hours }, { client, trust, call, print }) {
       const request = { username: account, secret: newSecret(), ttlMs: hours * UNIT_MS.h };
@@ -208,9 +208,11 @@ export const commands: Commands = {
   }),
 
   "use-password-link": asGuest({
-    help: "set a password by the link that the instance's owner made",
+    help: "set a new password with a reset link",
     takes: {
-      secret: argument("<link>", `${SAFER}, before a password`).map(passwordSecretOf),
+      secret: argument("<link>", `reset link, read before the password; ${SAFER}`).map(
+        passwordSecretOf,
+      ),
       given: NEW_PASSWORD,
     },
     async run({ secret, given }, { call, print }) {
@@ -227,10 +229,10 @@ export const commands: Commands = {
       const username = client.account?.username ?? "your account";
       if (!flags.yes) {
         await confirmDeletion("account", username, [
-          `This deletes the account ${username} for ever:`,
-          '  - what you wrote stays readable for others, under the name "deleted account";',
-          "  - you leave every room and all your sign-ins end;",
-          "  - the username becomes free for others.",
+          `This permanently deletes the account ${username}:`,
+          '  - your messages stay visible, under the name "deleted account";',
+          "  - you leave every room and are signed out everywhere;",
+          "  - someone else can take your username.",
         ]);
       }
       const reply = await call("deleteAccount", { password: await passwordFor(flags) });
@@ -238,11 +240,11 @@ export const commands: Commands = {
     },
   }),
 
-  block: blocking(true, "take no direct messages and mentions from somebody; nobody is told"),
-  unblock: blocking(false, "take a block back"),
+  block: blocking(true, "block someone's direct messages and mentions, without telling them"),
+  unblock: blocking(false, "unblock someone"),
 
   blocked: signedIn({
-    help: "list whom you have blocked",
+    help: "list the people you've blocked",
     async run(_, { call, print }) {
       const reply = await call("listBlocked");
       print(reply, reply.accounts.length === 0 ? "Nobody." : reply.accounts.map(accountText));
@@ -264,7 +266,9 @@ function blocking(blocked: boolean, help: string) {
 function passwordSecretOf(link: string): string {
   const secret = passwordSecretIn(link);
   if (secret !== undefined) return secret;
-  throw new UsageError("That is no password link. One ends in /password# and a long word.");
+  throw new UsageError(
+    "That isn't a password reset link. It should end in /password# and a long code.",
+  );
 }
 
 export function modeOf(name: ModeName): RegistrationMode {

@@ -6,7 +6,7 @@ export function wholeNumber(min: number, max: number) {
   return (text: string): number => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < min || value > max) {
-      throw new InvalidArgumentError(`Give a whole number of ${min}–${max}.`);
+      throw new InvalidArgumentError(`Expected a whole number from ${min} to ${max}.`);
     }
     return value;
   };
@@ -38,6 +38,6 @@ export function addressList(text: string): readonly string[] {
       throw new InvalidArgumentError(`"${address}" is not host:port.`);
     }
   }
-  if (addresses.length === 0) throw new InvalidArgumentError("Give host:port,host:port…");
+  if (addresses.length === 0) throw new InvalidArgumentError("Expected host:port,host:port…");
   return addresses;
 }

@@ -33,12 +33,12 @@ const PAUSE_MS = 200;
 
 export const commands: Commands = {
   backup: asOperator({
-    help: "save the whole chat to a file, from a running node",
-    takes: { file: argument("<file>", "where to; - is standard output") },
+    help: "back up the chat from a running node",
+    takes: { file: argument("<file>", "file to write (- for standard output)") },
     async run({ file, ...flags }) {
       const from = asked(flags);
       const source = backupSource(from.servers, await bestStatus(from));
-      if (source === undefined) throw new ParleyError("NOT_READY", "No node can be reached.");
+      if (source === undefined) throw new ParleyError("NOT_READY", "Can't reach any node.");
       const isPiped = file === "-";
       const target = isPiped ? outputTarget() : new FileTarget(file);
       const { revision, bytes, clusterId, stateHash } = await fetchBackup(source, from, target);
@@ -50,16 +50,12 @@ export const commands: Commands = {
   }),
 
   restore: plain({
-    help: "fill the empty data folders of a new cluster from a backup",
+    help: "restore a backup into a new cluster's empty data folders",
     takes: {
-      file: argument("<file>", "a file that `parley backup` wrote; - is standard input"),
-      config: required(
-        "--config <file>",
-        "the YAML file that lists the new cluster's nodes",
-        givenPath,
-      ),
-      id: option("--id <n>", "only this node (default: all of them)", nodeNumber),
-      insecure: flag("--insecure", "as for `parley server`"),
+      file: argument("<file>", "backup file (- for standard input)"),
+      config: required("--config <file>", "the new cluster's YAML configuration", givenPath),
+      id: option("--id <n>", "restore only this node (default: all)", nodeNumber),
+      insecure: flag("--insecure", "same as for `parley server`"),
     },
     async run({ file, config, id, insecure }) {
       const { loadConfig } = await import("../config/load.ts");
@@ -78,8 +74,8 @@ export const commands: Commands = {
   }),
 
   verify: asOperator({
-    help: "compare the state of all nodes at one revision, while they run",
-    takes: { deep: flag("--deep", "also compute it from each node's tables") },
+    help: "check that all running nodes have the same state",
+    takes: { deep: flag("--deep", "also recompute each node's hash from its tables") },
     async run(flags) {
       const { revision, nodes } = await compareHashes(asked(flags), flags.deep);
       const equal = new Set(nodes.map(({ hash }) => hash)).size === 1;
@@ -174,7 +170,7 @@ async function compareHashes(from: Asked, deep: boolean) {
     const members = (await bestStatus(from)).members.filter(hasChat);
     const absent = members.filter((member) => !member.healthy);
     if (absent.length > 0) {
-      const message = `${namesOf(absent)} can't be reached; all nodes must run to be compared.`;
+      const message = `Can't reach ${namesOf(absent)}. All nodes must be running to verify.`;
       throw new ParleyError("NOT_READY", message);
     }
     const applied = members.map((member) => member.appliedIndex);

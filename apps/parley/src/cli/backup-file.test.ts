@@ -67,8 +67,8 @@ test("a backup that broke off has no name, and is gone when it is given up", asy
   await writer.begin(headOf());
   const part = CHAT.subarray(0, 4_000);
   await writer.add(part, crc32(part));
-  await expect(writer.add(part, crc32(part) ^ 1)).rejects.toThrow(/damaged on its way/);
-  expect(() => writer.finish()).toThrow(/not whole: 4000 of 10000 bytes/);
+  await expect(writer.add(part, crc32(part) ^ 1)).rejects.toThrow(/damaged in transit/);
+  expect(() => writer.finish()).toThrow(/incomplete .*4000 of 10000 bytes/);
   expect(existsSync(path)).toBe(false);
   target.abandon();
   expect(readdirSync(folder)).toEqual([]);
@@ -81,7 +81,7 @@ test("nothing but a regular file is replaced", async () => {
   symlinkSync("nowhere", join(folder, "to-nothing"));
   const before = readdirSync(folder);
   for (const one of [pipe, join(folder, "to-pipe"), join(folder, "to-nothing"), folder]) {
-    expect(() => new FileTarget(one), one).toThrow(/is no regular file, and stays as it is/);
+    expect(() => new FileTarget(one), one).toThrow(/is not a regular file/);
   }
   expect(readdirSync(folder)).toEqual(before);
   // A link stays, and leads to the new backup.
@@ -99,13 +99,13 @@ test("damage anywhere in the file is found, and said in words", async () => {
     const bytes = Buffer.from(whole);
     bytes[at] = (bytes[at] ?? 0) ^ 4;
     writeFileSync(path, bytes);
-    expect(() => verifyBackup(path), `byte ${at}`).toThrow(/damaged|not a backup/);
+    expect(() => verifyBackup(path), `byte ${at}`).toThrow(/damaged|not a Parley backup/);
   }
   writeFileSync(path, whole);
   truncateSync(path, whole.length - 1);
-  expect(() => verifyBackup(path)).toThrow(/9999 of 10000 bytes are there/);
+  expect(() => verifyBackup(path)).toThrow(/9999 of 10000 bytes/);
   truncateSync(path, 5);
-  expect(() => verifyBackup(path)).toThrow("is not a backup of Parley");
+  expect(() => verifyBackup(path)).toThrow("is not a Parley backup");
 });
 
 test("a backup of a newer version says what to use instead", async () => {
@@ -116,5 +116,5 @@ test("a backup of a newer version says what to use instead", async () => {
   frame.writeUInt32LE(newer.length, 0);
   frame.writeUInt32LE(crc32(newer), 4);
   writeFileSync(path, Buffer.concat([whole.subarray(0, 8), frame, newer, CHAT]));
-  expect(() => verifyBackup(path)).toThrow(/of a newer Parley; .* Use the version that made it/);
+  expect(() => verifyBackup(path)).toThrow(/from a newer Parley\. .* Upgrade Parley/);
 });

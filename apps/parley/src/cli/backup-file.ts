@@ -41,7 +41,7 @@ export class BackupWriter {
 
   async add(bytes: Uint8Array, checksum: number): Promise<void> {
     if (crc32(bytes) !== checksum) {
-      throw new Error("The backup was damaged on its way (its checksum does not fit); try again.");
+      throw new Error("The backup was damaged in transit (checksum mismatch). Try again.");
     }
     await this.#target.write(bytes);
     this.#hash.update(bytes);
@@ -51,10 +51,10 @@ export class BackupWriter {
   /** Throws when it is not whole. */
   finish(): BackupHead {
     const head = this.#head;
-    if (head === undefined) throw new Error("The server did not answer with a backup.");
+    if (head === undefined) throw new Error("The server didn't send a backup.");
     if (this.#written !== head.bytes || !this.#hash.digest().equals(head.sha256)) {
       throw new Error(
-        `The backup is not whole: ${this.#written} of ${head.bytes} bytes came, or some were changed; try again.`,
+        `The backup is incomplete or damaged (received ${this.#written} of ${head.bytes} bytes). Try again.`,
       );
     }
     this.#target.finish?.();
@@ -72,7 +72,7 @@ export function verifyBackup(path: string): BackupHead {
   });
   if (total !== head.bytes || !hash.digest().equals(head.sha256)) {
     throw new Error(
-      `${path} is damaged: ${total} of ${head.bytes} bytes are there, or some were changed. Use another backup.`,
+      `${path} is damaged or incomplete (${total} of ${head.bytes} bytes). Use another backup.`,
     );
   }
   return head;
@@ -99,13 +99,13 @@ function readHead(path: string, fd: number) {
   const start = Buffer.alloc(MAGIC.length + 8);
   const isBackup = readSync(fd, start, 0, start.length, 0) === start.length;
   if (!isBackup || !start.subarray(0, MAGIC.length).equals(MAGIC)) {
-    throw new Error(`${path} is not a backup of Parley.`);
+    throw new Error(`${path} is not a Parley backup.`);
   }
   const bytes = start.readUInt32LE(MAGIC.length);
   const encoded = Buffer.alloc(Math.min(bytes, HEAD_BYTES_MAX));
   readSync(fd, encoded, 0, encoded.length, start.length);
   if (encoded.length !== bytes || crc32(encoded) !== start.readUInt32LE(MAGIC.length + 4)) {
-    throw new Error(`${path} is damaged at its beginning. Use another backup.`);
+    throw new Error(`${path} is damaged: its header is unreadable. Use another backup.`);
   }
   const head = BackupHead.decode(encoded);
   checkVersion(path, head);
@@ -115,7 +115,7 @@ function readHead(path: string, fd: number) {
 function checkVersion(path: string, { formatVersion }: BackupHead): void {
   if (formatVersion <= FORMAT_VERSION) return;
   throw new Error(
-    `${path} is a backup of version ${formatVersion}, of a newer Parley; this one reads up to ${FORMAT_VERSION}. ` +
-      "Use the version that made it, or a newer one.",
+    `${path} has format version ${formatVersion}, from a newer Parley. This one reads up to ${FORMAT_VERSION}. ` +
+      "Upgrade Parley to use it.",
   );
 }

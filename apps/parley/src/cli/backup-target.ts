@@ -13,7 +13,7 @@ function regularFile(path: string): string {
   if (fs.lstatSync(path, { throwIfNoEntry: false }) === undefined) return path;
   if (fs.statSync(path, { throwIfNoEntry: false })?.isFile() === true) return fs.realpathSync(path);
   throw new UsageError(
-    `${path} is no regular file, and stays as it is. To write into a pipe or a device: parley backup - > ${path}`,
+    `${path} is not a regular file. To write to a pipe or device, use: parley backup - > ${path}`,
   );
 }
 
@@ -56,13 +56,13 @@ export class FileTarget implements BackupTarget {
 /** Each write waits until the reader has taken it. */
 export function outputTarget(): BackupTarget {
   if (process.stdout.isTTY) {
-    throw new UsageError("A backup is nothing for a terminal: name a file, or pipe it on.");
+    throw new UsageError("Can't write a backup to a terminal. Use a file or a pipe.");
   }
   const write = promisify<Uint8Array, void>((bytes, done) =>
     process.stdout.write(bytes, (error) => done(error)),
   );
   const fail = ({ message }: Error) => {
-    throw new Error(`The backup is not whole: its output ended (${message}).`);
+    throw new Error(`The backup is incomplete: its output was closed (${message}).`);
   };
   return { write: (bytes) => write(bytes).catch(fail) };
 }

@@ -27,16 +27,16 @@ const AUTHORITY_DAYS = 3_650;
 const CERTIFICATE_DAYS = 800;
 
 const VALIDITY = {
-  days: option("--days <n>", "how long it counts", wholeNumber(1, 3_650)).or(CERTIFICATE_DAYS),
-  replace: flag("--replace", "put a new one in the place of one that is there"),
+  days: option("--days <n>", "how long it is valid", wholeNumber(1, 3_650)).or(CERTIFICATE_DAYS),
+  replace: flag("--replace", "overwrite an existing certificate"),
 };
 
 const inFolder = commandKind(
   {
-    config: option("--config <file>", "the YAML file that lists the nodes", givenPath),
+    config: option("--config <file>", "the cluster's YAML configuration", givenPath),
     dir: option(
       "--dir <folder>",
-      "where the files are (default: certs/ beside the file, or here)",
+      "certificate folder (default: certs/ next to the configuration, or here)",
       givenPath,
     ),
     json: AS_JSON,
@@ -48,9 +48,9 @@ const inFolder = commandKind(
 );
 
 const init = inFolder({
-  help: "make the cluster's own authority",
+  help: "create the cluster's certificate authority (CA)",
   takes: {
-    cluster: option("--cluster <name>", "what the cluster is called in certificates").or("parley"),
+    cluster: option("--cluster <name>", "cluster name to put in certificates").or("parley"),
   },
   check: ({ cluster }) => validName("The name of a cluster", cluster),
   async run({ cluster, config }, { folder, print }) {
@@ -75,13 +75,11 @@ const init = inFolder({
 });
 
 const node = inFolder({
-  help: "make certificates for the nodes of a configuration, or for the named ones",
+  help: "create node certificates",
   takes: {
     ...VALIDITY,
-    ids: rest("[ids...]", "which nodes (default: all of the file)", nodeNumber).or([]),
-    extraHosts: option("--host <name,…>", "also reached under this name or address", hostList).or(
-      [],
-    ),
+    ids: rest("[ids...]", "node ids (default: all in the configuration)", nodeNumber).or([]),
+    extraHosts: option("--host <name,…>", "extra host names or addresses", hostList).or([]),
   },
   async run({ config, ids, extraHosts, days, replace }, { folder, print }) {
     const issue = await loadIssuer(folder);
@@ -108,11 +106,11 @@ const node = inFolder({
 });
 
 const client = inFolder({
-  help: "make a certificate for somebody who uses or operates the cluster",
+  help: "create a certificate for a user or an operator",
   takes: {
     ...VALIDITY,
     owner: argument("[name]", "who it is for"),
-    operator: flag("--operator", "it may change the cluster"),
+    operator: flag("--operator", "allow changes to the cluster"),
   },
   async run({ owner, operator, days, replace }, { folder, print }) {
     const issue = await loadIssuer(folder);
@@ -137,7 +135,7 @@ const client = inFolder({
 });
 
 export const commands: Commands = {
-  certs: group("make the certificates that encrypt and authenticate a cluster", {
+  certs: group("create TLS certificates for a cluster", {
     init,
     node,
     client,
@@ -150,7 +148,7 @@ function hostList(text: string, before: string[] = []): string[] {
 
 function validName(what: string, name: string): string {
   if (NAME_PATTERN.test(name)) return name;
-  throw new UsageError(`${what} has up to 63 letters, digits, dots, dashes and underscores.`);
+  throw new UsageError(`${what} can have up to 63 letters, digits, dots, dashes and underscores.`);
 }
 
 function until(days: number): string {
@@ -163,7 +161,7 @@ async function subjects(config: string | undefined, ids: readonly number[], host
   if (config === undefined) {
     if (needsNoFile) return ids.map((id) => ({ id, hosts }));
     throw new UsageError(
-      "Name the configuration with --config, or one node and where clients reach it: parley certs node 3 --host 10.0.0.3",
+      "Use --config, or give one node and its host: parley certs node 3 --host 10.0.0.3",
     );
   }
   const { loadConfig } = await import("../config/load.ts");
@@ -171,7 +169,7 @@ async function subjects(config: string | undefined, ids: readonly number[], host
   for (const id of ids) {
     if (nodes.some((node) => node.id === id)) continue;
     if (needsNoFile) return [{ id, hosts }];
-    throw new UsageError(`${config} has no node ${id}; say where clients reach it with --host.`);
+    throw new UsageError(`${config} has no node ${id}. Give its address with --host.`);
   }
   const wanted = nodes.filter(({ id }) => ids.length === 0 || ids.includes(id));
   return wanted.map(({ id, host, listenHost }) => {

@@ -18,11 +18,11 @@ export function errorOf(error: ServiceError, address: string): Error {
   const encoded = error.metadata?.get("parley-error-bin")[0];
   if (Buffer.isBuffer(encoded)) return ParleyError.fromWire(WireError.decode(encoded));
   if (error.code === StatusCode.DEADLINE_EXCEEDED) {
-    return new NoAnswerError(`${address} does not answer in time`, true);
+    return new NoAnswerError(`${address} didn't respond in time`, true);
   }
   // Keep the system's error, without gRPC's wrapping.
   const why = /Last error: (?:Error: )?(.*)\. Resolution note/.exec(error.details)?.[1];
-  return new NoAnswerError(`${address} does not answer (${why ?? error.details})`);
+  return new NoAnswerError(`can't reach ${address} (${why ?? error.details})`);
 }
 
 /** gRPC is loaded late: the help does without it, as does `parley dev` until its nodes run. */
@@ -74,7 +74,7 @@ export async function askAnyStatus(
   } catch (error) {
     const first = error instanceof AggregateError ? error.errors[0] : error;
     if (addresses.length > 1 && !(first instanceof ParleyError)) {
-      throw new NoAnswerError(`none of the nodes answers: ${addresses.join(", ")}`);
+      throw new NoAnswerError(`can't reach any node: ${addresses.join(", ")}`);
     }
     throw first instanceof Error ? first : new Error(String(first));
   }

@@ -14,7 +14,7 @@ const PAUSE_MS = 100;
 
 export const commands: Commands = {
   status: asOperator({
-    help: "show each node's role, term, positions, address and health",
+    help: "show each node's role, term, progress, address and health",
     async run(flags, print) {
       const status = await shownStatus(asked(flags));
       print(status, statusLines(status));
@@ -22,7 +22,7 @@ export const commands: Commands = {
   }),
 
   leader: asOperator({
-    help: "name the leader; waits for one until --timeout",
+    help: "show the leader, waiting up to --timeout for one",
     async run(flags, print) {
       const { leaderId, term, members } = await leaderStatus(asked(flags));
       const { address = "", httpAddress = "" } = members.find(({ id }) => id === leaderId) ?? {};
@@ -50,7 +50,7 @@ export async function bestStatus(from: Asked, timeoutMs = from.timeoutMs): Promi
   const status = await askAnyStatus(servers, { ...from, timeoutMs }).catch(async (cause) => {
     if (cause instanceof ParleyError) throw cause;
     const where = servers.join(", ");
-    const silence = `No server has answered within ${timeoutMs / 1_000} s at ${where}. Is the machine very busy, or the network down? Wait longer with --timeout; name others with --server host:port,…`;
+    const silence = `No server responded within ${timeoutMs / 1_000} s at ${where}. The machine may be busy or the network down. Raise --timeout, or try others with --server host:port,…`;
     const isSilent = performance.now() - askedMs >= timeoutMs;
     const error = isSilent ? new ParleyError("NOT_READY", silence) : noServerAt(where);
     throw (await distrustOf(servers, trust)) ?? error;
@@ -78,7 +78,7 @@ export async function leaderStatus(from: Asked): Promise<StatusResponse> {
     const status = await bestStatus(from);
     if (status.leaderId !== 0 && status.hasQuorum) return status;
     if (performance.now() >= deadline) {
-      throw new ParleyError("NO_QUORUM", "There is no leader: no majority of the servers answers.");
+      throw new ParleyError("NO_QUORUM", "There is no leader: too many servers are down.");
     }
     await delay(PAUSE_MS);
   }

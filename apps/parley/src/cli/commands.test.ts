@@ -91,7 +91,7 @@ describe("commands for scripts", () => {
     const nobody = await run(["dm", "anne", "psst"], bob);
     expect([nobody.code, nobody.err]).toEqual([
       1,
-      expect.stringMatching(/no account "anne"\. `accounts` lists/),
+      expect.stringMatching(/no user "anne"\. `accounts` lists/),
     ]);
     expect((await run(["history", "@bob"])).out).toMatch(/#1 bob: psst/);
 
@@ -173,9 +173,9 @@ describe("commands for scripts", () => {
     const edit = ["edit", "lobby", String(message.seq), "-"];
     expect((await json(edit, { input: "one" })).message.body).toBe("one");
     const long = await run(["send", "lobby", "-"], { input: "x".repeat(100_000) });
-    expect([long.code, long.err]).toEqual([1, expect.stringContaining("--file sends it")]);
+    expect([long.code, long.err]).toEqual([1, expect.stringContaining("Use --file")]);
     const empty = await run(["send", "lobby", "-"], { input: "\n" });
-    expect([empty.code, empty.err]).toEqual([2, expect.stringContaining("nothing in it")]);
+    expect([empty.code, empty.err]).toEqual([2, expect.stringContaining("input is empty")]);
   });
 
   it("a reaction is an emoji or its name", SLOW, async () => {
@@ -232,7 +232,7 @@ describe("commands for scripts", () => {
     expect([missing.code, missing.err]).toEqual([1, expect.stringContaining("can't be read")]);
     truncateSync(path, 9 * 1024 * 1024);
     const large = await run(["send", "lobby", "--file", path]);
-    expect([large.code, large.err]).toEqual([1, expect.stringContaining("more than 8 MiB")]);
+    expect([large.code, large.err]).toEqual([1, expect.stringContaining("larger than 8 MiB")]);
   });
 
   it("subscribe prints events as they were", SLOW, async () => {
@@ -301,7 +301,7 @@ describe("commands for scripts", () => {
     const nobody = { as: "nobody" };
     const unsigned = await run(["rooms"], nobody);
     expect(unsigned.code).toBe(5);
-    expect(unsigned.err).toMatch(/^parley: Nobody is signed in here\. Run `parley login`[^\n]*\n$/);
+    expect(unsigned.err).toMatch(/^parley: You're not signed in\. Run `parley login`[^\n]*\n$/);
     const nowhere = await run(["send", "nowhere", "x", "--json"]);
     expect(nowhere.code).toBe(1);
     expect(JSON.parse(nowhere.err).error.reason).toBe("ROOM_NOT_FOUND");
@@ -314,10 +314,10 @@ describe("commands for scripts", () => {
       const flags = command === "status" ? started.slice(0, 4) : [...started, "--password", "x"];
       const unreachable = await run([command, ...flags]);
       expect(unreachable.code, command).toBe(4);
-      expect(unreachable.err).toMatch(/No server answers at/);
+      expect(unreachable.err).toMatch(/Can't reach a server at/);
     }
     const transfer = await run(["transfer-leader", "--server", closed]);
-    expect([transfer.code, transfer.err]).toEqual([4, expect.stringContaining("does not answer")]);
+    expect([transfer.code, transfer.err]).toEqual([4, expect.stringContaining("can't reach")]);
   });
 
   it("a server that is there and too busy to answer is not taken for none", SLOW, async () => {
@@ -327,7 +327,7 @@ describe("commands for scripts", () => {
     const { code, err } = await run(["status", "--server", `127.0.0.1:${port}`, "--timeout", "1"]);
     busy.close();
     expect(code).toBe(4);
-    expect(err).toMatch(/No server has answered within 1 s/);
+    expect(err).toMatch(/No server responded within 1 s/);
   });
 
   it("add-server asks again while a server is too busy to answer", {
@@ -341,7 +341,7 @@ describe("commands for scripts", () => {
     const { code, out } = await run(["add-server", address, "2", "127.0.0.1:1", "--wait", "6"]);
     busy.close();
     // It says what it waits for, and goes on.
-    expect([code, out]).toEqual([4, expect.stringContaining("does not answer in time")]);
+    expect([code, out]).toEqual([4, expect.stringContaining("didn't respond in time")]);
   });
 });
 

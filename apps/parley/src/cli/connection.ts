@@ -82,7 +82,7 @@ async function waitOnline({ client, servers, trust, deadlineMs }: Connected): Pr
 export async function usernameFor(flags: CommonFlags): Promise<string> {
   if (flags.username !== undefined) return flags.username;
   if (isInteractive()) return await ask("Username: ");
-  throw new UsageError("Name the account with --username.");
+  throw new UsageError("Specify the account with --username.");
 }
 
 export async function passwordFor(flags: CommonFlags, question = "Password: "): Promise<string> {
@@ -90,7 +90,7 @@ export async function passwordFor(flags: CommonFlags, question = "Password: "): 
   if (given !== undefined) return given;
   if (isInteractive()) return await askHidden(question);
   throw new UsageError(
-    "Give the password in PARLEY_PASSWORD, or as a line of standard input with --password -",
+    "Set PARLEY_PASSWORD, or pass the password on standard input with --password -",
   );
 }
 
@@ -101,10 +101,11 @@ export async function newPassword(
 ): Promise<string> {
   if (given !== undefined) return given;
   if (!isInteractive()) {
-    throw new UsageError(`Give the new password as a line of standard input, with ${option} -`);
+    throw new UsageError(`Pass the new password on standard input with ${option} -`);
   }
   const first = await askHidden("New password: ");
-  if ((await askHidden("Once more: ")) !== first) throw new UsageError("They differ.");
+  if ((await askHidden("Repeat password: ")) !== first)
+    throw new UsageError("The passwords don't match.");
   return first;
 }
 
@@ -122,7 +123,7 @@ export function saveSignIn({ client, servers, trust }: Connected, revision: numb
   });
   if (problem === undefined) return;
   process.stderr.write(
-    `This sign-in can't be kept here (${problem.message}). Later commands take --username, or in PARLEY_TOKEN the token that --json prints.\n`,
+    `Can't save this sign-in (${problem.message}). For later commands, use --username or set PARLEY_TOKEN to the token that --json prints.\n`,
   );
 }
 
@@ -172,8 +173,7 @@ export async function withAccount(given: CommonFlags, action: Action<Connected>)
     });
   }
   if (username === undefined) {
-    const message =
-      "Nobody is signed in here. Run `parley login`, or give --username and --password.";
+    const message = "You're not signed in. Run `parley login`, or use --username and --password.";
     throw new ParleyError("UNAUTHENTICATED", message);
   }
   return withGuest(flags, async (connected) => {
@@ -199,7 +199,7 @@ function endedSignIn(saved: SavedSignIn, cause: unknown, isElsewhere: boolean): 
   const where = isElsewhere
     ? ` --server ${servers[0]}${ca === undefined ? "" : ` --ca ${ca}`}`
     : "";
-  const message = `The sign-in of ${username} has ended. Run \`parley login${where}\` again.`;
+  const message = `The session for ${username} has ended. Run \`parley login${where}\` again.`;
   return new ParleyError("UNAUTHENTICATED", message);
 }
 

@@ -119,7 +119,7 @@ export function commandKind<Shared extends Inputs, Context>(
 }
 
 export const plain = commandKind({}, (_, run) => run(undefined));
-export const YES = flag("--yes", "do not ask");
+export const YES = flag("--yes", "skip the confirmation");
 export const AS_JSON = flag("--json", "print JSON");
 
 /** Lines of output. `false` stands for a line that does not apply. */

@@ -15,10 +15,10 @@ const QUOTA = bytes(LIMITS.fileQuotaBytesMin, LIMITS.fileQuotaBytesMax);
 
 export const commands: Commands = {
   save: inRoom({
-    help: "save the files of a message",
+    help: "download a message's attachments",
     takes: {
       seq: MESSAGE,
-      to: option("--to <folder>", "where to; made if need be", givenPath).or("."),
+      to: option("--to <folder>", "folder to save in, created if needed", givenPath).or("."),
     },
     async run({ seq, to }, { client, deadlineMs, print, roomId }) {
       const files = await filesOf(client, roomId, seq, deadlineMs);
@@ -29,8 +29,8 @@ export const commands: Commands = {
   }),
 
   "file-quota": signedIn({
-    help: "for the instance's owner: say how much all files together take, or change how much they may",
-    takes: { quota: rest("[size...]", "how much they may: 20GB, 50 GiB").map(quotaOf) },
+    help: "show file storage use, or set its limit (instance owner)",
+    takes: { quota: rest("[size...]", "new limit, e.g. 20GB or 50 GiB").map(quotaOf) },
     check: (flags) => flags.quota !== undefined && tellWhichCluster(flags),
     async run({ quota }, { call, print }) {
       const reply =
@@ -50,11 +50,11 @@ function quotaOf(words: readonly string[]): number | undefined {
 async function fileUse(call: Connected["call"]) {
   const own = await call("getAccount");
   if (own.account?.owner !== true) {
-    const message = "Only the instance's owner is told how much all files take.";
+    const message = "Only the instance owner can see file storage use.";
     throw new ParleyError("PERMISSION_DENIED", message);
   }
   if (own.allFileBytesMax === 0) {
-    const message = "The server that answers runs an older version of Parley, which does not say.";
+    const message = "This server's version of Parley doesn't report file storage use.";
     throw new ParleyError("NOT_YET_SUPPORTED", message);
   }
   return { bytes: own.allFileBytesMax, usedBytes: own.allFileBytes, revision: own.revision };

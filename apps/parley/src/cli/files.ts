@@ -24,7 +24,7 @@ export async function uploadPath(
   const { size } = await stat(path).catch(unreadable);
   if (size > LIMITS.fileBytesMax) {
     const mebibytes = LIMITS.fileBytesMax / 1024 / 1024;
-    throw new ParleyError("TOO_LARGE", `${path} has more than ${mebibytes} MiB`);
+    throw new ParleyError("TOO_LARGE", `${path} is larger than ${mebibytes} MiB`);
   }
   const bytes = new Uint8Array(await readFile(path).catch(unreadable));
   return uploadFile(client, { clientFileId: randomUUID(), name: path, bytes }, options);
@@ -70,5 +70,5 @@ async function writeNew(folder: string, wanted: string, bytes: Uint8Array): Prom
       if (codeOf(cause) !== "EEXIST") throw cause;
     }
   }
-  throw new Error(`there are ${NAMESAKES_MAX} files of that name`);
+  throw new Error(`${NAMESAKES_MAX} files already have that name`);
 }

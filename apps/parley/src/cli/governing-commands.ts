@@ -30,7 +30,7 @@ const HISTORIES = {
 
 export const commands: Commands = {
   role: inRoom({
-    help: "for a room's owners: make somebody an admin, an owner or a plain member of it",
+    help: "change a member's role (room owners)",
     takes: { account: ACCOUNT, role: argument("<role>").oneOf(ROLE_NAMES) },
     async run({ account, role }, { call, print, roomId, title }) {
       const reply = await call("setRole", { roomId, username: account, role: roleOf(role) });
@@ -39,22 +39,22 @@ export const commands: Commands = {
   }),
 
   "update-room": inRoom({
-    help: "for a room's admins: give it another name or topic; for its owners: say who can read it",
+    help: "change a room's name or topic (admins), or who can read it (owners)",
     takes: {
-      name: option("--name <name>"),
-      topic: option("--topic <text>", 'what it is about; "" = nothing is said of it'),
+      name: option("--name <name>", "new name"),
+      topic: option("--topic <text>", 'new topic; "" clears it'),
       visibility: option(
         "--visibility <who>",
-        "who finds the room: everybody, who then reads it from its beginning, or who is invited",
+        "public: anyone can join and read all history; private: invite only",
       ).oneOf(["public", "private"]),
       history: option(
         "--history <what>",
-        "what whoever comes into a private room sees of what was said before",
+        "how much history new members of a private room see",
       ).oneOf(["open", "from-joining"]),
     },
     check({ name, topic, visibility, history }) {
       if (name || topic !== undefined || visibility || history) return;
-      throw new UsageError("Say --name, --topic, --visibility or --history.");
+      throw new UsageError("Specify --name, --topic, --visibility or --history.");
     },
     async run({ name = "", topic, visibility, history }, { call, print, room }) {
       const reply = await call("updateRoom", {
@@ -67,10 +67,10 @@ export const commands: Commands = {
   }),
 
   "delete-room": inRoom({
-    help: "for a room's owners: delete it, with all its messages, for everybody",
+    help: "delete a room and all its messages (room owners)",
     takes: { yes: YES },
     async run({ yes }, { call, print, roomId, title }) {
-      const warning = `This deletes ${title} and all its messages, for everybody and for ever.`;
+      const warning = `This permanently deletes ${title} and all its messages for everyone.`;
       if (!yes) await confirmDeletion("room", title, [warning]);
       print(await call("deleteRoom", { roomId }), `${title} is gone.`);
     },

@@ -14,20 +14,20 @@ export const INVITE_DAYS_MAX = LIMITS.inviteTtlMsMax / UNIT_MS.d;
 
 export const commands: Commands = {
   "invite-link": signedIn({
-    help: "make a link by which others come into a room, and get accounts where that takes one",
+    help: "create an invite link, which also lets people sign up",
     takes: {
       room: argument(
         "[room]",
-        "its name or number; none, for the instance's owner: to the instance alone",
+        "room name or id; the instance owner can omit it for a sign-up link",
       ),
       days: option(
         "--days <n>",
-        "how long it counts; 0 = until it is revoked",
+        "days until it expires; 0 = never",
         wholeNumber(0, INVITE_DAYS_MAX),
       ).or(INVITE_DAYS_DEFAULT),
       uses: option(
         "--uses <n>",
-        "how many it admits; 0 = any number",
+        "maximum uses; 0 = no limit",
         wholeNumber(0, LIMITS.inviteUsesMax),
       ).or(0),
     },
@@ -40,8 +40,8 @@ export const commands: Commands = {
   }),
 
   "invite-links": signedIn({
-    help: "list your invite links; of a room that you look after, everybody's",
-    takes: { room: argument("[room]", "its name or number") },
+    help: "list your invite links, or all links to a room you manage",
+    takes: { room: argument("[room]", "room name or id") },
     async run({ room }, connected) {
       const roomId = room === undefined ? 0 : (await ownRoom(connected, room)).id;
       const reply = await connected.call("listInvites", { roomId });
@@ -50,8 +50,8 @@ export const commands: Commands = {
   }),
 
   "revoke-invite": signedIn({
-    help: "end an invite link",
-    takes: { inviteId: argument("<id>", "its number in the list", fromOne) },
+    help: "revoke an invite link",
+    takes: { inviteId: argument("<id>", "its id in the list", fromOne) },
     async run({ inviteId }, { call, print }) {
       const reply = await call("revokeInvite", { inviteId });
       print(reply, `The invite ${inviteId} admits nobody any more.`);
@@ -62,7 +62,7 @@ export const commands: Commands = {
 export function inviteSecretOf(link: string): string {
   const secret = inviteSecretIn(link);
   if (secret === undefined) {
-    throw new UsageError("That is no invite. Its link ends in /join# and a long word.");
+    throw new UsageError("That isn't an invite link. It should end in /join# and a long code.");
   }
   return secret;
 }

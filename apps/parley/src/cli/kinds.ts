@@ -11,46 +11,46 @@ import { ownRoom, roomTitle } from "./rooms.ts";
 const SERVER_OPTIONS = {
   server: option(
     "--server <host:port,…>",
-    "nodes of the cluster; any of them will do (default: PARLEY_SERVER, the dev cluster's, or where you signed in last)",
+    "any nodes of the cluster (default: PARLEY_SERVER, the dev cluster, or where you last signed in)",
     addressList,
   ),
   json: AS_JSON,
   ca: option(
     "--ca <file>",
-    "the cluster's authority, ca.crt (default: PARLEY_CA, or certs/ca.crt of the dev cluster or here)",
+    "the cluster's CA certificate (default: PARLEY_CA, or certs/ca.crt in the dev cluster or here)",
     givenPath,
   ),
   cert: option(
     "--cert <file>",
-    "your certificate (default: PARLEY_CERT, or client.crt beside ca.crt)",
+    "your certificate (default: PARLEY_CERT, or client.crt next to ca.crt)",
     givenPath,
   ),
   key: option(
     "--key <file>",
-    "its key (default: PARLEY_KEY, or client.key beside ca.crt)",
+    "your private key (default: PARLEY_KEY, or client.key next to ca.crt)",
     givenPath,
   ),
-  insecure: flag("--insecure", "talk in plain text, whatever certificates are found"),
-  timeout: option("--timeout <seconds>", "how long to try", wholeNumber(1, 3_600)).or(10),
+  insecure: flag("--insecure", "don't use TLS, even if certificates are found"),
+  timeout: option("--timeout <seconds>", "how long to wait", wholeNumber(1, 3_600)).or(10),
 };
 
-export const SAFER = "- reads it from standard input, where no other user sees it";
+export const SAFER = "- reads it from standard input, hidden from other users";
 
 const ACCOUNT_OPTIONS = {
   ...SERVER_OPTIONS,
   username: option(
     "--username <name>",
-    "sign in for this command alone (default: as `parley login` did)",
+    "sign in for this command only (default: your `parley login` session)",
   ),
-  password: option("--password <password>", `its password; ${SAFER}, or in PARLEY_PASSWORD`),
+  password: option("--password <password>", `password (or set PARLEY_PASSWORD); ${SAFER}`),
 };
 
-export const ROOM = argument("<room>", "its name or number, or @account");
-export const ACCOUNT = argument("<account>", "whose");
-export const MESSAGE = argument("<message>", "its number", messageNumber);
+export const ROOM = argument("<room>", "room name or id, or @username");
+export const ACCOUNT = argument("<account>", "username");
+export const MESSAGE = argument("<message>", "message number", messageNumber);
 
 export function limitOption(max: number, fallback: number) {
-  return option("--limit <n>", "how many", wholeNumber(1, max)).or(fallback);
+  return option("--limit <n>", "maximum number of results", wholeNumber(1, max)).or(fallback);
 }
 
 export const asOperator = commandKind(SERVER_OPTIONS, ({ json }, run: Action<Print>) =>

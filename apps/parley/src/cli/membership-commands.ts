@@ -31,19 +31,19 @@ const TRANSIENT: readonly ParleyError["reason"][] = [
 ];
 
 const ONE_SERVER = rest("<args...>", "[host:port of any server] <id>");
-const FORCE = flag("--force", "even if fewer voters than a majority are left alive");
+const FORCE = flag("--force", "proceed even if no majority of voters would be left running");
 
 export const commands: Commands = {
   "add-server": asOperator({
-    help: "add a server: as a learner, promoted by the leader once it has caught up",
+    help: "add a server, which becomes a voter once it has caught up",
     takes: {
-      member: argument("<any-address>", "any server of the cluster, host:port").map(addressOf),
+      member: argument("<any-address>", "host:port of any current server").map(addressOf),
       id: argument("<new-id>", "the new server's id", nodeNumber),
-      address: argument("<new-address>", "where the others reach it, host:port").map(addressOf),
-      learner: flag("--learner", "leave it a read replica: it serves clients and never votes"),
+      address: argument("<new-address>", "host:port of the new server").map(addressOf),
+      learner: flag("--learner", "keep it as a read replica that never votes"),
       wait: option(
         "--wait <seconds>",
-        "how long to wait for the new server to be started",
+        "how long to wait for the new server to start",
         wholeNumber(0, 86_400),
       ).or(WAIT_SECONDS_DEFAULT),
     },
@@ -56,7 +56,7 @@ export const commands: Commands = {
   }),
 
   promote: asOperator({
-    help: "make a learner that has caught up a voter",
+    help: "turn a caught-up learner into a voter",
     takes: { args: ONE_SERVER },
     async run(flags, print) {
       const { from, args } = splitArguments(flags, 1, 1, "promote [host:port] <id>");
@@ -67,7 +67,7 @@ export const commands: Commands = {
   }),
 
   demote: asOperator({
-    help: "make a voter a learner, which serves clients and does not vote",
+    help: "turn a voter into a learner, which serves clients but doesn't vote",
     takes: { args: ONE_SERVER, force: FORCE },
     async run(flags, print) {
       const { from, args } = splitArguments(flags, 1, 1, "demote [host:port] <id>");
@@ -78,7 +78,7 @@ export const commands: Commands = {
   }),
 
   "remove-server": asOperator({
-    help: "take a server out of the cluster, dead or alive",
+    help: "remove a server, whether or not it is running",
     takes: { args: ONE_SERVER, force: FORCE },
     async run(flags, print) {
       const { from, args } = splitArguments(flags, 1, 1, "remove-server [host:port] <id>");
@@ -89,7 +89,7 @@ export const commands: Commands = {
   }),
 
   "replace-server": asOperator({
-    help: "put one server in the place of another, in one change",
+    help: "replace one server with another in a single step",
     takes: {
       args: rest("<args...>", "[host:port of any server] <old id> <new id> [<new address>]"),
       force: FORCE,
@@ -111,7 +111,7 @@ export const commands: Commands = {
   }),
 
   "transfer-leader": asOperator({
-    help: "let another server lead: the one named, or whoever has the most",
+    help: "hand leadership to a given server, or to the most up-to-date one",
     takes: { args: rest("[args...]", "[host:port of any server] [<id>]") },
     async run(flags, print) {
       const { from, args } = splitArguments(flags, 0, 1, "transfer-leader [host:port] [<id>]");
@@ -126,7 +126,7 @@ export const commands: Commands = {
 function idOf(text = ""): number {
   const id = attempt(() => nodeNumber(text));
   if (id !== undefined) return id;
-  throw new UsageError(`"${text}" is no id of a server: give a whole number of 1–${NODE_ID_MAX}.`);
+  throw new UsageError(`"${text}" isn't a server id. Use a number from 1 to ${NODE_ID_MAX}.`);
 }
 
 function addressOf(text: string): string {
@@ -144,7 +144,7 @@ export function askedToChange(flags: CommonFlags): Asked {
   if (from.token === undefined && from.trust?.tls.cert === undefined) {
     throw new ParleyError(
       "UNAUTHENTICATED",
-      `Which cluster is meant? Name one of its servers with --server host:port: nobody is signed in at ${from.servers[0]}, where one would be looked for.`,
+      `Which cluster do you mean? Choose one with --server host:port. You're not signed in at the default, ${from.servers[0]}.`,
     );
   }
   tellWhichCluster(flags);
@@ -251,7 +251,7 @@ async function follow(from: Asked, { id, learner }: Newcomer, say: (text: string
     }
     const member = status.members.find((one) => one.id === id);
     if (member === undefined) {
-      throw new ParleyError("SERVER_NOT_FOUND", `Server ${id} has been removed meanwhile.`);
+      throw new ParleyError("SERVER_NOT_FOUND", `Server ${id} was removed in the meantime.`);
     }
     if (member.role !== MemberRole.MEMBER_ROLE_LEARNER) return status;
     const leader = status.members.find((one) => one.id === status.leaderId);

@@ -25,16 +25,16 @@ import { textOf } from "./send-commands.ts";
 
 const PAGE = {
   limit: limitOption(LIMITS.historyPageMax, LIMITS.historyPageDefault),
-  beforeSeq: option("--before <n>", "those before this message", fromOne),
+  beforeSeq: option("--before <n>", "only messages before this one", fromOne),
 };
 
 export const commands: Commands = {
   history: inRoom({
-    help: "read a room's messages",
+    help: "show a room's messages",
     takes: {
       ...PAGE,
-      after: option("--after <n>", "those after this message; 0 = from the first one on", fromZero),
-      linearizable: flag("--linearizable", "as new as everything that was acknowledged anywhere"),
+      after: option("--after <n>", "only messages after this one; 0 = from the start", fromZero),
+      linearizable: flag("--linearizable", "include everything acknowledged by any server"),
     },
     async run({ limit, beforeSeq = 0, after, linearizable }, { call, print, roomId }) {
       const range = { limit, beforeSeq, afterSeq: after ?? 0, fromStart: after === 0 };
@@ -47,11 +47,11 @@ export const commands: Commands = {
   }),
 
   thread: inRoom({
-    help: "read the replies in the thread of a message",
+    help: "show a message's thread",
     takes: {
       threadRootSeq: MESSAGE,
       ...PAGE,
-      afterSeq: option("--after <n>", "those after this message", fromOne),
+      afterSeq: option("--after <n>", "only messages after this one", fromOne),
     },
     async run({ threadRootSeq, limit, beforeSeq = 0, afterSeq = 0 }, { call, print, roomId }) {
       const reply = await call("thread", { roomId, threadRootSeq, limit, beforeSeq, afterSeq });
@@ -60,8 +60,8 @@ export const commands: Commands = {
   }),
 
   follow: inRoom({
-    help: "be told of the replies in the thread of a message",
-    takes: { seq: MESSAGE, remove: flag("--remove", "follow it no more") },
+    help: "get notified about replies in a thread",
+    takes: { seq: MESSAGE, remove: flag("--remove", "unfollow") },
     async run({ seq, remove }, { call, print, roomId }) {
       const reply = await call("followThread", { roomId, seq, follow: !remove });
       print(reply, `You ${reply.followed === undefined ? "do not follow" : "follow"} #${seq}.`);
@@ -83,14 +83,14 @@ export const commands: Commands = {
   }),
 
   search: signedIn({
-    help: "find messages by words and filters, the newest first",
+    help: "search messages, newest first",
     takes: {
       words: rest(
         "<query...>",
-        'words, "phrases" and beginnings*, from:@name in:#room before:2026-01-31 after:2026-01-31 (UTC) has:link|mention|reaction|pin',
+        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (UTC) has:link|mention|reaction|pin',
       ),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
-      pageToken: option("--token <token>", "those after a page: its next_page_token"),
+      pageToken: option("--token <token>", "next_page_token of the previous page"),
     },
     async run({ words, pageSize, pageToken, json }, { client, deadlineMs, print }) {
       const request = { query: words.join(" "), pageSize, pageToken };
@@ -104,7 +104,7 @@ export const commands: Commands = {
     help: "mark a room as read",
     takes: {
       seq: argument("[message]", "up to this message (default: all)", fromOne),
-      thread: option("--thread <n>", "in the thread of this message, which you follow", fromOne),
+      thread: option("--thread <n>", "mark this followed thread instead", fromOne),
     },
     async run({ seq, thread = 0 }, { call, print, room, title }) {
       const request = { roomId: room.id, seq: seq ?? room.lastSeq, threadRootSeq: thread };
@@ -116,10 +116,10 @@ export const commands: Commands = {
   }),
 
   edit: inRoom({
-    help: "change what one of your messages says",
+    help: "edit one of your messages",
     takes: {
       seq: MESSAGE,
-      body: rest("<text...>", "what it says from now on; - is all of standard input").map(textOf),
+      body: rest("<text...>", "new text (- for standard input)").map(textOf),
     },
     async run({ seq, body }, { client, deadlineMs, call, print, roomId }) {
       const expectedVersion = await versionOf(client, roomId, seq, deadlineMs);
@@ -129,11 +129,11 @@ export const commands: Commands = {
   }),
 
   react: inRoom({
-    help: "give a message an emoji, or take it back",
+    help: "add or remove a reaction",
     takes: {
       seq: MESSAGE,
-      typed: argument("<emoji>", "its sign, or its name, such as tada"),
-      remove: flag("--remove", "take it back"),
+      typed: argument("<emoji>", "an emoji or its name, e.g. tada"),
+      remove: flag("--remove", "remove the reaction"),
     },
     async check({ typed, remove }) {
       // A reaction added with another client can be removed, even if it is unknown here.
@@ -147,7 +147,7 @@ export const commands: Commands = {
   }),
 
   pin: inRoom({
-    help: "pin a message to its room, for everybody to find",
+    help: "pin a message",
     takes: { seq: MESSAGE, remove: flag("--remove", "unpin it") },
     async run({ seq, remove }, { call, print, roomId }) {
       const reply = await call("pin", { roomId, seq, pinned: !remove });
@@ -156,7 +156,7 @@ export const commands: Commands = {
   }),
 
   pins: inRoom({
-    help: "a room's pinned messages, the one pinned last first",
+    help: "list a room's pinned messages, latest first",
     async run(_, { call, print, roomId }) {
       const reply = await call("listPins", { roomId });
       print(reply, staleRemark(reply.staleMs), linesOf(reply.messages));
@@ -165,7 +165,7 @@ export const commands: Commands = {
 
   delete: inRoom({
     help: "delete messages",
-    takes: { seqs: rest("<message...>", "their numbers", messageNumber) },
+    takes: { seqs: rest("<message...>", "message numbers", messageNumber) },
     async run({ seqs }, { call, print, roomId }) {
       const reply = await call("delete", { roomId, seqs: [...seqs] });
       print(reply, `${reply.deletedCount} deleted.`);
@@ -173,14 +173,14 @@ export const commands: Commands = {
   }),
 
   subscribe: signedIn({
-    help: "follow everything that you may see, as it happens",
+    help: "stream events as they happen",
     takes: {
       after: option(
         "--after <revision>",
-        "from after this revision (0: everything from the beginning); default: from now on",
+        "start after this revision; 0 = from the beginning (default: now)",
         fromZero,
       ),
-      count: option("--count <n>", "end after so many events", fromOne),
+      count: option("--count <n>", "stop after this many events", fromOne),
     },
     async run({ after, count, json }, { client, print }) {
       const end = new AbortController();
@@ -189,7 +189,7 @@ export const commands: Commands = {
       let seen = 0;
       for await (const item of client.subscribe({ afterRevision: after, signal: end.signal })) {
         if (item.kind === "resync") {
-          process.stderr.write(`The past is no longer at hand (${item.reason}).\n`);
+          process.stderr.write(`Earlier events are no longer available (${item.reason}).\n`);
           continue;
         }
         print(item.event, !json && eventLine(item.event));

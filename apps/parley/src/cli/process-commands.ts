@@ -19,53 +19,51 @@ import {
 import { ExitCode } from "./exit-codes.ts";
 
 const DEV_INPUTS = {
-  nodes: option("--nodes <n>", "how many nodes (default: as before, or 5)", wholeNumber(1, 9)),
+  nodes: option("--nodes <n>", "number of nodes (default: as last time, or 5)", wholeNumber(1, 9)),
   witnesses: option(
     "--witnesses <n>",
-    "how many witnesses besides, which vote and keep no messages (default: as before, or 0)",
+    "extra nodes that vote but store no messages (default: as last time, or 0)",
     wholeNumber(0, 4),
   ),
-  data: option("--data <folder>", "where messages, logs and addresses are kept", givenPath).or(
-    DEV_FOLDER,
-  ),
+  data: option("--data <folder>", "folder for data and logs", givenPath).or(DEV_FOLDER),
   basePort: option(
     "--base-port <n>",
     "node n listens on base + n (default: 7400)",
     wholeNumber(1024, 64_000),
   ),
-  fresh: flag("--fresh", "erase what is there and begin anew"),
-  supervise: flag("--supervise", "start again every node that dies"),
-  demo: flag("--demo", "fill it with people and conversations, to look around in"),
+  fresh: flag("--fresh", "erase the data and start over"),
+  supervise: flag("--supervise", "restart nodes that die"),
+  demo: flag("--demo", "add sample people and conversations"),
 };
 export type DevFlags = Values<typeof DEV_INPUTS>;
 
 const SERVER_INPUTS = {
-  id: required("--id <n>", "which node of the cluster this is", nodeNumber),
-  config: option("--config <file>", "the YAML file that lists the nodes", givenPath),
+  id: required("--id <n>", "this node's id", nodeNumber),
+  config: option("--config <file>", "the cluster's YAML configuration", givenPath),
   join: option(
     "--join <host:port,…>",
-    "members of a cluster that this server joins (then `parley add-server` adds it)",
+    "members of the cluster to join; then run `parley add-server`",
     addressList,
   ),
-  data: option("--data <folder>", "where a server that joins keeps its data", givenPath),
-  witness: flag("--witness", "join as a witness: vote, keep no messages, serve no clients"),
+  data: option("--data <folder>", "data folder of a joining server", givenPath),
+  witness: flag("--witness", "join as a witness, which votes but stores no messages"),
   insecure: flag("--insecure", "listen beyond loopback without encryption"),
 };
 export type ServerFlags = Values<typeof SERVER_INPUTS>;
 
 export const commands: Commands = {
   dev: plain({
-    help: "run a whole cluster on this machine, and break it by hand",
+    help: "run a local cluster that you can break on purpose",
     takes: DEV_INPUTS,
     run: async (flags) => (await import("../dev/supervisor.ts")).runDev(flags),
   }),
 
   "dev-control": plain({
-    help: "kill, pause, resume, restart, cut-off (from the other nodes), isolate (from clients, too) or heal a node of a running `parley dev`",
+    help: "control a running `parley dev`; cut-off separates a node from its peers, isolate from clients too",
     takes: {
       cmd: argument("<action>").oneOf(CONTROL_COMMANDS),
-      node: argument("[node]", "the node's number", nodeNumber),
-      data: option("--data <folder>", "the folder of that cluster", givenPath).or(DEV_FOLDER),
+      node: argument("[node]", "node id", nodeNumber),
+      data: option("--data <folder>", "the cluster's data folder", givenPath).or(DEV_FOLDER),
       json: AS_JSON,
     },
     async run({ data, json, ...request }) {

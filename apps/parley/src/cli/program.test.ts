@@ -102,14 +102,14 @@ describe("the command line", () => {
 
   it.each([
     [["server"], /required option '--id <n>'/],
-    [["server", "--id", "0", "--config", "x"], /whole number of 1–1000000/],
-    [["dev", "--nodes", "10"], /whole number of 1–9/],
-    [["dev", "--base-port", "80"], /whole number of 1024–64000/],
+    [["server", "--id", "0", "--config", "x"], /whole number from 1 to 1000000/],
+    [["dev", "--nodes", "10"], /whole number from 1 to 9/],
+    [["dev", "--base-port", "80"], /whole number from 1024 to 64000/],
     [["dev-control", "explode", "3"], /Allowed choices are kill, pause/],
     [["registration", "ajar"], /Allowed choices are open, invite-only, closed/],
     [["status", "--server", "nonsense"], /"nonsense" is not host:port/],
     [["history"], /missing required argument 'room'/],
-    [["history", "lobby", "--limit", "201"], /whole number of 1–200/],
+    [["history", "lobby", "--limit", "201"], /whole number from 1 to 200/],
     [["nothing"], /unknown command 'nothing'/],
     [["send", "lobby", "--bogus"], /unknown option '--bogus'/],
   ])("%j is refused with a reason", async (argv, expected) => {
@@ -129,7 +129,7 @@ describe("the command line", () => {
     write.mockRestore();
     expect(code).toBe(2);
     expect(JSON.parse(said.join(""))).toEqual({
-      error: { reason: "USAGE", message: expect.stringContaining("begins with - goes after --") },
+      error: { reason: "USAGE", message: expect.stringContaining("Put -- before text") },
     });
   });
 

@@ -40,8 +40,8 @@ export async function buildProgram(argv: readonly string[] = []): Promise<Comman
       "after",
       [
         "",
-        "Exit codes: 0 done · 1 refused or failed · 2 wrong usage or configuration · 3 the server's address is taken ·",
-        "            4 no server could be reached in time · 5 not signed in, or not allowed",
+        "Exit codes: 0 success · 1 refused or failed · 2 bad usage or configuration · 3 address in use ·",
+        "            4 no server reachable in time · 5 not signed in or not allowed",
       ].join("\n"),
     );
   for (const load of FILES) {

@@ -50,7 +50,7 @@ export function askHidden(question: string): Promise<string> {
     const onData = (text: string) => {
       for (const key of text) {
         if (key === "\r" || key === "\n") return finish();
-        if (key === "\u0003" || key === "\u0004") return finish(new UsageError("Given up."));
+        if (key === "\u0003" || key === "\u0004") return finish(new UsageError("Cancelled."));
         if (key === "\u007f" || key === "\b") typed = [...typed].slice(0, -1).join("");
         else if (key >= " ") typed += key;
       }
@@ -61,9 +61,10 @@ export function askHidden(question: string): Promise<string> {
 
 /** Throws unless the user types `name`. */
 export async function confirmDeletion(what: string, name: string, warning: Lines): Promise<void> {
-  if (!isInteractive()) throw new UsageError(`Say --yes to delete the ${what}.`);
+  if (!isInteractive()) throw new UsageError(`Use --yes to delete the ${what}.`);
   printLines(warning, process.stderr);
-  if ((await ask(`Type ${name} to go on: `)) !== name) throw new UsageError("Nothing was deleted.");
+  if ((await ask(`Type ${name} to confirm: `)) !== name)
+    throw new UsageError("Nothing was deleted.");
 }
 
 /** Leaves the rest of the input for the next reader. */
@@ -84,7 +85,7 @@ async function nextLine(): Promise<string | undefined> {
 async function secret(what: string): Promise<string> {
   if (isInteractive()) return await askHidden(`${what}: `);
   const line = await nextLine();
-  if (line === undefined) throw new UsageError(`Standard input has no line for ${what}.`);
+  if (line === undefined) throw new UsageError(`Expected a line on standard input for ${what}.`);
   return line;
 }
 

@@ -127,14 +127,14 @@ test("whoever types the old cluster's id, after what may be lost was said, has t
 test("whoever types anything else has nothing", async () => {
   for (const typed of ["", "y", "yes", OLD_CLUSTER.slice(0, -1), `${OLD_CLUSTER}x`]) {
     terminal.typed = typed;
-    await expect(recover(), typed).rejects.toThrow("Nothing was made.");
+    await expect(recover(), typed).rejects.toThrow("Nothing was created.");
     expect(isMade()).toBe(false);
   }
 });
 
 test("where nobody can be asked, it has to be said beforehand", async () => {
   terminal.isInteractive = false;
-  await expect(recover()).rejects.toThrow("Say --yes");
+  await expect(recover()).rejects.toThrow("Use --yes");
   expect(isMade()).toBe(false);
   expect(terminal.asked).toEqual([]);
   await recover("--yes");

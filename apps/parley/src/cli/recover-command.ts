@@ -24,19 +24,19 @@ import { UsageError } from "./usage-error.ts";
 
 export const commands: Commands = {
   recover: plain({
-    help: "make a new cluster from one survivor's disk, when the majority is gone for good",
+    help: "rebuild a cluster from one surviving disk after losing the majority for good",
     takes: {
-      dbPath: argument("<db-path>", "of the stopped server; it is only read"),
+      dbPath: argument("<db-path>", "the stopped server's database, which is not modified"),
       config: required(
         "--config <file>",
-        "the YAML file that lists the new cluster's first node, with an empty db_path",
+        "YAML configuration of the new cluster's first node, whose db_path must be unused",
         givenPath,
       ),
-      id: required("--id <n>", "which of its nodes that is", nodeNumber),
-      dryRun: flag("--dry-run", "only say what the disk has, and what may be lost"),
+      id: required("--id <n>", "that node's id", nodeNumber),
+      dryRun: flag("--dry-run", "only show what the disk holds and what may be lost"),
       yes: YES,
       json: AS_JSON,
-      insecure: flag("--insecure", "as for `parley server`"),
+      insecure: flag("--insecure", "same as for `parley server`"),
     },
     async run({ dbPath, config, id, dryRun, yes, json, insecure }) {
       writePrivately();
@@ -44,7 +44,7 @@ export const commands: Commands = {
       const { recoverNode, surveyDisk } = await import("@parley/store/recover");
       const node = loadConfig(config, { insecure }).nodes.find((node) => node.id === id);
       if (node === undefined) throw new UsageError(`${config} has no node ${id}.`);
-      if (node.isWitness) throw new UsageError(`Node ${id} is a witness, which has no chat.`);
+      if (node.isWitness) throw new UsageError(`Node ${id} is a witness and stores no messages.`);
       const survey = surveyDisk(dbPath);
       const facts = factsOf(survey, dbPath);
       const print = printer(json, clusterJson);
@@ -113,9 +113,9 @@ function surveyLines({ newestMs, loss }: DiskSurvey, facts: ReturnType<typeof fa
 }
 
 async function confirm(clusterId: string): Promise<void> {
-  if (!isInteractive()) throw new UsageError("Say --yes to make the new cluster.");
-  const typed = await ask("\nType the old cluster's id to go on: ");
-  if (typed !== clusterId) throw new UsageError("Nothing was made.");
+  if (!isInteractive()) throw new UsageError("Use --yes to create the new cluster.");
+  const typed = await ask("\nType the old cluster's id to confirm: ");
+  if (typed !== clusterId) throw new UsageError("Nothing was created.");
 }
 
 function founderIdentity(clusterId: string, { id, address, httpAddress }: ServerNode) {

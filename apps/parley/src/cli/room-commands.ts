@@ -15,8 +15,8 @@ export const commands: Commands = {
   rooms: signedIn({
     help: "list your rooms, or those you can join",
     takes: {
-      pattern: argument("[pattern]", "of names; * stands for any letters, ? for one").or(""),
-      others: flag("--public", "the public rooms that you are not in"),
+      pattern: argument("[pattern]", "filter by name, with * and ? as wildcards").or(""),
+      others: flag("--public", "list public rooms you haven't joined"),
     },
     async run({ pattern, others, json }, { client, deadlineMs, call, print }) {
       const { rooms, staleMs } = await listRooms(client, { public: others, pattern, deadlineMs });
@@ -28,11 +28,11 @@ export const commands: Commands = {
   }),
 
   "create-room": signedIn({
-    help: "make a room",
+    help: "create a room",
     takes: {
       name: argument("<name>"),
-      isPrivate: flag("--private", "joined by invitation only"),
-      topic: option("--topic <text>", "what it is about").or(""),
+      isPrivate: flag("--private", "invite only"),
+      topic: option("--topic <text>", "room topic").or(""),
     },
     async run({ name, isPrivate, topic }, { call, print }) {
       const visibility = VISIBILITIES[isPrivate ? "private" : "public"];
@@ -41,13 +41,13 @@ export const commands: Commands = {
     },
   }),
 
-  star: preference("starred", true, "put a room on top of your rooms, on all your devices"),
-  unstar: preference("starred", false, "take a room's star away"),
-  mute: preference("muted", true, "be told of a room's mentions of you only, on all your devices"),
-  unmute: preference("muted", false, "be told of all of a room again"),
+  star: preference("starred", true, "star a room to keep it at the top"),
+  unstar: preference("starred", false, "unstar a room"),
+  mute: preference("muted", true, "mute a room, except for mentions"),
+  unmute: preference("muted", false, "unmute a room"),
 
   seen: inRoom({
-    help: "show how far the others in a small room have read",
+    help: "show read receipts in a small room",
     async run(_, { client, call, print, roomId }) {
       const reply = await call("listMembers", { roomId, pageSize: 200 });
       const lines = seenLines(reply.members, client.state.account?.id ?? 0);
@@ -56,7 +56,7 @@ export const commands: Commands = {
   }),
 
   "read-receipts": signedIn({
-    help: "show or set whether others see how far you have read, and you see it of them",
+    help: "show or change whether you send and see read receipts",
     takes: { choice: argument("[choice]").oneOf(["on", "off"]) },
     async run({ choice }, { call, print }) {
       const shown = choice === "on";
@@ -67,9 +67,9 @@ export const commands: Commands = {
   }),
 
   join: signedIn({
-    help: "join a public room, or the one that an invite leads to",
+    help: "join a public room or accept an invite",
     takes: {
-      room: argument("<room-or-link>", `its name or number, or the invite's link; ${SAFER}`),
+      room: argument("<room-or-link>", `room name or id, or an invite link; ${SAFER}`),
     },
     async run({ room }, { client, deadlineMs, print }) {
       const reply = await joinByReference(client, room, deadlineMs);
@@ -85,7 +85,7 @@ export const commands: Commands = {
   }),
 
   invite: inRoom({
-    help: "bring somebody into a room",
+    help: "add someone to a room",
     takes: { account: ACCOUNT },
     async run({ account }, { call, print, roomId, title }) {
       const reply = await call("inviteMember", { roomId, username: account });
@@ -94,8 +94,8 @@ export const commands: Commands = {
   }),
 
   kick: inRoom({
-    help: "remove somebody from a room",
-    takes: { account: ACCOUNT, ban: flag("--ban", "and keep them out") },
+    help: "remove someone from a room",
+    takes: { account: ACCOUNT, ban: flag("--ban", "also ban them") },
     async run({ account, ban }, { call, print, roomId, title }) {
       const reply = await call("removeMember", { roomId, username: account, ban });
       print(reply, `${account} is out of ${title}.`);
@@ -103,10 +103,10 @@ export const commands: Commands = {
   }),
 
   "mute-member": inRoom({
-    help: "for a room's admins: forbid somebody to write in it",
+    help: "stop someone from posting in a room (admins)",
     takes: {
       account: ACCOUNT,
-      durationMs: option("--for <time>", "90m, 2h, 7d … (left out: until it is lifted)", muteTime),
+      durationMs: option("--for <time>", "e.g. 90m, 2h or 7d (default: until unmuted)", muteTime),
     },
     async run({ account, durationMs = 0 }, { call, print, roomId, title }) {
       const request = { roomId, username: account, muted: true, durationMs };
@@ -115,7 +115,7 @@ export const commands: Commands = {
   }),
 
   "unmute-member": inRoom({
-    help: "for a room's admins: let somebody write in it again",
+    help: "let someone post in a room again (admins)",
     takes: { account: ACCOUNT },
     async run({ account }, { call, print, roomId, title }) {
       const reply = await call("muteMember", { roomId, username: account, muted: false });
@@ -124,8 +124,8 @@ export const commands: Commands = {
   }),
 
   who: inRoom({
-    help: "list the members of a room",
-    takes: { banned: flag("--banned", "for its admins: who is banned from it instead") },
+    help: "list a room's members",
+    takes: { banned: flag("--banned", "list banned people instead (admins)") },
     async run({ banned }, { client, deadlineMs, call, print, roomId }) {
       const reply = banned
         ? { members: await bannedFrom(client, roomId, { deadlineMs }) }
@@ -147,7 +147,7 @@ function preference(name: "starred" | "muted", isOn: boolean, help: string) {
 
 function muteTime(text: string): number {
   const ms = durationMs(text, LIMITS.muteMsMax);
-  if (ms === undefined) throw new InvalidArgumentError("Give a time like 90m, 2h or 7d.");
+  if (ms === undefined) throw new InvalidArgumentError("Expected a duration like 90m, 2h or 7d.");
   return ms;
 }
 

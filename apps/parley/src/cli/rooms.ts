@@ -47,7 +47,7 @@ export async function ownRoom({ client, deadlineMs }: Connected, reference: stri
   if (room !== undefined) return room;
   throw new ParleyError(
     "ROOM_NOT_FOUND",
-    `You are in no room "${reference}". \`rooms\` lists yours, \`rooms --public\` those you can join.`,
+    `You're not in a room called "${reference}". \`rooms\` lists yours, and \`rooms --public\` those you can join.`,
   );
 }
 
@@ -65,7 +65,7 @@ export async function openDirect(
     if (!(cause instanceof ParleyError) || cause.reason !== "ACCOUNT_NOT_FOUND") throw cause;
     throw new ParleyError(
       "ACCOUNT_NOT_FOUND",
-      `There is no account "${bare}". \`accounts\` lists those that there are.`,
+      `There's no user "${bare}". \`accounts\` lists everyone.`,
     );
   }
   throw new ParleyError("INTERNAL", "the server sent no room");

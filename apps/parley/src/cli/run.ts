@@ -57,7 +57,7 @@ function outliveReaders(): void {
   process.stderr.on("error", () => {});
   process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
     if (code === "EPIPE") return;
-    process.stderr.write(`parley: the output can't be written: ${message}\n`);
+    process.stderr.write(`parley: can't write the output: ${message}\n`);
     process.exitCode = ExitCode.failure;
   });
 }
@@ -73,7 +73,9 @@ export async function runProgram(program: Command, argv: readonly string[]): Pro
       // Commander has said what is wrong, or has shown what was asked for.
       process.exitCode = error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
       const hint =
-        error.code === "commander.unknownOption" ? "A text that begins with - goes after --." : "";
+        error.code === "commander.unknownOption"
+          ? "Put -- before text that starts with a dash."
+          : "";
       if (asJson && error.exitCode !== 0) {
         const whole = new UsageError(`${error.message} ${hint}`.trim());
         process.stderr.write(`${describeError(whole, true)}\n`);

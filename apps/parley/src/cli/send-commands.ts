@@ -14,7 +14,7 @@ import { UsageError } from "./usage-error.ts";
 
 /** Lines of standard input that are being sent at once. */
 const IN_FLIGHT_MAX = 256;
-const WORDS = rest("[text...]", "the message; - is all of standard input");
+const WORDS = rest("[text...]", "message text (- for standard input)");
 
 export const commands: Commands = {
   send: unconnected({
@@ -22,32 +22,24 @@ export const commands: Commands = {
     takes: {
       to: ROOM,
       words: WORDS,
-      replyToSeq: option("--reply-to <n>", "number of the message that it answers", fromOne),
-      threadRootSeq: option(
-        "--thread <n>",
-        "number of the message to whose thread it belongs",
-        fromOne,
-      ),
-      id: option("--id <id>", "its client message id; a repeat with the same one is stored once"),
-      paths: option(
-        "--file <path>",
-        "a file that goes with it; again for more, at most 8",
-        addPath,
-      ),
+      replyToSeq: option("--reply-to <n>", "reply to this message", fromOne),
+      threadRootSeq: option("--thread <n>", "post in this message's thread", fromOne),
+      id: option("--id <id>", "client message id, which makes retries safe"),
+      paths: option("--file <path>", "attach a file; repeat for up to 8", addPath),
       stdin: flag("--stdin", "send each line of standard input as a message"),
     },
     async run({ to, words, replyToSeq, threadRootSeq, id, paths = [], stdin, ...flags }) {
       if (!stdin && words.length === 0 && paths.length === 0) {
-        throw new UsageError("Give the text to send, or a file.");
+        throw new UsageError("Nothing to send. Add some text or a file.");
       }
       if (stdin && paths.length > 0) {
-        throw new UsageError("--file goes with one message, and not with --stdin.");
+        throw new UsageError("--file can't be used with --stdin.");
       }
       if (paths.length > LIMITS.filesPerMessageMax) {
-        throw new UsageError(`A message has at most ${LIMITS.filesPerMessageMax} files.`);
+        throw new UsageError(`You can attach at most ${LIMITS.filesPerMessageMax} files.`);
       }
       if (stdin && id !== undefined) {
-        throw new UsageError("--id names one message; it does not go with --stdin.");
+        throw new UsageError("--id can't be used with --stdin.");
       }
       const body = stdin ? "" : await textOf(words);
       await withAccount(flags, async (connected) => {
@@ -65,7 +57,7 @@ export const commands: Commands = {
   }),
 
   dm: unconnected({
-    help: "open the direct conversation with somebody, and say something",
+    help: "send a direct message",
     takes: { account: ACCOUNT, words: WORDS },
     async run({ account, words, ...flags }) {
       const body = await textOf(words);
@@ -95,7 +87,7 @@ async function sendOne(connected: Connected, room: Room, body: string, options?:
     const why = error.cause instanceof ParleyError ? `: ${error.cause.message}` : "";
     throw new ParleyError(
       "OUTCOME_UNKNOWN",
-      `No answer within ${deadlineMs / 1_000} s${why}. Repeat it with --id ${queued.clientMessageId}: then it is stored once, whatever became of this try.`,
+      `No answer within ${deadlineMs / 1_000} s${why}. Retry with --id ${queued.clientMessageId}, and it won't be sent twice.`,
     );
   }
 }
@@ -108,11 +100,11 @@ export async function textOf(words: readonly string[]): Promise<string> {
     input += part;
     // It may never end.
     if (input.length > LIMITS.bodyBytesMax) {
-      const message = `Standard input is longer than a message, which has ${LIMITS.bodyBytesMax} bytes; --file sends it as a file.`;
+      const message = `Standard input is over the message limit of ${LIMITS.bodyBytesMax} bytes. Use --file to send it as a file.`;
       throw new ParleyError("TOO_LARGE", message);
     }
   }
-  if (input.trim() === "") throw new UsageError("Standard input has nothing in it to send.");
+  if (input.trim() === "") throw new UsageError("Nothing to send: standard input is empty.");
   return input.trimEnd();
 }
 
@@ -135,7 +127,7 @@ async function sendLines(client: ParleyClient, send: Action<string>, asJson: boo
     lines.close();
   };
   // Otherwise the messages would wait for the next sign-in.
-  client.onSignedOut(() => finish(new ParleyError("UNAUTHENTICATED", "The sign-in has ended.")));
+  client.onSignedOut(() => finish(new ParleyError("UNAUTHENTICATED", "Your session has ended.")));
   const refused = (cause: unknown, number: number) => {
     const error = ParleyError.from(cause);
     if (concernsAll(error)) return finish(error);

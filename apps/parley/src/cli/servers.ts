@@ -96,11 +96,11 @@ export function tellWhichCluster(flags: CommonFlags): void {
   const [here, latest] = [saved.find(DEFAULT_SERVERS), saved.latest];
   if (here === undefined || latest === undefined || here.token === latest.token) return;
   process.stderr.write(
-    `No server is named: this is for the cluster at ${DEFAULT_SERVERS[0]}, where ${here.username} is signed in. The one that was used last is --server ${latest.servers[0]}\n`,
+    `Using the cluster at ${DEFAULT_SERVERS[0]}, where ${here.username} is signed in. For the one you used last, add --server ${latest.servers[0]}\n`,
   );
 }
 
 export function noServerAt(where: string): ParleyError {
-  const message = `No server answers at ${where}. Is the cluster running? \`npm start\` runs one here; name others with --server host:port,…`;
+  const message = `Can't reach a server at ${where}. Is the cluster running? Start one with \`parley dev\`, or use --server host:port,…`;
   return new ParleyError("NOT_READY", message);
 }

@@ -57,7 +57,7 @@ test.each([
   const room = `below ${name}`;
   await run(["create-room", room]);
   const signedIn = await run(["login", ...AS_ANN, "--json"], { env });
-  expect([signedIn.code, signedIn.err]).toEqual([0, expect.stringContaining("can't be kept")]);
+  expect([signedIn.code, signedIn.err]).toEqual([0, expect.stringContaining("Can't save")]);
   const { token } = JSON.parse(signedIn.out);
   const sent = await run(["send", room, "kept nowhere"], {
     env: { ...env, PARLEY_TOKEN: token },

@@ -50,11 +50,11 @@ export function resolveTrust(
   const cert = flags.cert ?? path(environment.PARLEY_CERT);
   const key = flags.key ?? path(environment.PARLEY_KEY);
   if ((cert === undefined) !== (key === undefined)) {
-    throw new UsageError("A certificate and its key go together: give both --cert and --key.");
+    throw new UsageError("Use both --cert and --key, or neither.");
   }
   if (caFile === undefined) {
     if (cert === undefined) return undefined;
-    throw new UsageError("Name the cluster's authority with --ca as well.");
+    throw new UsageError("Specify the cluster's CA with --ca as well.");
   }
   const ownKey = key ?? existing(dirname(caFile), "client.key");
   const own = cert ?? (ownKey && existing(dirname(caFile), "client.crt"));
@@ -79,15 +79,15 @@ async function distrustOfOne(address: string, trust?: Trust): Promise<string | u
     return `${address} speaks TLS: name the cluster's authority with --ca ca.crt (or in PARLEY_CA).`;
   }
   if (outcome === "no-tls") {
-    return `${address} does not speak TLS, but ${trust.caFile} says that it should. Is it another cluster? To talk to it in plain text all the same, say --insecure.`;
+    return `${address} doesn't use TLS, but ${trust.caFile} was found. Is it a different cluster? Use --insecure to connect anyway.`;
   }
   const { certificate, errorCode } = outcome;
-  if (certificate === undefined) return `${address} shows no certificate.`;
+  if (certificate === undefined) return `${address} sent no certificate.`;
   if (errorCode === undefined) return "";
   if (errorCode === "ERR_TLS_CERT_ALTNAME_INVALID") {
     return (
       `The certificate of ${address} is not for ${parseAddress(address)?.host}: it names ${certificate.subjectAltName ?? "no host"}. ` +
-      "Use one of those names, or make a certificate for this one with `parley certs node --host`."
+      "Use one of those names, or add this one with `parley certs node --host`."
     );
   }
   return `${address} is not trusted: ${verdictText(errorCode, certificate)} (in ${trust.caFile}).`;

@@ -77,7 +77,7 @@ function checkPublicUrls(source: Source, file: ConfigFile): void {
       const message = `node ${id} has no public_url, and node ${first.id} has one; give one to all nodes, or to none`;
       source.problemAt(["nodes", at], message);
     } else if (scheme(public_url) !== scheme(first.public_url)) {
-      const message = `${public_url} and ${first.public_url} differ in https; a page reaches only nodes like the one that served it`;
+      const message = `${public_url} and ${first.public_url} mix http and https; all public URLs need the same scheme`;
       source.problemAt(["nodes", at, "public_url"], message);
     }
   }

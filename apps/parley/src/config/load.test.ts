@@ -103,7 +103,7 @@ describe("a mistake in a configuration is told with its line and what to do", ()
     [
       "public URLs of two schemes",
       "nodes:\n  - {id: 1, host: 127.0.0.1, port: 1, db_path: a, public_url: 'https://a'}\n  - {id: 2, host: 127.0.0.1, port: 2, db_path: b, public_url: 'http://b'}",
-      /:3:63: http:\/\/b and https:\/\/a differ in https/,
+      /:3:63: http:\/\/b and https:\/\/a mix http and https/,
     ],
     ["no nodes", "nodes: []", /:1:8: nodes: \[\] is not a list of 1–64 nodes/],
     ["nothing", "", /the file has no "nodes"; add it/],

@@ -78,8 +78,7 @@ function report(source: Source, issue: v.BaseIssue<unknown>): void {
 function tlsOf(source: Source, file: ConfigFile, folder: string, insecure: boolean) {
   if (insecure) {
     if (file.tls === undefined) return undefined;
-    const message =
-      "tls says how connections are encrypted, and insecure that they are not; remove one of them";
+    const message = "tls and insecure contradict each other; remove one of them";
     source.problemAtKey([], "tls", message);
     return undefined;
   }
@@ -232,11 +231,11 @@ export function loadConfig(file: string, options: ParseOptions = {}): ClusterCon
   try {
     bytes = readFileSync(file);
   } catch (error) {
-    const message = `cannot be read (${reasonOf(error)}); name the file with --config`;
+    const message = `cannot be read (${reasonOf(error)}); check --config`;
     throw new ConfigError(file, [{ message }]);
   }
   if (bytes.length > FILE_BYTES_MAX) {
-    const message = `is larger than ${FILE_BYTES_MAX} bytes, which no configuration is`;
+    const message = `is too large for a configuration (over ${FILE_BYTES_MAX} bytes)`;
     throw new ConfigError(file, [{ message }]);
   }
   return parseConfig(file, decode(bytes), options);

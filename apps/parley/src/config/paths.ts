@@ -28,8 +28,8 @@ export function pathIn(
 
 export function strayWarning(literal: string, meant: string): string {
   return (
-    `the data are in ${literal}, where earlier versions have put them; to have them in ${meant}, ` +
-    "stop what uses them, move all that is there, and start again"
+    `your data is in ${literal}, where an earlier version put it; to keep it in ${meant}, ` +
+    "stop Parley, move everything there, and start again"
   );
 }
 

@@ -46,7 +46,7 @@ export class Source {
       ({ contents }) => contents !== null && !(isScalar(contents) && contents.value === null),
     );
     if (another !== undefined) {
-      const message = "a second document begins here; put everything into one, without --- between";
+      const message = "a second document begins here; remove the --- to merge them";
       this.#add(another.contents?.range?.[0], message);
     }
     this.#document = document;

@@ -43,6 +43,6 @@ describe("the control socket", () => {
   it("says so where nobody listens", async () => {
     server.close();
     const asking = askSupervisor(controlPath(folder), { cmd: "status" });
-    await expect(asking).rejects.toThrow(/no dev cluster runs there/);
+    await expect(asking).rejects.toThrow(/no dev cluster is running there/);
   });
 });

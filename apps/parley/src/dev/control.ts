@@ -116,10 +116,12 @@ export function askSupervisor(path: string, request: ControlRequest): Promise<Co
     readLines(socket, (line) => {
       const reply = v.safeParse(jsonOf(replySchema), line);
       if (reply.success) resolve(reply.output);
-      else fail("the dev cluster gave an answer that is not understood");
+      else fail("the dev cluster sent an invalid reply");
     });
     socket.setTimeout(ANSWER_TIMEOUT_MS, () => fail("the dev cluster did not answer in time"));
-    socket.once("error", () => fail("no dev cluster runs there; start one with `parley dev`"));
+    socket.once("error", () =>
+      fail("no dev cluster is running there; start one with `parley dev`"),
+    );
     socket.once("close", () => fail("the dev cluster hung up before it answered"));
   }).finally(() => socket.destroy());
 }

@@ -58,7 +58,7 @@ async function choosePorts(options: Wanted, nodeCount: number, before?: ClusterC
     const claim = await claimPorts(options.basePort, nodeCount);
     if ("base" in claim) return claim;
     throw new UsageError(
-      `Ports ${claim.taken.join(", ")} are taken. Choose another --base-port, or leave it out to let one be found.`,
+      `Ports ${claim.taken.join(", ")} are taken. Choose another --base-port, or omit it to find free ones.`,
     );
   }
   const first = before?.nodes[0];
@@ -66,7 +66,7 @@ async function choosePorts(options: Wanted, nodeCount: number, before?: ClusterC
   if (asBefore !== undefined && "base" in asBefore) return asBefore;
   const found = await claimFreePorts(DEFAULT_BASE_PORT, nodeCount);
   if (found !== undefined) return found;
-  throw new UsageError("No range of free ports was found; name one with --base-port.");
+  throw new UsageError("Can't find free ports. Choose some with --base-port.");
 }
 
 /** Writes DIR/cluster.yaml. Throws a UsageError if the folder holds a different cluster. */
@@ -85,8 +85,8 @@ export async function prepareData(folder: string, options: Wanted) {
   const isNew = !hasRun(folder);
   if (nodesBefore !== undefined && (nodesBefore !== dataNodes || witnessesBefore !== witnesses)) {
     throw new UsageError(
-      `${folder} holds a cluster of ${countOf(nodesBefore, witnessesBefore)}, not ${countOf(dataNodes, witnesses)}. Leave --nodes out to go on with it, ` +
-        "start anew with --fresh (which erases its messages), or name another folder with --data.",
+      `${folder} holds a cluster of ${countOf(nodesBefore, witnessesBefore)}, not ${countOf(dataNodes, witnesses)}. Omit --nodes to keep using it, ` +
+        "start over with --fresh (erases its messages), or choose another folder with --data.",
     );
   }
   const ports = await choosePorts(options, nodeCount, before);

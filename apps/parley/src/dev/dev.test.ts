@@ -242,7 +242,9 @@ describe("the control socket", () => {
     } finally {
       server.close();
     }
-    await expect(askSupervisor(path, { cmd: "status" })).rejects.toThrow(/no dev cluster runs/);
+    await expect(askSupervisor(path, { cmd: "status" })).rejects.toThrow(
+      /no dev cluster is running/,
+    );
   });
   it("of a supervisor that was killed is taken over", async () => {
     const path = controlPath(folder);

@@ -83,7 +83,7 @@ function configOf({ config, join, data, insecure }: ServerFlags): ClusterConfig 
   }
   if (join === undefined || data === undefined) {
     throw new UsageError(
-      "Name the cluster: --config FILE, or --join host:port,… with --data FOLDER for a server that joins one.",
+      "Use --config FILE, or --join host:port,… with --data FOLDER to join an existing cluster.",
     );
   }
   const text = JSON.stringify({ join, data_dir: resolve(data) });
@@ -98,7 +98,7 @@ function selfIn(config: ClusterConfig, flags: ServerFlags): ServerNode {
   }
   if (flags.witness && config.join.length === 0) {
     throw new UsageError(
-      "--witness is for a server that joins; for the first nodes of a cluster write `role: witness` in the file, the same for all.",
+      "--witness only works with --join. For a cluster's first nodes, set `role: witness` in the shared configuration.",
     );
   }
   return flags.witness ? { ...own, isWitness: true } : own;

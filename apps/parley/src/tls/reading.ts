@@ -125,7 +125,7 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   if (!isVouchedFor(chain, authorities)) {
     throw new CertificateError(
       `${files.cert}: it was issued by "${issuerOf(own)}", which is not the authority in ${files.ca}: ` +
-        "they belong to different clusters, or one of them was made anew",
+        "they belong to different clusters, or one of them was recreated",
     );
   }
   const fits = attempt(() => own.checkPrivateKey(createPrivateKey(key)));
