@@ -11,7 +11,7 @@ if (process.argv.includes("--all")) {
     { name: "strace", package: "strace" },
     { name: "ip", package: "iproute2" },
     { name: "nginx", package: "nginx-light" },
-    ...["caddy", "crun", "docker-compose", "iptables", "mmdebstrap", "podman"].map(namedAlike),
+    ...["caddy", "docker-compose", "iptables", "mmdebstrap", "runc", "podman"].map(namedAlike),
     ...["aardvark-dns", "netavark"].map(namedAlike),
   );
 }

@@ -1,23 +1,21 @@
-// The bundle of the sources, made in a copy of them.
-import { spawnSync } from "node:child_process";
+// What a clone builds for itself, tried in a copy of the sources.
+import { spawn, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { until } from "../harness/dev-cluster.ts";
+import { freePort } from "../harness/joining.ts";
+import { ServerProcess } from "../harness/server-process.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 
 /** Fills `folder` with the sources, and with links to the packages that are installed here. */
-function copySourcesTo(folder: string): void {
+function copySourcesTo(folder: string, ...more: readonly string[]): void {
   const filter = (path: string) => !path.endsWith("/dist");
-  for (const part of [
-    "package.json",
-    "apps/parley",
-    "packages",
-    "scripts",
-    "node_modules/@parley",
-  ]) {
+  const parts = ["package.json", "apps/parley", "packages", "scripts", "node_modules/@parley"];
+  for (const part of [...parts, ...more]) {
     const options = { recursive: true, verbatimSymlinks: true, filter };
     fs.cpSync(join(ROOT, part), join(folder, part), options);
   }
@@ -50,4 +48,18 @@ test("runs, but never when a source has changed since", ({ onTestFinished }) => 
   expect(version()).toBe("of the sources");
   expect(build()).toMatch(/^Bundling[^\n]*$/);
   expect(version()).toBe("of the sources");
+});
+
+test("`parley dev` builds a missing page", { tags: "slow" }, async ({ onTestFinished }) => {
+  const cwd = fs.mkdtempSync(join(tmpdir(), "parley-page-"));
+  onTestFinished(() => fs.rmSync(cwd, { recursive: true, force: true }));
+  copySourcesTo(cwd, "apps/web", "package-lock.json", "tsconfig.json");
+  const port = await freePort();
+  const args = ["apps/parley/bin/parley.mjs", "dev", "--nodes=1", `--base-port=${port - 1}`];
+  const dev = new ServerProcess();
+  dev.follow(spawn(process.execPath, args, { cwd }));
+  onTestFinished(() => dev.stop());
+  await until(() => dev.says("serving on"), "the cluster");
+  const page = await fetch(`http://127.0.0.1:${port + 1_000}`);
+  expect(await page.text(), dev.output.join("\n")).toContain("<script");
 });

@@ -1,0 +1,31 @@
+// Every way to install and run Parley. One file, so that all tests share one release.
+import { rmSync } from "node:fs";
+import { afterAll, beforeAll, describe } from "vitest";
+import { badInputTests } from "./bad-input.ts";
+import { containerTests } from "./containers.ts";
+import { kubernetesTests } from "./kubernetes.ts";
+import { npmTests } from "./npm.ts";
+import { proxyTests } from "./proxies.ts";
+import { sdkTests } from "./sdk.ts";
+import { makeRelease } from "./support/release.ts";
+import { WORK } from "./support/shell.ts";
+import { systemdTests } from "./systemd.ts";
+import { upgradeTests } from "./upgrade.ts";
+
+describe.runIf(process.platform === "linux")(
+  "a release",
+  { tags: "slow", timeout: 900_000 },
+  () => {
+    beforeAll(makeRelease, 600_000);
+    afterAll(() => rmSync(WORK, { recursive: true, force: true }));
+
+    describe("from npm", npmTests);
+    describe("as an SDK", sdkTests);
+    describe("in the wrong place", badInputTests);
+    describe("over an older one", upgradeTests);
+    describe("behind a proxy", proxyTests);
+    describe("under systemd", systemdTests);
+    describe("in containers", containerTests);
+    describe("on Kubernetes", kubernetesTests);
+  },
+);

@@ -1,0 +1,118 @@
+// The command as an npm package: what it holds, and the ways to install it.
+import { globSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { VERSION } from "../../apps/parley/src/version.ts";
+import { bufCurl } from "../harness/buf-curl.ts";
+import { until } from "../harness/dev-cluster.ts";
+import { freePort } from "../harness/joining.ts";
+import {
+  COMMAND,
+  configure,
+  DIST,
+  INSTALLED,
+  SDK,
+  startServer,
+  useNode,
+} from "./support/release.ts";
+import { ROOT, Shell, SYSTEM_PATH } from "./support/shell.ts";
+
+async function expectPage(origin: string): Promise<void> {
+  const page = await (await fetch(origin)).text();
+  const script = await fetch(new URL(/src="([^"]+\.js)"/.exec(page)?.[1] ?? "none", origin));
+  expect(script.headers.get("content-type")).toContain("javascript");
+}
+
+/** Runs `dev` by this command, and chats across a killed node. */
+async function expectDevCluster(shell: Shell, command: string): Promise<void> {
+  const port = await freePort();
+  const dev = shell.start(`${command} dev --nodes 3 --base-port ${port - 1}`);
+  await until(() => dev.says("break it"), "the cluster", 300_000);
+  await expectPage(`http://127.0.0.1:${port + 1_000}`);
+  await expectPage(/break it +(http\S+)/.exec(dev.output.join("\n"))?.[1] ?? "");
+  const history = await shell.run(`
+    { parley register --username ann; parley create-room attic; parley dev-control kill 1; } >&2
+    parley send attic still here >&2
+    parley history attic
+    parley dev-control stop`);
+  expect(history).toContain("still here");
+  await until(() => !dev.isRunning, "the cluster to stop");
+}
+
+function contentTests(): void {
+  test("each file has a checksum; the packages are small, without tests, maps or keys", async () => {
+    const shell = new Shell("contents");
+    const checked = await shell.run(`cd ${DIST}; sha256sum --check SHA256SUMS`);
+    expect(checked.split("\n")).toHaveLength(readdirSync(DIST).length - 1);
+    expect(statSync(COMMAND).size).toBeLessThan(4_000_000);
+    expect(statSync(SDK).size).toBeLessThan(200_000);
+    for (const tarball of [COMMAND, SDK]) {
+      const files = await shell.run(`tar tf ${tarball}`);
+      expect(files).toContain("package/LICENSE");
+      expect(files).not.toMatch(/\btests?\b|\.(map|key|token|db)$|(?<!\.d)\.ts$/m);
+      expect((await shell.run(`tar xOf ${tarball}`)).includes(ROOT)).toBe(false);
+      const manifest = JSON.parse(await shell.run(`tar xOf ${tarball} package/package.json`));
+      expect([manifest.version, manifest.scripts]).toEqual([VERSION, undefined]);
+    }
+  });
+
+  test("every bundled library has its licence in the package", () => {
+    const code = globSync(`${INSTALLED}/apps/parley/dist/release/*.js`)
+      .map((file) => readFileSync(file, "utf8"))
+      .join("\n");
+    const regions = code.matchAll(/^\/\/ \S*node_modules\/((?:@[^/]+\/)?[^/]+)/gm);
+    const bundled = new Set([...regions].map(([, name]) => name));
+    expect(bundled).toContain("@grpc/grpc-js");
+    const licenses = readFileSync(join(INSTALLED, "THIRD-PARTY-LICENSES.txt"), "utf8");
+    const all = [...bundled, "react", "@fontsource-variable/inter"];
+    expect(all.filter((name) => !licenses.includes(`==== ${name} `))).toEqual([]);
+  });
+}
+
+export function npmTests(): void {
+  contentTests();
+
+  test("installed in a folder, it runs a whole node under Node 18", async () => {
+    const shell = new Shell("local");
+    shell.env.PATH = `${shell.dir}/node_modules/.bin:${SYSTEM_PATH}`;
+    await shell.run(`npm install --prefix . ${COMMAND}`);
+    await useNode(shell, "18.20.4");
+    expect(await shell.run("node --version; parley --version")).toBe(`v18.20.4\n${VERSION}`);
+    expect(await shell.run("parley --help")).toContain("add-server");
+    const [port = 0] = await configure(shell, 1);
+    const server = await startServer(shell);
+    await expectPage(`http://127.0.0.1:${port + 1_000}`);
+    const metrics = await fetch(`http://127.0.0.1:${port + 1_000}/metrics`);
+    expect(await metrics.text()).toContain(`version="${VERSION}"`);
+    const services = await bufCurl(["--list-services", `http://127.0.0.1:${port}`]);
+    expect(services.output).toContain("parley.v1.Chat");
+    await shell.run(`parley register --username ann; parley create-room attic
+      parley send attic hello there; parley react attic 1 tada; parley backup chat.backup`);
+
+    // This kills the old Node that started the server, which must free the port too.
+    await server.kill();
+    await startServer(shell);
+    expect(await shell.run("parley history attic")).toContain("🎉");
+    expect(await shell.run("parley search hello")).toContain("there");
+  });
+
+  test("npx runs a cluster from the tarball under Node 20", async () => {
+    const shell = new Shell("npx");
+    await useNode(shell, "20.19.0");
+    // npx installs into its cache: share the downloads only.
+    await shell.run(
+      `cp ${COMMAND} parley.tgz; mkdir ~/.npm; ln -s $npm_config_cache/_cacache ~/.npm`,
+    );
+    delete shell.env.npm_config_cache;
+    await expectDevCluster(shell, "npx --yes ./parley.tgz");
+  });
+
+  test("installed from a git URL, the last commit runs a cluster", async ({ skip }) => {
+    const shell = new Shell("git");
+    skip(!(await shell.succeeds(`git -C "${ROOT}" rev-parse HEAD`)), "this is no git clone");
+    shell.env.PATH = `${shell.dir}/node_modules/.bin:${SYSTEM_PATH}`;
+    await shell.run(`echo {} >package.json; npm install "git+file://${ROOT}"`);
+    await shell.run("grep -q react node_modules/@parley/cli/THIRD-PARTY-LICENSES.txt");
+    await expectDevCluster(shell, "parley");
+  });
+}

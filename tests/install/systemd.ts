@@ -1,0 +1,88 @@
+// The commands of docs/operating/install.md, on three Debian systems that boot systemd.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { VERSION } from "../../apps/parley/src/version.ts";
+import { until } from "../harness/dev-cluster.ts";
+import { Machines } from "../harness/machines.ts";
+import { debianWith, type Lab, openLab, plainDebian } from "./support/podman.ts";
+import { DIST } from "./support/release.ts";
+import { CACHE, printed, quoted } from "./support/shell.ts";
+
+const PAGE = "docs/operating/install.md";
+/** How machines 1, 2 and 3 get Parley. Only the first has a Node of its own: Debian's. */
+const WAYS = ["With npm", "With apt", "With tar"];
+const SSH = 'ssh() { host=$(echo $1 | cut -d. -f4); shift; podman exec -i m$host sh -c "$*"; }';
+
+const here = (text: string) => text.replaceAll("10.0.0.", Machines.address(1).slice(0, -1));
+const on = (id: number, script: string) => `podman exec -w /dist m${id} sh -ec ${quoted(script)}`;
+
+async function boot({ shell, networkOf }: Lab, id: number): Promise<void> {
+  const root = await (id === 1 ? debianWith("npm libatomic1") : plainDebian());
+  // Without SYS_ADMIN, systemd would silently skip the unit's sandbox. npm's cache has Node.
+  await shell.run(`podman run -d --name m${id} --systemd always --cap-add SYS_ADMIN \\
+    --network ns:${networkOf(id)} -v ${DIST}:/dist:ro -v ${CACHE}/npm:/root/.npm:O \\
+    -e npm_config_offline=true -e npm_config_registry="$(npm config get registry)" \\
+    --rootfs ${root}:O /lib/systemd/systemd`);
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state !== "fail") return;
+    console.error((await shell.attempt(on(id, "journalctl -n 12 -o cat"))).output);
+  });
+  await until(() => shell.succeeds(on(id, "systemctl is-active multi-user.target")), "the boot");
+}
+
+export function systemdTests(): void {
+  test("the docs lead from npm, apt and tar to three nodes with certificates", async (context) => {
+    const lab = await openLab(context, "systemd", [1, 2, 3]);
+    const { shell } = lab;
+    for (const id of [1, 2, 3]) await boot(lab, id);
+    expect(await shell.run(on(1, "node --version"))).toMatch(/^v18\./);
+
+    const begunMs = performance.now();
+    for (const [at, way] of WAYS.entries()) {
+      await shell.run(on(at + 1, printed(PAGE, way)));
+      expect(await shell.run(on(at + 1, "parley --version"))).toBe(VERSION);
+    }
+    writeFileSync(join(shell.dir, "parley.yaml"), here(printed("README.md", "On real machines")));
+    await shell.run(
+      `timeout 120 bash -ec ${quoted(`${SSH}\n${here(printed(PAGE, "Start three nodes"))}`)}`,
+    );
+    await context.annotate(
+      `installed and started in ${Math.round(performance.now() - begunMs)} ms`,
+    );
+    await shell.run("parley create-room attic; parley send attic hello");
+
+    const curl = (id: number) =>
+      `curl -fs --cacert certs/ca.crt https://${Machines.address(id)}:8400`;
+    const ready = (id: number) => until(() => shell.succeeds(`${curl(id)}/readyz`), `node ${id}`);
+    const show = (id: number, property: string) =>
+      shell.run(on(id, `systemctl show --value -p ${property} parley@${id}`));
+    for (const id of [1, 2, 3]) {
+      await ready(id);
+      expect(await shell.run(curl(id))).toContain("<script");
+      expect(await shell.run(on(id, `systemd-analyze verify parley@${id}.service 2>&1`))).toBe("");
+    }
+    await shell.run(
+      on(2, "systemd-analyze security --offline=yes --threshold=20 parley@2.service"),
+    );
+    const mounts = await shell.run(on(2, `cat /proc/${await show(2, "MainPID")}/mounts`));
+    expect(mounts).toMatch(/^\S+ \/ \S+ ro,/m);
+    await shell.run(on(2, "cd /usr/lib/parley; ls LICENSE node/LICENSE THIRD-PARTY-LICENSES.txt"));
+
+    // A crashed node comes back, and a stopped one ends cleanly.
+    await shell.run(on(3, `kill -9 ${await show(3, "MainPID")}`));
+    await until(async () => (await show(3, "NRestarts")) === "1", "a restart");
+    await ready(3);
+    await shell.run(on(1, "systemctl stop parley@1"));
+    expect(await show(1, "Result")).toBe("success");
+    expect(await shell.run(on(1, "journalctl -t parley -n 5"))).toContain('"stopped"');
+    await shell.run(on(1, printed("docs/operating/upgrade.md", "Upgrade")));
+    await ready(1);
+
+    // Purging stops the node, and keeps the chat.
+    await shell.run(on(2, "dpkg --purge parley-chat; test -s /var/lib/parley/node.db"));
+    expect(await shell.succeeds(curl(2))).toBe(false);
+    await shell.run("parley send attic again");
+    expect(await shell.run("parley history attic")).toMatch(/hello.*again/s);
+  });
+}
