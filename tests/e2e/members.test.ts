@@ -216,7 +216,10 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
       const log = join(run.cluster.dir, `logs/n${id}.log`);
       await until(() => what.test(readFileSync(log, "utf8")), `server ${id} to say what happened`);
     }
-    expect(joined.some(({ output }) => output.some((line) => what.test(line)))).toBe(true);
+    await until(
+      () => joined.some(({ output }) => output.some((line) => what.test(line))),
+      "a joined server to say what happened",
+    );
     for (const { grpc } of founders) expect(await statusOf(grpc)).toBeUndefined();
     expect(await statusOf(survivor)).toMatchObject({ clusterId, hasQuorum: false });
     const reader = new DirectNode(survivor, run.crowd.token);

@@ -25,7 +25,6 @@ export const segmentPath = (dbPath: string, n: number): string => `${dbPath}-log
 export const chatPath = (dbPath: string, n: number): string => `${dbPath}-chat-${padded(n)}`;
 export const corruptPath = (chatFile: string): string => `${chatFile}-corrupt`;
 export const suspectPath = (chatFile: string): string => `${chatFile}-suspect`;
-export const sealPath = (chatFile: string): string => `${chatFile}-seal`;
 export const copyPath = (dbPath: string, copyId: string): string => `${dbPath}-copy-${copyId}`;
 export const incomingPath = (dbPath: string): string => `${dbPath}-incoming`;
 
@@ -43,7 +42,7 @@ export function segmentNumbers(dbPath: string): number[] {
 }
 
 export function removeWithSidecars(path: string): void {
-  for (const suffix of ["", "-wal", "-shm", "-journal", "-suspect", "-seal"]) {
+  for (const suffix of ["", "-wal", "-shm", "-journal", "-suspect"]) {
     rmSync(path + suffix, { force: true });
   }
 }
@@ -54,7 +53,7 @@ export function removeWithSidecars(path: string): void {
  */
 export function removeLeftovers(dbPath: string, generation: number): void {
   for (const suffix of suffixesOf(dbPath)) {
-    const chat = /^-chat-(\d{6,})(-wal|-shm|-suspect|-seal)?$/.exec(suffix);
+    const chat = /^-chat-(\d{6,})(-wal|-shm|-suspect)?$/.exec(suffix);
     const isLeftover = chat === null ? suffix.startsWith("-copy-") : Number(chat[1]) !== generation;
     if (isLeftover) rmSync(dbPath + suffix, { force: true });
   }

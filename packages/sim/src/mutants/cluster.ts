@@ -10,11 +10,9 @@ const COPYING = {
 /** Nobody looks into a copy that came. */
 const UNVERIFIED: readonly Edit[] = [
   {
-    file: "packages/store/src/copy-out.ts",
-    search: `  verifyStructure(db);
-  const engine: ChatEngine = module.ChatMachine.open(db);
-  verifyHash(engine);`,
-    replacement: `  const engine: ChatEngine = module.ChatMachine.open(db);`,
+    file: "packages/store/src/snapshots/head.ts",
+    search: "openVerified(db, module)",
+    replacement: "module.ChatMachine.open(db)",
   },
 ];
 
@@ -81,6 +79,19 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
       spares: 0,
       ...onlyFaults({ "isolate-leader": 1 }, 1_000_000),
     },
+  },
+  {
+    name: "batch-waits-for-ever",
+    what: "entries that nobody awaits pile up, and their turn never comes",
+    edits: [
+      {
+        file: "packages/cluster/src/time/timers.ts",
+        search: "this.#timer = undefined;\n      this.#dueMs =",
+        replacement: "this.#dueMs =",
+      },
+    ],
+    caughtBy: [LIVENESS],
+    seedsMax: 2,
   },
   {
     name: "votes-after-a-torn-write",
@@ -164,7 +175,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a copy is installed although its hashes do not fit",
     edits: [
       {
-        file: "packages/store/src/copy-head.ts",
+        file: "packages/store/src/snapshots/head.ts",
         search: "a.bytes === b.bytes && sameBytes(a.sha256, b.sha256)",
         replacement: "a.bytes === b.bytes",
       },

@@ -10,7 +10,7 @@ import { ChatFileDamage, loadChat, markSuspect } from "./verify.ts";
 const COMMIT_AFTER_MS = 100;
 const COMMIT_ENTRIES = 2_048;
 const COMMIT_BYTES = 4 * 1024 * 1024;
-/** With fewer entries between two commits, there is time for the search index and the seal. */
+/** With fewer entries between two commits, there is time for the search index. */
 const QUIET_ENTRIES = 16;
 
 const chat = await loadChat(workerData);
@@ -38,7 +38,7 @@ const api = {
   close(): void {
     clearTimeout(commitTimer);
     clearImmediate(nextSlice);
-    if (failure === undefined) file?.commitAndSeal();
+    if (failure === undefined) file?.machine.commit();
     file?.close();
   },
 };
@@ -63,7 +63,7 @@ function open(next: string, options: OpenOptions) {
   if (file.machine.indexingDue) file.machine.indexSlice();
   inBackground(commit);
   const state = { accessCache: file.machine.accessSnapshot(), confState: file.membership };
-  return { state, durableApplied: file.durableApplied, needsScrub: file.needsScrub };
+  return { state, durableApplied: file.durableApplied };
 }
 
 function apply(packed: ArrayBuffer): ArrayBuffer {
@@ -84,7 +84,7 @@ function afterAnswer(file: ChatFile): void {
   let left = answered ?? 0;
   while (left > 0 && file.machine.indexingOverdue) left -= file.machine.indexSlice() || left;
   if (uncommittedEntries >= COMMIT_ENTRIES || uncommittedBytes >= COMMIT_BYTES) commit(file);
-  else if (answered !== undefined || file.sealingDue) commitSoon();
+  else if (answered !== undefined) commitSoon();
   answered = undefined;
 }
 
@@ -92,7 +92,7 @@ function commitSoon(): void {
   commitTimer ??= setTimeout(inBackground, COMMIT_AFTER_MS, commit);
 }
 
-/** Leaves no timer behind unless the index or the seal has work left. */
+/** Leaves no timer behind unless the index has work left. */
 function commit(file: ChatFile): void {
   const entries = uncommittedEntries;
   clearTimeout(commitTimer);
@@ -102,18 +102,18 @@ function commit(file: ChatFile): void {
   file.commit();
   // While entries come, their answers make the store run the checkpoint on another thread.
   if (entries === 0 && file.walFrames > 0) file.checkpoint();
-  if (!file.machine.indexingDue && !file.sealingDue) return;
+  if (!file.machine.indexingDue) return;
   commitSoon();
   if (entries < QUIET_ENTRIES || file.machine.indexingOverdue) {
     nextSlice ??= setImmediate(inBackground, catchUp);
   }
 }
 
-/** The index, then the seal, a slice at a time until the next entries come. */
+/** Indexes a slice at a time until the next entries come. */
 function catchUp(file: ChatFile): void {
   nextSlice = undefined;
-  if (file.machine.indexingDue) file.machine.indexSlice();
-  else if (!file.sealSlice()) return;
+  if (!file.machine.indexingDue) return;
+  file.machine.indexSlice();
   commitSoon();
   nextSlice = setImmediate(inBackground, catchUp);
 }

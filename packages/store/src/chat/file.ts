@@ -2,16 +2,17 @@
  * The chat file on the apply thread. It may lose its last transactions, because the log still has
  * them. It may never be wrong.
  */
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, rmSync, statSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import type { ChatMachine } from "@parley/chat/machine";
 import type { Erasure, Membership } from "@parley/cluster/ports";
 import { decodeConfState, encodeConfState } from "../conf-state-codec.ts";
 import { suspectPath, syncDirectoryOf } from "../files.ts";
-import { Seal, type VerifyLimits } from "./seal.ts";
 import { ChatFileDamage, type ChatModule, damageOf, openVerified } from "./verify.ts";
 
-export interface OpenOptions extends VerifyLimits {
+export interface OpenOptions {
+  /** Larger files are checked only if they are suspect. */
+  readonly verifyBytesMax?: number | undefined;
   /** The membership for a file that has none and is as of `logBeginsAfter`: new, or restored. */
   readonly initial?: Membership | undefined;
   readonly logBeginsAfter?: number;
@@ -26,6 +27,7 @@ type WalState = Record<"busy" | "log" | "checkpointed", number>;
 const CHECKPOINT_FRAMES = 4_000;
 /** Above this, a checkpoint briefly waits for readers that keep the WAL from restarting. */
 const WAL_FRAMES_MAX = 16_000;
+const VERIFY_BYTES_MAX = 256 * 1024 * 1024;
 const CACHE_KIB = 32_768;
 const BUSY_TIMEOUT_MS = 1_000;
 
@@ -33,26 +35,24 @@ export class ChatFile {
   readonly machine: ChatMachine;
   /** As of when the file was opened. */
   readonly membership: Membership | undefined;
-  /** The full check was put off until the node serves. */
-  readonly needsScrub: boolean;
-  /** Snapshots and scrubs under way. They read too long to be waited for. */
+  /** Snapshots under way. They read too long to be waited for. */
   longReads = 0;
   /** The WAL's length while a checkpoint is due; otherwise 0. */
   walFrames = 0;
   /** Everything up to here is in the main file and synced. */
   durableApplied = 0;
   private readonly db: DatabaseSync;
-  private readonly seal: Seal;
 
   /** Opens or creates the file. Throws {@link ChatFileDamage} if it must be rebuilt. */
   constructor(path: string, module: ChatModule, options: OpenOptions = {}) {
-    const { initial, logBeginsAfter, isVerified } = options;
+    const { initial, logBeginsAfter, isVerified, verifyBytesMax = VERIFY_BYTES_MAX } = options;
     const existed = existsSync(path);
-    this.seal = new Seal(path, options);
+    const needsCheck =
+      existed &&
+      !isVerified &&
+      (statSync(path).size <= verifyBytesMax || existsSync(suspectPath(path)));
     this.db = new DatabaseSync(path, { timeout: BUSY_TIMEOUT_MS });
     try {
-      const needsCheck = existed && !isVerified;
-      this.needsScrub = needsCheck && this.seal.allowsLateCheck();
       this.db.exec(`
         PRAGMA journal_mode = WAL;
         PRAGMA synchronous = NORMAL;
@@ -60,15 +60,14 @@ export class ChatFile {
         PRAGMA wal_autocheckpoint = 0;
         PRAGMA cache_size = -${CACHE_KIB};
       `);
-      const checksNow = needsCheck && !this.needsScrub;
-      this.machine = checksNow ? openVerified(this.db, module) : module.ChatMachine.open(this.db);
+      this.machine = needsCheck ? openVerified(this.db, module) : module.ChatMachine.open(this.db);
       const isFresh = this.machine.appliedIndex === logBeginsAfter && !this.machine.confState();
       if (isFresh && initial !== undefined) this.machine.apply([], encodeConfState(initial));
       const confState = this.machine.confState();
       this.membership = confState && decodeConfState(confState);
       this.checkpoint();
       if (!existed) syncDirectoryOf(path);
-      if (!this.needsScrub) rmSync(suspectPath(path), { force: true });
+      rmSync(suspectPath(path), { force: true });
     } catch (cause) {
       this.close();
       const damage = existed ? damageOf(cause, path) : undefined;
@@ -90,43 +89,18 @@ export class ChatFile {
     return this.durableApplied;
   }
 
-  /** Deleted text lingers in the WAL. */
+  /** Deleted text lingers in the WAL. Waits for no reader. */
   eraseDeleted(): Erasure {
     if (this.machine.hasDeletedFiles) return "files";
-    return this.emptyWal() ? "done" : "busy";
-  }
-
-  get sealingDue(): boolean {
-    return this.seal.isDue && this.longReads === 0;
-  }
-
-  /** False = there is nothing to do, or a reader is in the way. */
-  sealSlice(): boolean {
-    // A checkpointed WAL that damage cuts short would lay old pages over the sealed ones.
-    if (!this.sealingDue || (this.seal.bytes === 0 && !this.emptyWal())) return false;
-    this.seal.advance();
-    return true;
-  }
-
-  /** Before a clean close, whose checkpoint would break the present seal. */
-  commitAndSeal(): void {
-    this.machine.commit();
-    this.seal.restart();
-    while (this.sealSlice());
-  }
-
-  close(): void {
-    this.db.close();
-    this.seal.close();
-  }
-
-  /** Waits for no reader. */
-  private emptyWal(): boolean {
     this.machine.commit();
     this.db.exec("PRAGMA busy_timeout = 0");
     const { busy } = this.moveWal("TRUNCATE");
     this.db.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
-    return busy === 0;
+    return busy === 0 ? "done" : "busy";
+  }
+
+  close(): void {
+    this.db.close();
   }
 
   /** Only a complete checkpoint advances `durableApplied`, which compaction relies on (P1). */
@@ -134,7 +108,6 @@ export class ChatFile {
     const wal = this.walCheckpoint(mode);
     const isComplete = wal.busy === 0 && wal.log === wal.checkpointed;
     if (isComplete) this.durableApplied = this.machine.appliedIndex;
-    this.seal.restart();
     return wal;
   }
 

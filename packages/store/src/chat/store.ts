@@ -1,8 +1,6 @@
 /** The chat file behind its port: one thread applies, others read. */
 import { existsSync, renameSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
 import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
 import type { CopyHead, Erasure, Logger, Membership } from "@parley/cluster/ports";
@@ -22,17 +20,15 @@ import type { ApplyApi } from "./apply-worker.ts";
 import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
 import type { OpenOptions } from "./file.ts";
 import type { ReadApi } from "./read-worker.ts";
-import type { VerifyLimits } from "./seal.ts";
 
 const APPLY_WORKER = new URL("./apply-worker.ts", import.meta.url);
 const READ_WORKER = new URL("./read-worker.ts", import.meta.url);
-const SCRUB = new URL("./scrub.ts", import.meta.url);
 /** Each round of a checkpoint moves what was applied during the one before, so less and less. */
 const CHECKPOINT_ROUNDS = 3;
 /** With a WAL this long, apply waits for the checkpoint (P11). */
 const WAL_FRAMES_WAIT = 8_000;
 
-export interface SqliteChatStoreOptions extends VerifyLimits {
+export interface SqliteChatStoreOptions extends Pick<OpenOptions, "verifyBytesMax"> {
   readonly dbPath: string;
   /** Knows the current generation. It must be open before this store is opened. */
   readonly owner: DiskLogStore;
@@ -66,7 +62,6 @@ export class SqliteChatStore implements ChatStore {
   /** The checkpoints under way, one after the other. Never rejects. */
   private checkpointing: Promise<void> | undefined;
   private isFirstMovingWal = false;
-  private stopScrub: (() => Promise<void>) | undefined;
 
   constructor(options: SqliteChatStoreOptions) {
     const { dbPath, module, copyPagesMax: pagesMax } = options;
@@ -167,7 +162,6 @@ export class SqliteChatStore implements ChatStore {
     const { dbPath, owner } = this.options;
     const { index, term } = head;
     try {
-      await this.stopScrub?.();
       await this.checkpointing;
       const before = this.path;
       const generation = owner.chatGeneration + 1;
@@ -183,7 +177,6 @@ export class SqliteChatStore implements ChatStore {
   }
 
   async close(): Promise<void> {
-    await this.stopScrub?.();
     await this.checkpointing;
     await this.copies.close();
     this.isOpen = false;
@@ -193,10 +186,10 @@ export class SqliteChatStore implements ChatStore {
   }
 
   private async openCurrent(how: OpenOptions, mayRebuild: boolean): Promise<ChatStoreState> {
-    const { dbPath, owner, sealBytesMin, verifyBytesMax } = this.options;
+    const { dbPath, owner, verifyBytesMax } = this.options;
     const path = chatPath(dbPath, owner.chatGeneration);
     this.path = path;
-    const found = await this.applier.call("open", path, { ...how, sealBytesMin, verifyBytesMax });
+    const found = await this.applier.call("open", path, { ...how, verifyBytesMax });
     if (typeof found === "string") {
       if (!mayRebuild) throw StorageError.at("corrupt", path, found);
       await this.setAside(found);
@@ -206,7 +199,6 @@ export class SqliteChatStore implements ChatStore {
     this.noteDurable(found.durableApplied);
     await Promise.all(Object.values(this.readers).map((reader) => reader.call("open", path)));
     this.isOpen = true;
-    if (found.needsScrub) await this.startScrub();
     return found.state;
   }
 
@@ -233,31 +225,6 @@ export class SqliteChatStore implements ChatStore {
       removeWithSidecars(file);
       syncDirectoryOf(file);
     });
-  }
-
-  /** Runs the full check that the start put off. Damage fails the store, and so stops the node. */
-  private async startScrub(): Promise<void> {
-    const { execFile } = await import("node:child_process");
-    const { logger } = this.options;
-    const file = this.path;
-    const scrub = promisify(execFile)(process.execPath, [fileURLToPath(SCRUB), file]);
-    const judged = scrub.then(
-      ({ stdout: found }) => {
-        if (found === "") return logger.info({ file }, "the chat file is verified");
-        const what = "the chat file is damaged; the next start makes it again";
-        this.health.failure ??= StorageError.at("corrupt", file, `${what}: ${found}`);
-        logger.error({ file, found }, what);
-      },
-      ({ message }: Error) => {
-        if (!scrub.child.killed) logger.warn({ file, message }, "the chat file was not verified");
-      },
-    );
-    // The store keeps a failure for the next call.
-    const ended = this.longRead(() => judged).catch(() => judged);
-    this.stopScrub = () => {
-      scrub.child.kill("SIGKILL");
-      return ended;
-    };
   }
 
   private async longRead<Result>(read: (path: string) => Promise<Result>): Promise<Result> {

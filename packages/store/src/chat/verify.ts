@@ -41,13 +41,13 @@ export function openVerified(db: DatabaseSync, module: ChatModule): ChatMachine 
   return machine;
 }
 
-export function verifyStructure(db: DatabaseSync): void {
+function verifyStructure(db: DatabaseSync): void {
   // Not quick_check: an index that misses a row would let a message be stored twice (P2).
   const found = db.prepare("PRAGMA integrity_check(1)").get()?.integrity_check;
   if (found !== "ok") throw new ChatFileDamage(`its structure: ${found}`);
 }
 
-export function verifyHash(ofRows: string, kept: string | undefined, index: number): void {
+function verifyHash(ofRows: string, kept: string | undefined, index: number): void {
   if (kept === undefined || ofRows === kept) return;
   throw new ChatFileDamage(
     `the rows hash to ${ofRows}, but ${kept} was computed when index ${index} was applied`,
@@ -61,7 +61,7 @@ export function damageOf(cause: unknown, path: string): string | undefined {
   return kind === "corrupt" || kind === "defect" ? message : undefined;
 }
 
-/** Makes the next start run the full check before it serves, whatever the file's size or seal. */
+/** Makes the next start run the full check before it serves, whatever the file's size. */
 export function markSuspect(path: string, found: string): void {
   try {
     writeFileSync(suspectPath(path), `${found}\n`, { flush: true });
