@@ -1,4 +1,5 @@
 // Commands that run servers. What they run is loaded on demand.
+import { isatty } from "node:tty";
 import { DEV_FOLDER } from "../config/defaults.ts";
 import { givenPath } from "../config/paths.ts";
 import type { ControlReply } from "../dev/control.ts";
@@ -17,6 +18,7 @@ import {
   type Values,
 } from "./entry.ts";
 import { ExitCode } from "./exit-codes.ts";
+import { UsageError } from "./usage-error.ts";
 
 const DEV_INPUTS = {
   nodes: option("--nodes <n>", "number of nodes (default: as last time, or 5)", wholeNumber(1, 9)),
@@ -48,6 +50,10 @@ const SERVER_INPUTS = {
   data: option("--data <folder>", "data folder of a joining server", givenPath),
   witness: flag("--witness", "join as a witness, which votes but stores no messages"),
   insecure: flag("--insecure", "listen beyond loopback without encryption"),
+  logFormat: option(
+    "--log-format <format>",
+    "default: PARLEY_LOG_FORMAT, or text at a terminal and json elsewhere",
+  ).oneOf(["json", "text"]),
 };
 export type ServerFlags = Values<typeof SERVER_INPUTS>;
 
@@ -77,9 +83,20 @@ export const commands: Commands = {
   server: plain({
     help: "run one node of a cluster",
     takes: SERVER_INPUTS,
-    run: async (flags) => (await import("../server/server.ts")).runServer(flags),
+    async run(flags) {
+      if ((flags.logFormat ?? defaultLogFormat()) === "text") {
+        await (await import("../platform/logger.ts")).logAsText();
+      }
+      await (await import("../server/server.ts")).runServer(flags);
+    },
   }),
 };
+
+function defaultLogFormat(): ServerFlags["logFormat"] {
+  const format = process.env.PARLEY_LOG_FORMAT || (isatty(1) ? "text" : "json");
+  if (format === "json" || format === "text") return format;
+  throw new UsageError("Set PARLEY_LOG_FORMAT to json or text.");
+}
 
 function replyLines(reply: ControlReply): Lines {
   if (!reply.ok) throw new Error(reply.error);

@@ -175,14 +175,14 @@ describe("what a person sees of the logs", () => {
     const looking = role({ role: "follower", leader: 0, term: 0, quorum: false });
     expect(read(reader, looking)).toBeUndefined();
     const follows = { role: "follower", leader: 2, term: 1, quorum: true };
-    expect(read(reader, role(follows))).toBe("follows n2 term 1");
+    expect(read(reader, role(follows))).toBe("follows n2 (term 1)");
     expect(read(reader, role({ ...follows, term: 2 }))).toBeUndefined();
     const lost = { role: "follower", leader: 0, term: 2, quorum: false };
-    expect(read(reader, role(lost))).toBe("no leader term 2");
+    expect(read(reader, role(lost))).toBe("has no leader (term 2)");
     expect(read(reader, role({ ...lost, term: 3 }))).toBeUndefined();
-    expect(read(reader, role({ ...lost, role: "candidate" }))).toBe("candidate term 2");
+    expect(read(reader, role({ ...lost, role: "candidate" }))).toBe("stands for election (term 2)");
     const leads = { role: "leader", leader: 1, term: 4, quorum: true };
-    expect(read(reader, role(leads))).toBe("leader term 4");
+    expect(read(reader, role(leads))).toBe("is elected leader (term 4)");
   });
   it("are warnings and what is worse, and what the runtime itself says", () => {
     const reader = new LogReader();

@@ -1,74 +1,45 @@
-// What a person wants to see of a node's JSON log: changes of role, starts, stops, warnings.
-import * as v from "valibot";
+// Which of a node's log lines `parley dev` shows: changes of role, warnings and errors.
 import { pc } from "../platform/colours.ts";
-import { attempt } from "../platform/errors.ts";
-import { ROLE_EVENT } from "../server/role-log.ts";
-
-const lineSchema = v.looseObject({
-  level: v.string(),
-  msg: v.string(),
-  event: v.optional(v.string()),
-  reason: v.optional(v.string()),
-  source: v.optional(v.string()),
-});
-type Line = v.InferOutput<typeof lineSchema>;
-
-const roleSchema = v.object({
-  role: v.string(),
-  leader: v.number(),
-  term: v.number(),
-  quorum: v.boolean(),
-  witness: v.optional(v.boolean(), false),
-});
+import {
+  escapeControls,
+  type LogEvent,
+  parseEvent,
+  roleText,
+  sentenceOf,
+} from "../platform/log-text.ts";
 
 /** Refusals that pass by themselves as nodes start and stop, or that the refused node logs. */
-const QUIET_REASONS: ReadonlySet<string> = new Set(["NOT_READY", "SHUTTING_DOWN", "WIPED_DISK"]);
+const QUIET_REASONS: ReadonlySet<unknown> = new Set(["NOT_READY", "SHUTTING_DOWN", "WIPED_DISK"]);
 
-/** Raft's warnings already show as role changes. */
-function isQuiet({ reason, source }: Line): boolean {
-  return source === "raft" || QUIET_REASONS.has(reason ?? "");
+/** Raft's warnings show as role changes, and the supervisor itself reports a lost node. */
+function isQuiet({ level, event, reason, source }: LogEvent): boolean {
+  if (level !== "warn") return level !== "error";
+  return source === "raft" || event === "member" || QUIET_REASONS.has(reason);
 }
 
 /** Reads the output of one process, from its start. */
 export class LogReader {
-  #hasFollowed = false;
   /** The role that was shown last; the same one in a new term is no change of role. */
   #shown = "";
 
   /** The sentence to show for a line; undefined = nothing. */
   readable(raw: string): string | undefined {
-    const line = attempt(() => v.parse(lineSchema, JSON.parse(raw)));
+    const event = parseEvent(raw);
     // Anything else comes from the runtime, which only reports trouble.
-    if (line === undefined) return pc.red(raw);
-    if (line.event === ROLE_EVENT) return this.#roleText(line);
-    if (line.level === "fatal") return pc.bold(pc.red(`FATAL ${line.msg}`));
-    if (line.level === "error") return pc.red(line.msg);
-    return line.level === "warn" && !isQuiet(line) ? pc.yellow(line.msg) : undefined;
+    if (event === undefined) return pc.red(escapeControls(raw));
+    if (event.event === "role") return this.#roleChange(event);
+    if (event.level === "fatal") return pc.bold(`${pc.red("FATAL")} ${sentenceOf(event)}`);
+    return isQuiet(event) ? undefined : sentenceOf(event);
   }
 
-  #roleText(line: Line): string | undefined {
-    const parsed = v.safeParse(roleSchema, line);
-    if (!parsed.success) return undefined;
-    const { role, leader, term, quorum, witness } = parsed.output;
-    const inTerm = pc.dim(`term ${term}`);
-    if (role === "leader" && quorum) {
-      this.#hasFollowed = true;
-      const why = witness ? " (a witness: until a data node is up to date)" : "    ";
-      return this.#change(role, `${pc.bold(pc.green("leader"))}${why} ${inTerm}`);
-    }
-    if (leader !== 0 && quorum) {
-      this.#hasFollowed = true;
-      return this.#change(`follows n${leader}`, `follows n${leader} ${inTerm}`);
-    }
+  #roleChange(event: LogEvent): string | undefined {
+    const role = roleText(event);
+    const hasLeader = event.leader !== 0 && event.quorum === true;
     // A process that has just started looks for its leader; only losing one is news.
-    if (!this.#hasFollowed) return undefined;
-    const name = role === "candidate" ? "candidate" : "no leader";
-    return this.#change(name, `${pc.yellow(name)}  ${inTerm}`);
-  }
-
-  #change(role: string, text: string): string | undefined {
-    if (role === this.#shown) return undefined;
+    if (role === this.#shown || (this.#shown === "" && !hasLeader)) return undefined;
     this.#shown = role;
-    return text;
+    const sentence = sentenceOf(event);
+    if (!hasLeader) return pc.yellow(sentence);
+    return event.role === "leader" ? pc.bold(pc.green(sentence)) : sentence;
   }
 }

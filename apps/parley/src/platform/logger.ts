@@ -1,4 +1,4 @@
-// JSON logs on standard output, one object a line. Secrets and what people write never reach them.
+// Logs on standard output, one event a line. Secrets and what people write never reach them.
 import type { Logger } from "@parley/cluster";
 import { pino } from "pino";
 import type { LogLevel } from "../config/schema.ts";
@@ -21,11 +21,21 @@ export interface LogDestination {
   flushSync?(): void;
 }
 
+let format = (json: string) => json;
+
+/** From now on this process writes text for people instead of JSON. */
+export async function logAsText(): Promise<void> {
+  format = (await import("./log-text.ts")).textLine;
+}
+
 function standardOutput(): LogDestination {
   const destination = pino.destination({ dest: 1, sync: false, maxLength: PENDING_BYTES_MAX });
   // The reader of the logs may go away; the node stays.
   destination.on("error", () => {});
-  return destination;
+  return {
+    write: (json) => destination.write(format(json)),
+    flushSync: () => destination.flushSync(),
+  };
 }
 
 /** `base` is added to every line. */
