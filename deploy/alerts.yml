@@ -1,0 +1,104 @@
+# Alert rules for Prometheus. Each cluster is one job, whose name starts with "parley".
+groups:
+  - name: parley
+    rules:
+      - alert: ParleyNoLeader
+        # Starts from `up`, so that it also fires when no node answers.
+        expr: >-
+          count by (job) (up{job=~"parley.*"})
+          unless on (job) (parley_leader_id > 0 and parley_quorum == 1)
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} has no leader, so nobody can send."
+          description: >-
+            Start or reconnect nodes until a majority runs.
+            If the majority is gone for good, see `parley recover --help`.
+
+      - alert: ParleyNoFaultToSpare
+        # The metrics do not tell learners from voters. Leave learners out with {member!~"6|7"}.
+        expr: >-
+          max by (job) (
+            sum without (member) (parley_member_healthy)
+              == floor(count without (member) (parley_member_healthy) / 2) + 1
+            and min without (member) (parley_member_healthy) == 0
+            and parley_leader == 1
+          )
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} stops if one more node fails."
+          description: >-
+            Restart no healthy node. Find the missing ones with `parley status`,
+            and bring them back or use `parley replace-server`.
+
+      - alert: ParleyNodeDown
+        expr: up{job=~"parley.*"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+          description: >-
+            Read the end of its log and start it again.
+            If it runs, check its certificate and `http.metrics_for`.
+
+      - alert: ParleyNodeCutOff
+        expr: (up == 1 unless parley_quorum == 1) and on (job) parley_quorum == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} runs but does not reach the majority."
+          description: Read its log, and check the network and the certificates between the nodes.
+
+      - alert: ParleyFrequentElections
+        # A rolling restart of five nodes takes up to five elections.
+        expr: max by (job) (increase(parley_leaders_seen_total[15m])) > 6
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} keeps electing new leaders."
+          description: >-
+            Look for a busy processor, a slow disk or packet loss.
+            If they can't be helped, raise `timing.election_ms` on all nodes.
+
+      - alert: ParleyMemberLagging
+        expr: >-
+          max by (job, member) (
+            parley_member_lag_entries > 1000
+            and parley_member_healthy == 1
+            and ignoring (member) parley_leader == 1
+          )
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.member }} of {{ $labels.job }} is far behind the leader."
+          description: >-
+            Check its disk and its network.
+            If it is fetching a copy of the chat, raise `compaction.copy_bytes_per_second`.
+
+      - alert: ParleyDiskLow
+        # Backups and new members need room for a copy of the chat file.
+        expr: parley_disk_free_bytes < ignoring (file) (parley_file_bytes{file="chat"} + 2^30)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk left."
+          description: Make room or enlarge the disk. Delete none of the node's own files.
+
+      - alert: ParleyCertificateExpiring
+        expr: parley_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within two weeks."
+          description: >-
+            Run `parley certs node ID --host HOST --replace` and copy the new pair to the node.
+            It needs no restart.
+
+      - alert: ParleyClockOff
+        expr: abs(parley_clock_ahead_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}."
+          description: Turn on time synchronisation there, such as with `timedatectl set-ntp true`.

@@ -1,0 +1,219 @@
+// Each rule of deploy/alerts.yml, with a real Prometheus and a cluster that really breaks.
+import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ParleyClient } from "@parley/client";
+import { grpcTransport } from "@parley/client/grpc";
+import { RoomVisibility } from "@parley/protocol";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { writePair } from "../../apps/parley/src/certs/folder.ts";
+import { TestAuthority } from "../../apps/parley/test/support/test-authority.ts";
+import { until } from "../harness/dev-cluster.ts";
+import { deployed, Prometheus } from "../harness/prometheus.ts";
+import { canMount, DISK_BYTES, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
+
+const SETTINGS = {
+  tls: { dir: "certs-{id}" },
+  limits: { sends_per_second: 10_000, sends_burst: 10_000 },
+  // A member that was away needs a copy of the chat, and gets it slowly.
+  compaction: { log_entries_max: 200, log_tail_entries: 20, copy_bytes_per_second: 256 * 1024 },
+};
+const PATIENTLY = { timeout: 60_000, interval: 200 };
+const ELECTIONS = "ParleyFrequentElections";
+
+const fakeTime = spawnSync("faketime", ["-m", "now", "printenv", "LD_PRELOAD"]);
+const canRun = canMount && fakeTime.status === 0 && !spawnSync("which", ["prometheus"]).status;
+
+const prometheus = new Prometheus();
+let three: ThreeServers;
+let lab: TestAuthority;
+let stranger: TestAuthority;
+
+interface Case {
+  readonly when: string;
+  /** All that fire, with a part of each summary. Node 3's address reads "n3". */
+  readonly fires: Readonly<Record<string, string>>;
+  cause(): unknown;
+  mend(): unknown;
+}
+
+const CASES: readonly Case[] = [
+  {
+    when: "a disk has little room",
+    fires: { ParleyDiskLow: "n3 has only" },
+    cause: () => three.leaveFree(3, 500 * 1024 ** 2),
+    mend: () => three.leaveFree(3, DISK_BYTES),
+  },
+  {
+    when: "a certificate has ten days left",
+    fires: { ParleyCertificateExpiring: "n3 expires" },
+    async cause() {
+      const pair = await lab.sign("node", "3", { validity: { days: 10 } });
+      writePair(certsOf(3), "node-3", pair, true);
+    },
+    mend: () => lab.equip(certsOf(3), [3]),
+  },
+  {
+    when: "a clock is 90 seconds behind",
+    fires: { ParleyClockOff: "n3 is off by 1m" },
+    cause() {
+      const LD_PRELOAD = String(fakeTime.stdout).trim();
+      return three.start(3, { LD_PRELOAD, FAKETIME: "-90", FAKETIME_DONT_FAKE_MONOTONIC: "1" });
+    },
+    mend: () => three.start(3),
+  },
+  {
+    when: "a node is killed",
+    fires: { ParleyNodeDown: "n3 does not answer", ParleyNoFaultToSpare: "parley stops" },
+    cause: () => three.servers[3].kill(),
+    mend: () => three.start(3),
+  },
+  {
+    when: "the others refuse a node's certificate",
+    fires: { ParleyNodeCutOff: "n3 runs", ParleyNoFaultToSpare: "parley stops" },
+    cause: () => startCertifiedBy(stranger, 3),
+    mend: () => startCertifiedBy(lab, 3),
+  },
+  {
+    when: "two of three nodes hang",
+    fires: { ParleyNoLeader: "parley has no leader", ParleyNodeDown: "n3" },
+    cause: () => signal([2, 3], "SIGSTOP"),
+    mend: () => signal([2, 3], "SIGCONT"),
+  },
+  {
+    when: "all nodes hang",
+    fires: { ParleyNoLeader: "parley has no leader", ParleyNodeDown: "n3" },
+    cause: () => signal(IDS, "SIGSTOP"),
+    mend: () => signal(IDS, "SIGCONT"),
+  },
+  {
+    when: "a member catches up slowly",
+    fires: { ParleyMemberLagging: "Node 3 of parley" },
+    async cause() {
+      await three.servers[3].stop();
+      await send(1_100);
+      await three.start(3);
+    },
+    mend: () => until(() => three.servers[3].says("was installed"), "the copy"),
+  },
+];
+
+function certsOf(id: Id): string {
+  return join(three.dir, `certs-${id}`);
+}
+
+function signal(ids: readonly Id[], name: NodeJS.Signals): void {
+  for (const id of ids) three.signal(id, name);
+}
+
+async function startCertifiedBy(authority: TestAuthority, id: Id): Promise<void> {
+  await authority.equip(certsOf(id), [id]);
+  await three.start(id);
+}
+
+async function send(count: number): Promise<void> {
+  const transport = grpcTransport({ tls: { ca: lab.ca } });
+  const client = new ParleyClient({ servers: three.grpc(1), transport });
+  try {
+    await client.start();
+    await client.register({ username: "ann", password: "a long password" });
+    const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+    const { room } = await client.call("createRoom", { name: "busy", visibility });
+    const one = () => client.send(room?.id ?? 0, randomBytes(300).toString("base64"));
+    for (let sent = 0; sent < count; sent += 50) await Promise.all(Array.from({ length: 50 }, one));
+  } finally {
+    await client.close();
+  }
+}
+
+/** Summaries by rule. Without frequent elections, which go on firing for a quarter of an hour. */
+async function alerts(states = /firing/): Promise<Record<string, string>> {
+  const found: Record<string, string> = {};
+  for (const { name, alerts } of await prometheus.rules()) {
+    const active = alerts.filter(({ state }) => states.test(state));
+    const text = active.map(({ annotations }) => annotations.summary).join(" ");
+    if (text !== "" && name !== ELECTIONS) found[name] = text.replaceAll(three.http(3), "n3");
+  }
+  return found;
+}
+
+async function becomesQuiet(): Promise<void> {
+  await expect.poll(() => prometheus.query("sum(parley_member_healthy)"), PATIENTLY).toEqual([9]);
+  await expect.poll(() => alerts(/pending|firing/), PATIENTLY).toEqual({});
+}
+
+/** By the logs, which are quicker than a scrape. */
+function newestLeader(): { readonly node: Id; readonly term: number } {
+  const lines = IDS.flatMap((id) => three.servers[id].output);
+  const elected = lines.filter((line) => line.includes('"role":"leader"'));
+  return elected.map((line) => JSON.parse(line)).sort((a, b) => b.term - a.term)[0];
+}
+
+test("every alert rule has a case here, and says what to do", () => {
+  const rules = deployed("alerts.yml")
+    .split(/\balert: /)
+    .slice(1);
+  const tested = new Set([ELECTIONS, ...CASES.flatMap(({ fires }) => Object.keys(fires))]);
+  expect(rules.map((rule) => rule.split("\n")[0]).sort()).toEqual([...tested].sort());
+  for (const rule of rules) expect(rule).toContain("description: ");
+});
+
+describe.runIf(canRun)("alerts (need root, prometheus and faketime)", { tags: ["slow"] }, () => {
+  beforeAll(async () => {
+    [lab, stranger] = [await TestAuthority.make(), await TestAuthority.make("elsewhere")];
+    three = await ThreeServers.prepare(SETTINGS);
+    for (const id of IDS) await startCertifiedBy(lab, id);
+    mkdirSync(join(three.dir, "certs"));
+    writeFileSync(join(three.dir, "certs/ca.crt"), `${lab.ca}\n${stranger.ca}`);
+    await prometheus.start(
+      three.dir,
+      IDS.map((id) => three.http(id)),
+    );
+  });
+
+  afterAll(async () => {
+    await prometheus.stop();
+    await three?.close();
+  });
+
+  test("no rule is even pending on a healthy cluster", async () => {
+    const scraped = "count(count_over_time(parley_quorum[1m]) > 3)";
+    await expect.poll(() => prometheus.query(scraped), PATIENTLY).toEqual([3]);
+    const restless = async () =>
+      (await prometheus.rules()).filter((rule) => rule.health !== "ok" || rule.alerts.length > 0);
+    await expect.poll(restless, PATIENTLY).toEqual([]);
+  });
+
+  test("Prometheus accepts every query of the dashboard", async () => {
+    const text = deployed("grafana-dashboard.json").replaceAll("$__rate_interval", "1m");
+    const panels: { targets: { expr: string }[] }[] = JSON.parse(text).panels;
+    for (const { expr } of panels.flatMap(({ targets }) => targets)) {
+      await expect(prometheus.query(expr.replaceAll("$job", "parley"))).resolves.toBeDefined();
+    }
+  });
+
+  test("frequent elections fire when one leader after another hangs", async () => {
+    const firing = `ALERTS{alertname="${ELECTIONS}",alertstate="firing"}`;
+    await until(async () => {
+      const { node, term } = newestLeader();
+      three.signal(node, "SIGSTOP");
+      await until(() => newestLeader().term > term, "another leader");
+      three.signal(node, "SIGCONT");
+      return (await prometheus.query(firing)).length === 1;
+    }, ELECTIONS);
+  });
+
+  test.for(CASES)("the right ones fire when $when, and end once it is mended", async (one) => {
+    const parts = Object.entries(one.fires);
+    const expected = parts.map(([name, part]) => [name, expect.stringContaining(part)]);
+    await becomesQuiet();
+    await one.cause();
+    try {
+      await expect.poll(() => alerts(), PATIENTLY).toEqual(Object.fromEntries(expected));
+    } finally {
+      await one.mend();
+    }
+    await becomesQuiet();
+  });
+});
