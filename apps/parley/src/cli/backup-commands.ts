@@ -1,22 +1,21 @@
 // Backing up, restoring and verifying the chat.
-import { appendFileSync, createWriteStream, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { appendFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ServiceError } from "@grpc/grpc-js";
 import {
-  type BackupHead,
   type BackupResponse,
   type Member,
   MemberRole,
   ParleyError,
   type StatusResponse,
 } from "@parley/protocol";
+import type { Wanted } from "../backup/retrieve.ts";
 import type { ServerNode } from "../config/load.ts";
 import { givenPath } from "../config/paths.ts";
 import { writePrivately } from "../platform/files.ts";
 import { nodeNumber } from "./arguments.ts";
-import { type BackupTarget, BackupWriter, readBackup, verifyBackup } from "./backup-file.ts";
+import { type BackupTarget, BackupWriter, readBackup } from "./backup-file.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
 import { askNode, connectTo, errorOf } from "./cluster-client.ts";
 import { type Asked, asked, bestStatus } from "./cluster-commands.ts";
@@ -49,22 +48,41 @@ export const commands: Commands = {
     },
   }),
 
+  "backup-key": plain({
+    help: "make a key pair for encrypted backups",
+    takes: { file: argument("<file>", "a new file for the private key", givenPath) },
+    async run({ file }) {
+      const { writeKey } = await import("../backup/encryption.ts");
+      printLines([await writeKey(file)]);
+      const advice = `Set backup.encrypt_to to this public key. Keep ${file} safe and off the servers: nothing else opens the backups.`;
+      printLines([advice], process.stderr);
+    },
+  }),
+
   restore: plain({
     help: "restore a backup into a new cluster's empty data folders",
     takes: {
-      file: argument("<file>", "backup file (- for standard input)"),
+      file: argument(
+        "<file>",
+        "a file or s3://bucket/object, the newest in a folder or s3://bucket/prefix, or - for standard input",
+      ),
       config: required("--config <file>", "the new cluster's YAML configuration", givenPath),
       id: option("--id <n>", "restore only this node (default: all)", nodeNumber),
+      identity: option("--identity <file>", "the private key of an encrypted backup", givenPath),
       insecure: flag("--insecure", "same as for `parley server`"),
     },
-    async run({ file, config, id, insecure }) {
+    async run({ file, config, id, identity, insecure }) {
       const { loadConfig } = await import("../config/load.ts");
-      const { nodes } = loadConfig(config, { insecure });
+      const { nodes, backup } = loadConfig(config, { insecure });
       const chosen = id === undefined ? nodes : nodes.filter((node) => node.id === id);
       if (chosen.length === 0) throw new UsageError(`${config} has no node ${id}.`);
-      const { revision } = await restore(file, chosen);
+      const { revision, location } = await restore(
+        { from: file, identity, access: backup },
+        chosen,
+      );
       const others = nodes.filter((node) => !chosen.includes(node));
       printLines([
+        location !== file && `the newest backup is ${location}`,
         `restored ${namesOf(chosen)} to revision ${revision}`,
         others.length > 0
           ? `Restore ${namesOf(others)} from the same file as well, where they run; then start them all.`
@@ -137,26 +155,19 @@ async function fetchBackup(address: string, from: Asked, target: BackupTarget) {
   }
 }
 
-async function restore(file: string, nodes: readonly ServerNode[]): Promise<BackupHead> {
+async function restore(wanted: Wanted, nodes: readonly ServerNode[]) {
   writePrivately();
   const { mustBeEmpty } = await import("@parley/store");
   const { restoreNode, restoreWitness } = await import("@parley/store/restore");
   // Check all before filling any, or a second try would trip over the first node's new data.
   for (const { dbPath } of nodes) mustBeEmpty(dbPath);
-  // The backup is read several times, so standard input goes to a file first.
-  const spool = join(dirname(nodes[0]?.dbPath ?? ""), `.standard-input-${process.pid}`);
-  const path = file === "-" ? spool : file;
-  if (path !== file) await pipeline(process.stdin, createWriteStream(path));
-  try {
-    const head = verifyBackup(path);
+  const { withBackup } = await import("../backup/retrieve.ts");
+  return await withBackup(wanted, dirname(nodes[0]?.dbPath ?? ""), (path, head) => {
     for (const { dbPath, isWitness } of nodes) {
       if (isWitness) restoreWitness(dbPath, head);
       else restoreNode(dbPath, head, (chat) => copyChat(path, chat));
     }
-    return head;
-  } finally {
-    if (path !== file) rmSync(path);
-  }
+  });
 }
 
 function copyChat(backup: string, path: string): void {

@@ -18,6 +18,15 @@ export interface BackupTarget {
   abandon?(): void;
 }
 
+/** All that precedes the chat file. */
+export function encodeHead(head: BackupHead): Uint8Array {
+  const encoded = BackupHead.encode(head).finish();
+  const frame = Buffer.alloc(8);
+  frame.writeUInt32LE(encoded.length, 0);
+  frame.writeUInt32LE(crc32(encoded), 4);
+  return Buffer.concat([MAGIC, frame, encoded]);
+}
+
 export class BackupWriter {
   readonly #target: BackupTarget;
   readonly #hash: Hash = createHash("sha256");
@@ -32,11 +41,7 @@ export class BackupWriter {
   async begin(head: BackupHead): Promise<void> {
     checkVersion("This", head);
     this.#head = head;
-    const encoded = BackupHead.encode(head).finish();
-    const frame = Buffer.alloc(8);
-    frame.writeUInt32LE(encoded.length, 0);
-    frame.writeUInt32LE(crc32(encoded), 4);
-    await this.#target.write(Buffer.concat([MAGIC, frame, encoded]));
+    await this.#target.write(encodeHead(head));
   }
 
   async add(bytes: Uint8Array, checksum: number): Promise<void> {

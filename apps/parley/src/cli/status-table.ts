@@ -2,7 +2,7 @@
 import { type Member, MemberRole, type StatusResponse } from "@parley/protocol";
 import { pc } from "../platform/colours.ts";
 import { roleName } from "../server/role-log.ts";
-import { formatAge, size } from "./format.ts";
+import { formatAge, printable, size } from "./format.ts";
 import { type Column, formatTable } from "./table.ts";
 
 const COLUMNS: readonly Column<Member>[] = [
@@ -85,6 +85,26 @@ function clockLines({ members, timeMs }: StatusResponse): readonly string[] {
   );
 }
 
+const PROBLEM_LENGTH_MAX = 1_000;
+
+/** Nothing if no member has a schedule. */
+function backupLines({ members, timeMs }: StatusResponse): readonly string[] {
+  const reports = members.flatMap(({ id, healthy, storage }) =>
+    storage?.backup === undefined ? [] : { id, healthy, ...storage.backup },
+  );
+  if (reports.length === 0) return [];
+  const times = reports.map(({ lastAtMs }) => lastAtMs).filter((ms) => ms < timeMs + DIFFERS_MS);
+  const lastAtMs = Math.max(0, ...times);
+  const ageMs = Math.max(0, timeMs - lastAtMs);
+  const intervalMs = Math.max(...reports.map((report) => report.intervalMs));
+  const last = lastAtMs === 0 ? "no backup yet" : `last backup ${formatAge(ageMs)} ago`;
+  const line = `${last} · one every ${formatAge(intervalMs)}`;
+  const problems = reports
+    .filter(({ healthy, problem }) => healthy && problem !== "")
+    .map(({ id, problem }) => pc.red(`n${id}: ${printable(problem.slice(0, PROBLEM_LENGTH_MAX))}`));
+  return [ageMs > 2 * intervalMs ? pc.yellow(line) : line, ...problems];
+}
+
 /** Without the HTTP addresses the table fits in 80 columns. */
 export function statusLines(status: StatusResponse, { withHttp = true } = {}): readonly string[] {
   const quorum = status.hasQuorum
@@ -100,6 +120,7 @@ export function statusLines(status: StatusResponse, { withHttp = true } = {}): r
     ...(status.removed ? [pc.red(removed)] : []),
     ...clockLines(status),
     ...upgradeLines(status),
+    ...backupLines(status),
     ...(status.joint ? [pc.yellow("a change of the membership is being carried out")] : []),
     ...formatTable(members, columns),
   ];

@@ -12,7 +12,13 @@ import { ConfigError } from "./config-error.ts";
 import { CA_FILE, CERTS_FOLDER, defaultHttpPort } from "./defaults.ts";
 import { LOOPBACK, Networks } from "./networks.ts";
 import { pathIn, strayWarning } from "./paths.ts";
-import { type ConfigFile, fileSchema, joiningFileSchema, type LogLevel } from "./schema.ts";
+import {
+  type BackupConfig,
+  type ConfigFile,
+  fileSchema,
+  joiningFileSchema,
+  type LogLevel,
+} from "./schema.ts";
 import { decode, type Path, Source, withPlainSigns } from "./source.ts";
 
 /** A configuration larger than this is a mistake (P11). */
@@ -51,6 +57,8 @@ export interface ClusterConfig {
   readonly proxies: Networks;
   /** Who gets metrics over HTTP. Undefined: everybody. */
   readonly metricsFor: Networks | undefined;
+  /** Its paths are absolute, and its times in seconds. */
+  readonly backup: BackupConfig | undefined;
   readonly logLevel: LogLevel;
   readonly warnings: readonly string[];
 }
@@ -92,6 +100,15 @@ function tlsOf(source: Source, file: ConfigFile, folder: string, insecure: boole
       const at = (path: string) => pathIn(folder, path.replaceAll("{id}", String(nodeId)));
       return { ca: at(ca), cert: at(cert), key: at(key) };
     },
+  };
+}
+
+function backupIn(folder: string, backup: BackupConfig): BackupConfig {
+  const { to, credentials_file: file } = backup;
+  return {
+    ...backup,
+    to: to.startsWith("s3://") ? to : pathIn(folder, to),
+    credentials_file: file && pathIn(folder, file),
   };
 }
 
@@ -211,6 +228,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     connectionsMax: parsed.limits?.connections_max ?? CONNECTIONS_MAX_DEFAULT,
     proxies: new Networks([...LOOPBACK, ...(parsed.http?.trusted_proxies ?? [])]),
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
+    backup: parsed.backup && backupIn(dirname(file), parsed.backup),
     logLevel: parsed.log?.level ?? "info",
     warnings,
   };

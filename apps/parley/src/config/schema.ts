@@ -97,6 +97,38 @@ const network = written(
 );
 const networks = list(network, 0, "addresses and networks such as 10.0.0.7 and 10.0.0.0/8");
 
+/** Never repeats the value, which may be a private key. */
+const publicKey = v.custom<string>(
+  (value) => typeof value === "string" && /^age1[a-z0-9]{58,4000}$/.test(value),
+  "this is not a public key (age1…); make one with `parley backup-key FILE`",
+);
+
+function destinationIn(value: unknown): string | undefined {
+  if (typeof value !== "string" || value === "" || value.length > 800) return undefined;
+  const isUrl = /^\w+:\//.test(value);
+  return !isUrl || /^s3:\/\/\w[\w.-]*(\/\w[\w.-]*)*\/?$/.test(value) ? value : undefined;
+}
+
+const backup = section({
+  to: written(destinationIn, "a folder, or s3://bucket/prefix made of letters, digits and ._-"),
+  every: v.optional(seconds(1, 366 * 86_400), "1 day"),
+  keep: v.optional(whole(1, 10_000), 14),
+  /** How long the destination may stay silent. */
+  timeout: v.optional(seconds(1, 300), "2min"),
+  encrypt_to: v.optional(
+    v.pipe(
+      v.unknown(),
+      v.transform((value) => [value].flat()),
+      v.array(publicKey),
+      v.check((keys) => keys.length > 0 && keys.length <= LISTED_MAX, `name 1–${LISTED_MAX} keys`),
+    ),
+  ),
+  endpoint: v.optional(written(originIn, "an origin such as https://s3.example.org")),
+  region: v.optional(text("a region such as eu-west-1")),
+  credentials_file: v.optional(text("a path")),
+});
+export type BackupConfig = v.InferOutput<typeof backup>;
+
 const entries = {
   /** Members of the cluster that this server joins; then `nodes` lists itself or is left out. */
   join: v.optional(
@@ -151,6 +183,7 @@ const entries = {
   }),
   /** With this section, a spare learner takes the place of a voter that has been dead for long. */
   autopilot: optionalSection({ dead_after_seconds: seconds(1, 86_400), min_voters: whole(1, 64) }),
+  backup: v.optional(backup),
   log: optionalSection({ level: oneOf(...LOG_LEVELS) }),
 };
 

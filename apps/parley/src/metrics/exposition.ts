@@ -12,6 +12,8 @@ export interface MetricsSources {
   readonly httpConnections: () => number;
   /** Undefined without TLS. */
   readonly certificateExpiresAtMs: () => number | undefined;
+  /** Undefined without a schedule. */
+  readonly backups?: () => { readonly ageMs: number; readonly intervalMs: number } | undefined;
 }
 
 /** How finely the stalls of the loop are measured; finer costs more timers. */
@@ -55,6 +57,9 @@ const HELP = {
   file_bytes: "Size of the node's files, of each kind",
   certificate_expiry_timestamp_seconds:
     "When the node's certificate expires, in Unix time; absent without TLS",
+  backup_age_seconds:
+    "Since the cluster's last scheduled backup; before the first, since the start",
+  backup_interval_seconds: "Time between scheduled backups; absent without a schedule",
   build_info: "1, with the versions as labels",
 };
 const LABELS = ["member", "queue", "reason", "file", "version", "node"] as const;
@@ -128,6 +133,9 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     sample("disk_free_bytes", freeBytes);
     for (const [file, bytes] of Object.entries(files)) sample("file_bytes", bytes, { file });
     sample("certificate_expiry_timestamp_seconds", expiresAtMs && seconds(expiresAtMs));
+    const backups = sources.backups?.();
+    sample("backup_age_seconds", backups && seconds(backups.ageMs));
+    sample("backup_interval_seconds", backups && seconds(backups.intervalMs));
     sample("build_info", 1, { version: VERSION, node: process.versions.node });
     return await registry.metrics();
   };

@@ -10,6 +10,7 @@ import {
   SqliteChatStore,
   WitnessStore,
 } from "@parley/store";
+import type { BackupSchedule } from "../backup/schedule.ts";
 import type { ServerFlags } from "../cli/process-commands.ts";
 import { UsageError } from "../cli/usage-error.ts";
 import { formatAddress, isLoopback, parseAddress } from "../config/addresses.ts";
@@ -113,6 +114,7 @@ export class ParleyServer {
   readonly #http: HttpServer;
   #phase: "starting" | "serving" | "stopping" = "starting";
   #isHealthy = false;
+  #backups: BackupSchedule | undefined;
   /** Empty until a joining server learns its address. */
   #listenHost: string;
 
@@ -131,6 +133,7 @@ export class ParleyServer {
       node: () => this.#node.metrics(),
       connections: () => this.#grpc.connectionCount,
       httpConnections: () => this.#http.connectionCount,
+      backups: () => this.#backups,
       certificateExpiresAtMs: () => tls?.material.expiresAtMs,
     });
     this.#listenHost = self.listenHost;
@@ -229,6 +232,8 @@ export class ParleyServer {
         "insecure: whoever reaches these ports may read along, write, and pass for a node of this cluster";
       logger.warn({ event: "insecure" }, message);
     }
+    // Loaded first, so that the libraries don't hold up a running node.
+    const backups = config.backup && (await import("../backup/schedule.ts"));
     await this.#node.start();
     if (this.#phase === "stopping") return;
     this.#phase = "serving";
@@ -237,6 +242,10 @@ export class ParleyServer {
       logRoleChanges(replica, self.id, logger);
       replica.onViewChanged(() => this.#updateHealth(replica));
       this.#updateHealth(replica);
+    }
+    const source = this.#node.backupSource;
+    if (backups && config.backup && source) {
+      this.#backups = new backups.BackupSchedule(config.backup, source, logger, self.isWitness);
     }
     announceSetup(this.#node, this.#setupToken, this.#options);
     logger.info({ event: "serving", witness: self.isWitness }, "serving");
@@ -249,7 +258,7 @@ export class ParleyServer {
     this.#grpc.health.set(false);
     this.#options.logger.info({ event: "stopping" }, "stopping");
     try {
-      await this.#node.stop({ graceMs });
+      await Promise.all([this.#backups?.stop(graceMs), this.#node.stop({ graceMs })]);
     } finally {
       this.#grpc.close();
       this.#http.close();

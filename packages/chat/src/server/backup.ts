@@ -1,6 +1,13 @@
-// Streams a snapshot of the chat to an operator while the node goes on.
+// Streams a snapshot of the chat to an operator or a schedule while the node goes on.
 import { type ReplicatedLog, sleep } from "@parley/cluster";
-import { BackupResponse, messageOf, ParleyError } from "@parley/protocol";
+import {
+  type BackupHead,
+  type BackupReport,
+  BackupResponse,
+  messageOf,
+  ParleyError,
+  type StatusResponse,
+} from "@parley/protocol";
 import type { Clock, CopyHead, FrameSink } from "./ports.ts";
 
 /** The layout of a backup and of the chat file in it. Older readers refuse a newer one. */
@@ -12,6 +19,45 @@ const STALL_MS_MAX = 60_000;
 const POLL_MS = 5;
 
 export type SnapshotSource = ReplicatedLog["snapshotCache"];
+
+function headOf(copy: CopyHead, clusterId: string, clock: Clock): BackupHead {
+  const origin = { clusterId, revision: copy.index, madeAtMs: Math.floor(clock.wallMs()) };
+  return { ...copy, ...origin, formatVersion: FORMAT_VERSION };
+}
+
+/** What a backup schedule needs of its node. */
+export interface BackupSource {
+  status(): StatusResponse;
+  announce(report: BackupReport): void;
+  /** Lends `save` a snapshot with all that was acknowledged before. Needs a majority. */
+  snapshot<T>(save: (head: BackupHead, chat: AsyncIterable<Uint8Array>) => Promise<T>): Promise<T>;
+}
+
+export function backupSourceOf(log: ReplicatedLog): BackupSource {
+  const { snapshotCache, reads, time, view } = log;
+  const status = log.status as typeof log.status & { setBackup(report: BackupReport): void };
+  async function* piecesOf({ copyId, bytes }: CopyHead) {
+    for (let offset = 0; offset < bytes; offset += PIECE_BYTES) {
+      const length = Math.min(PIECE_BYTES, bytes - offset);
+      yield (await snapshotCache.copies.read(copyId, offset, length)).bytes;
+    }
+  }
+  return {
+    status: () => status.now(),
+    announce: (report) => status.setBackup(report),
+    async snapshot(save) {
+      const deadlineMs = time.monotonicMs() + STALL_MS_MAX;
+      await reads.waitApplied(await reads.readIndex(deadlineMs), deadlineMs);
+      const copy = await snapshotCache.take(log.applied);
+      snapshotCache.hold(copy);
+      try {
+        return await save(headOf(copy, view.now().clusterId, time), piecesOf(copy));
+      } finally {
+        snapshotCache.release(copy);
+      }
+    },
+  };
+}
 
 export async function streamBackup(
   source: SnapshotSource,
@@ -27,8 +73,7 @@ export async function streamBackup(
   };
   source.hold(copy);
   try {
-    const origin = { clusterId, revision: copy.index, madeAtMs: Math.floor(clock.wallMs()) };
-    send({ head: { ...copy, ...origin, formatVersion: FORMAT_VERSION } });
+    send({ head: headOf(copy, clusterId, clock) });
     for (let offset = 0; offset < copy.bytes && !signal.aborted; ) {
       await roomIn(sink, clock, signal);
       const length = Math.min(PIECE_BYTES, copy.bytes - offset);

@@ -1,4 +1,6 @@
 // A chat server: the replicated log, and the chat on top of it.
+
+export type { BackupSource } from "./backup.ts";
 export type { ChatService } from "./chat-service.ts";
 export type { ClusterService } from "./cluster-service.ts";
 export * from "./config.ts";

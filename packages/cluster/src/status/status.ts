@@ -1,5 +1,6 @@
 // Where each member stands: what this node reports to its peers, and what operators are shown.
 import {
+  type BackupReport,
   type Member,
   MemberState,
   MemberStorage,
@@ -31,6 +32,11 @@ export class Status {
 
   constructor(node: NodeState) {
     this.#node = node;
+  }
+
+  /** Peers and operators get it with this node's next report. */
+  setBackup(backup: BackupReport): void {
+    this.#storage = { ...this.#storage, backup };
   }
 
   invalidate(): void {
@@ -172,6 +178,7 @@ export class Status {
         copyAgeMs: ageMs,
         dataFloor: compaction.dataFloor ?? 0,
         diskLow: backpressure.isDiskLow,
+        backup: this.#storage.backup,
       };
     };
     // A broken store stops the node by itself.

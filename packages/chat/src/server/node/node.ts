@@ -16,6 +16,7 @@ import {
   stampCommand,
   versionNeeded,
 } from "../../index.ts";
+import { type BackupSource, backupSourceOf } from "../backup.ts";
 import type { ServiceLoad } from "../chat-service.ts";
 import type { NodeConfig } from "../config.ts";
 import type { ChatStore, ChatStoreState, NodePorts } from "../ports.ts";
@@ -33,6 +34,7 @@ export interface NodeMetrics extends ClusterMetrics, ServiceLoad {
 export class Node {
   readonly #node: ClusterNode<AppliedEntry>;
   #chat: ChatReplica | undefined;
+  #backupSource: BackupSource | undefined;
 
   constructor(config: NodeConfig, ports: NodePorts) {
     const { stateVersion = STATE_VERSION, setupTokenHash = new Uint8Array() } = config;
@@ -42,6 +44,7 @@ export class Node {
       { ...ports, store: ports.chatStore, machine: stateMachine(ports.chatStore, accessCache) },
       (log) => {
         this.#chat = new ChatReplica(log, accessCache, config, ports);
+        this.#backupSource = backupSourceOf(log);
         return this.#chat;
       },
     );
@@ -57,6 +60,10 @@ export class Node {
 
   get replica(): Replica | undefined {
     return this.#chat?.replica;
+  }
+
+  get backupSource(): BackupSource | undefined {
+    return this.#backupSource;
   }
 
   get services(): NodeServices | undefined {

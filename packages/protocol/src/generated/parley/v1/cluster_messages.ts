@@ -101,6 +101,22 @@ export interface MemberStorage {
   dataFloor: number;
   /** There is less room than the reserve: as a leader it would take no writes, so it does not lead while another one can. */
   diskLow: boolean;
+  /** Absent if the member has no backup schedule. */
+  backup: BackupReport | undefined;
+}
+
+/** A member's part in the scheduled backups. */
+export interface BackupReport {
+  intervalMs: number;
+  /** The cluster's last backup that it knows of, in milliseconds since the Unix epoch; 0 = none. */
+  lastAtMs: number;
+  /** It can make the next one. */
+  ready: boolean;
+  running: boolean;
+  /** Its failed attempts at the backup that is due. */
+  failures: number;
+  /** What went wrong, and what to do; empty = nothing. */
+  problem: string;
 }
 
 export interface StatusRequest {
@@ -525,6 +541,7 @@ function createBaseMemberStorage(): MemberStorage {
     copyAgeMs: 0,
     dataFloor: 0,
     diskLow: false,
+    backup: undefined,
   };
 }
 
@@ -553,6 +570,9 @@ export const MemberStorage: MessageFns<MemberStorage> = {
     }
     if (message.diskLow !== false) {
       writer.uint32(64).bool(message.diskLow);
+    }
+    if (message.backup !== undefined) {
+      BackupReport.encode(message.backup, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -632,6 +652,115 @@ export const MemberStorage: MessageFns<MemberStorage> = {
             }
 
             message.diskLow = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.backup = BackupReport.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseBackupReport(): BackupReport {
+  return { intervalMs: 0, lastAtMs: 0, ready: false, running: false, failures: 0, problem: "" };
+}
+
+export const BackupReport: MessageFns<BackupReport> = {
+  encode(message: BackupReport, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.intervalMs !== 0) {
+      writeUint64(writer.uint32(8), message.intervalMs);
+    }
+    if (message.lastAtMs !== 0) {
+      writeUint64(writer.uint32(16), message.lastAtMs);
+    }
+    if (message.ready !== false) {
+      writer.uint32(24).bool(message.ready);
+    }
+    if (message.running !== false) {
+      writer.uint32(32).bool(message.running);
+    }
+    if (message.failures !== 0) {
+      writer.uint32(40).uint32(message.failures);
+    }
+    if (message.problem !== "") {
+      writer.uint32(50).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupReport {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupReport();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.intervalMs = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.lastAtMs = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.ready = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.running = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.failures = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.problem = reader.string();
             continue;
           }
         }

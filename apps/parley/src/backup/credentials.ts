@@ -1,0 +1,40 @@
+// A bucket's keys come from a file or the environment, and never from the network.
+import { readFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { parseEnv } from "node:util";
+import { codeOf } from "../platform/errors.ts";
+
+export interface Credentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+}
+
+/** A configured file comes before the environment, and AWS's shared file after it. */
+export async function findCredentials(file?: string, env = process.env): Promise<Credentials> {
+  if (file === undefined && env.AWS_ACCESS_KEY_ID) return keysIn(env, "The environment");
+  const path = file ?? (env.AWS_SHARED_CREDENTIALS_FILE || join(homedir(), ".aws/credentials"));
+  const text = await readFile(path, "utf8").catch((cause) => {
+    throw new Error(
+      `There are no credentials for the bucket (${path}: ${codeOf(cause)}). Name a readable file in backup.credentials_file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.`,
+    );
+  });
+  const profile = env.AWS_PROFILE || "default";
+  const [top = "", ...sections] = text.split(/^\s*\[/m);
+  const section = sections.find((one) => one.startsWith(`${profile}]`)) ?? top;
+  const settings = section.match(/^\s*aws_\w+[ \t]*=.*/gim) ?? [];
+  const lines = settings.map((line) => line.trim().replace(/\w+/, (key) => key.toUpperCase()));
+  return keysIn(parseEnv(lines.join("\n")), `Profile [${profile}] of ${path}`);
+}
+
+function keysIn(values: NodeJS.Dict<string>, where: string): Credentials {
+  const accessKeyId = values.AWS_ACCESS_KEY_ID?.trim();
+  const secretAccessKey = values.AWS_SECRET_ACCESS_KEY?.trim();
+  if (!accessKeyId || !secretAccessKey) {
+    throw new Error(`${where} lacks AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY. Set both.`);
+  }
+  if (values.AWS_SESSION_TOKEN) {
+    throw new Error(`${where} has a session token, which Parley can't use. Use a permanent key.`);
+  }
+  return { accessKeyId, secretAccessKey };
+}
