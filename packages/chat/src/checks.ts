@@ -21,6 +21,11 @@ export function accountGone(): ParleyError {
   return new ParleyError("UNAUTHENTICATED", "The account does not exist.");
 }
 
+export function accountDeactivated({ username: named }: { username: string }): ParleyError {
+  const message = `The account ${named} is deactivated. The instance's owner can reactivate it.`;
+  return new ParleyError("PERMISSION_DENIED", message, { subject: "account", named });
+}
+
 export function sessionEnded(): ParleyError {
   return new ParleyError("UNAUTHENTICATED", "The session has ended; log in again.");
 }

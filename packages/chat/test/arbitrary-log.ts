@@ -90,6 +90,16 @@ const op: fc.Arbitrary<Op> = fc.oneof(
     ttlMs: fc.constantFrom(0, 1, HOUR_MS, Number.MAX_SAFE_INTEGER),
   }),
   op1("usePasswordLink", { secretHash: inviteSecret, passwordHash: text("phc3") }),
+  op1("createAccount", {
+    username: text("bob", "erin"),
+    usernameKey: text("bob", "erin"),
+    displayName: text("Erin"),
+    secretHash: fc.oneof(inviteSecret, token),
+    ttlMs: fc.constantFrom(1, HOUR_MS, Number.MAX_SAFE_INTEGER),
+    renewLink: fc.boolean(),
+  }),
+  op1("setAccountActive", { accountId, active: fc.boolean() }),
+  op1("transferOwnership", { accountId }),
   op1("deleteAccount", { credentialsRevision: accountId }),
   op1("updateProfile", { displayName: text("A", "B") }),
   op1("createRoom", {
@@ -227,6 +237,8 @@ const OWNERS: ReadonlySet<Op["$case"]> = new Set([
   "setRegistration",
   "setFileQuota",
   "createPasswordLink",
+  "createAccount",
+  "setAccountActive",
 ]);
 
 const requestId = fc

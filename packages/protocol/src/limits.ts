@@ -81,6 +81,9 @@ export const LIMITS = {
   muteMsMax: 365 * 24 * 60 * 60 * 1000,
   passwordLinkTtlMsMax: 7 * 24 * 60 * 60 * 1000,
   passwordLinkTtlMsDefault: 24 * 60 * 60 * 1000,
+  /** The link that sets a created account's first password has to be handed out first. */
+  firstLinkTtlMsMax: 90 * 24 * 60 * 60 * 1000,
+  firstLinkTtlMsDefault: 30 * 24 * 60 * 60 * 1000,
   invitesPerAccountMax: 50,
   invitesPerRoomMax: 100,
   inviteTtlMsMax: 365 * 24 * 60 * 60 * 1000,

@@ -132,6 +132,8 @@ export const COVERAGE = [
   "bans-lifted",
   "rooms-deleted",
   "accounts-deleted",
+  "accounts-reactivated",
+  "deactivated-logins-refused",
   "sessions-listed",
   "sessions-revoked",
   "ended-tokens-refused",

@@ -161,6 +161,9 @@ export class World {
       nodes: this.servers.map((server) => server.name),
       rooms: () => this.#people.rooms,
       random: random.branch("guests"),
+      // Planted bugs are hunted in the first 20 seeds.
+      areDeactivated: options.seed > 20 && options.seed % 6 === 3,
+      owner: () => this.#people.owner(),
       gapUsMean: options.operationGapUs * OPERATIONS_PER_GUEST,
       scheduler,
       network: this.network,

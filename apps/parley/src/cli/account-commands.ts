@@ -16,6 +16,7 @@ import { argument, type Commands, flag, group, option, YES } from "./entry.ts";
 import { accountText, lastSeen, printable, shortTime, staleRemark, unreadText } from "./format.ts";
 import { inviteSecretOf, linkLine } from "./invite-commands.ts";
 import { ACCOUNT, asGuest, limitOption, SAFER, signedIn, unconnected } from "./kinds.ts";
+import { ownerCommands } from "./owner-commands.ts";
 import { confirmDeletion } from "./prompt.ts";
 import { roomTitle } from "./rooms.ts";
 import { savedSignIns } from "./saved-sign-ins.ts";
@@ -114,7 +115,8 @@ export const commands: Commands = {
   }),
 
   accounts: signedIn({
-    help: "list accounts",
+    help: "list accounts; for the instance's owner: import and manage them",
+    subcommands: ownerCommands,
     takes: {
       pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
       limit: limitOption(10_000, 200),
@@ -130,7 +132,7 @@ export const commands: Commands = {
       } while (nextPageToken !== "" && accounts.length < limit);
       const table = formatTable(accounts, [
         ["account", accountText],
-        ["", lastSeen],
+        ["", (account) => (account.deactivated ? pc.yellow("deactivated") : lastSeen(account))],
         ["", ({ owner }) => (owner ? pc.dim("owner") : "")],
       ]);
       const more = nextPageToken !== "" && pc.dim("There are more; raise --limit.");

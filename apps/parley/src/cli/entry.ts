@@ -68,6 +68,8 @@ interface Entry<I, All, Context> {
   readonly takes?: I;
   /** Runs when its group is named without a subcommand. */
   readonly isDefault?: boolean;
+  /** Their names take precedence over the first argument. */
+  readonly subcommands?: Commands;
   /** Runs before connecting, and throws on inputs that don't go together. */
   check?(values: All): unknown;
   run(values: All, context: Context): Promise<void>;
@@ -86,10 +88,12 @@ export function group(help: string, commands: Commands): Commands[string] {
 
 async function valuesOf(command: Command, inputs: Inputs): Promise<unknown> {
   const values: Record<string, unknown> = {};
+  // A parent command parses the options that it shares with its subcommands.
+  const options = command.optsWithGlobals();
   const args = [...command.processedArgs];
   for (const [key, { declared, read }] of Object.entries(inputs)) {
     const isOption = declared instanceof Option;
-    const value = await read(isOption ? command.opts()[declared.attributeName()] : args.shift());
+    const value = await read(isOption ? options[declared.attributeName()] : args.shift());
     if (value !== undefined) values[key] = value;
   }
   return values;
@@ -109,6 +113,7 @@ export function commandKind<Shared extends Inputs, Context>(
         if (declared instanceof Option) command.addOption(declared);
         else command.addArgument(declared);
       }
+      addCommands(command, entry.subcommands ?? {});
       if (preAction !== undefined) command.hook("preAction", preAction);
       command.description(entry.help).action(async () => {
         const values = (await valuesOf(command, inputs)) as Values<Shared> & Values<I>;

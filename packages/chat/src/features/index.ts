@@ -1,5 +1,6 @@
 // Every entry and every table that these files export is found by itself.
 export * from "./accounts.ts";
+export * from "./administration.ts";
 export * from "./blocks.ts";
 export * from "./files.ts";
 export * from "./invites.ts";

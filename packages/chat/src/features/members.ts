@@ -97,7 +97,7 @@ export const joinRoom = write("joinRoom", {
       checkRoomLimits(context, account.id, room);
       if (invite) spendInvite(context, invite);
       // An abandoned public room needs an owner again.
-      const role = room.memberCount === 0 ? ROOM_ROLE_OWNER : ROOM_ROLE_MEMBER;
+      const role = state.hasActiveMember(room.id) ? ROOM_ROLE_MEMBER : ROOM_ROLE_OWNER;
       admitMember(context, room, account, role);
     }
     return { room: ownRoomView(context, room, account) };
@@ -180,7 +180,9 @@ export const setRole = write("setRole", {
       throw notAMember(target);
     }
     if (member.role !== command.role) {
-      if (isOwner(member) && state.membersOf(room.id).filter(isOwner).length === 1) {
+      const isOtherOwner = (one: MemberRow) =>
+        one !== member && isOwner(one) && state.isActive(one);
+      if (isOwner(member) && !state.membersOf(room.id).some(isOtherOwner)) {
         throw new ParleyError(
           "LAST_OWNER",
           "A room needs an owner; make somebody else one first.",
@@ -338,11 +340,12 @@ export function exitRoom(
   if (!room.deleted) context.toRoom(room.id, membershipChangedEvent(revision, room, account, 0));
 }
 
-/** A room without an owner goes to its longest-standing admin, or else member. */
-function passOwnership(context: ApplyContext, room: RoomRow): void {
+/** A room without an active owner goes to its longest-standing active admin, or else member. */
+export function passOwnership(context: ApplyContext, room: RoomRow): void {
   const { state } = context;
   const [heir] = state
     .membersOf(room.id)
+    .filter((member) => state.isActive(member))
     .sort(
       (x, y) => y.role - x.role || x.joinedRevision - y.joinedRevision || x.accountId - y.accountId,
     );

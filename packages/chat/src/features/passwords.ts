@@ -2,6 +2,7 @@
 // sets it once. Hashes of passwords differ from try to try, so no retry key holds one.
 import { LIMITS, ParleyError, ResetPasswordResponse } from "@parley/protocol";
 import {
+  accountDeactivated,
   checkAccountId,
   checkSecretHash,
   denied,
@@ -28,7 +29,7 @@ export const changePassword = served("changePassword", async (server, request, c
   // If the new password matches already, this is the retry of a change that was made.
   const verified = await server.credentials.verifyOwn([password, newPassword], caller);
   const draft = {
-    passwordHash: await server.credentials.hash(newPassword),
+    passwordHash: await server.credentials.hash(newPassword, caller),
     credentialsRevision: verified.credentialsRevision,
     targetAccountId: 0,
     keepSessionId: actor.sessionId,
@@ -44,7 +45,7 @@ export const resetPassword = served("resetPassword", async (server, request, cal
   if (!server.accessCache.account(actor.accountId)?.owner)
     throw denied("only the instance's owner resets passwords");
   const targetAccountId = await server.accountIdOf(request.username, caller);
-  const passwordHash = await server.credentials.hash(request.newPassword);
+  const passwordHash = await server.credentials.hash(request.newPassword, caller);
   const draft = { passwordHash, credentialsRevision: 0, targetAccountId, keepSessionId: 0 };
   const command = server.command("setPassword", draft, actor, requestId);
   return (await server.submit(command, caller)).response;
@@ -90,16 +91,25 @@ export const createPasswordLink = write("createPasswordLink", {
   },
   normalise: (draft) => ({ ...draft, ttlMs: draft.ttlMs || LIMITS.passwordLinkTtlMsDefault }),
   retryKey: ({ accountId, ttlMs, secretHash }) => [accountId, ttlMs, secretHash],
-  apply(context, actor, { accountId, secretHash, ttlMs }) {
-    const { state, ageMs } = context;
+  apply(context, actor, command) {
     if (!actor.owner) throw denied("Only the instance's owner makes password links.", "instance");
-    const account = accountOf(context, accountId);
-    const linkHash = hexOf(secretHash);
-    ensure(state.accountByLink(linkHash) === undefined, "The secret is in use.");
-    state.saveAccount(account, { linkHash, linkExpiresAtMs: ageMs + ttlMs });
-    return { expiresAtMs: dateAtAge(context, ageMs + ttlMs) };
+    return { expiresAtMs: saveWithLink(context, accountOf(context, command.accountId), command) };
   },
 });
+
+/** Saves the account with a new password link. Returns the date on which that expires. */
+export function saveWithLink(
+  context: ApplyContext,
+  account: AccountRow,
+  { secretHash, ttlMs }: { secretHash: Uint8Array; ttlMs: number },
+): number {
+  const { state, ageMs } = context;
+  if (account.deactivated) throw accountDeactivated(account);
+  const linkHash = hexOf(secretHash);
+  ensure(state.accountByLink(linkHash) === undefined, "The secret is in use.");
+  state.saveAccount(account, { linkHash, linkExpiresAtMs: ageMs + ttlMs });
+  return dateAtAge(context, ageMs + ttlMs);
+}
 
 export const usePasswordLink = write("usePasswordLink", {
   since: 9,
@@ -109,7 +119,7 @@ export const usePasswordLink = write("usePasswordLink", {
     validatePassword(request.newPassword);
     const secretHash = authentication.hashOf(validateSecret(request.secret));
     credentials.throttle.checkRemote(caller.remote);
-    const draft = { secretHash, passwordHash: await credentials.hash(request.newPassword) };
+    const draft = { secretHash, passwordHash: await credentials.hash(request.newPassword, caller) };
     const command = server.command("usePasswordLink", draft, NOBODY, requestId);
     return await credentials.submitAsStranger(command, caller);
   },

@@ -10,7 +10,7 @@ import {
   RoomRole,
 } from "@parley/protocol";
 import { checkSecretHash, denied, ensure } from "../checks.ts";
-import { served, write } from "../operation.ts";
+import { type Draft, served, write } from "../operation.ts";
 import { equalBytes } from "../server/encoding.ts";
 import { expectAnswer } from "../server/reads.ts";
 import type { Server } from "../server/server.ts";
@@ -69,7 +69,7 @@ export const register = write("register", {
       ...hashed,
       username,
       displayName,
-      passwordHash: await credentials.hash(password),
+      passwordHash: await credentials.hash(password, caller),
       device: "",
       notOwner: !mayOwn(server, request.setupToken),
       inviteOnlyByDefault: isInviteOnlyByDefault(server),
@@ -90,16 +90,10 @@ export const register = write("register", {
       ...handOverToken(server, signedIn, caller),
     }).finish();
   },
-  normalise(draft) {
-    const username = validateUsername(draft.username);
-    const displayName = validateDisplayName(draft.displayName, username);
-    return { ...draft, username, usernameKey: foldName(username), displayName };
-  },
+  normalise: normaliseNames,
   normalised: LINES.username.what,
   check(command) {
-    checkLine(LINES.username, command.username);
-    checkLine(LINES.username, command.usernameKey);
-    checkLine(LINES.displayName, command.displayName);
+    checkNames(command);
     checkLine(LINES.passwordHash, command.passwordHash);
     checkToken(command);
     if (command.inviteHash.length > 0) checkSecretHash(command.inviteHash);
@@ -113,12 +107,7 @@ export const register = write("register", {
     const owner = state.instanceOwnerId === 0;
     // The setup token is enough for an owner, so whoever runs a closed instance can take it over.
     const invite = owner ? undefined : admit(context, command);
-    if (state.usernameKeys.has(usernameKey))
-      throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
-    if (state.stateVersion >= FULL_CHAT_SINCE && state.hasConfusable(username)) {
-      const message = `The username ${username} looks like another one, which is taken.`;
-      throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
-    }
+    checkUsernameFree(context, command);
     if (owner && command.notOwner) {
       throw new ParleyError(
         "SETUP_TOKEN_REQUIRED",
@@ -145,6 +134,29 @@ export const register = write("register", {
     return { ...response, room: ownRoomView(context, room, account) };
   },
 });
+
+type Names = Pick<RegisterCommand, "username" | "usernameKey" | "displayName">;
+
+export function normaliseNames<D extends Draft<Names>>(draft: D): D & Names {
+  const username = validateUsername(draft.username);
+  const displayName = validateDisplayName(draft.displayName, username);
+  return { ...draft, username, usernameKey: foldName(username), displayName };
+}
+
+export function checkNames(command: Names): void {
+  checkLine(LINES.username, command.username);
+  checkLine(LINES.username, command.usernameKey);
+  checkLine(LINES.displayName, command.displayName);
+}
+
+export function checkUsernameFree({ state }: ApplyContext, { username, usernameKey }: Names): void {
+  if (state.usernameKeys.has(usernameKey))
+    throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
+  if (state.stateVersion >= FULL_CHAT_SINCE && state.hasConfusable(username)) {
+    const message = `The username ${username} looks like another one, which is taken.`;
+    throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
+  }
+}
 
 /** Checks the registration mode. Returns the invite, if the command shows one. */
 function admit(context: ApplyContext, command: RegisterCommand): InviteRow | undefined {

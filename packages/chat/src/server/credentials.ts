@@ -50,8 +50,20 @@ export class Credentials {
   }
 
   /** A PHC string. The password must have been validated. */
-  hash(password: string): Promise<string> {
-    return this.#passwords.hash(password.normalize("NFKC"));
+  hash(password: string, caller: Caller): Promise<string> {
+    return this.#passwords.hash(password.normalize("NFKC"), this.#deadlineGuard(caller));
+  }
+
+  /**
+   * Throws once the caller has left, or has too little time left to use a hash. Otherwise a long
+   * queue would spend all its work on requests that time out and come again.
+   */
+  #deadlineGuard({ deadlineMs, signal }: Caller): () => void {
+    const { clock } = this.#server.parts;
+    const reserveMs = (deadlineMs - clock.monotonicMs()) * RESERVED_SHARE;
+    return () => {
+      if (signal?.aborted || clock.monotonicMs() + reserveMs > deadlineMs) throw overloaded();
+    };
   }
 
   /**
@@ -60,8 +72,12 @@ export class Credentials {
    * them must be right.
    */
   async verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Stored> {
+    const checkDeadline = this.#deadlineGuard(caller);
     // Checked again after queueing, since the failures ahead of it count too.
-    const guard = () => this.throttle.check(usernameKey, caller.remote);
+    const guard = () => {
+      this.throttle.check(usernameKey, caller.remote);
+      checkDeadline();
+    };
     guard();
     const stored = await this.#read(usernameKey, caller);
     if (await this.#matches(stored, passwords, guard)) {
@@ -104,6 +120,12 @@ export class Credentials {
 
 const RUNNING_MAX = 4;
 const WAITING_MAX = 256;
+/** The part of a request's time that is kept for the hash itself and the write after it. */
+const RESERVED_SHARE = 0.25;
+
+function overloaded(): ParleyError {
+  return new ParleyError("OVERLOADED", "too many logins at once", { retryAfterMs: 1_000 });
+}
 
 /** Bounds how many hashes run and wait. Each takes tens of milliseconds and megabytes (P11). */
 export class Passwords {
@@ -115,8 +137,11 @@ export class Passwords {
     this.#hasher = hasher;
   }
 
-  hash(password: string): Promise<string> {
-    return this.#run(() => this.#hasher.hash(password));
+  hash(password: string, guard: () => void): Promise<string> {
+    return this.#run(() => {
+      guard();
+      return this.#hasher.hash(password);
+    });
   }
 
   /**
@@ -134,9 +159,7 @@ export class Passwords {
 
   async #run<T>(work: () => Promise<T>): Promise<T> {
     if (this.#running >= RUNNING_MAX) {
-      if (this.#waiting.length >= WAITING_MAX) {
-        throw new ParleyError("OVERLOADED", "too many logins at once", { retryAfterMs: 1_000 });
-      }
+      if (this.#waiting.length >= WAITING_MAX) throw overloaded();
       // A finished hash hands its slot straight to the next one.
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     } else {

@@ -166,6 +166,10 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("eve2", "changePassword", { password: "another horse", newPassword: "third horse" });
   await say("eve2", "deleteAccount", { password: "another horse" });
   await say("eve2", "deleteAccount", { password: "third horse" });
+  await say("ann", "createAccount", { username: "fay", secret: linkSecret });
+  await say("ann", "setAccountActive", { username: "fay", active: false });
+  await say("ann", "transferOwnership", { username: "bob" });
+  await say("bob", "transferOwnership", { username: "ann" });
   await say("bob", "logout", {});
   return answers;
 }

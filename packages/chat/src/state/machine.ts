@@ -2,7 +2,7 @@
 // gives the same tables however it is batched. No malformed command makes it throw. An entry out of
 // order, a command of a newer version or a SQLite error does, and then the machine stops for good.
 import { ParleyError } from "@parley/protocol";
-import { accountGone, sessionEnded } from "../checks.ts";
+import { accountDeactivated, accountGone, sessionEnded } from "../checks.ts";
 import { type CheckedCommand, checkBounds, decodeCommand, rulesOf } from "../commands.ts";
 import { moveMutes } from "../features/muting.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
@@ -318,6 +318,7 @@ function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRu
     const session = state.session(sessionId);
     if (session?.accountId !== accountId || session.expiresAtMs <= ageMs) throw sessionEnded();
   }
+  if (account.deactivated) throw accountDeactivated(account);
   const response = encodeResponse(
     rules.response,
     revision,

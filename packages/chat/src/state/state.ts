@@ -49,7 +49,7 @@ export class ChatState implements Rows {
 
   readonly #tables;
   readonly #accounts = new Map<number, AccountRow>();
-  readonly #usernameKeys = new Set<string>();
+  readonly #usernameKeys = new Map<string, AccountRow>();
   /** Counted, because state version 1 allows usernames that look alike. */
   readonly #skeletons = new CountMap<string>();
   readonly #blocked = new Map<number, ReadonlySet<number>>();
@@ -131,7 +131,7 @@ export class ChatState implements Rows {
   }
 
   /** Of all live accounts. */
-  get usernameKeys(): ReadonlySet<string> {
+  get usernameKeys(): ReadonlyMap<string, AccountRow> {
     return this.#usernameKeys;
   }
 
@@ -162,7 +162,7 @@ export class ChatState implements Rows {
   #indexAccount(account: AccountRow): void {
     this.#accounts.set(account.id, account);
     if (account.usernameKey === null) return;
-    this.#usernameKeys.add(account.usernameKey);
+    this.#usernameKeys.set(account.usernameKey, account);
     this.#skeletons.add(skeletonOf(account.username), 1);
     if (account.blocked !== null) this.#blocked.set(account.id, new Set(blockedIds(account)));
     if (account.linkHash !== "") this.#accountByLink.set(account.linkHash, account);
@@ -256,6 +256,16 @@ export class ChatState implements Rows {
   /** The current members. Their order differs between nodes. */
   membersOf(roomId: number): MemberRow[] {
     return [...this.#members.of(roomId).values()].filter(({ role }) => role !== 0);
+  }
+
+  /** A current member whose account is not deactivated. */
+  isActive({ role, accountId }: MemberRow): boolean {
+    return role !== 0 && !this.account(accountId)?.deactivated;
+  }
+
+  hasActiveMember(roomId: number): boolean {
+    for (const member of this.#members.of(roomId).values()) if (this.isActive(member)) return true;
+    return false;
   }
 
   /** Of all rooms, including former members. */

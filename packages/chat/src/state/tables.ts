@@ -9,6 +9,7 @@ export const ACCOUNTS = new Table("accounts", {
     /** Null once deleted, which frees the name. */
     usernameKey: textOrNull,
     displayName: text,
+    /** Empty until a created account sets its first password. */
     passwordHash: text,
     /** The revision that last set the password. */
     credentialsRevision: int,
@@ -28,6 +29,7 @@ export const ACCOUNTS = new Table("accounts", {
     blockedRevision: int,
     /** The account neither sends nor gets read receipts. */
     readsHidden: bool,
+    deactivated: bool,
   },
   addedFrom: "linkHash",
   unique: { accounts_by_name: "(username_key) WHERE username_key IS NOT NULL" },

@@ -32,6 +32,7 @@ const account: AccountRow = {
   blocked: null,
   blockedRevision: 0,
   readsHidden: true,
+  deactivated: true,
 };
 const room: RoomRow = {
   id: 6,

@@ -42,6 +42,7 @@ export function accountView(row: AccountRow): Account {
     owner: row.owner,
     deleted: row.deleted,
     readsHidden: row.readsHidden,
+    deactivated: row.deactivated || undefined,
   };
 }
 

@@ -61,7 +61,8 @@ export class Visibility {
       }
     }
     for (const change of entry.changes) this.#change(entry.index, change);
-    if (op?.$case === "leaveRoom" || op?.$case === "deleteAccount") this.#inherit(entry);
+    if (["leaveRoom", "deleteAccount", "setAccountActive"].includes(op?.$case ?? ""))
+      this.#inherit(entry);
   }
 
   /** Tracks members who become owners because the owner left. */

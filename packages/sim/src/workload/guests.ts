@@ -53,11 +53,13 @@ export class Guests {
     const password = `first password of ${username}`;
     const made = await this.#ask("register", { username, password, displayName: "" });
     if (made === undefined) return;
-    const { token } = made;
+    let token: string | undefined = made.token;
     await this.#talk(token, made.account?.id ?? 0);
     await this.#leaveOtherDevice(token, username, password);
     const newPassword = `next password of ${username}`;
     await this.#changePassword(token, username, password, newPassword);
+    if (this.#parts.areDeactivated) token = await this.#deactivate(token, username, newPassword);
+    if (token === undefined) return;
     const gone = await this.#ask("deleteAccount", { password: newPassword }, token);
     if (gone === undefined) return;
     this.#parts.coverage.add("accounts-deleted");
@@ -121,6 +123,29 @@ export class Guests {
     await this.#tryPassword(username, password);
   }
 
+  /** The owner deactivates and reactivates the account. Returns the token to go on with. */
+  async #deactivate(
+    token: string,
+    username: string,
+    password: string,
+  ): Promise<string | undefined> {
+    const { signIns, coverage, owner } = this.#parts;
+    const setActive = (active: boolean) =>
+      this.#ask("setAccountActive", { username, active }, owner()?.token);
+    const deactivated = await setActive(false);
+    if (deactivated === undefined) return token;
+    signIns.ended(token, deactivated.revision);
+    signIns.ended(password, deactivated.revision);
+    await this.#tryToken(token);
+    await this.#tryPassword(username, password);
+    if ((await setActive(true)) === undefined) return undefined;
+    // Reactivation brings back the password, but no session.
+    await this.#tryToken(token);
+    const back = await this.#ask("login", { username, password });
+    if (back !== undefined) coverage.add("accounts-reactivated");
+    return back?.token;
+  }
+
   /** Reads and writes with a token that has ended. */
   async #tryToken(token: string): Promise<void> {
     const { random, signIns, coverage } = this.#parts;
@@ -142,6 +167,7 @@ export class Guests {
     const result = await this.#once("login", { username, password, requestId: this.#uuid() }, "");
     if (result.kind === "ok") signIns.answered(password, "a login", result.response.revision);
     else if (reasonOf(result) === "WRONG_CREDENTIALS") coverage.add("old-passwords-refused");
+    else if (reasonOf(result) === "PERMISSION_DENIED") coverage.add("deactivated-logins-refused");
   }
 
   /** Retries with one request id. Returns undefined if refused or never answered. */
@@ -184,6 +210,9 @@ export interface GuestsParts {
   readonly nodes: readonly string[];
   /** The regular users' rooms. */
   readonly rooms: () => readonly number[];
+  /** Whether the instance's owner deactivates each guest for a while. */
+  readonly areDeactivated: boolean;
+  readonly owner: () => ClientHost | undefined;
   readonly random: Prng;
   readonly gapUsMean: number;
   readonly scheduler: Scheduler;

@@ -202,7 +202,7 @@ export class People {
         settle(client.write("setReadReceipts", { shown: random.chance(0.6) }));
         break;
       case "set-registration":
-        if (client === this.#owner()) {
+        if (client === this.owner()) {
           settle(client.write("setRegistration", { mode: random.pick(MODES) }));
           settle(client.write("setFileQuota", { bytes: random.pick(FILE_QUOTAS) }));
         }
@@ -496,7 +496,7 @@ export class People {
   /** For a stranger, if registered by now. Only the owner may do this. */
   async #linkPassword(client: ClientHost): Promise<void> {
     const { random } = client;
-    if (client !== this.#owner() && !random.chance(0.1)) return;
+    if (client !== this.owner() && !random.chance(0.1)) return;
     const secret = Buffer.from(random.bytes(24)).toString("base64url");
     this.#links.push(secret);
     if (this.#links.length > LINKS_MAX) this.#links.shift();
@@ -546,7 +546,7 @@ export class People {
   }
 
   /** The first account, but only once all have registered, so that nobody is locked out. */
-  #owner(): ClientHost | undefined {
+  owner(): ClientHost | undefined {
     if (this.#clients.some(({ accountId }) => accountId === 0)) return undefined;
     return this.#clients.reduce((first, one) => (one.accountId < first.accountId ? one : first));
   }

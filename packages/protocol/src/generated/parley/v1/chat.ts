@@ -26,6 +26,8 @@ import {
   BlockResponse,
   ChangePasswordRequest,
   ChangePasswordResponse,
+  CreateAccountRequest,
+  CreateAccountResponse,
   CreateInviteRequest,
   CreateInviteResponse,
   CreatePasswordLinkRequest,
@@ -99,6 +101,8 @@ import {
   SearchResponse,
   SendRequest,
   SendResponse,
+  SetAccountActiveRequest,
+  SetAccountActiveResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
   SetReadReceiptsRequest,
@@ -112,6 +116,8 @@ import {
   SubscribeRequest,
   ThreadRequest,
   ThreadResponse,
+  TransferOwnershipRequest,
+  TransferOwnershipResponse,
   UnreadRequest,
   UnreadResponse,
   UpdateProfileRequest,
@@ -524,6 +530,30 @@ export const ChatDefinition = {
       requestType: UnreadRequest as typeof UnreadRequest,
       requestStream: false,
       responseType: UnreadResponse as typeof UnreadResponse,
+      responseStream: false,
+      options: {},
+    },
+    createAccount: {
+      name: "CreateAccount",
+      requestType: CreateAccountRequest as typeof CreateAccountRequest,
+      requestStream: false,
+      responseType: CreateAccountResponse as typeof CreateAccountResponse,
+      responseStream: false,
+      options: {},
+    },
+    setAccountActive: {
+      name: "SetAccountActive",
+      requestType: SetAccountActiveRequest as typeof SetAccountActiveRequest,
+      requestStream: false,
+      responseType: SetAccountActiveResponse as typeof SetAccountActiveResponse,
+      responseStream: false,
+      options: {},
+    },
+    transferOwnership: {
+      name: "TransferOwnership",
+      requestType: TransferOwnershipRequest as typeof TransferOwnershipRequest,
+      requestStream: false,
+      responseType: TransferOwnershipResponse as typeof TransferOwnershipResponse,
       responseStream: false,
       options: {},
     },
@@ -1022,6 +1052,38 @@ export const ChatService = {
     responseSerialize: (value: UnreadResponse): Buffer => Buffer.from(UnreadResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): UnreadResponse => UnreadResponse.decode(value),
   },
+  createAccount: {
+    path: "/parley.v1.Chat/CreateAccount" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateAccountRequest): Buffer => Buffer.from(CreateAccountRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateAccountRequest => CreateAccountRequest.decode(value),
+    responseSerialize: (value: CreateAccountResponse): Buffer =>
+      Buffer.from(CreateAccountResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateAccountResponse => CreateAccountResponse.decode(value),
+  },
+  setAccountActive: {
+    path: "/parley.v1.Chat/SetAccountActive" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetAccountActiveRequest): Buffer =>
+      Buffer.from(SetAccountActiveRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetAccountActiveRequest => SetAccountActiveRequest.decode(value),
+    responseSerialize: (value: SetAccountActiveResponse): Buffer =>
+      Buffer.from(SetAccountActiveResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetAccountActiveResponse => SetAccountActiveResponse.decode(value),
+  },
+  transferOwnership: {
+    path: "/parley.v1.Chat/TransferOwnership" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: TransferOwnershipRequest): Buffer =>
+      Buffer.from(TransferOwnershipRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): TransferOwnershipRequest => TransferOwnershipRequest.decode(value),
+    responseSerialize: (value: TransferOwnershipResponse): Buffer =>
+      Buffer.from(TransferOwnershipResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): TransferOwnershipResponse => TransferOwnershipResponse.decode(value),
+  },
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session: {
     path: "/parley.v1.Chat/Session" as const,
@@ -1094,6 +1156,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
   setRoomPreference: handleUnaryCall<SetRoomPreferenceRequest, SetRoomPreferenceResponse>;
   unread: handleUnaryCall<UnreadRequest, UnreadResponse>;
+  createAccount: handleUnaryCall<CreateAccountRequest, CreateAccountResponse>;
+  setAccountActive: handleUnaryCall<SetAccountActiveRequest, SetAccountActiveResponse>;
+  transferOwnership: handleUnaryCall<TransferOwnershipRequest, TransferOwnershipResponse>;
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
   /** Events alone, for tools that can't use Session. */
@@ -1826,6 +1891,51 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: UnreadResponse) => void,
+  ): ClientUnaryCall;
+  createAccount(
+    request: CreateAccountRequest,
+    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
+  ): ClientUnaryCall;
+  createAccount(
+    request: CreateAccountRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
+  ): ClientUnaryCall;
+  createAccount(
+    request: CreateAccountRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
+  ): ClientUnaryCall;
+  setAccountActive(
+    request: SetAccountActiveRequest,
+    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
+  ): ClientUnaryCall;
+  setAccountActive(
+    request: SetAccountActiveRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
+  ): ClientUnaryCall;
+  setAccountActive(
+    request: SetAccountActiveRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
+  ): ClientUnaryCall;
+  transferOwnership(
+    request: TransferOwnershipRequest,
+    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
+  ): ClientUnaryCall;
+  transferOwnership(
+    request: TransferOwnershipRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
+  ): ClientUnaryCall;
+  transferOwnership(
+    request: TransferOwnershipRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
   ): ClientUnaryCall;
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session(): ClientDuplexStream<ClientFrame, ServerFrame>;

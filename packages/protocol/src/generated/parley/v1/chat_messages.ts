@@ -139,12 +139,14 @@ export interface Account {
   online: boolean;
   /** Milliseconds since the Unix epoch; 0 = never seen. */
   lastSeenMs: number;
-  /** The first account registered owns the instance. */
+  /** The first account registered owns the instance, until TransferOwnership. */
   owner: boolean;
   /** A deleted account keeps its id; its names read "deleted account". */
   deleted: boolean;
   /** Nobody is told how far it has read, and it is told of nobody; see SetReadReceipts. */
   readsHidden: boolean;
+  /** It can't sign in; see SetAccountActive. Absent for an active account. */
+  deactivated?: boolean | undefined;
 }
 
 export interface Room {
@@ -165,41 +167,35 @@ export interface Room {
   createdAtMs: number;
   deleted: boolean;
   /**
-   * For the asking account: others' messages after its read position that are not deleted, and those of them that mention it. Replies
-   * in threads are counted by thread, below.
+   * The caller's unread messages by others, and how many of them mention the caller. Deleted
+   * messages don't count. Replies are counted per thread.
    */
   unreadCount: number;
   mentionCount: number;
   /**
-   * The threads that the asking account follows, at most 1,000 in all its rooms together. Given by ListRooms
-   * alone: after a RoomReset a ThreadMarker tells of each.
+   * The threads that the caller follows; at most 1,000 across all rooms. Only ListRooms sets this.
+   * After a RoomReset, each arrives as a ThreadMarker.
    */
   threads: FollowedThread[];
   /**
-   * What the asking account wants of it: it stands first; only what mentions the account is shown as unread and notified. Gone with
-   * the membership.
+   * The caller's preferences, cleared on leaving. A starred room is listed first. In a muted room,
+   * only mentions notify or show as unread.
    */
   starred: boolean;
   muted: boolean;
-  /**
-   * An admin has forbidden the asking account to write in it, until then; 0 = until that is lifted. Over once that time has passed. See
-   * MuteMember.
-   */
+  /** An admin has muted the caller until this time; 0 = until lifted. See MuteMember. */
   writeForbidden: boolean;
   writeForbiddenUntilMs: number;
-  /** Messages up to this number are not shown to the asking account, which entered the room after them; 0 = it sees all. */
+  /** The caller joined after this message, and sees only later ones; 0 = sees all. */
   hiddenUpToSeq: number;
-  /**
-   * Whoever enters this private room sees all that was said in it. Of a public or direct one everybody who is in it does, and this says
-   * nothing.
-   */
+  /** Newcomers see this private room's earlier messages. In other rooms they always do. */
   historyOpen: boolean;
   /**
-   * The revision at which what was said before was last opened to all who were members; 0 = it never was. Whoever is told of a later one
-   * than they know has no hidden messages any more.
+   * When the history was last opened to all members; 0 = never. If it rises, the member has no
+   * hidden messages any more.
    */
   historyOpenedRevision: number;
-  /** The first message that the asking account has marked to be read again; 0 = none. See SetRoomPreference. */
+  /** The first message that the caller marked as unread; 0 = none. See SetRoomPreference. */
   markedSeq: number;
 }
 
@@ -238,7 +234,7 @@ export interface Message {
   author: string;
   /** UTF-8; empty when deleted. */
   body: string;
-  /** Milliseconds since the Unix epoch. It rises with the sequence, unless the servers' clocks were set back in between. */
+  /** Milliseconds since the Unix epoch. Rises with `seq`, unless the clocks were set back. */
   sentAtMs: number;
   /** Made by the sender; a retry with the same id is stored once (P2). */
   clientMessageId: string;
@@ -248,29 +244,26 @@ export interface Message {
   /** How often it was edited, and when last; 0 = as it was sent. */
   version: number;
   editedAtMs: number;
-  /** In the order in which they were first given; a deleted message has none. They neither make a message unread nor count as an edit. */
+  /** In order of first use; none once deleted. A reaction is not an edit, and makes nothing unread. */
   reactions: Reaction[];
   /** One of the messages that ListPins gives. */
   pinned: boolean;
   /**
-   * The members whom it mentioned by `@name` when it was sent, at most 50; an edit mentions nobody anew. A deleted message keeps them,
-   * so that whoever counted it knows that there is one less.
+   * Members mentioned by `@name` when it was sent, at most 50. Edits add none. A deleted message
+   * keeps them, so that clients can lower their counts.
    */
   mentions: number[];
   /**
-   * By `@room` it mentioned everybody: an admin or owner may, and in a room of up to 50 members everybody. In a thread it is for those
-   * who follow it.
+   * It mentions everybody by `@room`; in a thread, the followers. Above 50 members, only admins and
+   * owners can do that.
    */
   mentionsRoom: boolean;
   /**
-   * The message that it is a reply to in a thread; 0 = it stands in the room itself. A reply has a number of the room like every
-   * message, and is shown in its thread only.
+   * The root of its thread; 0 = not in a thread. A reply takes a sequence number of the room, but
+   * is shown only in the thread.
    */
   threadRootSeq: number;
-  /**
-   * Absent until somebody replied in a thread. A deleted message keeps the one that it had, and its thread
-   * can be read.
-   */
+  /** Absent until the first reply. A deleted message keeps its thread. */
   thread:
     | ThreadSummary
     | undefined;
@@ -305,8 +298,8 @@ export interface RoomMember {
   role: RoomRole;
   joinedAtMs: number;
   /**
-   * Read position (sequence number): one's own; in a room of up to 50 members others' too, of those who show it, to those who show
-   * theirs. 0 = it is not told, or nothing was read.
+   * The read position; 0 = hidden, or nothing read. Other members' positions are shown in rooms of
+   * up to 50, if both sides have read receipts on.
    */
   readSeq: number;
   /** An admin has forbidden it to write; see Room. */
@@ -350,7 +343,7 @@ export interface ReadMarker {
   mentionCount: number;
 }
 
-/** The subscriber's own place in a thread: they follow it from now on, have read on, or do not follow it any more. */
+/** The subscriber followed, read or unfollowed a thread. */
 export interface ThreadMarker {
   roomId: number;
   following: boolean;
@@ -385,8 +378,8 @@ export interface Event {
   event:
     | //
     /**
-     * A new message, as it is when it is told: edited or deleted by then, maybe. A deletion is always told at its own revision as
-     * well, so whoever counts what is unread counts a message with this event and takes it back with that one.
+     * A new message in its current form, which may be edited or deleted. A deletion also arrives at
+     * its own revision, so unread counts go up here and down there.
      */
     { $case: "message"; value: Message }
     | //
@@ -423,13 +416,13 @@ export interface GetRegistrationRequest {
 }
 
 export interface GetRegistrationResponse {
-  /** Never unspecified. Until the owner has chosen, it is open on loopback, and invite-only where other machines reach the instance. */
+  /** Never unspecified. The default is open on loopback, and invite-only otherwise. */
   mode: RegistrationMode;
   /** Nobody owns the instance yet, and whoever shows the set-up token can, whatever the mode. */
   setupTokenNeeded: boolean;
   revision: number;
   staleMs: number;
-  /** The invite that was asked about, without when its maker was last here; absent when it does not count, or no longer. */
+  /** The requested invite, without its maker's last-seen time. Absent if it is not valid. */
   invite: Invite | undefined;
 }
 
@@ -445,8 +438,8 @@ export interface SetRegistrationResponse {
 }
 
 /**
- * For the instance's owner: what the files of everybody together may take from now on. Until it is set that is 8 GiB. What is there already
- * stays, whatever is chosen.
+ * For the instance's owner: limits the total size of all files. The default is 8 GiB. Lowering it
+ * deletes nothing.
  */
 export interface SetFileQuotaRequest {
   /** 8,388,608, which is one file of the largest size, up to 2^50. */
@@ -472,11 +465,11 @@ export interface RegisterRequest {
   displayName: string;
   requestId: string;
   /**
-   * For the first account of an instance that other machines can reach: the token that its node printed
-   * at the first start. Nobody else needs it.
+   * The token that the node printed at its first start. Only the first account needs it, and only
+   * if other machines can reach the instance.
    */
   setupToken: string;
-  /** The secret of an invite; empty = none. Where it leads to a room, the account is in it from the start. */
+  /** An invite's secret; empty = none. The account joins the invite's room, if it has one. */
   inviteSecret: string;
 }
 
@@ -572,8 +565,8 @@ export interface ResetPasswordResponse {
 }
 
 /**
- * For the instance's owner: a link by which whoever forgot their password sets another one, once. An account has one at a time; a
- * new one, and any change of the password, ends the one before.
+ * For the instance's owner: a one-time link that sets an account's password. A newer link or a
+ * password change ends it.
  */
 export interface CreatePasswordLinkRequest {
   username: string;
@@ -615,6 +608,66 @@ export interface DeleteAccountResponse {
   revision: number;
 }
 
+/**
+ * For the instance's owner, in any registration mode: creates an account without a password, and
+ * the link that sets its first one (UsePasswordLink). An existing account is left as it is.
+ */
+export interface CreateAccountRequest {
+  username: string;
+  /** Empty = the username. */
+  displayName: string;
+  /** Picked by the client, as for an invite. */
+  secret: string;
+  /** The link's life in milliseconds, at most 90 days; 0 = 30 days. */
+  ttlMs: number;
+  /** Replaces the link of an existing account, if that is active and has no password yet. */
+  renewLink: boolean;
+  requestId: string;
+}
+
+export interface CreateAccountResponse {
+  account:
+    | Account
+    | undefined;
+  /** False if it existed before. */
+  created: boolean;
+  hasPassword: boolean;
+  /** 0 = no link was made. */
+  expiresAtMs: number;
+  revision: number;
+}
+
+/**
+ * For the instance's owner. Deactivating ends the account's sessions, invites and password link,
+ * and its logins fail with PERMISSION_DENIED. Its name, password, messages and memberships stay.
+ * A room left without an active owner gets one, as when its owner leaves. Idempotent.
+ */
+export interface SetAccountActiveRequest {
+  username: string;
+  active: boolean;
+  requestId: string;
+}
+
+export interface SetAccountActiveResponse {
+  account: Account | undefined;
+  revision: number;
+}
+
+/**
+ * For the instance's owner: hands the instance to an active account that has a password. That
+ * account's password link ends, and so do invites that lead to no room.
+ */
+export interface TransferOwnershipRequest {
+  username: string;
+  requestId: string;
+}
+
+export interface TransferOwnershipResponse {
+  /** The new owner. */
+  account: Account | undefined;
+  revision: number;
+}
+
 export interface ListAccountsRequest {
   /** Glob over usernames: `*` any run, `?` one character; empty = all. */
   pattern: string;
@@ -644,9 +697,9 @@ export interface GetAccountResponse {
   account: Account | undefined;
   revision: number;
   staleMs: number;
-  /** Of oneself only: what one's files count for, in bytes, of the 256 MiB that they may. Each counts as 64 KiB at least. */
+  /** For one's own account: bytes used of its 256 MiB. Each file counts as at least 64 KiB. */
   fileBytes: number;
-  /** For the instance's owner, of oneself: what everybody's files count for, and what they may; see SetFileQuota. */
+  /** For the instance's owner's own account: the size of all files, and the quota. See SetFileQuota. */
   allFileBytes: number;
   allFileBytesMax: number;
 }
@@ -663,10 +716,10 @@ export interface UpdateProfileResponse {
 }
 
 /**
- * Blocks somebody for oneself, or takes that back; a repeat changes nothing. Nobody else is told. Who is blocked can't open or write
- * to a direct conversation with the blocker, nor bring them into a room (BLOCKED). What they write mentions the blocker like anybody, but does
- * not count as that for them, and neither of the two is told how far the other has read; their messages in rooms are for the client to hide.
- * At most 500.
+ * Blocks or unblocks somebody, without telling anyone. Idempotent; at most 500 blocks. A blocked
+ * account can't message the blocker directly, or add them to a room (BLOCKED). Its mentions of the
+ * blocker look normal but don't count, and neither sees the other's read receipts. Clients hide its
+ * messages in rooms.
  */
 export interface BlockRequest {
   username: string;
@@ -713,9 +766,9 @@ export interface UpdateRoomRequest {
   visibility: RoomVisibility;
   requestId: string;
   /**
-   * Of a private room, and for its owners alone. Opening it shows all to those who are in it, too; closing it again takes nothing from
-   * anybody, and is for those who come later. A room that becomes public is opened by that. Where the last owner left, and the room fell to
-   * somebody who does not see all of it, it stays closed to whoever does not.
+   * For owners of a private room. Opening the history also shows it to current members. Closing it
+   * affects only later ones. Making a room public opens it. If the room's heir can't see its whole
+   * history, only an owner who can may open it.
    */
   history: RoomHistory;
   /** Leaves the room without a topic; an empty `topic` changes nothing. */
@@ -791,8 +844,8 @@ export interface InviteMemberResponse {
 }
 
 /**
- * For a room's admins and owners: forbids a member of a lower role to write there (to send, edit, and give reactions: MUTED), or takes
- * that back. It outlasts leaving and coming back, and ends when the member is made an admin.
+ * For a room's admins and owners: mutes or unmutes a member of a lower role. A muted member can't
+ * send, edit or react (MUTED). A mute survives rejoining, and ends on promotion to admin.
  */
 export interface MuteMemberRequest {
   roomId: number;
@@ -809,7 +862,7 @@ export interface MuteMemberResponse {
   revision: number;
 }
 
-/** Kicks, or with `ban` keeps them out until invited again by an admin; see ListMembersRequest.banned. */
+/** Removes a member. A ban lasts until an admin invites them; see ListMembersRequest.banned. */
 export interface RemoveMemberRequest {
   roomId: number;
   username: string;
@@ -850,12 +903,15 @@ export interface Invite {
 }
 
 /**
- * For members of a public room, admins and owners of a private one, and without a room for the instance's owner. At most 50 of one
- * account and 100 to one room; those that can admit nobody any more make room for new ones.
+ * For members of a public room, admins and owners of a private one, or, without a room, the
+ * instance's owner. At most 50 per account and 100 per room, not counting spent ones.
  */
 export interface CreateInviteRequest {
   roomId: number;
-  /** Made by the client, at random: at least 16 bytes as base64url without padding (22–86 characters). So a retry makes the same invite. */
+  /**
+   * At least 16 random bytes as unpadded base64url (22–86 characters). The client picks it, so that
+   * a retry creates the same invite.
+   */
   secret: string;
   /** Milliseconds that it counts for, at most 365 days; 0 = until it is revoked. */
   ttlMs: number;
@@ -901,8 +957,8 @@ export interface ListMembersRequest {
   consistency: Consistency;
   minRevision: number;
   /**
-   * For the room's admins and owners: not the members, but who is banned from it. Their role is 0; a server that does not know this field
-   * yet answers with the members, who have another one.
+   * For the room's admins and owners: lists banned accounts, with role 0. An older server ignores
+   * this and lists the members.
    */
   banned: boolean;
 }
@@ -929,7 +985,7 @@ export interface SendRequest {
   roomId: number;
   /** 1–16,384 bytes of UTF-8; may be empty when there are files. */
   body: string;
-  /** 1–64 bytes, unique for the author (a UUIDv7 is a good one). A retry must carry the same one (P2). */
+  /** 1–64 bytes, unique per author, such as a UUIDv7. A retry must reuse it (P2). */
   clientMessageId: string;
   /** The message that this one answers; 0 = none. */
   replyToSeq: number;
@@ -938,9 +994,9 @@ export interface SendRequest {
    * already in the same room (P3).
    */
   afterClientMessageId: string;
-  /** The message to whose thread this one belongs; 0 = none. A message of the room itself that is not deleted. */
+  /** The thread's root; 0 = none. It must not be deleted, or be in a thread itself. */
   threadRootSeq: number;
-  /** The `client_file_id`s of files that the author has uploaded whole and given to no message yet; at most 8. */
+  /** Up to 8 of the author's files that are fully uploaded and not yet attached. */
   clientFileIds: string[];
 }
 
@@ -953,9 +1009,10 @@ export interface SendResponse {
 }
 
 /**
- * The next bytes of a file, which a Send may then name. Nobody else sees it before. Given again, it changes nothing: who is not sure what
- * arrived asks with what it sent last, and goes on from `received`. What no message names is forgotten after a day.
- * Refused with LIMIT_REACHED when the account's files take 256 MiB, everybody's take what they may (SetFileQuota), or 20 of the account's wait for a message.
+ * Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to
+ * resume, repeat the last chunk and continue from `received`. Unsent files expire after a day.
+ * Fails with LIMIT_REACHED at 256 MiB or 20 unsent files per account, or at the instance's quota
+ * (SetFileQuota).
  */
 export interface UploadRequest {
   /** 1–64 bytes, unique for the account (a UUIDv7 is a good one). */
@@ -968,10 +1025,7 @@ export interface UploadRequest {
   offset: number;
   /** 1–65,536 bytes. */
   data: Uint8Array;
-  /**
-   * With the last bytes of the file: a small picture of what it shows, made by whoever uploads it; at most 24,576 bytes, none = no
-   * preview. No server looks into it.
-   */
+  /** An optional thumbnail of up to 24,576 bytes, sent with the last chunk. Opaque to servers. */
   preview: Uint8Array;
 }
 
@@ -981,7 +1035,7 @@ export interface UploadResponse {
   revision: number;
 }
 
-/** Bytes of a file, for whoever may read the message that it belongs to (FILE_NOT_FOUND: it was deleted, or there is none such). */
+/** Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. */
 export interface DownloadRequest {
   fileId: number;
   offset: number;
@@ -1013,8 +1067,8 @@ export interface DeleteResponse {
 }
 
 /**
- * Another body for one's own message. Done only while the message has the version that its author saw (0 = as sent): an edit
- * from another device is never overwritten unseen.
+ * Edits one's own message if it still has the expected version (0 = as sent), so that an edit from
+ * another device is never lost.
  */
 export interface EditRequest {
   roomId: number;
@@ -1029,7 +1083,7 @@ export interface EditResponse {
   revision: number;
 }
 
-/** Gives a message an emoji, or takes back one's own; a repeat changes nothing. At most 20 different emoji on a message. */
+/** Adds or removes one's reaction. Idempotent; at most 20 different emoji per message. */
 export interface ReactRequest {
   roomId: number;
   seq: number;
@@ -1047,8 +1101,8 @@ export interface ReactResponse {
 }
 
 /**
- * Pins a message to its room, or unpins it: for admins and owners, in a direct conversation for both. A repeat changes nothing. At
- * most 50 in a room.
+ * Pins or unpins a message. For admins and owners, or either side of a direct room. Idempotent; at
+ * most 50 pins per room.
  */
 export interface PinRequest {
   roomId: number;
@@ -1093,10 +1147,7 @@ export interface HistoryRequest {
   limit: number;
   consistency: Consistency;
   minRevision: number;
-  /**
-   * The first messages that the account sees, as if there were a message 0 and `after_seq` named it. A server that does not know this field
-   * yet answers as without it.
-   */
+  /** Starts at the first message that the caller can see. An older server ignores this. */
   fromStart: boolean;
 }
 
@@ -1109,16 +1160,15 @@ export interface HistoryResponse {
 }
 
 /**
- * Messages of the rooms that the account is in, as History shows them, the newest first; none that are deleted. A query is words, all of
- * which a message must have: letter case and marks on letters do not matter, `"quoted words"` stand side by side, and `hel*` is any word that
- * begins so; the last word of a query is that too, unless it is quoted or of one letter. In scripts without spaces between words, and in
- * Korean, a word is found wherever it stands. What is said of the message itself is written among them:
- * - `from:@ann`: its author; several of them: one of these.
- * - `in:#room`, `in:"a room"`, `in:@ann`: its room (also a public one that the account is not in), or the conversation with somebody;
- *   several of them: one of these.
- * - `before:2026-01-31`, `after:2026-01-31`: sent before that day began, or after it had ended; days are those of UTC.
- * - `has:link`, `has:file`, `has:reaction`, `has:pin`, and `has:mention`: it mentions the account that asks.
- * A query that makes no sense is refused with INVALID_ARGUMENT and a sentence that says what is wrong with it.
+ * Searches the caller's rooms, newest first, skipping deleted and hidden messages.
+ * A message must contain every word, ignoring case and accents. `"quoted words"` match a phrase and
+ * `hel*` a prefix. The last word is a prefix too, unless it is quoted or a single letter. In Korean
+ * and in scripts without spaces, a word matches anywhere. Filters:
+ * - `from:@ann`: the author. If repeated, any of them.
+ * - `in:#room`, `in:"a room"`, `in:@ann`: a joined, public or direct room. If repeated, any.
+ * - `before:2026-01-31`, `after:2026-01-31`: excluding that day, in UTC.
+ * - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller).
+ * A malformed query fails with INVALID_ARGUMENT and an explanation.
  */
 export interface SearchRequest {
   /** 1–512 bytes of UTF-8; at most 16 words, phrases and filters, two of which may end in `*`. */
@@ -1132,7 +1182,7 @@ export interface SearchRequest {
 
 export interface SearchResponse {
   hits: SearchHit[];
-  /** Empty = there are no more. A page may end early, even without a hit, when much had to be looked through: go on with the token. */
+  /** Empty = no more. A page may be short or empty after a long scan; continue with the token. */
   nextPageToken: string;
   revision: number;
   staleMs: number;
@@ -1152,7 +1202,7 @@ export interface TextRange {
   end: number;
 }
 
-/** The replies to one message, in the order and by the rules of History. Whoever may read the room may read its threads. */
+/** The replies to a message, with the order, paging and permissions of History. */
 export interface ThreadRequest {
   roomId: number;
   threadRootSeq: number;
@@ -1168,8 +1218,8 @@ export interface ThreadRequest {
 
 export interface ThreadResponse {
   /**
-   * The message that the thread is about; a tombstone when it was deleted. Absent when the asking account entered the room after it and
-   * does not see what was said before: then the replies are those since.
+   * The thread's root, or its tombstone. Absent if it is hidden because the caller joined later;
+   * then only the replies since joining are listed.
    */
   root: Message | undefined;
   messages: Message[];
@@ -1182,8 +1232,8 @@ export interface ThreadResponse {
 }
 
 /**
- * Follows a thread, or follows it no more; a repeat changes nothing. Its author follows it from the first reply on, whoever replies
- * or is mentioned in it by name does so by that. Of more than 1,000 threads the one followed or read least recently is let go.
+ * Follows or unfollows a thread. Idempotent. The root's author, those who reply and those mentioned
+ * by name follow automatically. Beyond 1,000 threads, the least recently used is dropped.
  */
 export interface FollowThreadRequest {
   roomId: number;
@@ -1215,7 +1265,7 @@ export interface MarkReadResponse {
   revision: number;
 }
 
-/** Whether others in small rooms learn how far the account has read, and it of them. From the start they do. */
+/** Whether the account sends and receives read receipts in small rooms. On by default. */
 export interface SetReadReceiptsRequest {
   shown: boolean;
   requestId: string;
@@ -1226,7 +1276,7 @@ export interface SetReadReceiptsResponse {
   revision: number;
 }
 
-/** What the account wants of a room that it is in, on all of its devices. Nobody else learns of it. What is not set stays as it is. */
+/** Sets the caller's private preferences for a room, on all devices. Unset fields don't change. */
 export interface SetRoomPreferenceRequest {
   roomId: number;
   /** It stands first in lists. */
@@ -1236,7 +1286,7 @@ export interface SetRoomPreferenceRequest {
   /** Its messages are counted, but clients show and notify of those only that mention the account. */
   muted?: boolean | undefined;
   requestId: string;
-  /** The first message that is to be read again, one that the account may see; 0 = none. The read position, which only rises, stays as it is. */
+  /** Marks the room as unread from this visible message; 0 = no mark. The read position stays. */
   markedSeq?: number | undefined;
 }
 
@@ -1284,6 +1334,7 @@ function createBaseAccount(): Account {
     owner: false,
     deleted: false,
     readsHidden: false,
+    deactivated: undefined,
   };
 }
 
@@ -1312,6 +1363,9 @@ export const Account: MessageFns<Account> = {
     }
     if (message.readsHidden !== false) {
       writer.uint32(80).bool(message.readsHidden);
+    }
+    if (message.deactivated !== undefined) {
+      writer.uint32(88).bool(message.deactivated);
     }
     return writer;
   },
@@ -1391,6 +1445,14 @@ export const Account: MessageFns<Account> = {
             }
 
             message.readsHidden = reader.bool();
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.deactivated = reader.bool();
             continue;
           }
         }
@@ -4938,6 +5000,436 @@ export const DeleteAccountResponse: MessageFns<DeleteAccountResponse> = {
         switch (tag >>> 3) {
           case 1: {
             if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCreateAccountRequest(): CreateAccountRequest {
+  return { username: "", displayName: "", secret: "", ttlMs: 0, renewLink: false, requestId: "" };
+}
+
+export const CreateAccountRequest: MessageFns<CreateAccountRequest> = {
+  encode(message: CreateAccountRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.displayName !== "") {
+      writer.uint32(18).string(message.displayName);
+    }
+    if (message.secret !== "") {
+      writer.uint32(26).string(message.secret);
+    }
+    if (message.ttlMs !== 0) {
+      writeUint64(writer.uint32(32), message.ttlMs);
+    }
+    if (message.renewLink !== false) {
+      writer.uint32(40).bool(message.renewLink);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(50).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CreateAccountRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCreateAccountRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.displayName = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.secret = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.ttlMs = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.renewLink = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCreateAccountResponse(): CreateAccountResponse {
+  return { account: undefined, created: false, hasPassword: false, expiresAtMs: 0, revision: 0 };
+}
+
+export const CreateAccountResponse: MessageFns<CreateAccountResponse> = {
+  encode(message: CreateAccountResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.created !== false) {
+      writer.uint32(16).bool(message.created);
+    }
+    if (message.hasPassword !== false) {
+      writer.uint32(24).bool(message.hasPassword);
+    }
+    if (message.expiresAtMs !== 0) {
+      writeUint64(writer.uint32(32), message.expiresAtMs);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(40), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CreateAccountResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCreateAccountResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.created = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.hasPassword = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.expiresAtMs = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountActiveRequest(): SetAccountActiveRequest {
+  return { username: "", active: false, requestId: "" };
+}
+
+export const SetAccountActiveRequest: MessageFns<SetAccountActiveRequest> = {
+  encode(message: SetAccountActiveRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.active !== false) {
+      writer.uint32(16).bool(message.active);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(26).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountActiveRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountActiveRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.active = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountActiveResponse(): SetAccountActiveResponse {
+  return { account: undefined, revision: 0 };
+}
+
+export const SetAccountActiveResponse: MessageFns<SetAccountActiveResponse> = {
+  encode(message: SetAccountActiveResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountActiveResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountActiveResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTransferOwnershipRequest(): TransferOwnershipRequest {
+  return { username: "", requestId: "" };
+}
+
+export const TransferOwnershipRequest: MessageFns<TransferOwnershipRequest> = {
+  encode(message: TransferOwnershipRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(18).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TransferOwnershipRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTransferOwnershipRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTransferOwnershipResponse(): TransferOwnershipResponse {
+  return { account: undefined, revision: 0 };
+}
+
+export const TransferOwnershipResponse: MessageFns<TransferOwnershipResponse> = {
+  encode(message: TransferOwnershipResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TransferOwnershipResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTransferOwnershipResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
               break;
             }
 

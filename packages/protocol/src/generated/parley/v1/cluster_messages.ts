@@ -55,7 +55,7 @@ export interface Member {
   state: MemberState;
   /** host:port of gRPC. */
   address: string;
-  /** Where browsers reach it: host:port of HTTP, or an origin such as https://chat.example.org; empty = none. */
+  /** For browsers: host:port, or an origin such as https://chat.example.org; empty = none. */
   httpAddress: string;
   commitIndex: number;
   appliedIndex: number;
@@ -69,7 +69,7 @@ export interface Member {
   lag: number;
   /** Of the server's disk; another one under the same id is another server (P9). */
   serverUuid: string;
-  /** What it is meant to be: a learner that is meant to vote becomes a voter (or a voting witness) once it has caught up. */
+  /** Its intended role. A learner is promoted to it after catching up. */
   targetRole: MemberRole;
   storage:
     | MemberStorage
@@ -78,10 +78,7 @@ export interface Member {
   stateVersion: number;
   /** How much the operator prefers it as leader; 0 = not more than others. */
   priority: number;
-  /**
-   * What the leader still has to send it: the rest of a copy of the chat file, and entries at their average size. An estimate; 0 =
-   * nothing, or not known.
-   */
+  /** An estimate of the snapshot and log bytes that it still needs; 0 = none, or unknown. */
   bytesToGo: number;
   /** What its own clock says, milliseconds since the Unix epoch; 0 = not known. */
   clockMs: number;
@@ -97,9 +94,9 @@ export interface MemberStorage {
   copies: number;
   copyBytes: number;
   copyAgeMs: number;
-  /** With witnesses: the log is kept from here on, because a data node that votes has it only up to here; 0 without. */
+  /** The log is kept from here, because a voting data node has no more; 0 without witnesses. */
   dataFloor: number;
-  /** There is less room than the reserve: as a leader it would take no writes, so it does not lead while another one can. */
+  /** Free space is below the reserve. It would refuse writes, so it leads only if no other can. */
   diskLow: boolean;
   /** Absent if the member has no backup schedule. */
   backup: BackupReport | undefined;
@@ -138,11 +135,11 @@ export interface StatusResponse {
   /** A change of several members is being carried out: the old and the new majority are both needed. */
   joint: boolean;
   /**
-   * What the replicated state may hold: the newest version that all members knew when it was raised. Operations that came
-   * later are refused (NOT_YET_SUPPORTED) until the last server has been upgraded.
+   * The version of the replicated state. Newer operations fail with NOT_YET_SUPPORTED until every
+   * server is upgraded.
    */
   stateVersion: number;
-  /** What the clocks of the servers that vote say together: new messages bear this time. Milliseconds since the Unix epoch. */
+  /** The time that the voters agree on, used for new messages. Milliseconds since the Unix epoch. */
   timeMs: number;
 }
 
@@ -160,7 +157,7 @@ export interface StateHashResponse {
   appliedIndex: number;
   /** Equal on every node at equal applied_index. Hexadecimal. */
   hash: string;
-  /** With `deep`: as of `recomputed_index`, what the tables give and what was kept when they were written. */
+  /** With `deep`: the recomputed and the stored hash, both as of `recomputed_index`. */
   recomputedIndex: number;
   recomputedHash: string;
   recomputedKeptHash: string;
@@ -194,8 +191,8 @@ export interface BackupResponse {
 }
 
 /**
- * Adds a server as a learner, which becomes a voter once it has caught up; one that was started as a witness stays one. Answered when it is a learner; asking again for the
- * same server goes on.
+ * Adds a server as a learner, which votes once it has caught up. A witness stays a witness. Returns
+ * when it is a learner. Repeating the request resumes it.
  */
 export interface AddServerRequest {
   id: number;

@@ -22,7 +22,7 @@ export interface RegisterCommand {
   device: string;
   /** No set-up token was shown where one is needed: refused while the instance has no owner. */
   notOwner: boolean;
-  /** Other machines can reach the instance: refused without an invite unless the owner has chosen another mode. */
+  /** Other machines can reach the instance, so it takes an invite unless the owner chose a mode. */
   inviteOnlyByDefault: boolean;
   /** SHA-256 of the secret of an invite; empty = none. */
   inviteHash: Uint8Array;
@@ -72,6 +72,25 @@ export interface UsePasswordLinkCommand {
 
 export interface DeleteAccountCommand {
   credentialsRevision: number;
+}
+
+export interface CreateAccountCommand {
+  username: string;
+  usernameKey: string;
+  displayName: string;
+  /** SHA-256. */
+  secretHash: Uint8Array;
+  ttlMs: number;
+  renewLink: boolean;
+}
+
+export interface SetAccountActiveCommand {
+  accountId: number;
+  active: boolean;
+}
+
+export interface TransferOwnershipCommand {
+  accountId: number;
 }
 
 export interface UpdateProfileCommand {
@@ -251,11 +270,11 @@ export interface ReactionList {
 
 export interface Command {
   /**
-   * The state version that came with the operation: it is proposed only once the state has that version, and a
-   * node that does not know it stops instead of applying it.
+   * The state version that the operation needs. It is not proposed before the state has that
+   * version. A node that does not know the version stops.
    */
   version: number;
-  /** What the servers' clocks said together when the leader took it, milliseconds since the Unix epoch. */
+  /** The cluster's time when the leader accepted it, in milliseconds since the Unix epoch. */
   stampMs: number;
   /** Who does it; 0 for Register, and where the leader does it. */
   accountId: number;
@@ -298,6 +317,9 @@ export interface Command {
     | { $case: "setRoomPreference"; value: SetRoomPreferenceCommand }
     | { $case: "setReadReceipts"; value: SetReadReceiptsCommand }
     | { $case: "setFileQuota"; value: SetFileQuotaCommand }
+    | { $case: "createAccount"; value: CreateAccountCommand }
+    | { $case: "setAccountActive"; value: SetAccountActiveCommand }
+    | { $case: "transferOwnership"; value: TransferOwnershipCommand }
     | undefined;
 }
 
@@ -909,6 +931,210 @@ export const DeleteAccountCommand: MessageFns<DeleteAccountCommand> = {
             }
 
             message.credentialsRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCreateAccountCommand(): CreateAccountCommand {
+  return { username: "", usernameKey: "", displayName: "", secretHash: new Uint8Array(0), ttlMs: 0, renewLink: false };
+}
+
+export const CreateAccountCommand: MessageFns<CreateAccountCommand> = {
+  encode(message: CreateAccountCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.usernameKey !== "") {
+      writer.uint32(18).string(message.usernameKey);
+    }
+    if (message.displayName !== "") {
+      writer.uint32(26).string(message.displayName);
+    }
+    if (message.secretHash.length !== 0) {
+      writer.uint32(34).bytes(message.secretHash);
+    }
+    if (message.ttlMs !== 0) {
+      writeUint64(writer.uint32(40), message.ttlMs);
+    }
+    if (message.renewLink !== false) {
+      writer.uint32(48).bool(message.renewLink);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CreateAccountCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCreateAccountCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.usernameKey = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.displayName = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.secretHash = reader.bytes();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.ttlMs = readUint64(reader);
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.renewLink = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountActiveCommand(): SetAccountActiveCommand {
+  return { accountId: 0, active: false };
+}
+
+export const SetAccountActiveCommand: MessageFns<SetAccountActiveCommand> = {
+  encode(message: SetAccountActiveCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    if (message.active !== false) {
+      writer.uint32(16).bool(message.active);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountActiveCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountActiveCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.active = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTransferOwnershipCommand(): TransferOwnershipCommand {
+  return { accountId: 0 };
+}
+
+export const TransferOwnershipCommand: MessageFns<TransferOwnershipCommand> = {
+  encode(message: TransferOwnershipCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TransferOwnershipCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTransferOwnershipCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
             continue;
           }
         }
@@ -3004,6 +3230,15 @@ export const Command: MessageFns<Command> = {
       case "setFileQuota":
         SetFileQuotaCommand.encode(message.op.value, writer.uint32(498).fork()).join();
         break;
+      case "createAccount":
+        CreateAccountCommand.encode(message.op.value, writer.uint32(506).fork()).join();
+        break;
+      case "setAccountActive":
+        SetAccountActiveCommand.encode(message.op.value, writer.uint32(514).fork()).join();
+        break;
+      case "transferOwnership":
+        TransferOwnershipCommand.encode(message.op.value, writer.uint32(522).fork()).join();
+        break;
     }
     return writer;
   },
@@ -3340,6 +3575,33 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "setFileQuota", value: SetFileQuotaCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 63: {
+            if (tag !== 506) {
+              break;
+            }
+
+            message.op = { $case: "createAccount", value: CreateAccountCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 64: {
+            if (tag !== 514) {
+              break;
+            }
+
+            message.op = { $case: "setAccountActive", value: SetAccountActiveCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 65: {
+            if (tag !== 522) {
+              break;
+            }
+
+            message.op = {
+              $case: "transferOwnership",
+              value: TransferOwnershipCommand.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

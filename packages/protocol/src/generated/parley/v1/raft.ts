@@ -36,8 +36,8 @@ export const RaftDefinition = {
       options: {},
     },
     /**
-     * A copy of the sender's chat file, for a follower that the log can't catch up any more. On a stream of
-     * its own, so that it never delays a heartbeat.
+     * Sends a snapshot to a follower that is too far behind for the log. It has its own stream, so
+     * that it never delays a heartbeat.
      */
     installCopy: {
       name: "InstallCopy",
@@ -66,8 +66,8 @@ export const RaftService = {
     responseDeserialize: (value: Buffer): PeerFrame => PeerFrame.decode(value),
   },
   /**
-   * A copy of the sender's chat file, for a follower that the log can't catch up any more. On a stream of
-   * its own, so that it never delays a heartbeat.
+   * Sends a snapshot to a follower that is too far behind for the log. It has its own stream, so
+   * that it never delays a heartbeat.
    */
   installCopy: {
     path: "/parley.v1.Raft/InstallCopy" as const,
@@ -83,8 +83,8 @@ export const RaftService = {
 export interface RaftServer extends UntypedServiceImplementation {
   peer: handleBidiStreamingCall<PeerFrame, PeerFrame>;
   /**
-   * A copy of the sender's chat file, for a follower that the log can't catch up any more. On a stream of
-   * its own, so that it never delays a heartbeat.
+   * Sends a snapshot to a follower that is too far behind for the log. It has its own stream, so
+   * that it never delays a heartbeat.
    */
   installCopy: handleBidiStreamingCall<CopyFrame, CopyProgress>;
 }
@@ -94,8 +94,8 @@ export interface RaftClient extends Client {
   peer(options: Partial<CallOptions>): ClientDuplexStream<PeerFrame, PeerFrame>;
   peer(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<PeerFrame, PeerFrame>;
   /**
-   * A copy of the sender's chat file, for a follower that the log can't catch up any more. On a stream of
-   * its own, so that it never delays a heartbeat.
+   * Sends a snapshot to a follower that is too far behind for the log. It has its own stream, so
+   * that it never delays a heartbeat.
    */
   installCopy(): ClientDuplexStream<CopyFrame, CopyProgress>;
   installCopy(options: Partial<CallOptions>): ClientDuplexStream<CopyFrame, CopyProgress>;

@@ -75,14 +75,14 @@ export interface PeerHello {
   bootstrapState: BootstrapState;
   /** Hash over the configured set of nodes; empty from a server that joins a cluster. */
   configHash: string;
-  /** Where the sender listens; empty = not yet. A peer that has not heard of this member dials back there. */
+  /** Where the sender listens; empty = not yet. A peer that does not know it dials back here. */
   address: string;
   httpAddress: string;
   /** The sender was started as a witness: it keeps no chat state. */
   witness: boolean;
   /** The newest state version that the sender's program knows; 0 = 1. */
   stateVersion: number;
-  /** Of a fresh sender that would make a new cluster with others: members of one that exists, who may miss it, have not had the time to call it yet. */
+  /** The fresh sender is still waiting for an existing cluster to call, before it founds a new one. */
   listening: boolean;
   /** The cluster whose members have called it; empty = nobody misses it. */
   missedBy: string;
@@ -90,13 +90,16 @@ export interface PeerHello {
   log: LogReach | undefined;
 }
 
-/** How far a member's log reaches, and what it knows of the addressee's: a disk may have lost what it had acknowledged, and nothing on it tells. */
+/**
+ * How far the sender's and the receiver's logs should reach. It reveals a disk that silently lost
+ * acknowledged entries.
+ */
 export interface LogReach {
   /** The sender's term. */
   term: number;
   lastIndex: number;
   lastTerm: number;
-  /** From a leader: the last index that the addressee has acknowledged to it; 0 = the sender doesn't lead. */
+  /** The last index that the receiver acknowledged to this leader; 0 = the sender does not lead. */
   acknowledged: number;
 }
 
@@ -110,7 +113,7 @@ export interface ServerRecord {
   /** host:port of gRPC, and of HTTP (or the origin that browsers reach it under; empty = none). */
   address: string;
   httpAddress: string;
-  /** What it is meant to be: a joining server that is meant to vote is a learner until it has caught up. */
+  /** Its intended role. A joining voter is a learner until it has caught up. */
   role: MemberRole;
 }
 
@@ -129,7 +132,7 @@ export interface BootstrapRecord {
   clusterId: string;
   configHash: string;
   members: ServerRecord[];
-  /** In a node's own copy, when it joined later: itself. Absent = the one of `members` with its uuid. */
+  /** The node itself, if it joined later. Absent = the entry of `members` with its uuid. */
   self:
     | ServerRecord
     | undefined;
@@ -140,8 +143,8 @@ export interface BootstrapRecord {
 }
 
 /**
- * The context of a configuration change: what it does to the table of servers. Servers that the changed
- * configuration does not hold leave the table by themselves.
+ * How a configuration change updates the table of servers. Servers outside the new configuration
+ * are dropped implicitly.
  */
 export interface MembershipChange {
   /** Made by whoever asked for it; says that a change that was asked for again has been made. */
@@ -167,9 +170,9 @@ export interface RaftConfState {
 }
 
 /**
- * What a witness gets in the place of a copy of the chat file, as the data of a RaftSnapshot: the servers that belong to its
- * conf_state. Both are as of `membership_index`, which is at the snapshot's index or above it: configuration changes up to there
- * count already, and are not made again when their entries come.
+ * The data of a RaftSnapshot for a witness: the servers of its conf_state. Both are as of
+ * `membership_index`, at or above the snapshot's index. Configuration changes up to there are not
+ * applied again.
  */
 export interface WitnessState {
   membershipIndex: number;
@@ -238,7 +241,7 @@ export interface NodeReport {
     | undefined;
   /** The newest state version that the sender's program knows; 0 = 1. */
   stateVersion: number;
-  /** How much the operator prefers it as leader, now: 0 while it stops, or its disk is slow or nearly full. */
+  /** Its current leadership priority; 0 while it is stopping, or its disk is slow or nearly full. */
   priority: number;
   /** The members that it hears, itself among them; empty from a program that does not say. */
   heardRaftIds: number[];
@@ -252,15 +255,15 @@ export interface PresenceReport {
 }
 
 /**
- * An account with a session on the sender is writing in a room. Lost without harm: it is said again every 3 s or so. Whoever hears of
- * it looks up in its own state whether they are in the room.
+ * An account on the sender is typing. Repeated about every 3 s, so a loss is harmless. The receiver
+ * checks the room's membership itself.
  */
 export interface TypingReport {
   roomId: number;
   accountId: number;
 }
 
-/** A server that belongs to no cluster yet asks for admission; its hello says so, members pass it on to the leader. */
+/** A new server asks to join, as its hello announced. Members forward this to the leader. */
 export interface AdmissionRequest {
   nodeId: number;
   serverUuid: string;
@@ -285,7 +288,7 @@ export interface AdmissionAnswer {
   refusal: Error | undefined;
 }
 
-/** What only the leader can do, on its way there. Asked again until it is done, so losing one does no harm. */
+/** A request forwarded to the leader. It is repeated until done, so a loss is harmless. */
 export interface LeaderRequest {
   id: number;
   /** Of the configuration change; the same when it is asked for again. */
@@ -330,7 +333,10 @@ export interface PeerFrame {
   /** In the answering direction, to a server that asks for admission. */
   admission: AdmissionAnswer | undefined;
   typing: TypingReport[];
-  /** What the sender's own clock says, milliseconds since the Unix epoch; in every frame after the hello. 0 = its program does not say. */
+  /**
+   * The sender's clock in milliseconds since the Unix epoch, in every frame after the hello; 0 = an
+   * older program.
+   */
   clockMs: number;
 }
 
@@ -349,7 +355,7 @@ export interface CopyBegin {
   bytes: number;
   sha256: Uint8Array;
   stateHash: string;
-  /** What the receiver's core is told when all of it is there; absent where the receiver asked for the copy. */
+  /** Handed to the receiver's Raft core after the transfer. Absent if the receiver requested it. */
   message: RaftMessage | undefined;
 }
 

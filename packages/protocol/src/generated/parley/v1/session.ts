@@ -13,6 +13,8 @@ import {
   BlockResponse,
   ChangePasswordRequest,
   ChangePasswordResponse,
+  CreateAccountRequest,
+  CreateAccountResponse,
   CreateInviteRequest,
   CreateInviteResponse,
   CreatePasswordLinkRequest,
@@ -86,6 +88,8 @@ import {
   SearchResponse,
   SendRequest,
   SendResponse,
+  SetAccountActiveRequest,
+  SetAccountActiveResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
   SetReadReceiptsRequest,
@@ -98,6 +102,8 @@ import {
   SetRoomPreferenceResponse,
   ThreadRequest,
   ThreadResponse,
+  TransferOwnershipRequest,
+  TransferOwnershipResponse,
   UnreadRequest,
   UnreadResponse,
   UpdateProfileRequest,
@@ -126,13 +132,13 @@ export interface Error {
   /** The node's applied revision where it matters (BEHIND). */
   revision: number;
   /**
-   * What it is about, where the reason leaves that open: one of a list that grows (SUBJECTS in packages/protocol), such as "password";
-   * empty = not said.
+   * What the error is about, such as "password"; may be empty. The list can grow: see SUBJECTS in
+   * packages/protocol.
    */
   subject: string;
   /** The bound that would have been passed, in the subject's unit; 0 = not said. */
   limit: number;
-  /** Whom or what it is about by name: a username, a room's name, a filter of a search; empty = not said. */
+  /** The username, room name or search filter concerned; may be empty. */
   named: string;
 }
 
@@ -140,7 +146,7 @@ export interface NodeAddress {
   id: number;
   /** host:port of gRPC. */
   address: string;
-  /** Where browsers reach it: host:port of HTTP, or an origin such as https://chat.example.org; empty = none. */
+  /** For browsers: host:port, or an origin such as https://chat.example.org; empty = none. */
   httpAddress: string;
 }
 
@@ -148,7 +154,7 @@ export interface NodeAddress {
 export interface MemberView {
   nodeId: number;
   role: MemberRole;
-  /** The node hears of it (or is it); a change is told a few seconds after the one before at the earliest. */
+  /** It is this node, or in touch with it. Changes are reported at least a few seconds apart. */
   heard: boolean;
   /** Its clock differs from the others' by a minute or more. */
   clockDiffers: boolean;
@@ -179,7 +185,7 @@ export interface Hello {
   clusterId: string;
   subscribe: boolean;
   afterRevision: number;
-  /** When catching up would take more events than this, the node sends a Resync instead; 0 = no limit. */
+  /** If catching up takes more events than this, the node sends a Resync; 0 = no limit. */
   maxCatchUpEvents: number;
 }
 
@@ -253,6 +259,9 @@ export interface Request {
     | { $case: "setRoomPreference"; value: SetRoomPreferenceRequest }
     | { $case: "setReadReceipts"; value: SetReadReceiptsRequest }
     | { $case: "setFileQuota"; value: SetFileQuotaRequest }
+    | { $case: "createAccount"; value: CreateAccountRequest }
+    | { $case: "setAccountActive"; value: SetAccountActiveRequest }
+    | { $case: "transferOwnership"; value: TransferOwnershipRequest }
     | undefined;
 }
 
@@ -310,6 +319,9 @@ export interface Reply {
     | { $case: "setRoomPreference"; value: SetRoomPreferenceResponse }
     | { $case: "setReadReceipts"; value: SetReadReceiptsResponse }
     | { $case: "setFileQuota"; value: SetFileQuotaResponse }
+    | { $case: "createAccount"; value: CreateAccountResponse }
+    | { $case: "setAccountActive"; value: SetAccountActiveResponse }
+    | { $case: "transferOwnership"; value: TransferOwnershipResponse }
     | undefined;
 }
 
@@ -320,24 +332,24 @@ export interface NodePosition {
 }
 
 /**
- * Of every member, witnesses too: a message is on as many disks as there are positions at or past its
- * revision. Pushed to subscribers when it changes, a few times a second at most.
+ * The log positions of all members, including witnesses. A message is on every disk at or past its
+ * revision. Pushed to subscribers on change, at most a few times a second.
  */
 export interface Positions {
   nodes: NodePosition[];
 }
 
 /**
- * The session's account is writing in a room. It is not answered, not kept, and may be lost: repeated every 3 s or so while
- * somebody writes, it is told to the room's other members. What comes more often, or of a room that one is not in, tells nobody.
+ * Tells a room that the caller is typing; repeat it about every 3 s. It is not answered or stored,
+ * and may be lost. Ignored if too frequent, or if the caller is not a member.
  */
 export interface Typing {
   roomId: number;
 }
 
 /**
- * Somebody is writing in a room of the subscriber's. It is over with the next message of theirs there, or 6 s or so after the last
- * word of it. Handled before the events of the frame that it stands in, which may hold that message.
+ * Somebody is typing in one of the subscriber's rooms. It ends with their next message, or after
+ * about 6 s. Handle it before the frame's events, which may contain that message.
  */
 export interface Typist {
   roomId: number;
@@ -346,9 +358,9 @@ export interface Typist {
 }
 
 /**
- * How far members of a small room have read, of those who have read on since it was told last; at most once a second for each room.
- * Positions as of now are read with ListMembers; what moves before a subscription follows the newest events is not told. Handled before
- * the events of the frame that it stands in.
+ * The read positions that moved in a small room, at most once a second per room. Moves during
+ * catch-up are not sent; ListMembers has the current positions. Handle it before the frame's
+ * events.
  */
 export interface ReadReceipts {
   roomId: number;
@@ -362,16 +374,16 @@ export interface ReadPosition {
 }
 
 /**
- * Whose presence the session is to hear of from now on, in the place of those named before: what a page shows. 200 at most; naming
- * nobody ends it. (That somebody is online is no secret among accounts: ListAccounts says so, too.)
+ * Replaces the accounts whose presence the session watches; at most 200, or none to stop. Presence
+ * is visible to every account, as in ListAccounts.
  */
 export interface Watch {
   accountIds: number[];
 }
 
 /**
- * Of those that the session watches: all of them after a Watch, then whoever comes or goes, about once a second. A pause of a few
- * seconds, such as a failover, is not told.
+ * The presence of watched accounts: all after a Watch, then changes about once a second. Gaps of a
+ * few seconds, as in a failover, are not reported.
  */
 export interface PresenceNews {
   onlineAccountIds: number[];
@@ -414,7 +426,7 @@ export interface ClientFrame {
   watch: Watch | undefined;
 }
 
-/** Any fields may stand together; but for typists and receipts they are handled in the order of their numbers. */
+/** Fields may be combined. Except for typists and receipts, handle them in field order. */
 export interface ServerFrame {
   welcome: Welcome | undefined;
   resync: Resync | undefined;
@@ -1199,6 +1211,15 @@ export const Request: MessageFns<Request> = {
       case "setFileQuota":
         SetFileQuotaRequest.encode(message.op.value, writer.uint32(498).fork()).join();
         break;
+      case "createAccount":
+        CreateAccountRequest.encode(message.op.value, writer.uint32(506).fork()).join();
+        break;
+      case "setAccountActive":
+        SetAccountActiveRequest.encode(message.op.value, writer.uint32(514).fork()).join();
+        break;
+      case "transferOwnership":
+        TransferOwnershipRequest.encode(message.op.value, writer.uint32(522).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1630,6 +1651,33 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "setFileQuota", value: SetFileQuotaRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 63: {
+            if (tag !== 506) {
+              break;
+            }
+
+            message.op = { $case: "createAccount", value: CreateAccountRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 64: {
+            if (tag !== 514) {
+              break;
+            }
+
+            message.op = { $case: "setAccountActive", value: SetAccountActiveRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 65: {
+            if (tag !== 522) {
+              break;
+            }
+
+            message.op = {
+              $case: "transferOwnership",
+              value: TransferOwnershipRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1802,6 +1850,15 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "setFileQuota":
         SetFileQuotaResponse.encode(message.result.value, writer.uint32(498).fork()).join();
+        break;
+      case "createAccount":
+        CreateAccountResponse.encode(message.result.value, writer.uint32(506).fork()).join();
+        break;
+      case "setAccountActive":
+        SetAccountActiveResponse.encode(message.result.value, writer.uint32(514).fork()).join();
+        break;
+      case "transferOwnership":
+        TransferOwnershipResponse.encode(message.result.value, writer.uint32(522).fork()).join();
         break;
     }
     return writer;
@@ -2244,6 +2301,36 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "setFileQuota", value: SetFileQuotaResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 63: {
+            if (tag !== 506) {
+              break;
+            }
+
+            message.result = { $case: "createAccount", value: CreateAccountResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 64: {
+            if (tag !== 514) {
+              break;
+            }
+
+            message.result = {
+              $case: "setAccountActive",
+              value: SetAccountActiveResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 65: {
+            if (tag !== 522) {
+              break;
+            }
+
+            message.result = {
+              $case: "transferOwnership",
+              value: TransferOwnershipResponse.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

@@ -1,0 +1,204 @@
+// `parley accounts import`. Each link is written as soon as it exists, since no server can show it
+// again.
+import { appendFileSync, createReadStream, statSync } from "node:fs";
+import { newSecret, passwordPath } from "@parley/client";
+import { type CreateAccountResponse, ParleyError, RegistrationMode } from "@parley/protocol";
+import { codeOf } from "../platform/errors.ts";
+import { UNIT_MS } from "./arguments.ts";
+import { type CommonFlags, type Connected, withAccount } from "./connection.ts";
+import { printLines } from "./entry.ts";
+import { ExitCode } from "./exit-codes.ts";
+import { makeInvite } from "./invite-commands.ts";
+import { chatJson } from "./json.ts";
+import { type PeopleFile, type Person, readPeople } from "./people-file.ts";
+import { csvLine } from "./spreadsheet.ts";
+import { UsageError } from "./usage-error.ts";
+
+interface ImportFlags extends CommonFlags {
+  readonly file: string;
+  readonly out?: string;
+  readonly links: "password" | "invite";
+  readonly days: number;
+  readonly renew: boolean;
+  readonly dryRun: boolean;
+}
+
+interface Result extends Person {
+  readonly status:
+    | "read"
+    | "created"
+    | "renewed"
+    | "invited"
+    | "pending"
+    | "existing"
+    | "deactivated";
+  readonly link?: string;
+  readonly expires?: string;
+}
+
+const FILE_MIB_MAX = 4;
+const COLUMNS = ["username", "name", "email", "status", "link", "expires"] as const;
+/** Without it, Excel misreads accents. */
+const BOM = "\ufeff";
+
+export async function importPeople(flags: ImportFlags): Promise<void> {
+  const file = readPeople(await readBounded(flags.file));
+  const write = openOutput(flags, file.delimiter === ";" ? ";" : ",");
+  const results: Result[] = [];
+  const add = (result: Result) => {
+    results.push(result);
+    write(result);
+  };
+  if (flags.dryRun) for (const person of file.people) add({ ...person, status: "read" });
+  else {
+    await withAccount(flags, async (connected) => {
+      const admit = flags.links === "invite" ? invite : create;
+      for await (const result of admit(connected, file, flags)) add(result);
+    }).catch((cause: unknown) => {
+      const next = file.people.find(({ line }) => line > (results.at(-1)?.line ?? Infinity));
+      const message = "The import stopped here. Run it again to continue.";
+      if (next) file.problems.push({ line: next.line, message });
+      if (results.length > 0) report(file, results, flags);
+      throw cause;
+    });
+  }
+  report(file, results, flags);
+}
+
+async function readBounded(path: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  try {
+    for await (const chunk of path === "-" ? process.stdin : createReadStream(path)) {
+      chunks.push(chunk);
+      size += chunk.length;
+      if (size > FILE_MIB_MAX * 2 ** 20) break;
+    }
+  } catch (cause) {
+    throw new UsageError(`${path} can't be read (${codeOf(cause)}).`);
+  }
+  if (size <= FILE_MIB_MAX * 2 ** 20) return Buffer.concat(chunks);
+  throw new UsageError(`${path} is larger than ${FILE_MIB_MAX} MiB. Split it.`);
+}
+
+/** A file is only appended to, so that a second run keeps the links of the first. */
+function openOutput(
+  { file, out, json, dryRun }: ImportFlags,
+  delimiter: string,
+): (result: Result) => void {
+  let header = csvLine(COLUMNS, delimiter);
+  const lineOf = (result: Result) =>
+    csvLine(
+      COLUMNS.map((key) => result[key] ?? ""),
+      delimiter,
+    );
+  if (out === undefined || out === "-" || dryRun) {
+    return (result) => {
+      if (!json) process.stdout.write(header + lineOf(result));
+      header = "";
+    };
+  }
+  const append = (text: string) => {
+    try {
+      appendFileSync(out, text, { mode: 0o600 });
+    } catch (cause) {
+      throw new UsageError(`${out} can't be written (${codeOf(cause)}). Choose another --out.`);
+    }
+  };
+  const [source, target] = [file, out].map((path) => statSync(path, { throwIfNoEntry: false }));
+  if (target && target.ino === source?.ino && target.dev === source.dev) {
+    throw new UsageError("--out names the file to import. Choose another.");
+  }
+  append(target?.size ? "" : BOM + header);
+  return (result) => {
+    if (result.link) append(lineOf(result));
+  };
+}
+
+async function* create(
+  connected: Connected,
+  file: PeopleFile,
+  { days, renew }: ImportFlags,
+): AsyncGenerator<Result> {
+  for (const person of file.people) {
+    const { line, username, name: displayName } = person;
+    const secret = newSecret();
+    const request = { username, displayName, secret, ttlMs: days * UNIT_MS.d, renewLink: renew };
+    const reply = await connected.call("createAccount", request).catch(expected("USERNAME_TAKEN"));
+    if (reply instanceof ParleyError) {
+      file.problems.push({ line, message: `${reply.message} Choose another.` });
+      continue;
+    }
+    const holder = reply.account?.displayName;
+    if (holder !== displayName && displayName !== username) {
+      const message = `${username} exists as "${holder}". If ${displayName} is somebody else, choose another username.`;
+      file.skipped.push({ line, message });
+    }
+    const link =
+      reply.expiresAtMs > 0 && linkTo(connected, passwordPath(secret), reply.expiresAtMs);
+    yield { ...person, status: statusOf(reply), ...link };
+  }
+}
+
+function statusOf(reply: CreateAccountResponse): Result["status"] {
+  if (reply.expiresAtMs > 0) return reply.created ? "created" : "renewed";
+  if (reply.account?.deactivated) return "deactivated";
+  return reply.hasPassword ? "existing" : "pending";
+}
+
+/** An account may hold few invites, so all share one, with a use for each newcomer. */
+async function* invite(
+  connected: Connected,
+  { people }: PeopleFile,
+  { days }: ImportFlags,
+): AsyncGenerator<Result> {
+  const { call, client, deadlineMs } = connected;
+  if ((await call("getRegistration")).mode === RegistrationMode.REGISTRATION_MODE_CLOSED) {
+    throw new UsageError("Registration is closed. Run `parley registration invite-only` first.");
+  }
+  const newcomers: Person[] = [];
+  for (const person of people) {
+    const { username } = person;
+    const reply = await call("getAccount", { username }).catch(expected("ACCOUNT_NOT_FOUND"));
+    if (reply instanceof ParleyError) newcomers.push(person);
+    else yield { ...person, status: reply.account?.deactivated ? "deactivated" : "existing" };
+  }
+  if (newcomers.length === 0) return;
+  const made = await makeInvite(client, 0, { days, uses: newcomers.length }, deadlineMs);
+  const link = linkTo(connected, made.path, made.invite?.expiresAtMs ?? 0);
+  for (const person of newcomers) yield { ...person, status: "invited", ...link };
+}
+
+function expected(reason: ParleyError["reason"]): (cause: unknown) => ParleyError {
+  return (cause) => {
+    if (cause instanceof ParleyError && cause.reason === reason) return cause;
+    throw cause;
+  };
+}
+
+function linkTo({ client, trust }: Connected, path: string, expiresAtMs: number) {
+  const [page = ""] = client.state.pages;
+  const scheme = page === "" || page.includes("://") ? "" : `${trust ? "https" : "http"}://`;
+  return { link: scheme + page + path, expires: new Date(expiresAtMs).toISOString().slice(0, 10) };
+}
+
+function report({ skipped, problems }: PeopleFile, people: Result[], flags: ImportFlags): void {
+  if (problems.length > 0) process.exitCode = ExitCode.failure;
+  if (flags.json) {
+    printLines([chatJson({ people, skipped, problems })]);
+    return;
+  }
+  const remarks = [...skipped, ...problems].sort((x, y) => x.line - y.line);
+  const byStatus = Map.groupBy(people, ({ status }) => status);
+  const counts = [...byStatus].map(([status, { length }]) => `${length} ${status}`);
+  if (problems.length > 0) counts.push(`${problems.length} failed`);
+  const lines = [
+    remarks.map(({ line, message }) => `Line ${line}: ${message}`),
+    `${counts.join(", ")}.`,
+    byStatus.has("pending") &&
+      "Pending accounts have no password yet. --renew replaces their links.",
+    people.some(({ link }) => link) && "Hand the links out privately. They are not shown again.",
+    flags.dryRun && "Nothing was changed.",
+  ];
+  printLines(lines, process.stderr);
+}

@@ -1,0 +1,100 @@
+// The instance's owner creates accounts, deactivates them, and hands the instance over.
+import { LIMITS } from "@parley/protocol";
+import {
+  accountDeactivated,
+  checkAccountId,
+  checkSecretHash,
+  denied,
+  ensure,
+  isId,
+} from "../checks.ts";
+import { write } from "../operation.ts";
+import { accountOf, isDirect, membershipOf } from "../state/access.ts";
+import { ACCOUNTS } from "../state/tables.ts";
+import { accountView } from "../state/views.ts";
+import { LINES, validateSecret } from "../text.ts";
+import { dropInvitesBy, dropInvitesTo } from "./invites.ts";
+import { passOwnership } from "./members.ts";
+import { saveWithLink } from "./passwords.ts";
+import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
+import { closeSession } from "./sessions.ts";
+
+const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
+
+export const createAccount = write("createAccount", {
+  since: 21,
+  // `Server.write` would look the username up.
+  async serve(server, { secret, requestId, ...rest }, caller, actor) {
+    const secretHash = server.authentication.hashOf(validateSecret(secret));
+    const draft = { ...rest, secretHash, ttlMs: rest.ttlMs || LIMITS.firstLinkTtlMsDefault };
+    const command = server.command("createAccount", draft, actor, server.requestId(requestId));
+    return (await server.submit(command, caller)).response;
+  },
+  normalise: normaliseNames,
+  normalised: LINES.username.what,
+  check(command) {
+    checkNames(command);
+    checkSecretHash(command.secretHash);
+    const isInRange = isId(command.ttlMs) && command.ttlMs <= LIMITS.firstLinkTtlMsMax;
+    ensure(isInRange, "A new account's link lasts at most 90 days.");
+  },
+  retryKey: (one) => [one.usernameKey, one.displayName, one.secretHash, one.ttlMs, one.renewLink],
+  apply(context, actor, command) {
+    const { state, revision, dateMs } = context;
+    const { username, usernameKey, displayName } = command;
+    if (!actor.owner) throw denied("Only the instance's owner creates accounts.", "instance");
+    const existing = state.usernameKeys.get(usernameKey);
+    if (existing !== undefined) {
+      const hasPassword = existing.passwordHash !== "";
+      const renews = command.renewLink && !hasPassword && !existing.deactivated;
+      const expiresAtMs = renews ? saveWithLink(context, existing, command) : 0;
+      return { account: accountView(existing), hasPassword, expiresAtMs };
+    }
+    checkUsernameFree(context, command);
+    const account = { ...ACCOUNTS.blank, id: revision, username, usernameKey, displayName };
+    const expiresAtMs = saveWithLink(context, account, command);
+    context.saveAccount(account, { credentialsRevision: revision, createdAtMs: dateMs });
+    return { account: accountView(account), created: true, expiresAtMs };
+  },
+});
+
+/** A room with an active member always has an active owner. */
+export const setAccountActive = write("setAccountActive", {
+  since: 21,
+  check: checkAccountId,
+  retryKey: ({ accountId, active }) => [accountId, active],
+  apply(context, actor, { accountId, active }) {
+    const { state } = context;
+    if (!actor.owner)
+      throw denied("Only the instance's owner deactivates and reactivates accounts.", "instance");
+    const account = accountOf(context, accountId);
+    if (account.deactivated !== active) return { account: accountView(account) };
+    ensure(!account.owner, "The owner can't be deactivated. Transfer the ownership first.");
+    for (const session of state.sessionsOf(accountId)) closeSession(context, session);
+    dropInvitesBy(context, accountId);
+    context.publishAccount(account, { ...NO_LINK, deactivated: !active });
+    for (const roomId of [...state.roomIdsOf(accountId)].sort((x, y) => x - y)) {
+      const { room } = membershipOf(context, roomId, account);
+      if (!isDirect(room)) passOwnership(context, room);
+    }
+    return { account: accountView(account) };
+  },
+});
+
+export const transferOwnership = write("transferOwnership", {
+  since: 21,
+  check: checkAccountId,
+  retryKey: ({ accountId }) => [accountId],
+  apply(context, actor, { accountId }) {
+    if (!actor.owner) throw denied("Only the instance's owner can hand it over.", "instance");
+    const heir = accountOf(context, accountId);
+    if (heir.deactivated) throw accountDeactivated(heir);
+    ensure(!heir.owner, "You own this instance already.");
+    ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
+    dropInvitesTo(context, 0);
+    context.publishAccount(actor, { owner: false });
+    // The former owner knows the link's secret, and could take the instance back with it.
+    context.publishAccount(heir, { ...NO_LINK, owner: true });
+    return { account: accountView(heir) };
+  },
+});
