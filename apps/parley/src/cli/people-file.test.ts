@@ -39,6 +39,11 @@ test("usernames are derived from real names or emails", () => {
   expect(names("Name\nLee, Ann")).toEqual(["lee.ann: Lee, Ann"]);
 });
 
+test("a person whose name looks like a title is not skipped", () => {
+  expect(names("Name\nAnna List\nGuest 1")).toEqual(["anna.list: Anna List", "guest.1: Guest 1"]);
+  expect(names("Guest 1\nGuest 2")).toEqual(["guest.1: Guest 1", "guest.2: Guest 2"]);
+});
+
 test("bad rows are reported by line, and the others are kept", () => {
   const { people, problems } = read(
     "username,email\nann,a@x.org\n\nANN,b@x.org\nb c,c@x.org\ndee,",
@@ -55,6 +60,7 @@ test.each([
   ["save it as CSV", "PK\x03\x04\x14\0"],
   ["line 3 is never closed", 'name\nAnn\n"Bo\nCy'],
   ["Add a header", "Ann,Sales\nBo,Legal"],
+  ["Add a header", "Ann Lee,sales\nBo Ek,legal"],
   ["Split it", "a\n".repeat(50_001)],
 ])("an unusable file is refused with '%s'", (message, file) => {
   expect(() => read(file)).toThrow(message);

@@ -45,9 +45,10 @@ const FIELDS = Object.keys(HEADINGS) as Field[];
 
 /** An address, alone or as in `Ann Lee <ann@example.org>`. */
 const MAILBOX = /^(?:([^<]*)<)?(?:mailto:)?([^\s<>@,;]+@[^\s<>@,;]+)>?$/;
-const COMMENT_OR_TOTAL = /^(#(?!\d)|((grand |sub)?total|summe|gesamt)(:| \d|$))/i;
+const COMMENT_OR_TOTAL = /^(#(?!\d)|```|((grand |sub)?total|summe|gesamt)(:| \d|$))/i;
 const NO_VALUE = /^(#?N\/A|n\/a|NULL)$/;
-const TITLE = /\d|:|\b(list|staff|team|people|employees|members|users|export(ed)?|report)\b/i;
+const NOTE = /:|\d[-./]\d+[-./]\d|^(exported|generated|printed) |^page \d/i;
+const TITLE = /\d|\b(list|staff|team|people|employees|members|users|export(ed)?|report)\b/i;
 const ADD_HEADER =
   "Add a header row that names the columns: username, name (or first name and last name), email.";
 
@@ -61,7 +62,7 @@ export function readPeople(bytes: Buffer): PeopleFile {
   }
   const header = headerOf(rows);
   const columns = header ? header.cells.map(headingOf) : guessColumns(rows);
-  const start = header ?? rows.find((row) => !isTitle(row, columns) && !isNote(row, columns));
+  const start = header ?? firstPerson(rows, columns);
   const file: PeopleFile = { delimiter, people: [], skipped: [], problems: [] };
   const seen = new Map<string, Person>();
   for (const row of rows) {
@@ -143,24 +144,32 @@ function guessColumns(rows: readonly Row[]): Columns {
     return kinds.sort(([, x], [, y]) => y.length - x.length)[0]?.[0];
   });
   const found = columns.filter((field) => field !== undefined);
-  if (new Set(found).size === found.length) return columns;
+  // Later columns of single words are more often roles or departments than usernames.
+  if (new Set(found).size === found.length && found.indexOf("username") <= 0) return columns;
   throw new UsageError(`It is not clear what the columns mean. ${ADD_HEADER}`);
 }
 
-/** In a file without a known header: whether a row at the top differs from the people below. */
+/** In a file without a known header, titles show by how they differ from the rows below. */
+function firstPerson(rows: readonly Row[], columns: Columns): Row | undefined {
+  const top = rows.slice(0, TITLE_ROWS_MAX + 1).filter((row) => !isNote(row, columns));
+  return top.find((row) => !isTitle(row, columns)) ?? top[0];
+}
+
 function isTitle(row: Row, columns: Columns): boolean {
   const email = row.cells[columns.indexOf("email")] ?? "";
-  const [first, ...others] = row.cells.filter(hasText);
+  const [first = "", ...others] = row.cells.filter(hasText);
   const isLoneText = others.length === 0 && kindOf(first) === "name";
   const expectsMore = columns.some((field) => field !== undefined && field !== "name");
-  return (isLoneText && expectsMore) || (hasText(email) && !email.includes("@"));
+  return (
+    (isLoneText && (expectsMore || TITLE.test(first))) || (hasText(email) && !email.includes("@"))
+  );
 }
 
 function isNote({ cells }: Row, columns: Columns): boolean {
   const [first = "", ...others] = cells.filter(hasText);
   if (COMMENT_OR_TOTAL.test(first)) return true;
   if (others.length > 0 || kindOf(first) !== "name") return false;
-  return TITLE.test(first) || columns[cells.indexOf(first)] === undefined;
+  return NOTE.test(first) || columns[cells.indexOf(first)] === undefined;
 }
 
 // ---- One person
