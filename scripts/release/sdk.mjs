@@ -36,9 +36,11 @@ async function writeCode(folder) {
 function writeTypes(folder) {
   const outDir = join(folder, "types");
   const project = `${folder}.tsconfig.json`;
-  const protocol = Object.values(PROTOCOL.exports).map((file) =>
-    join(ROOT, "packages/protocol", file),
-  );
+  // tsc emits nothing for files that it reaches through node_modules.
+  const paths = Object.entries(PROTOCOL.exports).map(([path, file]) => [
+    join(PROTOCOL.name, path),
+    [join(ROOT, "packages/protocol", file)],
+  ]);
   writeJson(project, {
     extends: join(ROOT, "tsconfig.json"),
     compilerOptions: {
@@ -46,12 +48,13 @@ function writeTypes(folder) {
       declaration: true,
       emitDeclarationOnly: true,
       lib: LIB,
+      paths: Object.fromEntries(paths),
       typeRoots: [join(ROOT, "node_modules/@types")],
       rootDir: join(ROOT, "packages"),
       outDir,
     },
     include: [],
-    files: [...ENTRIES.map(({ source }) => source), ...protocol],
+    files: ENTRIES.map(({ source }) => source),
   });
   run(join(ROOT, "node_modules/.bin/tsc"), "--project", project);
   for (const file of globSync(join(outDir, "**/*.d.ts"))) {
