@@ -70,8 +70,8 @@ export class BackupSchedule {
     const reports = members.flatMap(({ id, healthy, storage }) =>
       healthy && storage?.backup ? { id, ...storage.backup } : [],
     );
-    // Without a majority, the cluster's time may be just this machine's.
-    if (hasQuorum) this.#learn(reports.map(({ lastAtMs }) => lastAtMs));
+    // A dead peer's last report counts too. Without a majority, the time can't be trusted.
+    if (hasQuorum) this.#learn(members.map(({ storage }) => storage?.backup?.lastAtMs ?? 0));
     if (this.#job !== undefined) {
       this.#checkProgress();
       return;
