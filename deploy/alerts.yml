@@ -102,3 +102,15 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}."
           description: Turn on time synchronisation there, such as with `timedatectl set-ntp true`.
+
+      - alert: ParleyBackupOld
+        # Silent unless the configuration has a `backup` section.
+        expr: >-
+          min by (job) (parley_backup_age_seconds)
+          > 2 * max by (job) (parley_backup_interval_seconds)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} has made no backup for {{ $value | humanizeDuration }}."
+          description: >-
+            `parley status` says why. Check that `backup.to` is reachable, writable and not full.

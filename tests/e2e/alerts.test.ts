@@ -1,7 +1,7 @@
 // Each rule of deploy/alerts.yml, with a real Prometheus and a cluster that really breaks.
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
@@ -96,6 +96,21 @@ const CASES: readonly Case[] = [
       await three.start(3);
     },
     mend: () => until(() => three.servers[3].says("was installed"), "the copy"),
+  },
+  // Last, because the other faults would hold up backups as frequent as these.
+  {
+    when: "the folder for backups is lost",
+    fires: { ParleyBackupOld: "parley has made no backup" },
+    async cause() {
+      const to = join(three.dir, "backups");
+      three.configure({ tls: SETTINGS.tls, backup: { to, every: 3 } });
+      await Promise.all(IDS.map((id) => three.start(id)));
+      await until(() => IDS.some((id) => three.servers[id].says("backed up to")), "a backup");
+      await becomesQuiet();
+      renameSync(to, `${to}-moved`);
+      writeFileSync(to, "");
+    },
+    mend: () => rmSync(join(three.dir, "backups")),
   },
 ];
 

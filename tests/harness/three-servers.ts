@@ -28,13 +28,18 @@ export class ThreeServers {
     const ports = await claimFreePorts(13_400, IDS.length);
     if (ports === undefined) throw new Error("no free ports");
     const three = new ThreeServers(ports);
-    const nodes = IDS.map((id) => ({ id, host: three.grpc(id), db_path: `n${id}/parley.db` }));
-    writeFileSync(join(three.dir, "cluster.yaml"), JSON.stringify({ nodes, ...settings }));
+    three.configure(settings);
     for (const id of IDS) {
       mkdirSync(three.#disk(id));
       execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_BYTES}`, "tmpfs", three.#disk(id)]);
     }
     return three;
+  }
+
+  /** Takes effect at the next start. */
+  configure(settings: object): void {
+    const nodes = IDS.map((id) => ({ id, host: this.grpc(id), db_path: `n${id}/parley.db` }));
+    writeFileSync(join(this.dir, "cluster.yaml"), JSON.stringify({ nodes, ...settings }));
   }
 
   grpc(id: Id): string {
