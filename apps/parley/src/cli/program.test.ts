@@ -93,7 +93,16 @@ describe("the command line", () => {
 
   it("--json and --server are everywhere in the chat's commands", async () => {
     for (const command of (await buildProgram()).commands) {
-      const local = ["dev", "dev-control", "server", "certs", "sessions", "restore", "recover"];
+      const local = [
+        "dev",
+        "dev-control",
+        "server",
+        "certs",
+        "sessions",
+        "restore",
+        "recover",
+        "backup-key",
+      ];
       if (local.includes(command.name())) continue;
       const flags = command.options.map((option) => option.long);
       expect(flags, command.name()).toEqual(expect.arrayContaining(["--json", "--server"]));

@@ -34,8 +34,7 @@ export interface BackupSource {
 }
 
 export function backupSourceOf(log: ReplicatedLog): BackupSource {
-  const { snapshotCache, reads, time, view } = log;
-  const status = log.status as typeof log.status & { setBackup(report: BackupReport): void };
+  const { snapshotCache, reads, time, view, status } = log;
   async function* piecesOf({ copyId, bytes }: CopyHead) {
     for (let offset = 0; offset < bytes; offset += PIECE_BYTES) {
       const length = Math.min(PIECE_BYTES, bytes - offset);

@@ -124,7 +124,7 @@ export interface ReplicatedLog {
   readonly reads: Pick<Reads, "readIndex" | "waitApplied">;
   readonly requests: Pick<LeaderRequests, "carryOut">;
   readonly snapshotCache: Pick<SnapshotCache, "take" | "hold" | "release" | "copies">;
-  readonly status: Pick<Status, "now" | "positions" | "replicasAt">;
+  readonly status: Pick<Status, "now" | "positions" | "replicasAt" | "setBackup">;
   readonly view: Pick<View, "now">;
   readonly liveness: Pick<PeerLiveness, "staleMs" | "lastContactMs">;
   readonly mesh: Pick<PeerMesh, "peerIds" | "queue">;
