@@ -16,12 +16,11 @@ groups:
             If the majority is gone for good, see `parley recover --help`.
 
       - alert: ParleyNoFaultToSpare
-        # The metrics do not tell learners from voters. Leave learners out with {member!~"6|7"}.
         expr: >-
           max by (job) (
-            sum without (member) (parley_member_healthy)
-              == floor(count without (member) (parley_member_healthy) / 2) + 1
-            and min without (member) (parley_member_healthy) == 0
+            sum without (member) (parley_member_healthy * parley_member_voter)
+              == floor(sum without (member) (parley_member_voter) / 2) + 1
+            and min without (member) (parley_member_healthy and parley_member_voter == 1) == 0
             and parley_leader == 1
           )
         for: 5m

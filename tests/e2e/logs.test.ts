@@ -39,7 +39,9 @@ test("logs are text at a terminal and JSON elsewhere", () => {
 });
 
 test("a port in use is named", SLOW, () => {
-  expect(outputAt("pipe", "text")).toMatch(new RegExp(`FATAL .*127.0.0.1:${port}.* in use`));
+  expect(outputAt("pipe", "text")).toMatch(
+    new RegExp(`FATAL .*127.0.0.1:${port}.* in use.*another port`),
+  );
 });
 
 test("the variable chooses the format, the flag beats it, and a wrong one is refused", SLOW, () => {

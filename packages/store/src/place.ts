@@ -46,7 +46,7 @@ function reasonOf(cause: unknown): string | undefined {
   switch (cause.code) {
     case "EACCES":
     case "EPERM":
-      return `user ${process.geteuid?.()}, who runs this, may not read and write ${cause.path}`;
+      return `user ${process.geteuid?.()}, who runs this, may not read and write ${cause.path}; run as its owner, or chown it`;
     case "EROFS":
       return `${cause.path} is on a file system that is mounted read-only`;
     case "ENOTDIR":

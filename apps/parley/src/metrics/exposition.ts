@@ -49,6 +49,7 @@ const HELP = {
   member_lag_entries: "Entries behind the leader's commit index",
   member_last_contact_seconds: "Since this node heard of the member",
   member_healthy: "1 while the member is in contact and keeps up",
+  member_voter: "1 if the member votes, 0 for a learner",
   queue_depth: "What waits on this node, of each kind",
   refusals_total: "Requests that were refused or failed, by reason",
   connections: "Open gRPC connections of clients and peers",
@@ -98,11 +99,12 @@ function sampleNode(sample: Sample, node: NodeMetrics): void {
   sample("queue_depth", node.pendingWrites, { queue: "writes" });
   sample("queue_depth", node.pendingReads, { queue: "reads" });
   for (const [reason, count] of node.refusals) sample("refusals_total", count, { reason });
-  for (const { id, lag, lastContactMs, healthy } of node.members) {
+  for (const { id, lag, lastContactMs, healthy, isVoter } of node.members) {
     const member = String(id);
     sample("member_lag_entries", lag, { member });
     sample("member_last_contact_seconds", seconds(lastContactMs), { member });
     sample("member_healthy", healthy ? 1 : 0, { member });
+    sample("member_voter", isVoter ? 1 : 0, { member });
   }
 }
 

@@ -4,7 +4,7 @@ import { isIP } from "node:net";
 import { type HostPort, isLoopback } from "../config/addresses.ts";
 import type { GrpcServer } from "../grpc/grpc-server.ts";
 import type { HttpServer } from "../http/http-server.ts";
-import { reasonOf } from "../platform/errors.ts";
+import { codeOf, reasonOf } from "../platform/errors.ts";
 
 type Lookup = (name: string) => Promise<readonly { readonly address: string }[]>;
 
@@ -32,6 +32,10 @@ export class ListenError extends Error {
 export async function listenFor(what: string, server: GrpcServer | HttpServer, at: HostPort) {
   await server.listen(at.host, at.port).catch((cause: unknown) => {
     const place = `${at.host}:${at.port}`;
-    throw new ListenError(`cannot listen for ${what} on ${place} (${reasonOf(cause)})`);
+    const advice =
+      codeOf(cause) === "EADDRINUSE"
+        ? "stop what uses it, or choose another port"
+        : "check this node's host and ports";
+    throw new ListenError(`cannot listen for ${what} on ${place} (${reasonOf(cause)}); ${advice}`);
   });
 }

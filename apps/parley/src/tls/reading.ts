@@ -119,7 +119,7 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   const late = untimely(own, nowMs);
   if (late !== undefined) {
     throw new CertificateError(
-      `${files.cert}: the certificate ${late}; make a new one with \`parley certs node ${owner.nodeId}\``,
+      `${files.cert}: the certificate ${late}; make a new one with \`parley certs node ${owner.nodeId} --config FILE --replace\``,
     );
   }
   if (!isVouchedFor(chain, authorities)) {

@@ -1,4 +1,5 @@
 // One node in plain numbers. Whoever serves them gives them names and a format.
+import { MemberRole } from "@parley/protocol";
 import type { NodeState } from "../node/state.ts";
 
 export type ClusterMetrics = Readonly<ReturnType<typeof metricsOf>>;
@@ -14,12 +15,13 @@ export function metricsOf(node: NodeState) {
     appliedIndex: node.applied,
     hasQuorum,
     staleMs,
-    members: members.map(({ id, term, lag, lastContactMs, healthy }) => ({
+    members: members.map(({ id, term, lag, lastContactMs, healthy, role }) => ({
       id,
       /** Entries behind the commit index; undefined until the member has reported. */
       lag: term === 0 ? undefined : lag,
       lastContactMs,
       healthy,
+      isVoter: role !== MemberRole.MEMBER_ROLE_LEARNER,
     })),
     leadersSeen: node.leadership.leadersSeen,
     stalls: node.driver.ticker.stalls,
