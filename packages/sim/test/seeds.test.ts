@@ -7,7 +7,7 @@ import type { SeedResult } from "../src/run-seed.ts";
 
 const SEEDS = Array.from({ length: 500 }, (_, i) => i + 1);
 /** Together they come to everything that is counted, or did when they were chosen. */
-const CHOSEN = [10, 16, 21, 27, 31, 40, 55, 56, 60, 61, 67, 73, 94, 118, 120];
+const CHOSEN = [10, 16, 31, 33, 40, 55, 56, 60, 61, 67, 73, 94, 118, 120];
 const SEEDS_MIN = 24;
 const FAILURES_SHOWN = 3;
 
