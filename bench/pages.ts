@@ -6,7 +6,7 @@ import { type Plot, svgOf } from "./plot.ts";
 
 export const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
-type Page = "performance" | "scaling";
+export type Page = "performance" | "scaling" | "operating/two-hundred-people";
 
 /** Replaces the text between `<!-- section -->` and `<!-- /section -->`. */
 export function writeSection(page: Page, section: string, markdown: string): void {

@@ -13,6 +13,7 @@ import { overload } from "./parts/overload.ts";
 import type { Part, Report } from "./parts/part.ts";
 import { sends } from "./parts/sends.ts";
 import { sessions } from "./parts/sessions.ts";
+import { team } from "./parts/team.ts";
 import { saveCosts } from "./scaling/costs.ts";
 import { writeScaling } from "./scaling/report.ts";
 
@@ -25,6 +26,7 @@ const PARTS: Record<string, Part> = {
   fanout,
   large,
   sessions,
+  team,
 };
 
 // Servers are ended by handlers of `exit`, which a signal alone would not run.
@@ -51,9 +53,9 @@ if (options.writesDocs) writeScaling();
 // Clients of a part that failed would go on dialling.
 process.exit();
 
-function publish({ sections, plot, costs }: Report): void {
+function publish({ sections, plot, costs, page = "performance" }: Report): void {
   for (const [section, markdown] of Object.entries(sections)) {
-    writeSection("performance", section, `${markdown}\n\n<sub>${circumstances()}</sub>`);
+    writeSection(page, section, `${markdown}\n\n<sub>${circumstances()}</sub>`);
   }
   if (plot !== undefined) writePlot("performance", plot);
   if (costs !== undefined) saveCosts(costs);
