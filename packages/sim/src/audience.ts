@@ -1,5 +1,5 @@
-// The checkers by what they listen to. A frame or a write is shown to a few of them; asking each of thirty whether it cares
-// was felt at every event.
+// The checkers by what they listen to. A frame or a write is shown to a few of them; asking each of
+// thirty whether it cares was felt at every event.
 import type { Checker } from "./observer.ts";
 
 type Hooks = Required<Omit<Checker, "property">>;

@@ -1,4 +1,5 @@
-// Everything that must hold: the checkers, each with what it has to know beyond what all are told. A new one is added here.
+// Everything that must hold: the checkers, each with what it has to know beyond what all are told.
+// A new one is added here.
 import type { Audience } from "./audience.ts";
 import { Admission } from "./checkers/admission.ts";
 import { Autopilot } from "./checkers/autopilot.ts";

@@ -1,5 +1,6 @@
-// One user with a device: a machine, and on it one process of the real client SDK after another. The
-// device remembers, as an application would, the sign-in and (in some seeds) the outbox and cursor.
+// One user with a device: a machine, and on it one process of the real client SDK after another.
+// The device remembers, as an application would, the sign-in and (in some seeds) the outbox and
+// cursor.
 import { createHash } from "node:crypto";
 import {
   type Attachment,
@@ -38,10 +39,15 @@ export interface ClientWorld {
   readonly clock: ClockOptions;
 }
 
-/** A file's first bytes stand for a picture of it, so that whoever has both can tell whether they belong together. */
+/**
+ * A file's first bytes stand for a picture of it, so that whoever has both can tell whether they
+ * belong together.
+ */
 const PREVIEW_BYTES = 24;
 
-/** At once: what a thread beside this one took its time for would come at another moment each time. */
+/**
+ * At once: what a thread beside this one took its time for would come at another moment each time.
+ */
 const hash = async (bytes: Uint8Array): Promise<Uint8Array> =>
   createHash("sha256").update(bytes).digest();
 

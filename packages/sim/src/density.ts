@@ -1,5 +1,5 @@
-// How long a seed's world lives, and how densely things happen in it. It imports nothing of the code under test: planted bugs are put
-// into that before it is loaded.
+// How long a seed's world lives, and how densely things happen in it. It imports nothing of the
+// code under test: planted bugs are put into that before it is loaded.
 import { Prng } from "./world/prng.ts";
 
 export const ACTIVE_US_MIN = 60_000_000;
@@ -30,8 +30,9 @@ export interface Density {
 }
 
 /**
- * Every third seed is sparse: about as much happens in several times as long. Races need what is dense; leases that run out, cursors
- * that stand still, sessions that only ping, expiry and whatever else comes with quiet need time.
+ * Every third seed is sparse: about as much happens in several times as long. Races need what is
+ * dense; leases that run out, cursors that stand still, sessions that only ping, expiry and
+ * whatever else comes with quiet need time.
  */
 export function isSparse(seed: number): boolean {
   return seed % 3 === 0;

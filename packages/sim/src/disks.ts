@@ -1,5 +1,5 @@
-// The servers' disks, as the checkers see them: by raft id, and with what was on those that were lost. Tells how many have a committed
-// entry (P1).
+// The servers' disks, as the checkers see them: by raft id, and with what was on those that were
+// lost. Tells how many have a committed entry (P1).
 import type { Membership } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import type { DurableState } from "./checkers/durable-promises.ts";
@@ -52,7 +52,10 @@ export class Disks {
     return best ?? { copies: 0, needed: 1 };
   }
 
-  /** Raft ids of those whose disks have the committed entry at an index synced, or had it when they were lost. */
+  /**
+   * Raft ids of those whose disks have the committed entry at an index synced, or had it when they
+   * were lost.
+   */
   holdersOf(index: number): ReadonlySet<number> {
     const term = this.#committedTerms[index - 1];
     const holders = new Set<number>();

@@ -1,5 +1,6 @@
-// The end of a seed: the faults are over, and within a minute everything must be well again. First, in some seeds, only a majority is
-// healed, which must serve everybody alone (P6); then all are, and in the end they are equal.
+// The end of a seed: the faults are over, and within a minute everything must be well again. First,
+// in some seeds, only a majority is healed, which must serve everybody alone (P6); then all are,
+// and in the end they are equal.
 import type { ChatMachine } from "@parley/chat/machine";
 import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
@@ -40,9 +41,15 @@ const LOOK_US = 50_000;
 const CONVERGENCE_US_MAX = 60_000_000;
 /** By then every wish of an operator has been answered or given up. */
 const WISHES_US_MAX = 15_000_000;
-/** In quiet times leaders do by themselves what they have put off: leadership goes to whoever is preferred, logs are forgotten. */
+/**
+ * In quiet times leaders do by themselves what they have put off: leadership goes to whoever is
+ * preferred, logs are forgotten.
+ */
 const QUIET_US = 5_000_000;
-/** How long it may take until everybody is shown to be there again: who was away is told late, and all the changes of a moment at once. */
+/**
+ * How long it may take until everybody is shown to be there again: who was away is told late, and
+ * all the changes of a moment at once.
+ */
 const PRESENCE_US_MAX = 20_000_000;
 /** Worlds whose logs grow older than this don't live long enough to see it. */
 const LOG_AGE_MS_MAX = 10_000;
@@ -56,10 +63,14 @@ export class Ending {
     this.#parts = parts;
   }
 
-  /** P6: a majority that is well serves everybody, and finishes what was begun with the membership, whatever the others are in. */
+  /**
+   * P6: a majority that is well serves everybody, and finishes what was begun with the membership,
+   * whatever the others are in.
+   */
   async convergeWithQuorum(): Promise<void> {
     const { scheduler, coverage, people, operator, nemesis, runUntil } = this.#parts;
-    // What an operator still waits for may be to take a vote away from a majority of the newest membership.
+    // What an operator still waits for may be to take a vote away from a majority of the newest
+    // membership.
     if (!operator.isDone) {
       await runUntil(scheduler.nowUs + WISHES_US_MAX, () => operator.isDone);
     }
@@ -79,7 +90,10 @@ export class Ending {
     await this.#converge(quorum, `a majority had gone on for a while (${frozen})`);
   }
 
-  /** Everything is equal everywhere and told to everybody; again, where a change of the membership was still on its way. */
+  /**
+   * Everything is equal everywhere and told to everybody; again, where a change of the membership
+   * was still on its way.
+   */
   async settle(): Promise<void> {
     const { scheduler, runUntil, isOver } = this.#parts;
     let membership: Membership | undefined;
@@ -101,7 +115,10 @@ export class Ending {
     report({ property: "presence", detail });
   }
 
-  /** Where nobody writes any more, what was written still leaves the logs, and with it what people have deleted. */
+  /**
+   * Where nobody writes any more, what was written still leaves the logs, and with it what people
+   * have deleted.
+   */
   async forget(): Promise<void> {
     const { scheduler, coverage, logAgeMs, runUntil, report } = this.#parts;
     if (logAgeMs > LOG_AGE_MS_MAX) return;
@@ -149,8 +166,8 @@ export class Ending {
   }
 
   /**
-   * A witness that joins may have to wait for a data voter that is away: it must begin where that one's log ends, and the leader's may begin
-   * later (docs/witnesses.md, "What it does not cover").
+   * A witness that joins may have to wait for a data voter that is away: it must begin where that
+   * one's log ends, and the leader's may begin later (docs/witnesses.md, "What it does not cover").
    */
   #waitsForOthers(witness: Server, quorum: readonly Server[]): boolean {
     const learners = this.#parts.membership()?.learners ?? [];
@@ -179,7 +196,10 @@ export class Ending {
     return isWaiting || votersOutgoing.length > 0;
   }
 
-  /** `servers`: who must be up and equal, as of now: a change of the membership may still be under way. */
+  /**
+   * `servers`: who must be up and equal, as of now: a change of the membership may still be under
+   * way.
+   */
   async #converge(servers: () => readonly Server[], since: string): Promise<void> {
     const { scheduler, runUntil, isOver, report } = this.#parts;
     const deadlineUs = scheduler.nowUs + CONVERGENCE_US_MAX;

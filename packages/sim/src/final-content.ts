@@ -1,5 +1,6 @@
-// What a node's chat file holds when the world ends, for the checkers: straight from the tables, and pieced together from what was
-// written one by one, not from what the chat keeps of it to show at once.
+// What a node's chat file holds when the world ends, for the checkers: straight from the tables,
+// and pieced together from what was written one by one, not from what the chat keeps of it to show
+// at once.
 import { createHash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import type { ChatReader } from "@parley/chat/reader";
@@ -181,7 +182,10 @@ function membershipsOf(db: DatabaseSync): Map<number, Map<number, Wanted>> {
   return accounts;
 }
 
-/** What is unread, of each account in each of its rooms: gone through `rooms` message by message, and as the reader says. */
+/**
+ * What is unread, of each account in each of its rooms: gone through `rooms` message by message,
+ * and as the reader says.
+ */
 function unreadOf(
   db: DatabaseSync,
   reader: ChatReader,

@@ -1,5 +1,5 @@
-// What the world shows to its checkers. They look from outside, at frames, disks, applied batches and
-// what clients were told, never into the node: a checker must not share the node's mistakes.
+// What the world shows to its checkers. They look from outside, at frames, disks, applied batches
+// and what clients were told, never into the node: a checker must not share the node's mistakes.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import type { CallName } from "@parley/client";
 import type { LogWrite, Membership } from "@parley/cluster";
@@ -56,7 +56,9 @@ export type OperationKind =
       readonly body: string;
       /** SHA-256 of the files that go with it. */
       readonly files: readonly Uint8Array[];
-      /** Whether the sender promises order: its sends of the room stand as they were invoked (P3). */
+      /**
+       * Whether the sender promises order: its sends of the room stand as they were invoked (P3).
+       */
       readonly ordered: boolean;
     }
   | { readonly kind: "history"; readonly roomId: number; readonly linearizable: boolean }
@@ -76,7 +78,10 @@ export type OperationKind =
       readonly fields: object;
     };
 
-/** How an operation ended. A timeout or a lost connection means unknown: it may or may not have happened. */
+/**
+ * How an operation ended. A timeout or a lost connection means unknown: it may or may not have
+ * happened.
+ */
 export type Outcome =
   | { readonly kind: "sent"; readonly message: ChatMessage; readonly replicas: number }
   | {
@@ -104,7 +109,10 @@ export interface Checker {
   onLogDurable?(nodeId: number, write: LogWrite): void;
   /** The node's process has died; its unsynced writes are gone, `log` is what is left. */
   onRestart?(nodeId: number, log: readonly Entry[]): void;
-  /** A copy of a chat file took the place of the node's log up to an index; `log` is what the node stands for now. */
+  /**
+   * A copy of a chat file took the place of the node's log up to an index; `log` is what the node
+   * stands for now.
+   */
   onInstalled?(nodeId: number, log: readonly Entry[]): void;
   onApplied?(
     nodeId: number,
@@ -112,7 +120,10 @@ export interface Checker {
     entries: readonly CommittedEntry[],
     hash: string,
   ): void;
-  /** The membership as of an index, as a node stored it with its entry; `nodeId` is a raft id, as above. */
+  /**
+   * The membership as of an index, as a node stored it with its entry; `nodeId` is a raft id, as
+   * above.
+   */
   onMembership?(nodeId: number, index: number, membership: Membership): void;
   /** A node handed a message to the network. */
   onRaftMessageSent?(message: ObservedRaftMessage): void;
@@ -128,7 +139,10 @@ export interface Checker {
   onSpread?(client: string, revision: number, replicas: number): void;
   /** A person writes in a room, whether they are in it or not. */
   onTypes?(accountId: number, roomId: number): void;
-  /** A subscriber, who has been shown everything up to `seenRevision`, is told that an account types. */
+  /**
+   * A subscriber, who has been shown everything up to `seenRevision`, is told that an account
+   * types.
+   */
   onTypist?(
     client: string,
     accountId: number,
@@ -136,7 +150,10 @@ export interface Checker {
     typistId: number,
     seenRevision: number,
   ): void;
-  /** A subscriber, who has been shown everything up to `seenRevision`, is told that an account has read up to `seq`. */
+  /**
+   * A subscriber, who has been shown everything up to `seenRevision`, is told that an account has
+   * read up to `seq`.
+   */
   onReceipt?(
     client: string,
     accountId: number,

@@ -80,9 +80,14 @@ export interface WorldOptions extends Density {
   readonly bodyBytesMax: number;
   /** The intruder asks for far more than it takes. */
   readonly asksWithoutReading: boolean;
-  /** At the end first only a majority is healed, and must do without the rest (P6), then everything. */
+  /**
+   * At the end first only a majority is healed, and must do without the rest (P6), then everything.
+   */
   readonly healsQuorumFirst: boolean;
-  /** All begin with an older program, and are upgraded one after the other from then on; undefined = all run the newest. */
+  /**
+   * All begin with an older program, and are upgraded one after the other from then on; undefined =
+   * all run the newest.
+   */
   readonly upgradeAfterUs: number | undefined;
 }
 
@@ -144,7 +149,8 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
     isSpareWitness,
     clients,
     faultWeights,
-    // With witnesses the log is kept for a data node that is away, for ever if nobody takes its place.
+    // With witnesses the log is kept for a data node that is away, for ever if nobody takes its
+    // place.
     damageDisk: random.chance(0.1) && (witnesses === 0 || spares > 0),
     network: {
       latencyUsMin: wide ? random.between(1_000, 8_000) : random.between(30, 500),
@@ -183,12 +189,13 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
       electionTicks: electionMs / tickMs,
       logCacheBytesMax: random.pick([16 * 1024, 256 * 1024, 64 * 1024 * 1024]),
       pendingWritesMax: random.pick([64, 16_384]),
-      // Short logs, so that a node that was away for a moment needs a copy, and slow copies, so that
-      // something happens to them.
+      // Short logs, so that a node that was away for a moment needs a copy, and slow copies, so
+      // that something happens to them.
       logEntriesMax: random.pick([40, 100, 300, 100_000]),
       logTailEntries: random.pick([5, 20]),
       logBytesMax: random.pick([32 * 1024, 1024 * 1024]),
-      // A copy takes less than that, as with real clusters: else none would ever meet the log that goes on from it.
+      // A copy takes less than that, as with real clusters: else none would ever meet the log that
+      // goes on from it.
       logAgeMs: new Prng(seed).branch("log age").pick([5_000, 10_000, DEFAULT_TUNING.logAgeMs]),
       copyBytesPerSecond: random.pick([1_000_000, 3_000_000, 10_000_000]),
       copyChunkBytes: random.pick([8 * 1024, 64 * 1024]),
@@ -206,8 +213,8 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
 }
 
 /**
- * Where the membership stays: three with a chat and two without, any two of the three may be away (P6). Where it changes, the fewest
- * too, and one witness more that may join.
+ * Where the membership stays: three with a chat and two without, any two of the three may be away
+ * (P6). Where it changes, the fewest too, and one witness more that may join.
  */
 function drawWitnesses(
   seed: number,

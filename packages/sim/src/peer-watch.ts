@@ -28,7 +28,10 @@ const TYPES = [
   "MsgReadIndexResp",
 ] as const;
 
-/** Frames that were decoded already: each is looked at when it leaves, on its way, and when it arrives. */
+/**
+ * Frames that were decoded already: each is looked at when it leaves, on its way, and when it
+ * arrives.
+ */
 const decoded = new WeakMap<Uint8Array, PeerFrame>();
 
 /** Throws where a receiver would. Nobody may change what it returns. */
@@ -204,7 +207,10 @@ export class DatagramMode {
   };
 }
 
-/** Whether a peer frame holds raft messages and nothing else that counts on the order and the wholeness of a stream. */
+/**
+ * Whether a peer frame holds raft messages and nothing else that counts on the order and the
+ * wholeness of a stream.
+ */
 function isMessagesOnly(bytes: Uint8Array): boolean {
   const frame = peerFrame(bytes);
   return (

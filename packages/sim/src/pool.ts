@@ -1,12 +1,15 @@
-// Runs many seeds on several processes: a world is one thread by nature, and a process of its own can
-// neither disturb another world nor leave anything behind.
+// Runs many seeds on several processes: a world is one thread by nature, and a process of its own
+// can neither disturb another world nor leave anything behind.
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { SeedResult } from "./run-seed.ts";
 
 /** Seeds that one process runs before it is replaced: bounds what a leak could do. */
 const SEEDS_PER_PROCESS = 125;
-/** A seed that takes longer has hung, even on a machine with much else to do: an endless loop is a finding too. */
+/**
+ * A seed that takes longer has hung, even on a machine with much else to do: an endless loop is a
+ * finding too.
+ */
 const SEED_MS_MAX = 900_000;
 
 const WORKER = fileURLToPath(new URL("./worker.ts", import.meta.url));

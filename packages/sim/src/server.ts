@@ -221,7 +221,10 @@ export class Server {
     this.state = "down";
   }
 
-  /** Calls the operators' service as an operator on this node would; undefined when it serves nobody. */
+  /**
+   * Calls the operators' service as an operator on this node would; undefined when it serves
+   * nobody.
+   */
   operate(
     method:
       | "addServer"
@@ -265,7 +268,9 @@ export class Server {
     this.#world.coverage.add("witnesses-refused-chat");
   }
 
-  /** SIGKILL, or the machine loses its power (then nobody is told of the end of its connections). */
+  /**
+   * SIGKILL, or the machine loses its power (then nobody is told of the end of its connections).
+   */
   crash(kind: "kill" | "power-cut"): void {
     const process = this.process;
     if (process === undefined || !process.alive) return;
@@ -282,7 +287,10 @@ export class Server {
     events.onDied(this.id);
   }
 
-  /** Crashes a moment after the next write, or the next cut of the log, was handed over, while its sync is under way. */
+  /**
+   * Crashes a moment after the next write, or the next cut of the log, was handed over, while its
+   * sync is under way.
+   */
   crashAtNext(step: "write" | "compact", kind: "kill" | "power-cut", then: () => void): void {
     this.#crashAtWrite = { step, kind, then };
   }

@@ -1,6 +1,7 @@
 // One world: everything that a seed gives rise to, and its life from the first start to the last
 // check. Read this file first; `server.ts` and `client-host.ts` run the real code, `world/` is
-// what they run on, `faults/` and `workload/` is what happens to them, `checkers/` is what must hold.
+// what they run on, `faults/` and `workload/` is what happens to them, `checkers/` is what must
+// hold.
 import type { ConfiguredNode } from "@parley/cluster";
 import type { Entry } from "@parley/raft";
 import { Audience } from "./audience.ts";
@@ -313,8 +314,9 @@ export class World {
   }
 
   /**
-   * Whether all of the first servers have empty disks, or will once this one's is lost. Then only members that can call them keep them from
-   * making a new cluster: nobody promises anything where all of those are down or cut off.
+   * Whether all of the first servers have empty disks, or will once this one's is lost. Then only
+   * members that can call them keep them from making a new cluster: nobody promises anything where
+   * all of those are down or cut off.
    */
   #mustFoundersBeFound(next?: Server): boolean {
     const founders = this.servers.slice(0, this.options.nodes);
@@ -455,7 +457,9 @@ export class World {
     this.#nemesis.supervise(server);
   }
 
-  /** As the message says: the files are moved away, and the server is started with an empty disk. */
+  /**
+   * As the message says: the files are moved away, and the server is started with an empty disk.
+   */
   #replaceDisk(server: Server): void {
     this.scheduler.after(2_000_000, () => {
       // An operator may have emptied it before.

@@ -1,5 +1,5 @@
-// Each checker catches the defect that it is named after. The worlds of `src/mutants` plant such defects
-// into running nodes; here the histories are written by hand.
+// Each checker catches the defect that it is named after. The worlds of `src/mutants` plant such
+// defects into running nodes; here the histories are written by hand.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import type { Membership } from "@parley/cluster";
 import {
@@ -820,7 +820,10 @@ describe("typing is for members", () => {
     index,
     changes: [{ kind: "member-removed", roomId: ROOM, accountId } as const],
   });
-  /** Accounts 1 and 2 are in the room from revision 10 on; 2 leaves at 20. Both type, and so does 3, who is never in it. */
+  /**
+   * Accounts 1 and 2 are in the room from revision 10 on; 2 leaves at 20. Both type, and so does 3,
+   * who is never in it.
+   */
   function room(): TypingForMembers {
     const checker = new TypingForMembers(report, new Coverage());
     checker.onApplied(1, batch(joins(1, 10), joins(2, 11)));
@@ -897,7 +900,10 @@ describe("read receipts", () => {
     const member = { kind: "member", roomId: 7, accountId, role: 1, hiddenUpToSeq: 0 } as const;
     return { index, changes: [{ ...member, joinedRevision: index, writeForbiddenUntilMs: 0 }] };
   };
-  /** Accounts 1 and 2 are in room 7; 2 has read up to 5, hides it from revision 20 on, and shows it again from 30 on. */
+  /**
+   * Accounts 1 and 2 are in room 7; 2 has read up to 5, hides it from revision 20 on, and shows it
+   * again from 30 on.
+   */
   function room(): ReadReceiptsChecker {
     const checker = new ReadReceiptsChecker(report, new Coverage());
     checker.onApplied(1, batch(joins(10, 1), joins(11, 2)));

@@ -1,4 +1,5 @@
-// The checkers of what a member promises to its peers, and of what a leader does by itself, on histories written by hand.
+// The checkers of what a member promises to its peers, and of what a leader does by itself, on
+// histories written by hand.
 import {
   type ConfChangeSingle,
   EMPTY_CONF_STATE,

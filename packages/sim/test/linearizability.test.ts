@@ -1,5 +1,5 @@
-// The linearizability checker, on histories known to be good and bad, and against an oracle that tries
-// every order.
+// The linearizability checker, on histories known to be good and bad, and against an oracle that
+// tries every order.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Linearizability } from "../src/checkers/linearizability.ts";
@@ -93,7 +93,9 @@ describe("Wing and Gong's search, on a register", () => {
   });
 });
 
-/** Tries every order that keeps to the times, with every choice of unanswered operations left out. */
+/**
+ * Tries every order that keeps to the times, with every choice of unanswered operations left out.
+ */
 function oracle<S, O>(model: Model<S, O>, history: readonly TimedOperation<O>[]): boolean {
   const search = (state: S, left: readonly TimedOperation<O>[]): boolean => {
     if (left.every((one) => one.returnedAt === undefined)) return true;

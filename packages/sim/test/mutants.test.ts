@@ -1,5 +1,5 @@
-// A test that cannot fail is a defect. Bugs are planted into running clusters, and the checkers must find
-// them: two here, all of them with `npm run test:all` or `npm run sim:mutants`.
+// A test that cannot fail is a defect. Bugs are planted into running clusters, and the checkers
+// must find them: two here, all of them with `npm run test:all` or `npm run sim:mutants`.
 import { availableParallelism } from "node:os";
 import { expect, TestRunner, test } from "vitest";
 import { MUTANTS, mutantNamed } from "../src/mutants/catalogue.ts";

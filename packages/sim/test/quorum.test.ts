@@ -1,4 +1,5 @@
-// Who can go on alone while the membership changes: what one of them may not know of yet counts, and what one of them has in its log.
+// Who can go on alone while the membership changes: what one of them may not know of yet counts,
+// and what one of them has in its log.
 import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import { encodeConfChange } from "@parley/raft";

@@ -1,4 +1,5 @@
-// The simulator as a test: fixed seeds, so that a red build means a changed program. `npm run sim` looks where none has looked before.
+// The simulator as a test: fixed seeds, so that a red build means a changed program. `npm run sim`
+// looks where none has looked before.
 import { availableParallelism } from "node:os";
 import { expect, TestRunner, test } from "vitest";
 import { Coverage } from "../src/coverage.ts";
@@ -11,7 +12,10 @@ const CHOSEN = [10, 16, 31, 33, 40, 55, 56, 60, 61, 67, 73, 94, 118, 120];
 const SEEDS_MIN = 24;
 const FAILURES_SHOWN = 3;
 
-/** Of the seeds at least so many, and as many more as it takes to come to everything that is counted. */
+/**
+ * Of the seeds at least so many, and as many more as it takes to come to everything that is
+ * counted.
+ */
 async function expectAllKept(seeds: Iterable<number>, seedsMin: number): Promise<void> {
   const coverage = new Coverage();
   let passed = 0;

@@ -1,4 +1,5 @@
-// The checkers of witnesses are shown to fail; that nothing fails them in a healthy world is what the seeds show.
+// The checkers of witnesses are shown to fail; that nothing fails them in a healthy world is what
+// the seeds show.
 import type { LogWrite, Membership } from "@parley/cluster";
 import {
   Account,

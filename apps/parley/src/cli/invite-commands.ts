@@ -88,10 +88,15 @@ export function inviteLines(client: ParleyClient, path: string, isSecure: boolea
 }
 
 /** The link, at one of the nodes that serve the page. */
-export function linkLine(client: ParleyClient, path: string, isSecure: boolean): string {
+export function linkOf(client: ParleyClient, path: string, isSecure: boolean): string | undefined {
   const [page] = client.state.pages;
-  if (page === undefined) return `  ${path} (after the address of a node's page)`;
-  return `  ${isSecure ? "https" : "http"}://${page}${path}`;
+  if (page === undefined) return undefined;
+  // A `public_url` has its own scheme.
+  return page.includes("://") ? page + path : `${isSecure ? "https" : "http"}://${page}${path}`;
+}
+
+export function linkLine(client: ParleyClient, path: string, isSecure: boolean): string {
+  return `  ${linkOf(client, path, isSecure) ?? `${path} (after the address of a node's page)`}`;
 }
 
 export function inviteTable(invites: readonly Invite[]): readonly string[] {

@@ -1,5 +1,6 @@
 // `parley accounts import`. Each link is written as soon as it exists, since no server can show it
 // again.
+
 import { appendFileSync, createReadStream, statSync } from "node:fs";
 import { newSecret, passwordPath } from "@parley/client";
 import { type CreateAccountResponse, ParleyError, RegistrationMode } from "@parley/protocol";
@@ -8,7 +9,7 @@ import { UNIT_MS } from "./arguments.ts";
 import { type CommonFlags, type Connected, withAccount } from "./connection.ts";
 import { printLines } from "./entry.ts";
 import { ExitCode } from "./exit-codes.ts";
-import { makeInvite } from "./invite-commands.ts";
+import { linkOf, makeInvite } from "./invite-commands.ts";
 import { chatJson } from "./json.ts";
 import { type PeopleFile, type Person, readPeople } from "./people-file.ts";
 import { csvLine } from "./spreadsheet.ts";
@@ -177,9 +178,8 @@ function expected(reason: ParleyError["reason"]): (cause: unknown) => ParleyErro
 }
 
 function linkTo({ client, trust }: Connected, path: string, expiresAtMs: number) {
-  const [page = ""] = client.state.pages;
-  const scheme = page === "" || page.includes("://") ? "" : `${trust ? "https" : "http"}://`;
-  return { link: scheme + page + path, expires: new Date(expiresAtMs).toISOString().slice(0, 10) };
+  const link = linkOf(client, path, trust !== undefined) ?? path;
+  return { link, expires: new Date(expiresAtMs).toISOString().slice(0, 10) };
 }
 
 function report({ skipped, problems }: PeopleFile, people: Result[], flags: ImportFlags): void {

@@ -83,6 +83,7 @@ export const PROBLEMS: Readonly<
   WRONG_CREDENTIALS: "wrongPassword",
   PERMISSION_DENIED: {
     other: "forbidden",
+    account: "deactivated",
     room: "forRoomAdmins",
     private_room: "privateRoom",
     role: "lowerRole",

@@ -1,5 +1,5 @@
-// One room as a sequential object: a list of messages that only grows. A send gets the number that its
-// message has in the list, a read the length of the list and some of the messages in it.
+// One room as a sequential object: a list of messages that only grows. A send gets the number that
+// its message has in the list, a read the length of the list and some of the messages in it.
 //
 // Everybody is shown the same message at the same number, or the room is no list at all; that is
 // checked first. Then what a message's number was is known even of a send whose outcome is not, as
@@ -25,8 +25,8 @@ export type RoomHistory =
   | { readonly kind: "contradiction"; readonly detail: string };
 
 /**
- * The model for these operations, or where they contradict each other. `whole` is the room's list at the
- * end of time, if that was read: then a send that is not in it never took effect.
+ * The model for these operations, or where they contradict each other. `whole` is the room's list
+ * at the end of time, if that was read: then a send that is not in it never took effect.
  */
 export function roomHistory(
   operations: readonly TimedOperation<RoomOperation>[],

@@ -1,12 +1,16 @@
 // Is there an order of the operations, each taking effect at one moment between its call and its
-// return, in which every one gets the answer that it got? (Herlihy and Wing.) The search is Wing and
-// Gong's with Lowe's memoisation, as in Porcupine: operations that nothing forces to come later are
-// tried one after another, and a set of operations that has led to a state once is not tried again.
+// return, in which every one gets the answer that it got? (Herlihy and Wing.) The search is Wing
+// and Gong's with Lowe's memoisation, as in Porcupine: operations that nothing forces to come later
+// are tried one after another, and a set of operations that has led to a state once is not tried
+// again.
 //
-// An operation without a known outcome has no return: it may have taken effect at any moment after its
-// call, or never.
+// An operation without a known outcome has no return: it may have taken effect at any moment after
+// its call, or never.
 
-/** One operation of a history. `calledAt` and `returnedAt` order everything that was seen; they are all different. */
+/**
+ * One operation of a history. `calledAt` and `returnedAt` order everything that was seen; they are
+ * all different.
+ */
 export interface TimedOperation<O> {
   readonly operation: O;
   readonly calledAt: number;
@@ -20,8 +24,8 @@ export interface Model<S, O> {
   /** The state after the operation; undefined = it could not have got its answer in this state. */
   step(state: S, operation: O): S | undefined;
   /**
-   * Whether the operation is possible in this state and changes neither it nor any state that may follow, as
-   * a read does: then it may as well come now.
+   * Whether the operation is possible in this state and changes neither it nor any state that may
+   * follow, as a read does: then it may as well come now.
    */
   isIdle(state: S, operation: O): boolean;
   /** Equal for equal states and for no others. */
@@ -52,10 +56,8 @@ interface Unanswered<O> {
   readonly bit: number;
 }
 
-/** What was put in order last, and how to go on when that turns out to be wrong. */
-type Step<S, O> = {
-  readonly stateBefore: S;
-} /** It changed nothing, so there was no reason to wait with it, and there is no other way to try. */ & (
+/** The last choice, for backtracking. An `idle` one changed nothing, so it has no alternative. */
+type Step<S, O> = { readonly stateBefore: S } & (
   | { readonly kind: "idle"; readonly call: Entry<O> }
   | { readonly kind: "answered"; readonly call: Entry<O> }
   | { readonly kind: "unanswered"; readonly at: number }
@@ -73,7 +75,9 @@ export function checkLinearizable<S, O>(
 class Search<S, O> {
   readonly #model: Model<S, O>;
   readonly #head: Entry<O>;
-  /** In the order of their calls. They are ordered only when nothing else can be: most never matter. */
+  /**
+   * In the order of their calls. They are ordered only when nothing else can be: most never matter.
+   */
   readonly #unanswered: readonly Unanswered<O>[];
   readonly #ordered: BitSet;
   readonly #tried = new Set<string>();
@@ -127,7 +131,10 @@ class Search<S, O> {
     this.#begin();
   }
 
-  /** Whoever returns here must be in order by now; an unanswered operation before it may make it possible. */
+  /**
+   * Whoever returns here must be in order by now; an unanswered operation before it may make it
+   * possible.
+   */
   #tryUnanswered(blocked: TimedOperation<O>): boolean {
     if (returnedLater(blocked, this.#blocked)) this.#blocked = blocked;
     const stateBefore = this.#state;
@@ -143,7 +150,10 @@ class Search<S, O> {
     return false;
   }
 
-  /** An operation that leaves the state as it is, and whose answer nobody has, need not have happened. */
+  /**
+   * An operation that leaves the state as it is, and whose answer nobody has, need not have
+   * happened.
+   */
   #changes(operation: O): boolean {
     const next = this.#model.step(this.#state, operation);
     return next !== undefined && this.#model.key(next) !== this.#model.key(this.#state);
@@ -214,7 +224,9 @@ function returnedLater<O>(one: TimedOperation<O>, other: TimedOperation<O> | und
   return (one.returnedAt ?? 0) > (other?.returnedAt ?? -1);
 }
 
-/** The calls and returns of what was answered in the order of time, behind a head that is neither. */
+/**
+ * The calls and returns of what was answered in the order of time, behind a head that is neither.
+ */
 function linked<O>(history: readonly TimedOperation<O>[]): Entry<O> {
   const moments: { readonly at: number; readonly entry: Entry<O> }[] = [];
   for (const [bit, timed] of history.entries()) {

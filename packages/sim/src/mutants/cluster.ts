@@ -1,7 +1,10 @@
 // Planted bugs of consensus, disks, copies of the chat file, and of servers that come and go.
 import { type Edit, LIVENESS, type Mutant, NODE_STOPS, onlyFaults } from "./mutant.ts";
 
-/** Short logs and slow copies, so that whoever was away for a moment needs one, and much can happen to it. */
+/**
+ * Short logs and slow copies, so that whoever was away for a moment needs one, and much can happen
+ * to it.
+ */
 const COPYING = {
   damageDisk: false,
   tuning: { logEntriesMax: 40, logTailEntries: 5, copyIdleMs: 3_000, copyChunkBytes: 8 * 1024 },

@@ -1,5 +1,5 @@
-// Runs worlds with a planted bug until a checker finds it, and then the world in which it was found without the bug: that one must
-// pass, or else it was not the bug that was found.
+// Runs worlds with a planted bug until a checker finds it, and then the world in which it was found
+// without the bug: that one must pass, or else it was not the bug that was found.
 import type { Violation } from "../observer.ts";
 import { runSeeds } from "../pool.ts";
 import type { SeedResult } from "../run-seed.ts";
@@ -27,8 +27,8 @@ export interface Hunt {
 }
 
 /**
- * Seeds 1, 2, 3 … up to the mutant's bound, in `jobs` processes; then, unless `hasControl` is false, the one that found it as it is
- * without the bug.
+ * Seeds 1, 2, 3 … up to the mutant's bound, in `jobs` processes; then, unless `hasControl` is
+ * false, the one that found it as it is without the bug.
  */
 export async function hunt(mutant: Mutant, jobs: number, hasControl = true): Promise<Hunt> {
   if (mutant.inScenarios === true) return huntInScenarios(mutant);

@@ -6,7 +6,10 @@ import type { Violation } from "../observer.ts";
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const PLANT_FIRST = new URL("plant-first.ts", import.meta.url).href;
 
-/** What the first scenario that goes otherwise is, and how; undefined = all go as they are written. `mutant`: undefined = no bug. */
+/**
+ * What the first scenario that goes otherwise is, and how; undefined = all go as they are written.
+ * `mutant`: undefined = no bug.
+ */
 export function violatedScenario(mutant: string | undefined): Violation | undefined {
   const hook = mutant === undefined ? [] : ["--import", PLANT_FIRST];
   const program = ["packages/raft/scenarios/run.ts", "packages/raft/scenarios/files"];

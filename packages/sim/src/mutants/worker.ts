@@ -1,5 +1,6 @@
-// A process of the pool with a planted bug, whose name is its argument; with "control" behind it, one with the same worlds and
-// without the bug. Only after the bug has been planted is anything of the system under test imported.
+// A process of the pool with a planted bug, whose name is its argument; with "control" behind it,
+// one with the same worlds and without the bug. Only after the bug has been planted is anything of
+// the system under test imported.
 import { mutantNamed } from "./catalogue.ts";
 import { plant } from "./plant.ts";
 

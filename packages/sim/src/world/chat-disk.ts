@@ -1,7 +1,8 @@
-// A virtual disk with a node's chat files: the real chat state machine on SQLite in memory, and what the machine's disk
-// would still have of it after a crash. Applying is durable only at checkpoints (`durable_applied`); a
-// process that dies may find its file as of any batch between the last checkpoint and the last one
-// applied, because the file is written without a sync for each transaction.
+// A virtual disk with a node's chat files: the real chat state machine on SQLite in memory, and
+// what the machine's disk would still have of it after a crash. Applying is durable only at
+// checkpoints (`durable_applied`); a process that dies may find its file as of any batch between
+// the last checkpoint and the last one applied, because the file is written without a sync for each
+// transaction.
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import {
   type AppliedBatch,
@@ -52,7 +53,10 @@ export interface OpenChat {
   readonly reader: ChatReader;
 }
 
-/** The full-text index is brought forward at revisions that this divides: it is behind by any number of them. */
+/**
+ * The full-text index is brought forward at revisions that this divides: it is behind by any number
+ * of them.
+ */
 const INDEX_EVERY = 16;
 
 export class ChatDisk {

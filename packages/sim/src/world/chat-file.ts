@@ -1,5 +1,6 @@
-// One generation of a node's chat file, as a virtual disk has it: an image, and the batches that were applied to it since. Taking an
-// image costs more than applying a few entries again, so a checkpoint only says how many of them are durable.
+// One generation of a node's chat file, as a virtual disk has it: an image, and the batches that
+// were applied to it since. Taking an image costs more than applying a few entries again, so a
+// checkpoint only says how many of them are durable.
 import { DatabaseSync } from "node:sqlite";
 import type { AppliedBatch } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
@@ -68,7 +69,10 @@ export class ChatFile {
     this.#left?.close();
   }
 
-  /** As a new process finds it: a crash at a random moment often loses nothing, sometimes everything since the checkpoint. */
+  /**
+   * As a new process finds it: a crash at a random moment often loses nothing, sometimes everything
+   * since the checkpoint.
+   */
   openAfterCrash(random: Prng): DatabaseSync {
     const atRisk = this.#since.length - this.#durable;
     const kept = this.#durable + (random.chance(0.4) ? atRisk : random.int(atRisk + 1));
@@ -79,7 +83,9 @@ export class ChatFile {
     return db;
   }
 
-  /** With all that was ever applied to it: just what the last process left, if it left it like that. */
+  /**
+   * With all that was ever applied to it: just what the last process left, if it left it like that.
+   */
   open(): DatabaseSync {
     const left = this.#left;
     // A process that stopped in the middle of a batch has applied what nobody was told of.
@@ -90,7 +96,10 @@ export class ChatFile {
     return left;
   }
 
-  /** As it was after the first `kept` batches since its image, no fewer than are durable; the others are gone. */
+  /**
+   * As it was after the first `kept` batches since its image, no fewer than are durable; the others
+   * are gone.
+   */
   #rollBack(kept: number): DatabaseSync {
     this.#left?.close();
     this.#left = undefined;
@@ -118,8 +127,9 @@ export class ChatFile {
 let emptyBytes: Uint8Array | undefined;
 
 /**
- * A new file, which a program has only just made. Making its tables takes as long as applying a hundred entries, and each
- * restart of a node without an image begins with it, so one serves them all.
+ * A new file, which a program has only just made. Making its tables takes as long as applying a
+ * hundred entries, and each restart of a node without an image begins with it, so one serves them
+ * all.
  */
 function emptyImage(): Image {
   if (emptyBytes === undefined) {

@@ -1,5 +1,5 @@
-// Copies of chat files on a virtual disk: those made for others, and the one that is being received. What
-// was synced of it survives its process; of the rest, any part does.
+// Copies of chat files on a virtual disk: those made for others, and the one that is being
+// received. What was synced of it survives its process; of the rest, any part does.
 import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -105,12 +105,18 @@ export class CopyDisk {
     if (this.#parts.freeBytes() < bytes) throw failure("the disk is full");
   }
 
-  /** The machine crashes at one of the next steps of making, sending, receiving or installing a copy. */
+  /**
+   * The machine crashes at one of the next steps of making, sending, receiving or installing a
+   * copy.
+   */
   crashAtNextStep(steps: number, then: () => void): void {
     this.#crash = { stepsLeft: steps, phase: undefined, then };
   }
 
-  /** It crashes when this is done to a copy the next time; installed, it takes the place of the chat file. */
+  /**
+   * It crashes when this is done to a copy the next time; installed, it takes the place of the chat
+   * file.
+   */
   crashAt(phase: CopyPhase, then: () => void): void {
     this.#crash = { stepsLeft: 1, phase, then };
   }
@@ -266,7 +272,10 @@ export class VirtualCopies implements CopyStore {
 /** What a copy says of itself, without its name. */
 type CopyContent = Omit<CopyHead, "copyId">;
 
-/** By the SHA-256 of the bytes. Whoever receives a copy verifies what whoever made it has just verified. */
+/**
+ * By the SHA-256 of the bytes. Whoever receives a copy verifies what whoever made it has just
+ * verified.
+ */
 const verified = new Map<string, CopyContent>();
 const VERIFIED_MAX = 16;
 

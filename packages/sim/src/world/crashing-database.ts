@@ -1,5 +1,6 @@
-// A database whose process dies right after the next transaction that it commits: what it has then is
-// what a restarted process finds. If all that belongs together is in one transaction, nothing is torn.
+// A database whose process dies right after the next transaction that it commits: what it has then
+// is what a restarted process finds. If all that belongs together is in one transaction, nothing is
+// torn.
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { ChatDatabase } from "@parley/chat";
 

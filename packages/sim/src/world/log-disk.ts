@@ -1,6 +1,7 @@
 // A virtual disk with a raft log on it, and the log-store port of the processes that use it, one
 // after another. The disk outlives them. It keeps every promise of the port and gives away nothing
-// more: what was synced survives; what was being written is there as a whole, not at all, or torn, and what waited behind it is gone.
+// more: what was synced survives; what was being written is there as a whole, not at all, or torn,
+// and what waited behind it is gone.
 import type {
   DamagedEntry,
   LogAge,
@@ -22,7 +23,9 @@ export interface DiskOptions {
   readonly syncUsMean: number;
   readonly readUsMean: number;
   readonly capacityBytes: number;
-  /** A crash may also take the newest group, although it was acknowledged: the one exception to P9. */
+  /**
+   * A crash may also take the newest group, although it was acknowledged: the one exception to P9.
+   */
   readonly forgetsNewest: boolean;
 }
 
@@ -40,8 +43,8 @@ interface Contents {
   /** The newest group was torn, and nobody has vouched for the log in one since. */
   isUnproven: boolean;
   /**
-   * entries[i] is at index i + 1. Those up to the compacted one are not the node's any more: they are what its chat file
-   * stands for, for the checkers.
+   * entries[i] is at index i + 1. Those up to the compacted one are not the node's any more: they
+   * are what its chat file stands for, for the checkers.
    */
   readonly entries: Entry[];
 }
@@ -112,7 +115,10 @@ export class LogDisk {
   #beforeDamage: readonly Entry[] | undefined;
   /** What the log was before its newest group, if that did nothing but make it longer. */
   #beforeNewest: { readonly length: number } | undefined;
-  /** Entries that the node has forgotten and the checkers have not: until it starts again, what it said of them is on its way. */
+  /**
+   * Entries that the node has forgotten and the checkers have not: until it starts again, what it
+   * said of them is on its way.
+   */
   #isDamaged = false;
   /** The next group is to say that the log is whole. */
   #isProven = false;
@@ -250,7 +256,8 @@ export class LogDisk {
   }
 
   /**
-   * A byte of the log's files flips while the node is down: from there on nothing can be read. Returns the last index that is left, or undefined if there was nothing to lose.
+   * A byte of the log's files flips while the node is down: from there on nothing can be read.
+   * Returns the last index that is left, or undefined if there was nothing to lose.
    */
   flipByte(): number | undefined {
     const { entries, compacted } = this.#durable;

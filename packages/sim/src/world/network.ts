@@ -1,5 +1,5 @@
-// The virtual network: machines that dial one another, connections of two pipes, and everything that
-// can go wrong between machines. It knows nothing of what the frames mean.
+// The virtual network: machines that dial one another, connections of two pipes, and everything
+// that can go wrong between machines. It knows nothing of what the frames mean.
 import { Pipe, type PipeConditions } from "./pipe.ts";
 import type { Prng } from "./prng.ts";
 import type { VirtualProcess } from "./process.ts";
@@ -240,7 +240,8 @@ export class Network {
       }
       const pair = this.#connect(dialler, from, to, service, listener);
       this.#scheduler.after(backUs, () => {
-        // The answer may be lost; then the dialler's timeout ends it, and the keepalive the other end.
+        // The answer may be lost; then the dialler's timeout ends it, and the keepalive the other
+        // end.
         if (!this.#passes(toName, fromName)) return;
         if (dialler.over || !process.alive) {
           this.#resetTowards(pair.answerer, dialler);

@@ -1,6 +1,6 @@
-// One direction of a connection: bytes in order, like TCP. What is lost on the way is sent again, so
-// while the direction is cut its frames wait, and arrive in a burst when it heals; only the end of
-// the connection loses them.
+// One direction of a connection: bytes in order, like TCP. What is lost on the way is sent again,
+// so while the direction is cut its frames wait, and arrive in a burst when it heals; only the end
+// of the connection loses them.
 import type { Prng } from "./prng.ts";
 import type { Scheduled, Scheduler } from "./scheduler.ts";
 

@@ -2,11 +2,11 @@
 //
 // Why a run is deterministic although the code under test uses promises: an event runs in a
 // macrotask of its own (`setImmediate`), and Node drains the whole microtask queue between any two
-// immediates, also between two of the same turn of the loop. So every continuation that an event set
-// off has run before the next event is taken, and V8 runs microtasks in the order in which they were
-// queued. Nothing in the world waits for a real timer, socket, file or thread, so there is no other
-// source of callbacks. Several lanes of immediates share one turn of the loop, which saves the system
-// calls of a turn (measured: 0.25 µs an event with 64 lanes, 1.1 µs with one).
+// immediates, also between two of the same turn of the loop. So every continuation that an event
+// set off has run before the next event is taken, and V8 runs microtasks in the order in which they
+// were queued. Nothing in the world waits for a real timer, socket, file or thread, so there is no
+// other source of callbacks. Several lanes of immediates share one turn of the loop, which saves
+// the system calls of a turn (measured: 0.25 µs an event with 64 lanes, 1.1 µs with one).
 
 const LANES = 64;
 
