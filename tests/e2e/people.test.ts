@@ -94,6 +94,14 @@ describe("people in bulk", { tags: "slow", timeout: 300_000 }, () => {
     expect(await useLink(client, link(2))).toMatchObject({ username: "bo.ek" });
   });
 
+  test("a row with somebody else's username fails, and gets no link", async () => {
+    await importing("Ann Lee,ann@a.org");
+    for (const row of ["Ann Roe,ann@b.org", "ann@b.org"]) {
+      const stderr = expect.stringContaining('Line 1: ann exists as "Ann Lee"');
+      expect(await importing(row, "--renew")).toMatchObject({ code: 1, stdout: "", stderr });
+    }
+  });
+
   test("an invite admits as many as the file has newcomers", async () => {
     const [link = ""] = linksIn((await importing("boss\ncy", "--links", "invite")).stdout);
     const fields = { password, inviteSecret: inviteSecretIn(link) ?? "" };
@@ -111,7 +119,8 @@ describe("people in bulk", { tags: "slow", timeout: 300_000 }, () => {
     await until(() => clients.every(({ token }) => token === ""), "every device to be signed out");
     expect((await command("accounts", "d*")).stdout).toMatch(/dee +deactivated/);
     await command("accounts", "reactivate", "dee");
-    await command("accounts", "transfer-ownership", "dee", "--yes");
+    const transfer = await command("accounts", "transfer-ownership", "dee", "--yes");
+    expect(transfer.stdout).toContain("--renew");
     expect((await (await connect()).login(dee)).account?.owner).toBe(true);
     expect(await importing("eve")).toMatchObject({ code: 5, stdout: "" });
   });

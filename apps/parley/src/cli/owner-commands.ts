@@ -44,7 +44,10 @@ export const ownerCommands: Commands = {
         if (typed !== account) throw new UsageError("Nothing was changed.");
       }
       const reply = await call("transferOwnership", { username: account });
-      print(reply, `${account} now owns this instance.`);
+      print(reply, [
+        `${account} now owns this instance. Unused password links no longer work.`,
+        `To replace imported ones, ${account} runs \`parley accounts import <file> --renew\`.`,
+      ]);
     },
   }),
 };

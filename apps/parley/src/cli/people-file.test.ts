@@ -55,6 +55,15 @@ test("bad rows are reported by line, and the others are kept", () => {
   ]);
 });
 
+test("without an email, a row is a repeat only if all its cells match", () => {
+  expect(read("Name;Department\nAnn Lee;Sales\nAnn Lee;Legal\nAnn Lee;Sales")).toMatchObject({
+    people: [{ line: 2 }],
+    problems: [{ line: 3 }],
+    skipped: [{ line: 4 }],
+  });
+  expect(read("Email;Department\nann@x.org;Sales\nann@x.org;Legal").problems).toEqual([]);
+});
+
 test.each([
   ["names nobody", ""],
   ["save it as CSV", "PK\x03\x04\x14\0"],

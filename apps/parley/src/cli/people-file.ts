@@ -26,6 +26,9 @@ export interface PeopleFile {
   readonly problems: Remark[];
 }
 
+/** The first row of each username. */
+type Seen = Map<string, { readonly line: number; readonly identity: string }>;
+
 const PEOPLE_MAX = 10_000;
 const TITLE_ROWS_MAX = 20;
 const CELL_LENGTH_MAX = 400;
@@ -64,7 +67,7 @@ export function readPeople(bytes: Buffer): PeopleFile {
   const columns = header ? header.cells.map(headingOf) : guessColumns(rows);
   const start = header ?? firstPerson(rows, columns);
   const file: PeopleFile = { delimiter, people: [], skipped: [], problems: [] };
-  const seen = new Map<string, Person>();
+  const seen: Seen = new Map();
   for (const row of rows) {
     const { line, cells } = row;
     if (cells.join() === header?.cells.join()) continue;
@@ -74,7 +77,7 @@ export function readPeople(bytes: Buffer): PeopleFile {
       continue;
     }
     try {
-      addPerson(file, seen, personOf(row, columns));
+      addPerson(file, seen, personOf(row, columns), row);
     } catch (cause) {
       file.problems.push({ line, message: reasonOf(cause) });
     }
@@ -86,15 +89,17 @@ export function readPeople(bytes: Buffer): PeopleFile {
   return file;
 }
 
-function addPerson(file: PeopleFile, seen: Map<string, Person>, person: Person): void {
-  const { line, username } = person;
+function addPerson(file: PeopleFile, seen: Seen, person: Person, { cells }: Row): void {
+  const { line, username, name, email } = person;
+  // Without an email, any cell may be what tells namesakes apart.
+  const identity = foldName((email ? [name, email] : cells).join("\n").trimEnd());
   const earlier = seen.get(foldName(username));
   if (earlier === undefined) {
-    seen.set(foldName(username), person);
+    seen.set(foldName(username), { line, identity });
     file.people.push(person);
     return;
   }
-  const isRepeat = foldName(earlier.name + earlier.email) === foldName(person.name + person.email);
+  const isRepeat = earlier.identity === identity;
   const message = `${username} is already on line ${earlier.line}. If this is somebody else, give them another name in a username column.`;
   (isRepeat ? file.skipped : file.problems).push({ line, message });
 }

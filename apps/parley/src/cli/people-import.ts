@@ -130,9 +130,15 @@ async function* create(
       file.problems.push({ line, message: `${reply.message} Choose another.` });
       continue;
     }
+    const isPending = statusOf(reply) === "pending";
     const holder = reply.account?.displayName;
-    if (holder !== displayName && displayName !== username) {
+    if (holder !== displayName && (displayName !== username || (renew && isPending))) {
       const message = `${username} exists as "${holder}". If ${displayName} is somebody else, choose another username.`;
+      // Only somebody who has signed in can have changed their name.
+      if (isPending) {
+        file.problems.push({ line, message: `${message} Otherwise, use the existing name.` });
+        continue;
+      }
       file.skipped.push({ line, message });
     }
     const link =

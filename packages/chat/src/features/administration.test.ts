@@ -50,6 +50,16 @@ test("a created account opens only by its link, which a second creation leaves a
   expect(await useLink(other)).toBe("PASSWORD_LINK_NOT_FOUND");
 });
 
+test("a link is renewed only under the account's display name", async () => {
+  const { world, ann, useLink } = await office();
+  const renew = (displayName: string, secret: string) =>
+    world.call("createAccount", { username: "dee", displayName, secret, renewLink: true }, ann);
+  await renew("Dee Lee", secret);
+  expect(await renew("Dee Roe", other)).toMatchObject({ expiresAtMs: 0 });
+  expect(await useLink(other)).toBe("PASSWORD_LINK_NOT_FOUND");
+  expect(await useLink(secret)).toBe("ok");
+});
+
 test("deactivation ends sessions, streams and links for good, and keeps messages", async () => {
   const { world, ann, bob, roomId, setActive, logIn, useLink } = await office();
   const makeLink = () =>
@@ -114,6 +124,24 @@ test("the instance goes only to somebody who can sign in, and can't be taken bac
   const { accounts } = await world.call("listAccounts", {}, ann);
   expect(accounts.filter(({ owner }) => owner)).toMatchObject([{ username: "bob" }]);
   expect(await transfer("ann", bob)).toBe("ok");
+});
+
+test("a transfer ends everybody's password links, and the heir can renew them", async () => {
+  const { world, ann, bob, useLink } = await office();
+  await world.call("createAccount", { username: "dee", secret }, ann);
+  await world.call("createPasswordLink", { username: "cy", secret: other }, ann);
+  await world.call("transferOwnership", { username: "bob" }, ann);
+  expect(await useLink(secret)).toBe("PASSWORD_LINK_NOT_FOUND");
+  expect(await useLink(other)).toBe("PASSWORD_LINK_NOT_FOUND");
+  const renewed = "r".repeat(22);
+  await world.call("createAccount", { username: "dee", secret: renewed, renewLink: true }, bob);
+  expect(await useLink(renewed)).toBe("ok");
+});
+
+test("an owner who wants to leave is told to transfer the ownership", async () => {
+  const { world, ann } = await office();
+  const leaving = world.call("deleteAccount", { password: "ann-password" }, ann);
+  await expect(leaving).rejects.toThrow("Transfer the ownership first.");
 });
 
 test("in a rush of logins, no hash is spent on one that would time out", async () => {

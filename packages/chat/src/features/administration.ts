@@ -46,7 +46,9 @@ export const createAccount = write("createAccount", {
     const existing = state.usernameKeys.get(usernameKey);
     if (existing !== undefined) {
       const hasPassword = existing.passwordHash !== "";
-      const renews = command.renewLink && !hasPassword && !existing.deactivated;
+      // Under another name, the link would go to somebody else.
+      const isSamePerson = existing.displayName === displayName;
+      const renews = command.renewLink && isSamePerson && !hasPassword && !existing.deactivated;
       const expiresAtMs = renews ? saveWithLink(context, existing, command) : 0;
       return { account: accountView(existing), hasPassword, expiresAtMs };
     }
@@ -86,15 +88,18 @@ export const transferOwnership = write("transferOwnership", {
   check: checkAccountId,
   retryKey: ({ accountId }) => [accountId],
   apply(context, actor, { accountId }) {
+    const { state } = context;
     if (!actor.owner) throw denied("Only the instance's owner can hand it over.", "instance");
     const heir = accountOf(context, accountId);
     if (heir.deactivated) throw accountDeactivated(heir);
     ensure(!heir.owner, "You own this instance already.");
     ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
     dropInvitesTo(context, 0);
+    // The former owner knows every link's secret, and could take over those accounts.
+    const linked = [...state.usernameKeys.values()].filter(({ linkHash }) => linkHash !== "");
+    for (const account of linked.sort((x, y) => x.id - y.id)) state.saveAccount(account, NO_LINK);
     context.publishAccount(actor, { owner: false });
-    // The former owner knows the link's secret, and could take the instance back with it.
-    context.publishAccount(heir, { ...NO_LINK, owner: true });
+    context.publishAccount(heir, { owner: true });
     return { account: accountView(heir) };
   },
 });
