@@ -20,6 +20,7 @@ log_driver = "k8s-file"
 runtime = "runc"
 cgroup_manager = "cgroupfs"
 events_logger = "file"
+exit_command_delay = 10
 tmp_dir = "${STATE}/tmp"
 [network]
 network_backend = "netavark"
