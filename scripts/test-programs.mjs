@@ -1,7 +1,7 @@
 // Installs the system programs that tests need, as root on Debian. Elsewhere those tests skip and
 // say so. --all adds the programs of the slow tests.
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 
 const namedAlike = (name) => ({ name, package: name });
 const PROGRAMS = [{ name: "chromium-headless-shell", package: "chromium-headless-shell" }];
@@ -12,9 +12,13 @@ if (process.argv.includes("--all")) {
     { name: "ip", package: "iproute2" },
     { name: "nginx", package: "nginx-light" },
     ...["caddy", "docker-compose", "iptables", "mmdebstrap", "runc", "podman"].map(namedAlike),
-    ...["aardvark-dns", "netavark"].map(namedAlike),
+    ...["aardvark-dns", "netavark", "prometheus", "faketime", "age", "memcached"].map(namedAlike),
+    { name: "swift/proxy", package: "python3-swift" },
   );
 }
+/** Tests start their own. Debian's must not start, now or at the next boot. */
+const SERVICES = ["nginx", "caddy", "prometheus", "memcached"];
+const POLICY = "/usr/sbin/policy-rc.d";
 
 const folders = [
   ...(process.env.PATH ?? "").split(":"),
@@ -22,6 +26,7 @@ const folders = [
   "/sbin",
   "/usr/bin",
   "/usr/lib/podman",
+  "/usr/lib/python3/dist-packages",
 ];
 const has = (name) => folders.some((folder) => existsSync(`${folder}/${name}`));
 const wanted = PROGRAMS.filter(({ name }) => !has(name)).map((program) => program.package);
@@ -35,6 +40,14 @@ if (wanted.length > 0) {
     }).status === 0;
   if (canInstall) {
     console.error(`Installing for the tests (once; Debian's packages): ${wanted.join(", ")} …`);
+    if (!existsSync(POLICY)) {
+      writeFileSync(POLICY, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
+      process.on("exit", () => rmSync(POLICY));
+      process.on("SIGINT", () => process.exit(1));
+    }
+    for (const service of SERVICES.filter((name) => !has(name))) {
+      process.on("exit", () => has(service) && spawnSync("systemctl", ["disable", service]));
+    }
     // An update that fails may leave lists that are good enough.
     apt("update", "-qq");
   }

@@ -29,6 +29,9 @@ data:
         if [ "$n" = "$id" ]; then echo "    listen_host: 0.0.0.0"; fi
       done
     } >/tmp/parley.yaml
+    if [ -n "${RESTORE-}" ] && [ "$id" -le 3 ] && [ ! -e /var/lib/parley/data/node.db ]; then
+      parley restore $RESTORE --id "$id" --config /tmp/parley.yaml
+    fi
     exec parley server --id "$id" --config /tmp/parley.yaml
 ---
 apiVersion: v1
@@ -98,6 +101,8 @@ spec:
         - name: parley
           image: registry.example.org/parley:VERSION
           command: [sh, -eu, /etc/parley/config/start.sh]
+          envFrom:
+            - secretRef: { name: parley-env, optional: true }
           env:
             - { name: PUBLIC_URL, value: "https://chat.example.org" }
             - name: POD_NAME

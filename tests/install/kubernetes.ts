@@ -65,7 +65,7 @@ export function kubernetesTests(): void {
   manifestTests();
 
   test("the cluster forms, moves, grows and shrinks while people write", async (context) => {
-    const lab = await openLab(context, "kubernetes", [1, 2, 3, 4, 5, 6, 7, 8]);
+    const lab = await openLab(context, "kubernetes", [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
     await buildImage(lab.shell);
     const kubelet = new Kubelet(lab);
     const crowd = await gather(lab.shell, await kubelet.follow(printed(PAGE, "Kubernetes")));
@@ -116,5 +116,17 @@ export function kubernetesTests(): void {
     await kubelet.follow(printed(PAGE, "Shrink"));
     await expectVoters(IDS);
     await expectNothingLost(crowd);
+
+    // All volumes are lost. The backup lies beside the configuration, where every pod sees it.
+    const before = await status();
+    await lab.shell.run("umask 22; podman exec parley-1 parley backup - > parley/chat.backup");
+    await Promise.all(IDS.map((id) => kubelet.evict(id)));
+    await lab.shell.run("rm -r data-parley-?");
+    for (const id of IDS) await kubelet.create(id, ["RESTORE=/etc/parley/config/chat.backup"]);
+    kubelet.publish();
+    await kubelet.allReady();
+    const after = await status();
+    expect(after.cluster_id).not.toBe(before.cluster_id);
+    expect(after.members[0].applied_index).toBeGreaterThanOrEqual(before.members[0].applied_index);
   });
 }

@@ -99,12 +99,14 @@ export class Kubelet {
     writeFileSync(join(this.#lab.shell.dir, "hosts"), `127.0.0.1 localhost\n${records.join("")}`);
   }
 
-  async create(id: number): Promise<void> {
+  /** `secrets` stand for the variables that come from `envFrom`. */
+  async create(id: number, secrets: readonly string[] = []): Promise<void> {
     const { shell, networkOf } = this.#lab;
     const [pod, machine] = [`parley-${id}`, ++this.#machinesUsed];
     this.pods.set(id, machine);
     const { runAsUser, runAsGroup, fsGroup } = defined(POD.securityContext);
     const flags = defined(CONTAINER.env).map(({ name, value = pod }) => `-e ${name}=${value}`);
+    flags.push(...secrets.map((secret) => `-e ${secret}`));
     for (const { name, mountPath, readOnly } of defined(CONTAINER.volumeMounts)) {
       const volume = POD.volumes?.find((one) => one.name === name);
       const own = volume?.emptyDir ? `${name}-${machine}` : `${name}-${pod}`;

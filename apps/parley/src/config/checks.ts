@@ -26,7 +26,11 @@ function checkUnique(source: Source, file: ConfigFile, nodes: readonly ServerNod
     if (other === undefined) taken.set(key, owner);
     else source.problemAt(["nodes", at, setting], message.replace("%s", other));
   };
-  nodes.forEach(({ id, listenHost, port, dbPath }, at) => {
+  // Every machine has the wildcard address, so it does not tell them apart.
+  const placed = nodes.map((node) =>
+    ["0.0.0.0", "::"].includes(node.listenHost) ? { ...node, listenHost: node.host } : node,
+  );
+  placed.forEach(({ id, listenHost, port, dbPath }, at) => {
     const owner = `node ${id}`;
     claim(`id ${id}`, owner, at, "id", `id ${id} is used twice; ids are unique`);
     const grpc = formatAddress({ host: listenHost, port });
@@ -34,7 +38,7 @@ function checkUnique(source: Source, file: ConfigFile, nodes: readonly ServerNod
     const shared = `db_path ${dbPath} is also the db_path of %s; every node needs its own`;
     claim(`${dbPath} on ${listenHost}`, owner, at, "db_path", shared);
   });
-  nodes.forEach(({ id, listenHost, httpPort }, at) => {
+  placed.forEach(({ id, listenHost, httpPort }, at) => {
     if (httpPort === 0) return;
     const http = formatAddress({ host: listenHost, port: httpPort });
     const explicit = file.nodes[at]?.http_port !== undefined;

@@ -1,4 +1,5 @@
 // What `parley dev` prints: prefixed lines, the summary, the help.
+import { existsSync } from "node:fs";
 import { type Lines, printLines } from "../cli/entry.ts";
 import { DEV_FOLDER } from "../config/defaults.ts";
 import type { ClusterConfig } from "../config/load.ts";
@@ -49,9 +50,12 @@ export function summaryLines(config: ClusterConfig, folder: string, panel: strin
   const isDefault = where === DEV_FOLDER;
   const serving = config.nodes.filter(({ isWitness }) => !isWitness);
   const servers = serving.map((node) => node.address).join(",");
-  const chat = isDefault ? "npx parley chat" : `npx parley chat --server ${servers}`;
-  const status = isDefault ? "npx parley status" : `npx parley status --server ${servers}`;
-  const kill = `npx parley dev-control ${isDefault ? "" : `--data ${where} `}kill 3`;
+  // Outside a clone, `npx parley` may fetch an unrelated package.
+  const parley = existsSync("apps/parley/bin/parley.mjs") ? "npx parley" : "parley";
+  const server = isDefault ? "" : ` --server ${servers}`;
+  const chat = `${parley} chat${server}`;
+  const status = `${parley} status${server}`;
+  const kill = `${parley} dev-control ${isDefault ? "" : `--data ${where} `}kill 3`;
   const page = `${pc.cyan(`${scheme}://${serving[0]?.httpAddress ?? ""}`)}   or any other HTTP address above`;
   return [
     "",

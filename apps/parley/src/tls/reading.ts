@@ -97,7 +97,9 @@ function hostWarning(certificate: X509Certificate, host: string): readonly strin
 }
 
 function keyWarning(file: string): readonly string[] {
-  if ((statSync(file).mode & 0o077) === 0) return [];
+  const { mode, uid } = statSync(file);
+  // Kubernetes and Debian share a key of root's with a service through its group.
+  if ((mode & (uid === process.geteuid?.() ? 0o077 : 0o037)) === 0) return [];
   return [`${file} can be read by others than its owner: chmod 600 it`];
 }
 

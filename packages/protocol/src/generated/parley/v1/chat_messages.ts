@@ -620,7 +620,7 @@ export interface CreateAccountRequest {
   secret: string;
   /** The link's life in milliseconds, at most 90 days; 0 = 30 days. */
   ttlMs: number;
-  /** Replaces the link of an existing account, if that is active and has no password yet. */
+  /** Replaces the link of an active account that has this display name and no password yet. */
   renewLink: boolean;
   requestId: string;
 }
