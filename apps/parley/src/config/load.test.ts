@@ -193,6 +193,13 @@ describe("P10: nothing listens beyond loopback unless the operator says so", () 
       "nodes:\n  - {id: 1, host: 127.0.0.1, listen_host: 0.0.0.0, port: 7401, db_path: a}";
     expect(mistake(text)).toMatch(/0\.0\.0\.0 can be reached/);
   });
+  it("nodes may share a wildcard listen_host and a port, unless they share a host", () => {
+    const node = (id: number, host: string) =>
+      `  - {id: ${id}, host: ${host}, listen_host: 0.0.0.0, port: 7401, db_path: a}\n`;
+    const first = `insecure: true\nnodes:\n${node(1, "10.0.0.1")}`;
+    expect(parseConfig(FILE, first + node(2, "10.0.0.2")).nodes).toHaveLength(2);
+    expect(mistake(first + node(2, "10.0.0.1"))).toMatch(/choose another port/);
+  });
   it("and a name that only looks like loopback", () => {
     expect(mistake(open.replace("10.0.0.5", "127.0.0.1.example.org"))).toMatch(/can be reached/);
   });
