@@ -51,10 +51,14 @@ export async function joinRoom(page: Page, name: string): Promise<void> {
   await composer(page).waitFor();
 }
 
-/** Takes a step that asks for confirmation, and returns the question. `Person` accepts it. */
+/** Takes a step that asks for confirmation, confirms, and returns the question. */
 export async function confirming(page: Page, step: () => Promise<unknown>): Promise<string> {
-  const [dialog] = await Promise.all([page.waitForEvent("dialog"), step()]);
-  return dialog.message();
+  await step();
+  const dialog = page.getByRole("alertdialog");
+  await dialog.waitFor();
+  const question = await dialog.locator("h2, p").allTextContents();
+  await dialog.locator(".danger").click();
+  return question.join(" ");
 }
 
 /** With a `count`, waits until the room has that many members. */

@@ -3,6 +3,7 @@ export const common = {
   "app.titleWaiting": "({count}) Parley",
   "app.loading": "Loading…",
   "app.close": "Close",
+  "app.cancel": "Cancel",
   "app.ok": "OK",
   "app.copy": "Copy",
   "app.change": "Change",

@@ -81,6 +81,11 @@ export function isSameName(username: string, displayName: string): boolean {
   return displayName === "" || displayName.toLowerCase() === username.toLowerCase();
 }
 
+/** The display name, or else the username. */
+export function personName(person: Pick<Account, "username" | "displayName">): string {
+  return plainName(person.displayName || person.username);
+}
+
 export function roomName(room: Room, ownAccountId: number): string {
   if (!isDirect(room)) return plainName(room.name);
   return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);

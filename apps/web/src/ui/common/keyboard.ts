@@ -12,6 +12,6 @@ export function arrowStep({ key }: { readonly key: string }): number {
 }
 
 /** Some browsers report the Enter that ends a composition afterwards, with key code 229. */
-export function isComposing(event: KeyboardEvent): boolean {
-  return event.nativeEvent.isComposing || event.keyCode === 229;
+export function isComposing(event: KeyboardEvent | globalThis.KeyboardEvent): boolean {
+  return ("nativeEvent" in event ? event.nativeEvent : event).isComposing || event.keyCode === 229;
 }

@@ -3,6 +3,8 @@ import type { Room } from "@parley/client/browser";
 import { type ReactNode, useId, useLayoutEffect, useRef } from "react";
 import { t } from "../../text/t.ts";
 import { IconButton } from "./icon.tsx";
+import { isComposing } from "./keyboard.ts";
+import { useCloseOnBack } from "./route.ts";
 
 export interface Closable {
   readonly onClose: () => void;
@@ -16,11 +18,13 @@ interface ModalProps extends Closable {
   readonly title: string;
   readonly children: ReactNode;
   readonly className?: string;
+  readonly role?: "alertdialog";
 }
 
-export function Modal({ title, onClose, children, className = "" }: ModalProps) {
+export function Modal({ title, onClose, children, role, className = "" }: ModalProps) {
   const ref = useRef<HTMLDialogElement>(null);
   const titleId = useId();
+  useCloseOnBack(onClose);
   // It must close before it leaves the DOM, or the focus is not restored.
   useLayoutEffect(() => {
     const dialog = ref.current;
@@ -29,11 +33,12 @@ export function Modal({ title, onClose, children, className = "" }: ModalProps) 
     return () => dialog?.close();
   }, []);
   return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: Escape does what a backdrop click does
     <dialog
       ref={ref}
       className={`modal ${className}`}
       aria-labelledby={titleId}
+      role={role}
+      onKeyDown={(event) => event.key === "Escape" && isComposing(event) && event.preventDefault()}
       onCancel={onClose}
       onClick={(event) => event.target === ref.current && onClose()}
     >
@@ -49,5 +54,5 @@ export function Modal({ title, onClose, children, className = "" }: ModalProps) 
 }
 
 export function isDialogOpen(): boolean {
-  return document.querySelector("dialog[open]") !== null;
+  return document.querySelector("dialog[open], .popup") !== null;
 }

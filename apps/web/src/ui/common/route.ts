@@ -1,7 +1,7 @@
 // Routes are `/`, `/r/ROOM` and `/r/ROOM/SEQ`, optionally with `?thread=SEQ`. They name no node, so
 // links work on all of them.
 import { inviteSecretIn, type Message, passwordSecretIn, type Room } from "@parley/client/browser";
-import { type MouseEvent, useSyncExternalStore } from "react";
+import { type MouseEvent, useEffect, useEffectEvent, useSyncExternalStore } from "react";
 import { Store } from "../../chat/store.ts";
 
 export interface Route {
@@ -15,7 +15,32 @@ export interface Route {
 
 const changes = new Store();
 let current = parse(here());
-globalThis.addEventListener?.("popstate", changed);
+/** How many history entries of this page lie behind the current one. Each entry stores its own. */
+let depth = Number(globalThis.history?.state ?? 0);
+/** Closes each open dialog, popup or panel, the topmost last. */
+const layers = new Set<() => void>();
+
+globalThis.addEventListener?.("popstate", () => {
+  const stepsBack = depth - Number(history.state);
+  const close = [...layers].at(-1);
+  if (close !== undefined && stepsBack === 1) {
+    history.forward();
+    return close();
+  }
+  depth -= stepsBack;
+  changed();
+});
+
+/** While mounted, Back calls `onClose` and stays in the room. */
+export function useCloseOnBack(onClose: () => void): void {
+  const close = useEffectEvent(onClose);
+  useEffect(() => {
+    // From the first entry, Back would leave the page without an event.
+    if (depth === 0 && location.hash === "") history.pushState(++depth, "");
+    layers.add(close);
+    return () => void layers.delete(close);
+  }, []);
+}
 
 function here(): string {
   return globalThis.location === undefined ? "/" : location.pathname + location.search;
@@ -46,7 +71,7 @@ function changed(): void {
 export function goTo(roomId: number, seq = 0, thread = 0): void {
   const path = pathOf({ roomId, seq, thread });
   if (path === here()) return;
-  history.pushState(null, "", path);
+  history.pushState(++depth, "", path);
   changed();
 }
 
@@ -62,13 +87,13 @@ export function passwordLinkInAddress(): string | undefined {
 /** Removes a used link's secret from the address and the history. */
 export function forgetLink(): void {
   if ((inviteInAddress() ?? passwordLinkInAddress()) === undefined) return;
-  history.replaceState(null, "", "/");
+  history.replaceState(depth, "", "/");
   changed();
 }
 
 /** Replaces the route without adding a history entry. */
 export function correct(route: Route): void {
-  history.replaceState(null, "", pathOf(route));
+  history.replaceState(depth, "", pathOf(route));
   changed();
 }
 

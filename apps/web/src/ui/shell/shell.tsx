@@ -4,6 +4,7 @@ import { useEffect } from "react";
 import { t } from "../../text/t.ts";
 import { Boundary, WentWrong } from "../common/boundary.tsx";
 import { useRooms } from "../common/chat-context.ts";
+import { Confirmations } from "../common/confirm.tsx";
 import { fetchParts, lazyPart } from "../common/lazy.tsx";
 import { DialogContext } from "../common/open-dialog.ts";
 import { QuietButton } from "../common/parts.tsx";
@@ -67,6 +68,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
           </Boundary>
         </main>
         {dialogs.element}
+        <Confirmations />
       </div>
     </DialogContext>
   );

@@ -1,0 +1,55 @@
+import { type ComponentProps, type MouseEvent, type PropsWithChildren, useState } from "react";
+import { IconButton, type IconName } from "./icon.tsx";
+import { lazyPart } from "./lazy.tsx";
+import type { PopupProps } from "./popover.tsx";
+
+export interface MenuItem {
+  readonly label: string;
+  readonly icon?: IconName;
+  readonly isDanger?: boolean;
+  /** Makes it one of several choices. */
+  readonly isChecked?: boolean;
+  readonly startsGroup?: boolean;
+  /** Runs once the menu has closed and given the focus back. */
+  readonly onSelect: () => unknown;
+}
+
+/** `children` go above the items. */
+export interface MenuContent extends PropsWithChildren {
+  readonly items: readonly (MenuItem | false | undefined)[];
+}
+
+/** An open menu without a button, as after a long press. On phones it is a sheet. */
+export const MenuPopup = lazyPart<MenuContent & PopupProps>(
+  async () => (await import("./popups.tsx")).MenuPopup,
+);
+
+/** Spread `button` on what opens a menu, and `popup` on the `MenuPopup`. */
+export function useMenu() {
+  const [anchor, setAnchor] = useState<HTMLElement>();
+  const onClick = (event: MouseEvent<HTMLElement>) => setAnchor(event.currentTarget);
+  return {
+    button: { "aria-haspopup": "menu", "aria-expanded": anchor !== undefined, onClick } as const,
+    popup: anchor && { anchor, onClose: () => setAnchor(undefined) },
+  };
+}
+
+interface MenuProps extends MenuContent, ComponentProps<"button"> {
+  readonly label: string;
+  readonly icon?: IconName;
+}
+
+/** A "…" button with its menu. */
+export function Menu({ items, children, icon = "more", ...rest }: MenuProps) {
+  const { button, popup } = useMenu();
+  return (
+    <>
+      <IconButton icon={icon} {...rest} {...button} />
+      {popup && (
+        <MenuPopup label={rest.label} items={items} {...popup}>
+          {children}
+        </MenuPopup>
+      )}
+    </>
+  );
+}
