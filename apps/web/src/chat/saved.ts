@@ -58,6 +58,7 @@ export function read(key: string): string | undefined {
 
 /** Undefined removes the key. */
 export function write(key: string, value: string | undefined): void {
+  const isNewOrGone = (read(key) === undefined) !== (value === undefined);
   // Stored values are not cached, because another tab may change them.
   memory.delete(key);
   const refusal = value === undefined ? remove(key) : store(key, value);
@@ -68,6 +69,7 @@ export function write(key: string, value: string | undefined): void {
   }
   if (refusal !== "") setProblem(refusal);
   else if (memory.size === 0) setProblem("");
+  if (isNewOrGone) draftedRooms.notify();
 }
 
 function store(key: string, value: string): KeepingProblem {
@@ -90,7 +92,8 @@ function remove(key: string): KeepingProblem {
 }
 
 function refusalOf(cause: unknown): KeepingProblem {
-  return cause instanceof Error && cause.name === "QuotaExceededError" ? "full" : "forbidden";
+  // Firefox calls it NS_ERROR_DOM_QUOTA_REACHED.
+  return cause instanceof Error && /quota/i.test(cause.name) ? "full" : "forbidden";
 }
 
 /** Detects blocked storage before there is anything to lose. */
@@ -201,6 +204,27 @@ export function roomsOfDrafts(scope: string): readonly number[] {
   const ids = keptKeys(prefix).map((key) => Number.parseInt(key.slice(prefix.length), 10));
   return [...new Set(ids)];
 }
+
+/** Changes only when a key appears or goes, so that typing does not wake the sidebar. */
+class DraftedRooms extends Store {
+  readonly #byScope = new Map<string, ReadonlySet<number>>();
+
+  has(scope: string, roomId: number): boolean {
+    const rooms = this.#byScope.get(scope) ?? new Set(roomsOfDrafts(scope));
+    this.#byScope.set(scope, rooms);
+    return rooms.has(roomId);
+  }
+
+  override notify(): void {
+    this.#byScope.clear();
+    super.notify();
+  }
+}
+
+export const draftedRooms = new DraftedRooms();
+globalThis.addEventListener?.("storage", ({ oldValue, newValue }) => {
+  if (oldValue === null || newValue === null) draftedRooms.notify();
+});
 
 /** Includes oversized pastes. */
 export function draftsOf(scope: string): readonly string[] {

@@ -9,11 +9,31 @@ export interface Subject {
   readonly replying?: Message | undefined;
 }
 
+/** Unsaved changes to a message. */
+export interface Edit {
+  readonly body: string;
+  /** The version that they started from. */
+  readonly version: number;
+}
+
 const NONE: Subject = {};
 
 export class Subjects {
   /** By room, and by thread of it. */
   readonly #rooms = new Map<number, Map<number, Subject>>();
+  /** By room and message. */
+  readonly #edits = new Map<number, Map<number, Edit>>();
+
+  editOf({ roomId, seq }: Message): Edit | undefined {
+    return this.#edits.get(roomId)?.get(seq);
+  }
+
+  setEdit({ roomId, seq, body }: Message, edit: Edit | undefined): void {
+    const room = this.#edits.get(roomId) ?? new Map<number, Edit>();
+    this.#edits.set(roomId, room);
+    if (edit === undefined || edit.body === body) room.delete(seq);
+    else room.set(seq, edit);
+  }
 
   of(roomId: number, threadRootSeq: number): Subject {
     return this.#rooms.get(roomId)?.get(threadRootSeq) ?? NONE;
@@ -26,6 +46,7 @@ export class Subjects {
 
   forget(roomId: number): void {
     this.#rooms.delete(roomId);
+    this.#edits.delete(roomId);
   }
 
   /** Whether closing the page would lose an edit. */

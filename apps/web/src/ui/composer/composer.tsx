@@ -15,7 +15,14 @@ import { useSetAside } from "./set-aside.tsx";
 import { AttachButton, UploadList } from "./upload-list.tsx";
 import type { Writing } from "./writing.ts";
 
-export function Composer({ writing }: { readonly writing: Writing }) {
+interface ComposerProps {
+  readonly writing: Writing;
+  /** Called for ↑ in an empty field. */
+  readonly onEditLast?: () => void;
+}
+
+export function Composer({ writing: given, onEditLast = given.acts.editLast }: ComposerProps) {
+  const writing = { ...given, acts: { ...given.acts, editLast: onEditLast } };
   const { room, threadRootSeq, editing } = writing;
   const chat = useChat();
   const draft = useDraft(writing);

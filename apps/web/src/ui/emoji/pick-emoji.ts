@@ -1,3 +1,7 @@
-import { lazyPart } from "../common/lazy.tsx";
+import { type ComponentProps, createElement } from "react";
+import { EmojiPopover } from "./emoji-popover.tsx";
 
-export const PickEmoji = lazyPart(async () => (await import("./emoji-dialog.tsx")).EmojiDialog);
+type Props = Omit<ComponentProps<typeof EmojiPopover>, "label"> & { readonly title: string };
+
+export const PickEmoji = (props: Props) =>
+  createElement(EmojiPopover, { ...props, label: props.title });

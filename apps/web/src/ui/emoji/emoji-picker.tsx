@@ -4,15 +4,15 @@ import { useState } from "react";
 import { t } from "../../text/t.ts";
 import { DialogBoundary } from "../common/boundary.tsx";
 import { useLoaded } from "../common/hooks.ts";
-import { Modal } from "../common/modal.tsx";
+import { isComposing } from "../common/keyboard.ts";
 import { Alert, Status } from "../common/parts.tsx";
+import { Popover, type PopupProps } from "../common/popover.tsx";
 import { emojiTable } from "./emoji.ts";
 import { saveEmojiUse, withOftenUsed } from "./often-used.ts";
 
-interface EmojiDialogProps {
-  readonly title: string;
+interface PickerProps extends PopupProps {
+  /** Called after `onClose`. */
   readonly onPick: (emoji: string) => void;
-  readonly onClose: () => void;
 }
 
 async function load() {
@@ -20,7 +20,8 @@ async function load() {
   return { EmojiPicker, table };
 }
 
-export function EmojiDialog({ title, onPick, onClose }: EmojiDialogProps) {
+export function Picker({ onPick, ...popup }: PickerProps) {
+  const { onClose } = popup;
   const { value, problem } = useLoaded(load);
   const pick = (emoji: string) => {
     saveEmojiUse(emoji);
@@ -29,16 +30,16 @@ export function EmojiDialog({ title, onPick, onClose }: EmojiDialogProps) {
   };
   return (
     <DialogBoundary onClose={onClose}>
-      <Modal title={title} onClose={onClose} className="emoji">
+      <Popover {...popup} className="emoji">
         {problem && <Alert text={t("emoji.failed")} />}
         {!problem && !value && <Status className="empty" text={t("app.loading")} />}
         {value && <Grid {...value} onPick={pick} />}
-      </Modal>
+      </Popover>
     </DialogBoundary>
   );
 }
 
-type GridProps = Awaited<ReturnType<typeof load>> & Pick<EmojiDialogProps, "onPick">;
+type GridProps = Awaited<ReturnType<typeof load>> & Pick<PickerProps, "onPick">;
 
 function Grid({ EmojiPicker, table, onPick }: GridProps) {
   const [data] = useState(() => withOftenUsed(table.data, t("emoji.often")));
@@ -54,6 +55,8 @@ function Grid({ EmojiPicker, table, onPick }: GridProps) {
           placeholder={t("emoji.hint")}
           aria-label={t("emoji.search")}
           autoFocus
+          data-first-focus
+          onKeyDownCapture={(event) => isComposing(event) && event.stopPropagation()}
         />
         <EmojiPicker.SkinToneSelector aria-label={t("emoji.skinTone")} />
       </div>
