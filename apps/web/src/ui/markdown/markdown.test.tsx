@@ -46,16 +46,6 @@ describe("what people write, as elements", () => {
     }
   });
 
-  test("names stand out where somebody is mentioned, not in addresses of mail", () => {
-    const text = "@ben, ask ann@example.org or @dara.";
-    const marked = renderToStaticMarkup(<Markdown text={text} hasMentions />);
-    expect(marked.match(/<span class="mentioned">[^<]*/g)).toEqual([
-      '<span class="mentioned">@ben',
-      '<span class="mentioned">@dara',
-    ]);
-    expect(html(text)).not.toContain("<span");
-  });
-
   test("HTML is text, and remote images are links", () => {
     expect(html("<script>alert(1)</script>")).toContain("&lt;script&gt;");
     expect(html("a <b onclick=x>b</b>")).not.toContain("<b");
@@ -64,7 +54,7 @@ describe("what people write, as elements", () => {
 
   test("P11: depth and marks are bounded, and nothing of the text is lost", () => {
     expect(html(`${">".repeat(400)} deep`)).toContain("deep");
-    expect(html("*".repeat(5_000))).toBe(`<p class="plain">${"*".repeat(5_000)}</p>`);
+    expect(html("*".repeat(5_000))).toBe(`<p>${"*".repeat(5_000)}</p>`);
   });
 });
 

@@ -11,7 +11,6 @@ import { Markdown, wordsOf } from "../markdown/markdown.tsx";
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
   const { body, deleted, pinned } = message;
   const [isShown, setIsShown] = useState(false);
-  const hasMentions = message.mentionsRoom || message.mentions.length > 0;
   return (
     <div className="body" dir="auto">
       {deleted ? (
@@ -23,7 +22,7 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
         </p>
       ) : (
         <>
-          {body !== "" && <Markdown text={body} hasMentions={hasMentions} />}
+          {body !== "" && <Markdown text={body} />}
           <Attachments files={message.attachments} />
         </>
       )}

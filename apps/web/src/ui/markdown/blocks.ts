@@ -1,0 +1,144 @@
+// Markdown by the rules of chat: each line says what it is, and any other line is shown as typed.
+// CommonMark parsers renumber lists, eat backslashes and turn indentation into code.
+import { DEPTH_MAX, parseInline, type Syntax } from "./inline.ts";
+
+type Lines = readonly string[];
+/** Reads the block that begins at line `at`, and returns it with the index of the next line. */
+type Rule = (lines: Lines, at: number, depth: number) => [Syntax, number] | undefined;
+
+const FENCE = /^ {0,3}(`{3,}|~{3}(?=\w*$))([^`]*)$/;
+/** Not `>5` or `>_<`. */
+const QUOTE = /^>(?: |$|(?=\p{L}{2}|> ))/u;
+/** Not `# of users`. */
+const HEADING = /^(?:#{2,6} |# (?!\p{Ll}))(?=\S)/u;
+/** Longer numbers are years. */
+const ITEM = /^( {0,3}(?:[-*]|(0|[1-9]\d{0,2})\.) )(?:\[([ xX])\] )?(?= *[^\s*]|\*+[^\s*])/;
+
+export function parse(text: string): Syntax[] {
+  return blocksOf(text.split(/\r?\n/), 0);
+}
+
+function blocksOf(lines: Lines, depth: number): Syntax[] {
+  const blocks: Syntax[] = [];
+  const paragraph: string[] = [];
+  const endParagraph = () => {
+    if (paragraph.length === 0) return;
+    blocks.push({ kind: "p", children: parseInline(paragraph.splice(0).join("\n")) });
+  };
+  for (let at = 0; at < lines.length; ) {
+    const line = lines[at] ?? "";
+    let found: ReturnType<Rule>;
+    if (depth < DEPTH_MAX) for (const rule of RULES) found ??= rule(lines, at, depth + 1);
+    if (found || line.trim() === "") endParagraph();
+    else paragraph.push(line);
+    if (found) blocks.push(found[0]);
+    at = found?.[1] ?? at + 1;
+  }
+  endParagraph();
+  return blocks;
+}
+
+/** The first line from `at` on that does not belong. */
+function endOf(lines: Lines, at: number, belongs: (line: string) => boolean): number {
+  let end = at;
+  while (end < lines.length && belongs(lines[end] ?? "")) end += 1;
+  return end;
+}
+
+const code: Rule = (lines, at) => {
+  const [, fence, rest = ""] = FENCE.exec(lines[at] ?? "") ?? [];
+  if (fence === undefined || (fence === "~~~" && !lines.includes(fence, at + 1))) return;
+  const end = endOf(lines, at + 1, (line) => !line.trimEnd().endsWith(fence));
+  // People also write code on the lines of the fences.
+  const inside = lines.slice(at + 1, end);
+  const last = lines[end]?.trimEnd().slice(0, -fence.length) ?? "";
+  if (/[^\s`]/.test(last)) inside.push(last);
+  const isNamed = /^[\w+#-]*$/.test(rest.trim()) && inside.length > 0;
+  const text = (isNamed ? inside : [rest, ...inside]).join("\n");
+  if (text === "") return;
+  return [{ kind: "pre", language: isNamed ? rest.trim() : "", children: [text] }, end + 1];
+};
+
+const quote: Rule = (lines, at, depth) => {
+  if (lines[at]?.trim() === ">") return;
+  const end = endOf(lines, at, (line) => QUOTE.test(line));
+  if (end === at) return;
+  const inside = lines.slice(at, end).map((line) => line.replace(QUOTE, ""));
+  return [{ kind: "blockquote", children: blocksOf(inside, depth) }, end];
+};
+
+const heading: Rule = (lines, at) => {
+  const line = lines[at] ?? "";
+  if (!HEADING.test(line)) return;
+  const children = parseInline(line.replace(HEADING, ""));
+  return [{ kind: "p", children: [{ kind: "strong", children }] }, at + 1];
+};
+
+const divider: Rule = (lines, at) =>
+  lines[at] === "---" && at > 0 ? [{ kind: "hr", children: [] }, at + 1] : undefined;
+
+const list: Rule = (lines, at, depth) => {
+  const first = ITEM.exec(lines[at] ?? "");
+  if (first === null) return;
+  const children: Syntax[] = [];
+  let end = at;
+  for (;;) {
+    const line = lines[end] ?? "";
+    const [prefix, marker = "", number, box] = ITEM.exec(line) ?? [];
+    if (prefix === undefined || !number !== !first[2]) break;
+    const indent = new RegExp(`^(?:\t| {${marker.search(/\S/) + 2},${marker.length}})`);
+    const next = endOf(lines, end + 1, (one) => one === "" || indent.test(one));
+    const below = lines.slice(end + 1, next).map((one) => one.replace(indent, ""));
+    children.push({
+      kind: "li",
+      value: number ? Number(number) : undefined,
+      isDone: box ? box !== " " : undefined,
+      children: blocksOf([line.slice(prefix.length), ...below], depth),
+    });
+    end = next;
+  }
+  // Next to a plus, as in a diff, a dash is a minus.
+  if (!first[2] && [lines[at - 1], lines[end]].some((line) => line?.startsWith("+ "))) {
+    return [{ kind: "p", children: parseInline(lines.slice(at, end).join("\n")) }, end];
+  }
+  return [{ kind: first[2] ? "ol" : "ul", children }, end];
+};
+
+function rowOf(cells: Lines, kind: "th" | "td"): Syntax {
+  return { kind: "tr", children: cells.map((cell) => ({ kind, children: parseInline(cell) })) };
+}
+
+function cellsOf(line = ""): Lines {
+  const inside = line.trim().replace(/^\||(?<!\\)\|$/g, "");
+  return inside.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll("\\|", "|"));
+}
+
+const table: Rule = (lines, at) => {
+  const [names, dashes] = [lines[at], lines[at + 1]];
+  if (!names?.includes("|") || !dashes?.includes("|")) return;
+  if (!cellsOf(dashes).every((cell) => /^:?-+:?$/.test(cell))) return;
+  const end = endOf(lines, at + 2, (line) => line.includes("|"));
+  const rows = lines.slice(at + 2, end).map((line) => rowOf(cellsOf(line), "td"));
+  const head: Syntax = { kind: "thead", children: [rowOf(cellsOf(names), "th")] };
+  return [{ kind: "table", children: [head, { kind: "tbody", children: rows }] }, end];
+};
+
+/** Cells from a spreadsheet. Tabs that only indent don't count. */
+const columns: Rule = (lines, at) => {
+  const end = endOf(lines, at, (line) => /^\t?[^\t]+\t/.test(line));
+  if (end - at < 2) return;
+  const rows = lines.slice(at, end).map((line) => rowOf(line.split("\t"), "td"));
+  return [{ kind: "table", children: [{ kind: "tbody", children: rows }] }, end];
+};
+
+const RULES = [code, quote, columns, heading, divider, list, table];
+
+/** Whether `text` ends inside a code fence. */
+export function isCodeOpen(text: string): boolean {
+  let fence: string | undefined;
+  for (const line of text.split("\n")) {
+    if (fence === undefined) fence = FENCE.exec(line)?.[1];
+    else if (line.trimEnd().endsWith(fence)) fence = undefined;
+  }
+  return fence?.[0] === "`";
+}

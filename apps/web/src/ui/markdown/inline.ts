@@ -1,0 +1,157 @@
+// Formatting within a line. Marks count only in pairs around whole words, so sums, paths and
+// emoticons stay as typed.
+
+type Wrapper = "p" | "strong" | "em" | "del" | "code" | "blockquote" | "ul" | "ol" | "hr";
+type TablePart = "table" | "thead" | "tbody" | "tr" | "th" | "td";
+
+/** Each kind is named after the element that shows it. */
+export type Syntax =
+  | string
+  | { kind: Wrapper | TablePart; children: Syntax[] }
+  | { kind: "a"; children: Syntax[]; url: string }
+  | { kind: "li"; children: Syntax[]; value: number | undefined; isDone: boolean | undefined }
+  | { kind: "pre"; children: [string]; language: string };
+
+/** Deeper nesting is shown as typed. */
+export const DEPTH_MAX = 12;
+
+/** Scripts in which no space sets a word apart from what follows. */
+const UNSPACED =
+  /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}]/u;
+
+/** Repetitions are bounded where a failed match would be retried at every position. */
+const TOKEN = new RegExp(
+  [
+    /(?<![`\\a-z\d])(?<ticks>`+)(?<code>[^`].*?)(?<!`)\k<ticks>(?!`)/u,
+    /(?<!\S)(?<escape>(?:\\[*_~`]){1,3})(?<escaped>[\p{L}\p{N}][^\n\\]*)\k<escape>/u,
+    /!?\[(?<label>(?:[^[\]]|\[[^[\]]*\]){0,999})\]\((?<url>(?:https?:\/\/|mailto:|\/r\/\d)(?:[^\s()]|\([^\s()]*\)){0,2000})\)/u,
+    /<(?<bracketed>(?:https?:\/\/|mailto:)[^\s<>]+)>/u,
+    /(?<![a-z\d/@])(?<bare>(?:https?:\/\/|www\.)[\p{L}\p{N}[][!#-;=?-_a-~\p{L}\p{M}\p{N}]*)/u,
+    /(?<![\p{sc=Latn}\d.+/@-])(?<mail>[a-z\d][\w.+-]{0,63}@(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24})(?![a-z\d]|:\S)/u,
+    /(?<marks>\*+|_+|~+)/u,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+  "gisu",
+);
+
+/** `__` and `~` are missing on purpose: `__init__`, `~5 minutes`. */
+const STYLES: Readonly<Record<string, readonly Wrapper[]>> = {
+  "*": ["em"],
+  _: ["em"],
+  "**": ["strong"],
+  "***": ["strong", "em"],
+  "~~": ["del"],
+};
+
+interface Opener {
+  marks: string;
+  /** The index of the node that holds the marks. */
+  readonly at: number;
+  /** Where the text after the marks begins. */
+  readonly end: number;
+}
+
+export function parseInline(text: string, isLabel = false): Syntax[] {
+  const nodes: Syntax[] = [];
+  const openers: Opener[] = [];
+  for (let end = 0; ; ) {
+    TOKEN.lastIndex = end;
+    const match = TOKEN.exec(text);
+    nodes.push(text.slice(end, match?.index));
+    if (match === null) return joined(nodes);
+    const { bare, marks } = match.groups ?? {};
+    const source = bare ? addressIn(bare, openers) : match[0];
+    end = match.index + source.length;
+    if (marks === undefined) {
+      nodes.push(atomOf(source, match, isLabel));
+      continue;
+    }
+    const before = text.slice(Math.max(0, match.index - 2), match.index);
+    const after = text.slice(end, end + 2);
+    const left = canClose(marks, before, after) ? close(match, nodes, openers) : marks;
+    if (left === marks && openers.length < DEPTH_MAX && canOpen(marks, before, after)) {
+      openers.push({ marks, at: nodes.length, end });
+    }
+    nodes.push(left);
+  }
+}
+
+function atomOf(source: string, { groups = {} }: RegExpExecArray, isLabel: boolean): Syntax {
+  const { code, escaped, label, url, bracketed, mail } = groups;
+  if (code) return { kind: "code", children: [code.replace(/^ (.+) $/, "$1")] };
+  if (escaped) return source.replaceAll("\\", "");
+  if (isLabel) return source;
+  // Images become links: loading one would tell its server who is reading, and when.
+  if (url) return { kind: "a", url, children: parseInline(label?.trim() || url, true) };
+  const scheme = mail ? "mailto:" : /^www/i.test(source) ? "https://" : "";
+  return { kind: "a", url: bracketed ?? scheme + source, children: [bracketed ?? source] };
+}
+
+/** Cuts off what belongs to the sentence around a bare address. */
+function addressIn(word: string, openers: readonly Opener[]): string {
+  let end = 0;
+  for (let depth = 0, isAfterAscii = false; end < word.length; end += 1) {
+    const sign = word.charAt(end);
+    depth += Number("([{".includes(sign)) - Number(")]}".includes(sign));
+    const isProse = isAfterAscii && UNSPACED.test(sign) && !isInTitle(word.slice(0, end));
+    if (depth < 0 || isProse || word.startsWith("**", end)) break;
+    isAfterAscii = /[a-z\d]/i.test(sign);
+  }
+  const trailing = `.,:;!?'(${openers.map(({ marks }) => marks).join("")}`;
+  while (trailing.includes(word.charAt(end - 1))) end -= 1;
+  return word.slice(0, end);
+}
+
+/** Page titles mix scripts: `/wiki/2020年`, `/東京2020大会`. */
+const isInTitle = (address: string) => address.includes("/wiki/") || UNSPACED.test(address);
+
+function canOpen(marks: string, before: string, after: string): boolean {
+  if (!(marks in STYLES) || !/^[^\s\p{Pe},;]/u.test(after)) return false;
+  if (marks.length > 1 && (UNSPACED.test(before + after) || /[:,]$/.test(before))) return true;
+  // A mark between twins is quoted, or a face: "*", -_-.
+  if (before.at(-1) === after[0]) return false;
+  return /(?:^|[\s([{"'*_~-]|[*_~]\/|[^\p{ASCII}\p{L}\p{N}])$/u.test(before);
+}
+
+function canClose(marks: string, before: string, after: string): boolean {
+  if (!/[^\s\\\p{Ps}]$/u.test(before)) return false;
+  if (marks.length > 1 && UNSPACED.test(before + after)) return true;
+  return !/^(?:\.?[\p{L}\p{N}]|[(\\])/u.test(after);
+}
+
+/** Wraps the nodes since the matching openers, and returns the marks that are left over. */
+function close(match: RegExpExecArray, nodes: Syntax[], openers: Opener[]): string {
+  let left = match[0];
+  const fits = ({ marks }: Opener) =>
+    marks === left || (marks[0] === left[0] && [marks, left].includes("***"));
+  while (left in STYLES) {
+    const opener = openers.findLast(fits);
+    if (opener === undefined) break;
+    const marks = left.slice(0, opener.marks.length);
+    openers.length = openers.indexOf(opener);
+    if (!isPhrase(match.input.slice(opener.end, match.index), marks)) break;
+    let children = joined(nodes.splice(opener.at).slice(1));
+    for (const kind of STYLES[marks] ?? []) children = [{ kind, children }];
+    left = left.slice(marks.length);
+    opener.marks = opener.marks.slice(marks.length);
+    nodes.push(opener.marks, ...children);
+    if (opener.marks !== "") openers.push(opener);
+  }
+  return left;
+}
+
+/** Rules out ornaments, file patterns such as `*.test.*`, and stray marks on separate lines. */
+function isPhrase(text: string, marks: string): boolean {
+  if (marks.length === 1 && text.includes("\n")) return false;
+  return /[\p{L}\p{N}\p{So}]/u.test(text) && !/^[./].*[./]$/.test(text);
+}
+
+function joined(nodes: readonly Syntax[]): Syntax[] {
+  const all: Syntax[] = [];
+  for (const node of nodes) {
+    if (typeof node === "string" && typeof all.at(-1) === "string") all.push(all.pop() + node);
+    else if (node !== "") all.push(node);
+  }
+  return all;
+}
