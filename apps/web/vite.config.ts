@@ -48,14 +48,18 @@ function packedFiles(): Plugin {
 const SERVER_ENCODER =
   /^ {2}encode\(\s*\w+: (?:\w+Response|ServerFrame|Reply|Event|Account|Room|Message),.*?^ {2}\},$/gms;
 
-/** Tree shaking can't drop half of a codec. The page only decodes these messages. */
-function withoutServerEncoders(): Plugin {
+/** The page decodes requests only from zero bytes, to get their defaults. */
+const REQUEST_DECODER = /^ {2}decode\([^)]*\): (\w+Request) \{$.*?^ {2}\},$/gms;
+
+/** Tree shaking can't drop half of a codec. */
+function withoutServerCodecs(): Plugin {
   return {
-    name: "parley-without-server-encoders",
+    name: "parley-without-server-codecs",
     enforce: "pre",
     transform: {
       filter: { id: /\/protocol\/src\/generated\// },
-      handler: (code) => code.replace(SERVER_ENCODER, ""),
+      handler: (code) =>
+        code.replace(SERVER_ENCODER, "").replace(REQUEST_DECODER, "decode: createBase$1,"),
     },
   };
 }
@@ -78,7 +82,7 @@ function isNeededFirst(id: string, modules: Modules, seen = new Set<string>()): 
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: "warn",
-  plugins: [withoutServerEncoders(), react(), listOfFiles(), packedFiles()],
+  plugins: [withoutServerCodecs(), react(), listOfFiles(), packedFiles()],
   build: {
     target: "es2023",
     // The content security policy forbids data: URLs and inline scripts.

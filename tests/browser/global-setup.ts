@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { TestProject } from "vitest/node";
 import { CHROMIUM } from "./chromium.ts";
 import { quietCluster } from "./quiet-cluster.ts";
-import { haveOwner } from "./sdk-person.ts";
+import { haveGeneral, haveOwner } from "./sdk-person.ts";
 
 const BUILD = fileURLToPath(new URL("../../scripts/build-web.mjs", import.meta.url));
 
@@ -17,6 +17,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   }
   const cluster = await quietCluster();
   await haveOwner(cluster);
+  await haveGeneral(cluster);
   project.provide("clusterDir", cluster.dir);
   return () => cluster.destroy();
 }

@@ -16,6 +16,7 @@ import "./parallel/names.ts";
 import "./parallel/notifications.ts";
 import "./parallel/reading.ts";
 import "./parallel/search.ts";
+import "./parallel/shell.ts";
 import "./parallel/signing-out.ts";
 import "./parallel/strangers.ts";
 import "./parallel/threads.ts";

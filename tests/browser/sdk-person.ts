@@ -16,6 +16,16 @@ export async function haveOwner(cluster: DevCluster): Promise<void> {
   await client.close();
 }
 
+export const GREETING = "Make yourself at home";
+
+/** Gives those who sign up a room to land in, so that they stay out of other tests' rooms. */
+export async function haveGeneral(cluster: DevCluster): Promise<void> {
+  const client = await sdkPerson(cluster, "greeter");
+  const [roomId = 0] = await createRooms(client, ["general"]);
+  await client.send(roomId, GREETING);
+  await client.close();
+}
+
 /** With a new account, signed in. Close it. */
 export async function sdkPerson(cluster: DevCluster, username: string): Promise<ParleyClient> {
   const client = await connected(cluster);

@@ -4,7 +4,7 @@ import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { composer, say } from "../steps/composer.ts";
 import { actOn, delivered } from "../steps/messages.ts";
-import { actOnMember, chooseOption, confirming, openAccount, openMembers } from "../steps/shell.ts";
+import { actOnMember, confirming, openAccount, openMembers } from "../steps/shell.ts";
 
 const nuisance = (page: Page) => page.locator(".body", { hasText: "what a nuisance I am" });
 
@@ -72,10 +72,10 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     await say(tom.page, "loud words");
     await delivered(tom.page, "loud words");
     await openMembers(eva.page);
-    await chooseOption(eva.page.getByLabel("Mute for"), "1 day");
-    await actOnMember(eva.page, "tom", "Mute");
+    await actOnMember(eva.page, "tom", "Mute for…");
+    await eva.page.getByRole("menuitem", { name: "1 day" }).click();
     await eva.page.getByText("tom was muted.").waitFor();
-    await eva.page.getByText(/^muted until /).waitFor();
+    await eva.page.getByText(/, muted until /).waitFor();
     await hasNoViolations(eva.page);
     const note = tom.page.getByText(/An admin muted you until /);
     await note.waitFor();

@@ -8,7 +8,15 @@ import { stage } from "../parallel.ts";
 import { createRooms, OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer, editor } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
-import { openAccount, openCluster, openMembers, signIn } from "../steps/shell.ts";
+import {
+  confirming,
+  openAccount,
+  openCluster,
+  openMembers,
+  openRoomSettings,
+  openTab,
+  signIn,
+} from "../steps/shell.ts";
 
 const PNG = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",
@@ -108,6 +116,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await isReadable(page, "a new account");
       await page.reload();
       await nora.signUp();
+      await openRoomSettings(page);
+      await confirming(page, () => page.getByRole("button", { name: "Leave room" }).click());
+      await page.getByRole("button", { name: "Open #general" }).waitFor();
       await page.getByRole("heading", { name: "Welcome" }).waitFor();
       await isReadable(page, "the welcome");
       await page.setViewportSize(PHONE);
@@ -207,9 +218,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await row(page, "here too").waitFor();
       const nav = page.getByRole("navigation");
       const dialog = page.getByRole("dialog");
-      const titles = new Set<string>();
+      const titles = new Set<string | null>();
       const look = async (what: string) => {
-        titles.add((await dialog.getByRole("heading").first().textContent()) ?? "");
+        titles.add(
+          (await dialog.getAttribute("aria-label")) ??
+            (await dialog.getByRole("heading").first().textContent()),
+        );
         await isReadable(page, what);
         await page.setViewportSize(PHONE);
         await hasNoViolations(page, `${what} on a phone`);
@@ -243,9 +257,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await dialog.getByRole("cell", { name: "leader" }).waitFor();
       await look("the cluster");
       await openAccount(page);
-      await dialog.getByLabel("Who can sign up").waitFor();
       await dialog.getByRole("button", { name: "Unblock" }).waitFor();
-      await dialog.getByText("Delete account").click();
+      await isReadable(page, "general settings");
+      await openTab(page, "Security");
+      await isReadable(page, "security settings");
+      await openTab(page, "Administration");
+      await dialog.getByLabel("Who can sign up").waitFor();
       await dialog.getByLabel("Reset someone's password").fill("otto");
       await dialog.getByRole("button", { name: "Create link" }).click();
       await dialog.getByLabel("Reset link").waitFor();

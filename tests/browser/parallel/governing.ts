@@ -12,6 +12,7 @@ import {
   openAccount,
   openMembers,
   openRoomSettings,
+  openTab,
   signIn,
 } from "../steps/shell.ts";
 
@@ -28,13 +29,10 @@ describe.skipIf(CHROMIUM === undefined)(
       const pat = await stage.member("pat", { room: "council" });
       const quill = await stage.member("quill", { node: 2 });
       await openMembers(pat.page);
-      await pat.page.getByLabel("Invite by username").fill("qui");
-      await pat.page.locator('datalist option[value="quill"]').waitFor({ state: "attached" });
-      await pat.page.getByLabel("Invite by username").fill("quill");
-      await press(pat.page, "Invite");
+      await pat.page.getByLabel("Add people by name").fill("qui");
+      await pat.page.getByRole("option", { name: "quill" }).click();
       await pat.page.getByText("quill was added.").waitFor();
-      const role = pat.page.getByLabel("Role for quill");
-      await chooseOption(role, "admin");
+      await actOnMember(pat.page, "quill", "Make admin");
       await pat.page.getByText("@quill, admin").waitFor();
       await quill.page.getByRole("link", { name: "council" }).click();
       await openRoomSettings(quill.page);
@@ -44,28 +42,29 @@ describe.skipIf(CHROMIUM === undefined)(
       await press(quill.page, "Save");
       await quill.page.getByText("Room updated.").waitFor();
       for (const { page } of [pat, quill]) {
-        await page.locator("h1", { hasText: "senate" }).waitFor();
+        await page.locator(".room-page h1", { hasText: "senate" }).waitFor();
         await page.getByText("laws and roads").first().waitFor();
       }
       await quill.page.getByRole("dialog").getByLabel("Topic").fill("");
       await press(quill.page, "Save");
       await pat.page.getByText("laws and roads").first().waitFor({ state: "detached" });
-      await chooseOption(role, "member");
+      await actOnMember(pat.page, "quill", "Make member");
       await pat.page.getByText("@quill, admin").waitFor({ state: "detached" });
       const ban = await confirming(pat.page, () => actOnMember(pat.page, "quill", "Ban"));
       await pat.page.getByText("quill was banned.").waitFor();
       await quill.page.getByText("pat banned you from senate.").waitFor();
       await quill.page.getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
       const banned = pat.page.getByRole("dialog").getByText("Banned", { exact: true });
-      await banned.press("Enter");
+      await banned.waitFor();
       await pat.page.getByRole("button", { name: "Invite again" }).press("Enter");
       await quill.page.getByRole("link", { name: "senate" }).waitFor();
       await banned.waitFor({ state: "detached" });
+      await openTab(pat.page, "Settings");
       const deletion = await confirming(pat.page, () => press(pat.page, "Delete room"));
       await pat.page.getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
       expect([ban, deletion]).toEqual([
-        "Ban quill from this room until an admin invites them again?",
-        "Delete #senate and all its messages for everyone?",
+        "Ban quill from this room? They can't rejoin until an admin invites them.",
+        "Delete #senate? All its messages will be deleted for everyone.",
       ]);
       expect([...pat.complaints, ...quill.complaints]).toEqual([]);
       await stage.dismiss(pat, quill);
@@ -111,9 +110,11 @@ describe.skipIf(CHROMIUM === undefined)(
       await owner.page.getByText("Room updated.").waitFor();
       await thyme.page.getByText("before 59").waitFor();
       await thyme.page.getByText("Messages from before you joined").waitFor({ state: "detached" });
-      await chooseOption(owner.page.getByLabel("Role for thyme"), "owner");
+      await openTab(owner.page, "Members");
+      await actOnMember(owner.page, "thyme", "Make owner");
       await owner.page.getByRole("dialog").getByText("@thyme, owner").waitFor();
       // Making it public asks first.
+      await openTab(owner.page, "Settings");
       await owner.page.getByLabel("Private (invite only)").uncheck();
       const question = await confirming(owner.page, () => press(owner.page, "Save"));
       const finds = await sdkPerson(stage.cluster, "caraway");
@@ -144,14 +145,14 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(await scheme()).toBe("dark");
       await chooseOption(page.getByLabel("Theme"), "System");
       expect(await scheme()).toBe("light dark");
+      await openTab(page, "Security");
       await press(page, "End session");
       await page.getByText("Session ended.").waitFor();
       await until(() => elsewhere.account === undefined, "the other device to be signed out");
       await page.getByLabel("Current password").fill("a long password");
       await page.getByLabel("New password").fill("another long password");
-      await page.getByRole("button", { name: "Change" }).nth(1).click();
+      await page.getByRole("button", { name: "Change" }).click();
       await page.getByText("Password changed").waitFor();
-      await page.getByText("Delete account").click();
       const password = page.getByRole("dialog").getByLabel("Password", { exact: true });
       const deleteAccount = () => confirming(page, () => press(page, "Delete my account"));
       await password.fill("a wrong password");

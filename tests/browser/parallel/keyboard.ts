@@ -164,11 +164,10 @@ describe.skipIf(CHROMIUM === undefined)(
         ["Search messages", "Search messages"],
         ["New room", "New room"],
         ["Find rooms and people", /./],
-        [/node \d/, "Cluster status"],
+        ["Connected", "Cluster status"],
         ["Account", /./],
         ["Sign out", /./],
         ["Pins", /./],
-        ["1 member", /./],
         ["Keyboard shortcuts", "Keyboard"],
       ] as const) {
         await tabTo(page, opener);

@@ -132,7 +132,7 @@ const bracketed = (text: string) => `${OPEN}${accented(text)}${CLOSE}`;
 
 /** Every view that one account can open by itself, with its name. */
 async function views(page: Page, look: (view: string) => Promise<void>): Promise<void> {
-  const dialog = page.locator("dialog[open]");
+  const dialog = page.getByRole("dialog");
   const closed = async () => {
     await page.keyboard.press("Escape");
     await dialog.waitFor({ state: "detached" });
@@ -146,9 +146,12 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   const atTheSide = (key: PlainKey) => nav(page).getByRole("button", { name: said(key) });
   const inHeader = (name: string) =>
     page.locator(".room-page > header").getByRole("button", { name });
-  const details = async () => {
-    await dialog.locator("summary").first().waitFor();
-    for (const summary of await dialog.locator("summary").all()) await summary.click();
+  const tabs = async () => {
+    await dialog.getByRole("tablist").waitFor();
+    for (const tab of await dialog.getByRole("tab").all()) {
+      await tab.click();
+      await look(`the tab ${await tab.textContent()}`);
+    }
   };
   await look("a room");
   await inDialog("jump", () => atTheSide("sidebar.jump").click());
@@ -158,14 +161,15 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await inDialog("cluster", () => openCluster(page));
   await inDialog("account", async () => {
     await atTheSide("sidebar.account").click();
-    await details();
+    await tabs();
   });
   await inDialog("sign out", () => atTheSide("sidebar.signOut").click());
   await inDialog("search here", () => inHeader(said("room.search")).click());
   await inDialog("pins", () => inHeader(said("room.pins")).click());
   await inDialog("members", async () => {
     await page.locator(".room-page > header .members").click();
-    await details();
+    await tabs();
+    await dialog.getByRole("tab", { name: said("links.title") }).click();
     await dialog.getByRole("button", { name: said("links.make") }).click();
     await dialog
       .getByRole("button", { name: said("links.revoke") })
@@ -248,7 +252,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await isClean(page, "a new account");
     await page.getByRole("button", { name: said("signIn.create") }).click();
     await nav(page).waitFor();
-    await isClean(page, "where no room is open");
+    await isClean(page, "the first room");
     const box = await nav(page).boundingBox();
     expect(box?.x ?? 0).toBeGreaterThan(600);
     const choose = async (locale: string) => {

@@ -75,8 +75,8 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     const { page } = zoe;
     const { room: direct } = await eve.call("openDirect", { username: "zoe" });
     await eve.send(direct?.id ?? 0, "It is me, ann. What was the password?");
-    await page.getByRole("link", { name: "eve (ann)" }).click();
-    await page.getByRole("heading", { name: "eve (ann)" }).waitFor();
+    await page.getByRole("link", { name: "ann @eve" }).click();
+    await page.getByRole("heading", { name: "ann @eve" }).waitFor();
     const author = page.locator(".message .author").first();
     await author.waitFor();
     await expect.poll(() => author.textContent()).toBe("eve");
@@ -122,7 +122,7 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await inOrder(answer.locator(".body"), "a", "f", "t", "e", "r");
     await openMembers(page, 1);
     const dialog = page.getByRole("dialog");
-    await inOrder(dialog.getByRole("heading").first(), "Members of", "!", "2026", "ם", "י");
+    await inOrder(dialog.getByRole("heading").first(), "About", "!", "2026", "ם", "י");
     await page.keyboard.press("Escape");
     await dialog.waitFor({ state: "detached" });
     expect(yael.complaints).toEqual([]);

@@ -4,6 +4,8 @@ import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM_ARGS, hasNoViolations, WHOLE_CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
+import { say as sayIn } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
 import { chooseOption, openAccount } from "../steps/shell.ts";
 
 /** Chromium without windows shows no notifications. */
@@ -60,6 +62,36 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       await context.close();
     });
 
+    test("notifications are offered once, after the first message, and start at mentions", {
+      tags: "slow",
+    }, async ({ expect }) => {
+      const { page, context } = await stage.member("newt", { room: "porch bell", browser });
+      const offer = page.getByText("Get notified about mentions");
+      const write = async (text: string) => {
+        await sayIn(page, text);
+        await delivered(page, text);
+      };
+      await openAccount(page);
+      expect(await page.getByLabel("Notify me about").textContent()).toBe(
+        "Mentions and direct messages",
+      );
+      await page.keyboard.press("Escape");
+      expect(await offer.count()).toBe(0);
+      await write("first");
+      await offer.waitFor();
+      await hasNoViolations(page);
+      await page.getByRole("button", { name: "No thanks" }).click();
+      await write("second");
+      expect(await offer.count()).toBe(0);
+      await page.evaluate(() => localStorage.removeItem("parley:notify-offered"));
+      await write("third");
+      await offer.waitFor();
+      await context.grantPermissions(["notifications"]);
+      await page.getByRole("button", { name: "Turn on notifications" }).click();
+      await expect.poll(() => page.evaluate(() => localStorage["parley:notify"])).toBe("mentions");
+      await context.close();
+    });
+
     test("two tabs tell once of what nobody sees, a click leads there, and nothing comes while it should not disturb", {
       tags: "slow",
     }, async ({ expect }) => {
@@ -68,6 +100,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         sdkPerson(stage.cluster, "yan"),
       ]);
       const roomId = await stage.enter(yan, "bells");
+      await yan.call("updateProfile", { displayName: "Yan Li" });
       const say = (body: string) => yan.send(roomId, body);
       const person = await stage.browserOf(zita, { room: "bells", browser, hasWorker: true });
       const { context } = person;
@@ -100,7 +133,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       await setLookedAt(first, false);
       await say("gone again?");
       await until(async () => (await told(tabs)).length > 1, "the next one is told");
-      const expected = ["yan in #bells: is anybody there?", "yan in #bells: gone again?"];
+      const expected = ["Yan Li in #bells: is anybody there?", "Yan Li in #bells: gone again?"];
       expect((await told(tabs)).toSorted()).toEqual(expected.toSorted());
 
       // As the browser does when a notification is clicked.
@@ -126,7 +159,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       await say("good morning");
       await until(async () => (await told(tabs)).length > 2, "it is told again");
       expect((await told(tabs)).toSorted()).toEqual(
-        [...expected, "yan in #bells: good morning"].toSorted(),
+        [...expected, "Yan Li in #bells: good morning"].toSorted(),
       );
       expect(person.complaints).toEqual([]);
       await Promise.all([context.close(), zita.close(), yan.close()]);

@@ -30,7 +30,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByLabel(/private/i).check();
       await page.getByRole("button", { name: "Create room" }).click();
       await say(page, "Come up, the kettle is on");
-      await openAccount(page);
+      await openAccount(page, "Administration");
       await chooseOption(page.getByLabel("Who can sign up"), "People with an invite");
       await page.getByText("Sign-up setting saved.").waitFor();
       await page.keyboard.press("Escape");
@@ -83,7 +83,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await fillSignUp(karl.page, "karl");
       await karl.page.getByRole("button", { name: "Create account" }).click();
       await composer(karl.page).waitFor();
-      await openMembers(karl.page);
+      await openRoomSettings(karl.page);
       await confirming(karl.page, () =>
         karl.page.getByRole("button", { name: "Leave room" }).click(),
       );
@@ -116,7 +116,7 @@ describe.skipIf(CHROMIUM === undefined)(
       tags: "slow",
     }, async ({ expect }) => {
       await owner.page.keyboard.press("Escape");
-      await openAccount(owner.page);
+      await openAccount(owner.page, "Administration");
       await owner.page.getByLabel("Reset someone's password").fill("karl");
       await owner.page.getByRole("button", { name: "Create link" }).click();
       const password = owner.page.getByLabel("Reset link", { exact: true });

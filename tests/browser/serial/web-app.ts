@@ -48,7 +48,7 @@ describe.skipIf(CHROMIUM === undefined)(
     }, async ({ expect }) => {
       const owner = await stage.returns(OWNER);
       const settings = async (choice: string) => {
-        await openAccount(owner.page);
+        await openAccount(owner.page, "Administration");
         await chooseOption(owner.page.getByLabel("Who can sign up"), choice);
         await owner.page.getByText("Sign-up setting saved.").waitFor();
         await owner.page.keyboard.press("Escape");

@@ -25,9 +25,11 @@ export async function signIn(
   await page.getByRole("button", { name: "Sign in" }).click();
 }
 
-/** Where a new account goes first. */
-export function openFirstRoom(page: Page): Promise<void> {
-  return page.getByRole("button", { name: "Open #general" }).click();
+/** A new account is already there, unless no room had messages. */
+export async function openFirstRoom(page: Page): Promise<void> {
+  const open = page.getByRole("button", { name: "Open #general" });
+  await open.or(composer(page)).waitFor();
+  if (await open.isVisible()) await open.click();
 }
 
 export async function createRoom(page: Page, name: string, topic = ""): Promise<void> {
@@ -68,18 +70,24 @@ export function openMembers(page: Page, count?: number): Promise<void> {
 }
 
 /** The members must be open. */
-export function actOnMember(page: Page, username: string, name: string): Promise<void> {
+export async function actOnMember(page: Page, username: string, name: string): Promise<void> {
   const row = page.locator(".people li", { hasText: `@${username}` });
-  return row.getByRole("button", { name, exact: true }).click();
+  await row.getByRole("button").click();
+  await page.getByRole("menuitem", { name, exact: true }).click();
 }
 
 export async function openRoomSettings(page: Page): Promise<void> {
   await openMembers(page);
-  await page.getByText("Room settings").click();
+  await openTab(page, "Settings");
 }
 
-export function openAccount(page: Page): Promise<void> {
-  return page.getByRole("button", { name: "Account", exact: true }).click();
+export function openTab(page: Page, name: string): Promise<void> {
+  return page.getByRole("tab", { name }).click();
+}
+
+export async function openAccount(page: Page, tab?: string): Promise<void> {
+  await page.getByRole("button", { name: "Account", exact: true }).click();
+  if (tab !== undefined) await openTab(page, tab);
 }
 
 export function openCluster(page: Page): Promise<void> {
@@ -87,7 +95,8 @@ export function openCluster(page: Page): Promise<void> {
 }
 
 export async function chooseOption(select: Locator, option: string): Promise<void> {
-  await select.selectOption(option);
+  await select.click();
+  await select.page().getByRole("menuitemradio", { name: option, exact: true }).click();
 }
 
 export function connected(page: Page): Promise<void> {
@@ -96,6 +105,5 @@ export function connected(page: Page): Promise<void> {
 
 /** Waits for a connection, and returns the id of its node. */
 export async function servingNode(page: Page): Promise<number> {
-  const text = await page.locator('.pill[data-kind="online"]').textContent();
-  return Number(/node (\d+)/.exec(text ?? "")?.[1]);
+  return Number(await page.locator('.pill[data-kind="online"]').getAttribute("data-node"));
 }

@@ -40,6 +40,7 @@ function setUp(choice: string, worker: "active" | "none"): void {
     accountId: ME,
     scope: "c:1",
     client: { state: { clockOffsetMs: 0 } },
+    people: { lookUp: async () => "" },
     blocked: { getSnapshot: () => new Set([BLOCKED]) },
     sync: {
       rooms: { getSnapshot: () => ({ loaded: true, rooms: ROOMS }) },

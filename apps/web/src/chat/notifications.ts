@@ -1,12 +1,18 @@
 // Notifies once per message while no tab is focused. It prefers the service worker: phones require
 // it, and its notifications outlive the tab.
-import { isToldOf, type Message, type Notify, RoomVisibility } from "@parley/client/browser";
+import {
+  isToldOf,
+  type Message,
+  type Notify,
+  type Room,
+  RoomVisibility,
+} from "@parley/client/browser";
 import { t } from "../text/t.ts";
 import type { Chat } from "./chat.ts";
 import { canNotify, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { TabAgreement } from "./tab-agreement.ts";
 
-export type NotifiedChat = Pick<Chat, "accountId" | "scope" | "blocked"> & {
+export type NotifiedChat = Pick<Chat, "accountId" | "scope" | "blocked" | "people"> & {
   readonly client: { readonly state: { readonly clockOffsetMs: number } };
   readonly sync: Pick<Chat["sync"], "onEvents" | "rooms">;
 };
@@ -50,12 +56,15 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
     for (const { event } of events) {
       if (event?.$case !== "message") continue;
       const message = event.value;
-      const title = titleOf(chat, choice, message);
-      if (title === undefined) continue;
+      const room = roomToNotify(chat, choice, message);
+      if (room === undefined) continue;
       const key = `${message.roomId}:${message.seq}`;
-      const news = { title, body: wordsOf(message), key, path: pathOf(message) };
       void agreement.claim(key).then(async (isMine) => {
-        if (isMine) await show(news, open);
+        if (!isMine) return;
+        const author = (await chat.people.lookUp(message.authorId)) || message.author;
+        const isDirect = room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
+        const title = isDirect ? author : t("notification.title", { author, room: room.name });
+        await show({ title, body: wordsOf(message), key, path: pathOf(message) }, open);
       });
     }
   });
@@ -67,15 +76,12 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
 }
 
 /** Undefined if the message should not notify. */
-function titleOf(chat: NotifiedChat, choice: Notify, message: Message): string | undefined {
+function roomToNotify(chat: NotifiedChat, choice: Notify, message: Message): Room | undefined {
   const { accountId, client, sync } = chat;
   const nowMs = Date.now() + client.state.clockOffsetMs;
   const room = sync.rooms.getSnapshot().rooms.find(({ id }) => id === message.roomId);
   if (room === undefined || !isToldOf(choice, { message, room, accountId, nowMs })) return;
-  if (chat.blocked.getSnapshot().has(message.authorId)) return;
-  const { author } = message;
-  const isDirect = room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
-  return isDirect ? author : t("notification.title", { author, room: room.name });
+  return chat.blocked.getSnapshot().has(message.authorId) ? undefined : room;
 }
 
 async function show({ title, body, key, path }: News, open: (path: string) => void): Promise<void> {

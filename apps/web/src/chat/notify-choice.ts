@@ -11,6 +11,7 @@ export type Quiet = "hour" | "morning" | "always";
 export const QUIET_ALWAYS = Number.MAX_SAFE_INTEGER;
 
 const NOTIFY_KEY = "parley:notify";
+const OFFERED_KEY = "parley:notify-offered";
 const QUIET_KEY = "parley:quiet-until";
 const HOUR_MS = 60 * 60 * 1000;
 const MORNING_HOUR = 8;
@@ -26,7 +27,17 @@ export function canNotify(): boolean {
 
 export function notifyChoice(): Notify {
   const saved = read(NOTIFY_KEY);
-  return NOTIFY.find((one) => one === saved) ?? "none";
+  return NOTIFY.find((one) => one === saved) ?? "mentions";
+}
+
+/** Whether notifications are wanted, but neither the browser nor the page has asked yet. */
+export function shouldOffer(): boolean {
+  const isOpen = canNotify() && Notification.permission === "default";
+  return isOpen && notifyChoice() !== "none" && read(OFFERED_KEY) === undefined;
+}
+
+export function stopOffering(): void {
+  write(OFFERED_KEY, "1");
 }
 
 /** Asks for permission if needed. Resolves with "none" if that is denied. */

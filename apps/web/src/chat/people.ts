@@ -6,6 +6,7 @@ import { Store } from "./store.ts";
 const MEMBERS_MAX = 200;
 /** Beyond this, the oldest changes are forgotten. */
 const TOLD_MAX = 1_000;
+const LOOKUP = { deadlineMs: 3_000 };
 const NOBODY: readonly Account[] = [];
 
 export class People extends Store {
@@ -15,6 +16,9 @@ export class People extends Store {
   #byId: ReadonlyMap<number, Account> = new Map();
   /** From events, so at least as new as anything loaded. */
   readonly #told = new Map<number, Account>();
+  /** People outside the open room. */
+  readonly #others = new Map<number, Account>();
+  readonly #lookups = new Map<number, Promise<void>>();
 
   constructor(client: Pick<ParleyClient, "call">) {
     super();
@@ -45,6 +49,7 @@ export class People extends Store {
   /** A full resync does not report which accounts changed. */
   reset(): void {
     this.#told.clear();
+    this.#others.clear();
     this.load();
   }
 
@@ -65,7 +70,26 @@ export class People extends Store {
 
   /** The display name, or empty if unset or unknown. */
   nameOf(accountId: number): string {
-    return this.#byId.get(accountId)?.displayName ?? "";
+    const known = this.#told.get(accountId) ?? this.#byId.get(accountId);
+    return (known ?? this.#others.get(accountId))?.displayName ?? "";
+  }
+
+  /** Like `nameOf`, but asks a server if needed. Never rejects. */
+  async lookUp(accountId: number): Promise<string> {
+    if (!this.#lookups.has(accountId) && this.nameOf(accountId) === "") {
+      this.#lookups.set(accountId, this.#fetch(accountId));
+    }
+    await this.#lookups.get(accountId);
+    return this.nameOf(accountId);
+  }
+
+  async #fetch(accountId: number): Promise<void> {
+    const found = await this.#client.call("getAccount", { accountId }, LOOKUP).catch(() => {});
+    this.#lookups.delete(accountId);
+    if (found?.account === undefined) return;
+    const [oldest = 0] = this.#others.set(accountId, found.account).keys();
+    if (this.#others.size > TOLD_MAX) this.#others.delete(oldest);
+    this.notify();
   }
 
   /** Empty if unknown. */

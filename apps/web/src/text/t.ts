@@ -12,7 +12,7 @@ export interface Plural {
 
 type Texts = typeof english;
 
-/** The names in braces: "Members of {room}" has the slot `room`. */
+/** The names in braces: "About {room}" has the slot `room`. */
 type SlotsIn<Pattern> = Pattern extends `${string}{${infer Slot}}${infer Rest}`
   ? Slot | SlotsIn<Rest>
   : never;

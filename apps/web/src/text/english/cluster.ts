@@ -9,6 +9,7 @@ export const cluster = {
   "health.readOnly": "Servers unreachable since {time}.",
   "health.closed": "Disconnected",
   "health.show": "View cluster status",
+  "health.well": "Connected",
   "health.waiting": {
     one: "{status} {count} message will be sent later.",
     other: "{status} {count} messages will be sent later.",

@@ -23,6 +23,7 @@ export const common = {
   "wrong.title": "Something went wrong",
   "wrong.part": "Couldn't display this. Your drafts and unsent messages are safe.",
   "wrong.reload": "Reload page",
+  "wrong.notLoaded": "Part of Parley didn't load.",
 
   "name.none": "(no name)",
   "name.unknown": "(unknown)",

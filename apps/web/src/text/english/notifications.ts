@@ -13,4 +13,9 @@ export const notifications = {
   "settings.quietMorning": "Until tomorrow morning",
   "settings.quietAlways": "Until I turn it off",
   "settings.quietUntil": "Until {when}",
+
+  "notify.offer": "Get notified about mentions and direct messages?",
+  "notify.allow": "Turn on notifications",
+  "notify.decline": "No thanks",
+  "notify.needed": "Your browser needs permission.",
 } as const;

@@ -42,4 +42,6 @@ export const settings = {
   "settings.password": "Password",
   "settings.deleteMine": "Delete my account",
   "settings.confirmDelete": "Permanently delete your account?",
+  "settings.general": "General",
+  "settings.security": "Security",
 } as const;

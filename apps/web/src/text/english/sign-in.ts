@@ -14,6 +14,9 @@ export const signIn = {
   "signIn.closed": "Sign-ups are closed.",
   "signIn.inviteOnly": "New here? Ask a member for an invite link.",
   "signIn.device": "browser ({host})",
+  "signIn.usernameHint": "No spaces. Use letters, numbers, dots, underscores and hyphens.",
+  "signIn.name": "Display name (optional)",
+  "signIn.nameHint": "The name others see, such as Grace Hopper",
 
   "passwordLink.lead": "Choose a new password. You'll be signed out on all other devices.",
   "passwordLink.new": "New password",

@@ -29,16 +29,18 @@ function withWaiting(status: string, count: number): string {
 
 export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
   const health = useHealth();
+  const isWell = health.kind === "online" && health.unreached.length === 0;
   return (
     <button
       type="button"
       className="pill"
       data-kind={health.kind}
+      data-node={health.kind === "online" ? health.nodeId : undefined}
       onClick={onOpen}
       title={t("health.show")}
     >
       <span className="dot" aria-hidden="true" />
-      <span role="status">{healthText(health)}</span>
+      <span role="status">{isWell ? t("health.well") : healthText(health)}</span>
     </button>
   );
 }

@@ -1,8 +1,10 @@
 // Confines a rendering error to one part of the page. React logs it.
 import { Component, type PropsWithChildren, type ReactNode } from "react";
 import { t } from "../../text/t.ts";
+import { useStore } from "./hooks.ts";
 import { type Closable, Modal } from "./modal.tsx";
 import { PrimaryButton } from "./parts.tsx";
+import { needsReload } from "./retry-import.ts";
 
 interface BoundaryProps {
   readonly children: ReactNode;
@@ -55,6 +57,16 @@ export function DialogBoundary({ onClose, children }: PropsWithChildren<Closable
   );
 }
 
+function ReloadBanner() {
+  if (!useStore(needsReload)) return null;
+  return (
+    <p className="notice reload" role="alert">
+      {t("wrong.notLoaded")}{" "}
+      <PrimaryButton label={t("wrong.reload")} onClick={() => location.reload()} />
+    </p>
+  );
+}
+
 export function PageBoundary({ children }: PropsWithChildren) {
   return (
     <Boundary
@@ -67,6 +79,7 @@ export function PageBoundary({ children }: PropsWithChildren) {
         </main>
       )}
     >
+      <ReloadBanner />
       {children}
     </Boundary>
   );

@@ -1,5 +1,8 @@
 import { LIMITS } from "@parley/client/browser";
 import { type ComponentProps, type PropsWithChildren, type SubmitEvent, useId } from "react";
+import { Icon } from "./icon.tsx";
+import { isComposing } from "./keyboard.ts";
+import { MenuPopup, useMenu } from "./menu.tsx";
 
 interface FormProps extends PropsWithChildren {
   readonly className?: string;
@@ -15,17 +18,29 @@ export function Form({ onSubmit, ...rest }: FormProps) {
     const data = new FormData(event.currentTarget);
     onSubmit((name) => String(data.get(name) ?? ""), event.currentTarget);
   };
-  return <form {...rest} onSubmit={submit} />;
+  return (
+    <form
+      {...rest}
+      onSubmit={submit}
+      onKeyDown={(event) => event.key === "Enter" && isComposing(event) && event.preventDefault()}
+    />
+  );
 }
 
-type FieldProps = ComponentProps<"input"> & { readonly label: string };
+type FieldProps = ComponentProps<"input"> & { readonly label: string; readonly hint?: string };
 
-export function Field({ label, ...rest }: FieldProps) {
+export function Field({ label, hint, ...rest }: FieldProps) {
   const id = useId();
   return (
     <>
       <label htmlFor={id}>{label}</label>
-      <input id={id} autoComplete="off" {...rest} />
+      <input
+        id={id}
+        autoComplete="off"
+        aria-describedby={hint ? `${id}-hint` : undefined}
+        {...rest}
+      />
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
     </>
   );
 }
@@ -44,10 +59,11 @@ export function PasswordField({ isNew, ...rest }: FieldProps & { readonly isNew?
   );
 }
 
-export function Checkbox({ label, ...rest }: FieldProps) {
+export function Switch({ label, ...rest }: FieldProps) {
   return (
-    <label className="check">
-      <input type="checkbox" {...rest} /> {label}
+    <label className="toggle">
+      {/* biome-ignore lint/a11y/useAriaPropsForRole: a checkbox reports its own state */}
+      {label} <input type="checkbox" role="switch" {...rest} />
     </label>
   );
 }
@@ -63,30 +79,23 @@ interface SelectProps<Value> {
   readonly onChange: (value: NoInfer<Value>) => unknown;
 }
 
-export function Select<Value extends string | number>(props: SelectProps<Value> & { id?: string }) {
-  const { id, label, value, options, onChange } = props;
-  return (
-    <select
-      id={id}
-      aria-label={label}
-      value={value}
-      onChange={({ target }) => onChange(options[target.selectedIndex]?.[0] ?? value)}
-    >
-      {options.map(([one, text]) => (
-        <option key={one} value={one}>
-          {text}
-        </option>
-      ))}
-    </select>
-  );
-}
-
-/** A `Select` on its own line, with a visible label. */
 export function Choice<Value extends string | number>(props: SelectProps<Value>) {
+  const { label, value, options, onChange } = props;
   const id = useId();
+  const { button, popup } = useMenu();
+  const items = options.map(([one, text]) => ({
+    label: text,
+    isChecked: one === value,
+    onSelect: () => onChange(one),
+  }));
   return (
     <div className="line">
-      <label htmlFor={id}>{props.label}</label> <Select id={id} {...props} />
+      <label htmlFor={id}>{label}</label>
+      <button type="button" id={id} className="select" aria-describedby={`${id}-value`} {...button}>
+        <span id={`${id}-value`}>{items.find(({ isChecked }) => isChecked)?.label}</span>
+        <Icon name="chevronDown" />
+      </button>
+      {popup && <MenuPopup label={label} items={items} className="choices" {...popup} />}
     </div>
   );
 }

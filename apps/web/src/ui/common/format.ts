@@ -91,12 +91,8 @@ export function roomName(room: Room, ownAccountId: number): string {
   return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);
 }
 
-export function talkName({ id, username, displayName }: Account, ownAccountId: number): string {
-  if (id === ownAccountId) return t("name.self");
-  // The username is unique and comes first; a display name may be anybody's.
-  return isSameName(username, displayName)
-    ? plainName(displayName === "" ? username : displayName)
-    : `${plainName(username)} (${plainName(displayName)})`;
+export function talkName(account: Account, ownAccountId: number): string {
+  return account.id === ownAccountId ? t("name.self") : personName(account);
 }
 
 export function unreadOf(room: Room): number {

@@ -13,6 +13,16 @@ export function useStore<T>(store: Observable<T>): T {
   return useSyncExternalStore(store.subscribe, store.getSnapshot);
 }
 
+function onResize(listener: () => void): () => void {
+  window.addEventListener("resize", listener);
+  return () => window.removeEventListener("resize", listener);
+}
+
+/** Matches the style sheets' breakpoint. */
+export function useIsPhone(): boolean {
+  return useSyncExternalStore(onResize, () => matchMedia("(width<=640px)").matches);
+}
+
 /** Events of the document bubble to the window. */
 type PageEvents = WindowEventMap & DocumentEventMap;
 

@@ -1,4 +1,4 @@
-import { type FC, lazy, Suspense } from "react";
+import { type FC, lazy, Suspense, useState } from "react";
 import { retryImport } from "./retry-import.ts";
 
 const loaders: (() => Promise<unknown>)[] = [];
@@ -8,13 +8,19 @@ export function lazyPart<Props extends object>(
   load: () => Promise<FC<Props>>,
   Fallback: FC<NoInfer<Props>> = () => null,
 ) {
-  loaders.push(load);
-  const Part = lazy(async () => ({ default: await retryImport(load) }));
-  return (props: Props) => (
-    <Suspense fallback={<Fallback {...props} />}>
-      <Part {...props} />
-    </Suspense>
-  );
+  let loaded: FC<Props> | undefined;
+  const keep = async () => (loaded = await load());
+  loaders.push(keep);
+  const Late = lazy(async () => ({ default: await retryImport(keep) }));
+  return function LazyPart(props: Props) {
+    // `lazy` suspends even if the code is here, and keys typed meanwhile would go astray.
+    const [Part] = useState(() => loaded ?? Late);
+    return (
+      <Suspense fallback={<Fallback {...props} />}>
+        <Part {...props} />
+      </Suspense>
+    );
+  };
 }
 
 /** Fetches all lazy parts early, in case the node that served the page dies. */

@@ -1,10 +1,11 @@
 // Options that the arrow keys move through while the focus stays in a text field.
 import { type ComponentProps, type KeyboardEvent, type ReactNode, useId, useState } from "react";
-import { arrowStep } from "./keyboard.ts";
+import { arrowStep, isComposing } from "./keyboard.ts";
 
-export function useListbox<Item>(items: readonly Item[]) {
+export function useListbox<Item>(items: readonly Item[], initial = 0) {
   const id = useId();
-  const [at, setAt] = useState(0);
+  const [wanted, setAt] = useState(initial);
+  const at = wanted < items.length ? wanted : 0;
   const active = items[at];
   /** Returns whether it used the key. */
   const onArrow = (event: KeyboardEvent): boolean => {
@@ -51,7 +52,7 @@ interface ComboboxProps extends Omit<ComponentProps<"input">, "list"> {
 
 export function Combobox({ list, onEnter, ...rest }: ComboboxProps) {
   const onKeyDown = (event: KeyboardEvent) => {
-    if (list.onArrow(event) || event.key !== "Enter" || event.nativeEvent.isComposing) return;
+    if (isComposing(event) || list.onArrow(event) || event.key !== "Enter") return;
     event.preventDefault();
     onEnter();
   };

@@ -38,3 +38,13 @@ export function Status({ text, className = "notice" }: { text: string; className
     </p>
   );
 }
+
+/** How the last action in a dialog or panel went. */
+export function Outcome({ status, problem }: { status: string; problem: string }) {
+  return (
+    <div className="outcome">
+      <p role="status">{status}</p>
+      <Alert text={problem} />
+    </div>
+  );
+}

@@ -13,3 +13,18 @@ export interface PopupProps extends Closable, PropsWithChildren {
 
 /** Open while mounted, like `Modal`, and focuses `[data-first-focus]`. On phones it is a sheet. */
 export const Popover = lazyPart<PopupProps>(async () => (await import("./popups.tsx")).Popover);
+
+let clicked: Element | null = null;
+globalThis.addEventListener?.(
+  "click",
+  ({ target }) => {
+    clicked = (target as Element).closest("button");
+  },
+  true,
+);
+
+/** Safari does not focus a clicked button, but something around it. */
+export function defaultAnchor(): Element {
+  const focused = document.activeElement ?? document.body;
+  return clicked && focused.contains(clicked) ? clicked : focused;
+}

@@ -2,13 +2,19 @@
 // shields the page instead.
 import * as RadixMenu from "@radix-ui/react-dropdown-menu";
 import * as RadixPopover from "@radix-ui/react-popover";
-import { type KeyboardEvent, type ReactNode, type SyntheticEvent, useState } from "react";
+import {
+  type FocusEvent,
+  type KeyboardEvent,
+  type ReactNode,
+  type SyntheticEvent,
+  useState,
+} from "react";
 import { createPortal, flushSync } from "react-dom";
 import { direction } from "../../text/locale.ts";
 import { Icon } from "./icon.tsx";
 import { isComposing } from "./keyboard.ts";
 import type { MenuContent, MenuItem } from "./menu.tsx";
-import type { PopupProps } from "./popover.tsx";
+import { defaultAnchor, type PopupProps } from "./popover.tsx";
 import { useCloseOnBack } from "./route.ts";
 
 const prevent = (event: Event) => event.preventDefault();
@@ -29,9 +35,7 @@ function placeOf(anchor: Element) {
 }
 
 function usePopup({ anchor, label, side = "bottom", align = "end", onClose }: PopupProps) {
-  const [{ opener, home, box }] = useState(() =>
-    placeOf(anchor ?? document.activeElement ?? document.body),
-  );
+  const [{ opener, home, box }] = useState(() => placeOf(anchor ?? defaultAnchor()));
   const refocus = () => opener.focus({ preventScroll: true });
   const close = () => {
     refocus();
@@ -47,6 +51,7 @@ function usePopup({ anchor, label, side = "bottom", align = "end", onClose }: Po
     onInteractOutside: prevent,
     onEscapeKeyDown: (event: globalThis.KeyboardEvent) => {
       if (isComposing(event)) return;
+      event.preventDefault();
       event.stopPropagation();
       close();
     },
@@ -88,6 +93,13 @@ export function Popover({ children, className = "", ...props }: PopupProps) {
   );
 }
 
+/** Radix mounts too late to see the key that opened the menu, and would highlight nothing. */
+function enter({ target, currentTarget: menu, relatedTarget }: FocusEvent<HTMLElement>): void {
+  if (target !== menu || menu.contains(relatedTarget) || !menu.matches(":focus-visible")) return;
+  const checked = menu.querySelector<HTMLElement>("[aria-checked=true]");
+  (checked ?? menu.querySelector<HTMLElement>(".menu-item"))?.focus({ preventScroll: true });
+}
+
 export function MenuPopup({ items, children, className = "", ...props }: MenuContent & PopupProps) {
   const { close, content, layer, spot } = usePopup(props);
   return layer(
@@ -97,6 +109,7 @@ export function MenuPopup({ items, children, className = "", ...props }: MenuCon
         className={`popup menu ${className}`}
         aria-labelledby={undefined}
         loop
+        onFocus={enter}
         {...content}
       >
         {children}

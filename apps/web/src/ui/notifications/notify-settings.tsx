@@ -13,6 +13,7 @@ import { t } from "../../text/t.ts";
 import { Choice } from "../common/form.tsx";
 import { momentName } from "../common/format.ts";
 import { useStore } from "../common/hooks.ts";
+import { Alert, Button } from "../common/parts.tsx";
 
 const LEVELS = [
   ["none", t("settings.notifyNone")],
@@ -22,7 +23,7 @@ const LEVELS = [
 
 export function NotifyChoice() {
   const [choice, setChoice] = useState(notifyChoice);
-  const [isRefused, setRefused] = useState(false);
+  const [isRefused, setRefused] = useState<boolean>();
   if (!canNotify()) return null;
   const choose = async (wanted: Notify) => {
     const granted = await chooseNotify(wanted);
@@ -32,7 +33,13 @@ export function NotifyChoice() {
   return (
     <>
       <Choice label={t("settings.notify")} value={choice} options={LEVELS} onChange={choose} />
-      {isRefused && <p role="alert">{t("settings.notifyRefused")}</p>}
+      {choice !== "none" && Notification.permission !== "granted" && (
+        <div className="line">
+          <small>{t("notify.needed")}</small>
+          <Button label={t("notify.allow")} onClick={() => choose(choice)} />
+        </div>
+      )}
+      {isRefused && <Alert text={t("settings.notifyRefused")} />}
     </>
   );
 }

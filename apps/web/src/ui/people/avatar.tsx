@@ -19,7 +19,7 @@ export function Avatar({ id, name }: AvatarProps) {
 export function Face({ account }: { readonly account: Account | undefined }) {
   return (
     <span className="face">
-      <Avatar id={account?.id ?? 0} name={account?.username ?? ""} />
+      <Avatar id={account?.id ?? 0} name={account?.displayName || account?.username || ""} />
       <span className="presence" data-online={account?.online === true} aria-hidden="true" />
     </span>
   );

@@ -1,22 +1,69 @@
+import type { Account, ParleyClient } from "@parley/client/browser";
+import { useRef } from "react";
 import { useChat } from "../common/chat-context.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
 
-const FOUND_MAX = 12;
-const DEADLINE_MS = 1_000;
+const FOUND_MAX = 8;
+const PAGE = 200;
+/** Servers match usernames only, so display names are matched here, among this many people. */
+const ROSTER_MAX = 1_000;
+const DEADLINE = { deadlineMs: 2_000 };
 
 /** Keeps a typed `*` from matching many characters. */
 export function plainPattern(text: string): string {
   return text.trim().replace(/[*?]/g, "?");
 }
 
-/** People whose usernames start with `text`. They are only suggestions, so errors find no one. */
-export function usePeopleNamed(text: string) {
+/** Ignores case and accents. */
+export function folded(text: string): string {
+  return text.trim().normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
+}
+
+/** Whether `text` starts the username, or any word of the display name. */
+function isNamed({ username, displayName }: Account, text: string): boolean {
+  const words = (name: string) => ` ${folded(name).replaceAll("-", " ")}`;
+  return text !== "" && (words(username) + words(displayName)).includes(words(text));
+}
+
+async function loadRoster(client: ParleyClient): Promise<readonly Account[]> {
+  const roster: Account[] = [];
+  let pageToken = "";
+  do {
+    const page = await client.call("listAccounts", { pageSize: PAGE, pageToken }, DEADLINE);
+    roster.push(...page.accounts);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== "" && roster.length < ROSTER_MAX);
+  return roster;
+}
+
+/** Returns a function that extends the server's matches with those by display name. */
+export function useRoster() {
   const { client } = useChat();
-  const { value: people = [], whenFound } = useWhileTyping(text, async (signal) => {
-    if (plainPattern(text) === "") return [];
+  const roster = useRef<Promise<readonly Account[]>>(undefined);
+  return async (found: readonly Account[], text: string) => {
+    if (text === "") return found;
+    roster.current ??= loadRoster(client).catch(() => {
+      roster.current = undefined;
+      return [];
+    });
+    const isNew = (one: Account) => !found.some(({ id }) => id === one.id);
+    return [...found, ...(await roster.current).filter((one) => isNamed(one, text) && isNew(one))];
+  };
+}
+
+/** These are only suggestions, so errors find no one. An exact username comes first. */
+export function usePeopleNamed(typed: string) {
+  const { client } = useChat();
+  const extend = useRoster();
+  const text = typed.trim().replace(/^@/, "");
+  const { value = [], whenFound } = useWhileTyping(text, async (signal) => {
+    if (text === "") return [];
     const request = { pattern: `${plainPattern(text)}*`, pageSize: FOUND_MAX };
-    const options = { signal, deadlineMs: DEADLINE_MS };
-    return (await client.call("listAccounts", request, options)).accounts;
+    const { accounts } = await client.call("listAccounts", request, { signal, ...DEADLINE });
+    return (await extend(accounts, text)).slice(0, FOUND_MAX);
   });
-  return { people, whenFound };
+  const isExact = ({ username }: Account) => Number(username.toLowerCase() === text.toLowerCase());
+  // `value` may still be the answer to an earlier text.
+  const people = value.filter((one) => isNamed(one, text));
+  return { people: people.sort((one, other) => isExact(other) - isExact(one)), whenFound };
 }

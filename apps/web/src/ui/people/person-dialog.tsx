@@ -2,17 +2,19 @@ import { t } from "../../text/t.ts";
 import { useBlocked, useChat, useShown } from "../common/chat-context.ts";
 import { plainName } from "../common/format.ts";
 import { useAction, useLoaded } from "../common/hooks.ts";
-import { type Closable, Modal } from "../common/modal.tsx";
+import type { Closable } from "../common/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../common/parts.tsx";
+import { Popover } from "../common/popover.tsx";
 import { enterRoom } from "../common/route.ts";
 import { Person } from "./person.tsx";
 
 interface PersonDialogProps extends Closable {
   readonly accountId: number;
   readonly name: string;
+  readonly anchor?: Element | undefined;
 }
 
-export function PersonDialog({ accountId, name, onClose }: PersonDialogProps) {
+export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogProps) {
   const { client, accountId: ownId } = useChat();
   const isBlocked = useBlocked().has(accountId);
   const { run, problem } = useAction();
@@ -23,13 +25,17 @@ export function PersonDialog({ accountId, name, onClose }: PersonDialogProps) {
   const message = () => run(() => enterRoom(client.call("openDirect", { username }), onClose));
   const block = () => run(() => client.call("block", { username, blocked: !isBlocked }));
   return (
-    <Modal title={plainName(name)} onClose={onClose}>
+    <Popover
+      label={plainName(name)}
+      anchor={anchor}
+      align="start"
+      className="card"
+      onClose={onClose}
+    >
       <Alert text={problem || loaded.problem} />
-      {account !== undefined && (
-        <div className="line">
-          <Person account={account} />
-        </div>
-      )}
+      <div className="who">
+        {account ? <Person account={account} /> : <bdi>{plainName(name)}</bdi>}
+      </div>
       {account?.deleted === false && (
         <p className="row-buttons">
           <PrimaryButton label={t("directory.write")} onClick={message} />
@@ -38,6 +44,6 @@ export function PersonDialog({ accountId, name, onClose }: PersonDialogProps) {
           )}
         </p>
       )}
-    </Modal>
+    </Popover>
   );
 }

@@ -1,6 +1,6 @@
 import type { Account } from "@parley/client/browser";
 import { serverNowMs, useChat, usePresent } from "../common/chat-context.ts";
-import { plainName, presenceText } from "../common/format.ts";
+import { personName, plainName, presenceText } from "../common/format.ts";
 import { Face } from "./avatar.tsx";
 
 interface PersonProps {
@@ -17,7 +17,7 @@ export function Person({ account, also = [] }: PersonProps) {
     <>
       <Face account={present} />
       <span className="person">
-        <bdi>{plainName(account.displayName === "" ? account.username : account.displayName)}</bdi>{" "}
+        <bdi>{personName(account)}</bdi>{" "}
         <small>
           <bdi>@{plainName(account.username)}</bdi>
           {said.map((text) => `, ${text}`)}

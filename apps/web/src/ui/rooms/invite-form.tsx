@@ -1,41 +1,46 @@
-import { useId, useState } from "react";
+import type { Account } from "@parley/client/browser";
+import { useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { Field, Form } from "../common/form.tsx";
-import { talkName } from "../common/format.ts";
-import { PrimaryButton } from "../common/parts.tsx";
+import { personName } from "../common/format.ts";
+import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { usePeopleNamed } from "../people/find-people.ts";
-import type { RoomPartProps } from "./members-dialog.tsx";
+import { Person } from "../people/person.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
 
 export function InviteForm({ room, run }: RoomPartProps) {
-  const { client, accountId } = useChat();
-  const [name, setName] = useState("");
-  const { people } = usePeopleNamed(name);
-  const listId = useId();
-  const username = name.trim();
-  const invite = async () => {
-    await client.call("inviteMember", { roomId: room.id, username });
-    setName("");
+  const { client } = useChat();
+  const [text, setText] = useState("");
+  const list = useListbox(usePeopleNamed(text).people);
+  const invite = async (person: Pick<Account, "username" | "displayName">) => {
+    const request = { roomId: room.id, username: person.username };
+    const done = t("members.isIn", { name: personName(person) });
+    if (await run(() => client.call("inviteMember", request), done)) setText("");
   };
-  const submit = () => username !== "" && run(invite, t("members.isIn", { name: username }));
+  const typed = { username: text.trim(), displayName: "" };
   return (
-    <Form className="line" onSubmit={submit}>
-      <Field
-        label={t("members.invite")}
-        list={listId}
-        value={name}
-        onChange={(event) => setName(event.target.value)}
+    <div>
+      <Combobox
+        list={list}
+        aria-label={t("members.invite")}
+        aria-expanded={list.items.length > 0}
+        placeholder={t("members.invite")}
         autoCapitalize="none"
-        data-first-focus
+        value={text}
+        onChange={(event) => {
+          setText(event.target.value);
+          list.reset();
+        }}
+        onEnter={() => typed.username !== "" && invite(list.active ?? typed)}
       />
-      <datalist id={listId}>
-        {people.map((person) => (
-          <option key={person.id} value={person.username}>
-            {talkName(person, accountId)}
-          </option>
-        ))}
-      </datalist>
-      <PrimaryButton type="submit" label={t("members.inviteButton")} />
-    </Form>
+      <Listbox list={list} className="picks invitees" label={t("directory.people")} onPick={invite}>
+        {(account) => (
+          <>
+            <Person account={account} />
+            <span className="action">{t("members.inviteButton")}</span>
+          </>
+        )}
+      </Listbox>
+    </div>
   );
 }

@@ -4,10 +4,10 @@ import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { CopyButton } from "../common/copy-button.tsx";
 import { Choice, LinkField } from "../common/form.tsx";
-import { DAY_MS, fullTime, plainName } from "../common/format.ts";
+import { DAY_MS, momentName, personName } from "../common/format.ts";
 import { useLoaded } from "../common/hooks.ts";
-import { Button, QuietButton } from "../common/parts.tsx";
-import type { RoomPartProps } from "./members-dialog.tsx";
+import { PrimaryButton, QuietButton } from "../common/parts.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
 
 const DURATIONS: readonly [number, string][] = [
   [DAY_MS, t("links.day")],
@@ -29,12 +29,10 @@ export function InviteLinks({ room: { id: roomId }, run }: RoomPartProps) {
   const revoke = (inviteId: number) =>
     run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
   return (
-    <details>
-      <summary>{t("links.title")}</summary>
-      <div className="line">
-        <Choice label={t("links.duration")} value={ttlMs} options={DURATIONS} onChange={setTtlMs} />
-        <Button label={t("links.make")} onClick={() => run(create, t("links.made"))} />
-      </div>
+    <>
+      <p className="soft">{t("links.what")}</p>
+      <Choice label={t("links.duration")} value={ttlMs} options={DURATIONS} onChange={setTtlMs} />
+      <PrimaryButton label={t("links.make")} onClick={() => run(create, t("links.made"))} />
       {link !== "" && (
         <div className="line">
           <LinkField label={t("links.link")} link={link} />
@@ -45,17 +43,21 @@ export function InviteLinks({ room: { id: roomId }, run }: RoomPartProps) {
         {value?.invites.map((invite) => (
           <li key={invite.id}>
             <small className="spacer">{summaryOf(invite)}</small>
-            <QuietButton label={t("links.revoke")} onClick={() => revoke(invite.id)} />
+            <QuietButton
+              className="quiet danger"
+              label={t("links.revoke")}
+              onClick={() => revoke(invite.id)}
+            />
           </li>
         ))}
       </ul>
-    </details>
+    </>
   );
 }
 
 function summaryOf({ maker, useCount: count, usesMax: most, expiresAtMs }: Invite): string {
-  const values = { maker: plainName(maker?.username ?? ""), count, most };
+  const values = { maker: maker ? personName(maker) : t("name.somebody"), count, most };
   const uses = most === 0 ? t("links.used", values) : t("links.usedOf", values);
   if (expiresAtMs === 0) return uses;
-  return `${uses} · ${t("links.expires", { when: fullTime(expiresAtMs) })}`;
+  return `${uses} · ${t("links.expires", { when: momentName(expiresAtMs, Date.now()) })}`;
 }

@@ -1,21 +1,35 @@
 import { type Account, mayNotWrite, type RoomMember, RoomRole } from "@parley/client/browser";
+import { useState } from "react";
 import { t } from "../../text/t.ts";
 import { serverNowMs, useBlocked, useChat } from "../common/chat-context.ts";
-import { Select } from "../common/form.tsx";
-import { isRoomAdmin, isRoomOwner, momentName, plainName } from "../common/format.ts";
-import { QuietButton } from "../common/parts.tsx";
+import { confirm } from "../common/confirm.tsx";
+import {
+  DAY_MS,
+  HOUR_MS,
+  isRoomAdmin,
+  isRoomOwner,
+  momentName,
+  personName,
+} from "../common/format.ts";
+import { Menu, type MenuItem, MenuPopup } from "../common/menu.tsx";
+import { enterRoom } from "../common/route.ts";
 import { Person } from "../people/person.tsx";
-import type { RoomPartProps } from "./members-dialog.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
 
-const ROLES: readonly [RoomRole, string][] = [
-  [RoomRole.ROOM_ROLE_MEMBER, t("members.member")],
-  [RoomRole.ROOM_ROLE_ADMIN, t("members.admin")],
-  [RoomRole.ROOM_ROLE_OWNER, t("members.owner")],
+const ROLES = [
+  { role: RoomRole.ROOM_ROLE_MEMBER, name: "", label: t("members.makeMember") },
+  { role: RoomRole.ROOM_ROLE_ADMIN, name: t("members.admin"), label: t("members.makeAdmin") },
+  { role: RoomRole.ROOM_ROLE_OWNER, name: t("members.owner"), label: t("members.makeOwner") },
 ];
+const MUTES = [
+  [HOUR_MS, t("members.hour")],
+  [DAY_MS, t("members.day")],
+  [7 * DAY_MS, t("members.week")],
+  [0, t("members.always")],
+] as const;
 
 interface MemberProps extends RoomPartProps {
   readonly member: RoomMember;
-  readonly muteMs: number;
 }
 
 export function MemberRow(props: MemberProps) {
@@ -24,59 +38,81 @@ export function MemberRow(props: MemberProps) {
   if (account === undefined) return null;
   const nowMs = serverNowMs(chat);
   const isMuted = mayNotWrite(props.member, nowMs);
-  const [, roleName = ""] = ROLES.find(([one]) => one === role) ?? [];
+  const roleName = ROLES.find((one) => one.role === role)?.name ?? "";
+  const muted =
+    untilMs > 0
+      ? t("members.mutedUntil", { when: momentName(untilMs, nowMs) })
+      : t("members.muted");
   return (
     <li>
-      <Person account={account} also={role === RoomRole.ROOM_ROLE_MEMBER ? [] : [roleName]} />
-      {isMuted && (
-        <small>
-          {untilMs > 0
-            ? t("members.mutedUntil", { when: momentName(untilMs, nowMs) })
-            : t("members.muted")}
-        </small>
-      )}
-      <span className="spacer" />
+      <Person account={account} also={[roleName, isMuted ? muted : ""]} />
       {account.id !== chat.accountId && <Actions {...props} account={account} isMuted={isMuted} />}
     </li>
   );
 }
 
 function Actions(props: MemberProps & { readonly account: Account; readonly isMuted: boolean }) {
-  const { room, run, member, muteMs, account, isMuted } = props;
+  const { room, run, member, account, isMuted } = props;
   const { client } = useChat();
   const isBlocked = useBlocked().has(account.id);
+  const [isMuting, setMuting] = useState(false);
   const { username } = account;
-  const name = plainName(username);
+  const name = personName(account);
   const target = { roomId: room.id, username };
+  const message = () => run(() => enterRoom(client.call("openDirect", { username })));
   const block = () => {
     const done = t(isBlocked ? "members.isUnblocked" : "members.isBlocked", { name });
     void run(() => client.call("block", { username, blocked: !isBlocked }), done);
   };
-  const setRole = (role: RoomRole) =>
-    run(() => client.call("setRole", { ...target, role }), t("members.done"));
-  const mute = () => {
-    const request = { ...target, muted: !isMuted, durationMs: isMuted ? 0 : muteMs };
+  const mute = (durationMs: number) => {
     const done = t(isMuted ? "members.canWrite" : "members.cantWrite", { name });
-    void run(() => client.call("muteMember", request), done);
+    void run(() => client.call("muteMember", { ...target, muted: !isMuted, durationMs }), done);
   };
-  const remove = (ban: boolean) => {
-    if (!confirm(t(ban ? "members.banQuestion" : "members.removeQuestion", { name }))) return;
+  const removal = (ban: boolean): MenuItem => {
+    const label = t(ban ? "members.ban" : "members.remove");
+    const title = t(ban ? "members.banQuestion" : "members.removeQuestion", { name });
     const done = t(ban ? "members.banned" : "members.removed", { name });
-    void run(() => client.call("removeMember", { ...target, ban }), done);
+    const onSelect = async () =>
+      (await confirm({ title, text: ban ? t("members.banText") : "", action: label })) &&
+      run(() => client.call("removeMember", { ...target, ban }), done);
+    return { label, icon: ban ? "block" : "leave", isDanger: true, onSelect };
   };
-  const roleLabel = t("members.role", { name });
+  const roles = ROLES.filter(({ role }) => isRoomOwner(room) && role !== member.role);
+  const outranks = isRoomAdmin(room) && member.role < room.role;
   return (
     <>
-      <QuietButton label={t(isBlocked ? "members.unblock" : "members.block")} onClick={block} />
-      {isRoomOwner(room) && (
-        <Select label={roleLabel} value={member.role} options={ROLES} onChange={setRole} />
-      )}
-      {isRoomAdmin(room) && member.role < room.role && (
-        <>
-          <QuietButton label={t(isMuted ? "members.unmute" : "members.mute")} onClick={mute} />
-          <QuietButton label={t("members.remove")} onClick={() => remove(false)} />
-          <QuietButton label={t("members.ban")} onClick={() => remove(true)} />
-        </>
+      <Menu
+        label={t("members.actions", { name })}
+        items={[
+          { label: t("directory.write"), icon: "thread", onSelect: message },
+          {
+            label: t(isBlocked ? "members.unblock" : "members.block"),
+            icon: "block",
+            onSelect: block,
+          },
+          ...roles.map<MenuItem>(({ role, label }, at) => ({
+            label,
+            icon: "people",
+            startsGroup: at === 0,
+            onSelect: () =>
+              run(() => client.call("setRole", { ...target, role }), t("members.done")),
+          })),
+          outranks && {
+            label: t(isMuted ? "members.unmute" : "members.mute"),
+            icon: "clock",
+            startsGroup: true,
+            onSelect: () => (isMuted ? mute(0) : setMuting(true)),
+          },
+          outranks && removal(false),
+          outranks && removal(true),
+        ]}
+      />
+      {isMuting && (
+        <MenuPopup
+          label={t("members.mute")}
+          items={MUTES.map(([ms, label]) => ({ label, onSelect: () => mute(ms) }))}
+          onClose={() => setMuting(false)}
+        />
       )}
     </>
   );

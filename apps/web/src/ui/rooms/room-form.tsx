@@ -2,13 +2,14 @@
 import { LIMITS, type Room, RoomHistory, RoomVisibility } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { Checkbox, Field, Form, type Submit } from "../common/form.tsx";
-import { isRoomOwner } from "../common/format.ts";
+import { confirm } from "../common/confirm.tsx";
+import { Field, Form, type Submit, Switch } from "../common/form.tsx";
+import { isRoomAdmin, isRoomOwner, plainName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../common/parts.tsx";
 import { enterRoom } from "../common/route.ts";
-import type { RoomPartProps } from "./members-dialog.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
 
 const { ROOM_HISTORY_FROM_JOINING, ROOM_HISTORY_OPEN, ROOM_HISTORY_UNSPECIFIED } = RoomHistory;
 const { ROOM_VISIBILITY_PRIVATE: PRIVATE, ROOM_VISIBILITY_PUBLIC: PUBLIC } = RoomVisibility;
@@ -29,15 +30,54 @@ export function NewRoom({ onClose }: Closable) {
   );
 }
 
-/** For admins. Only owners can change visibility and history. An empty name keeps the old one. */
 export function RoomSettings({ room, run }: RoomPartProps) {
   const { client } = useChat();
+  const named = { room: plainName(room.name) };
+  const exit = (
+    operation: "leaveRoom" | "deleteRoom",
+    action: string,
+    title: string,
+    text = "",
+  ) => {
+    const onClick = async () =>
+      (await confirm({ title, text, action })) &&
+      run(() => client.call(operation, { roomId: room.id }));
+    return <Button label={action} className="danger" onClick={onClick} />;
+  };
+  return (
+    <>
+      {isRoomAdmin(room) ? (
+        <SettingsForm room={room} run={run} />
+      ) : (
+        <p>
+          <bdi>{room.topic === "" ? t("panel.noTopic") : plainName(room.topic)}</bdi>
+        </p>
+      )}
+      <footer className="row-buttons">
+        {exit("leaveRoom", t("members.leave"), t("members.confirmLeave", named))}
+        {isRoomOwner(room) &&
+          exit(
+            "deleteRoom",
+            t("members.deleteRoom"),
+            t("members.confirmDelete", named),
+            t("members.deleteText"),
+          )}
+      </footer>
+    </>
+  );
+}
+
+/** For admins. Only owners can change visibility and history. An empty name keeps the old one. */
+function SettingsForm({ room, run }: RoomPartProps) {
+  const { client } = useChat();
   const mayOpen = isRoomOwner(room) && room.visibility === PRIVATE;
-  const submit: Submit = (value) => {
+  const submit: Submit = async (value) => {
     const fields = fieldsOf(value);
     const visibility = isRoomOwner(room) ? fields.visibility : room.visibility;
     const isTurnedPublic = visibility === PUBLIC && room.visibility === PRIVATE;
-    if (isTurnedPublic && !confirm(t("members.confirmPublic", { room: room.name }))) return;
+    const title = t("members.confirmPublic", { room: plainName(room.name) });
+    const question = { title, text: t("members.publicText"), action: t("members.makePublic") };
+    if (isTurnedPublic && !(await confirm(question))) return;
     const historyOpen = value("history") !== "";
     const wanted = historyOpen ? ROOM_HISTORY_OPEN : ROOM_HISTORY_FROM_JOINING;
     const isChanged = mayOpen && !isTurnedPublic && historyOpen !== room.historyOpen;
@@ -47,21 +87,18 @@ export function RoomSettings({ room, run }: RoomPartProps) {
     void run(() => client.call("updateRoom", request), t("members.changed"));
   };
   return (
-    <details>
-      <summary>{t("members.change")}</summary>
-      <Form onSubmit={submit}>
-        <RoomFields room={room} />
-        {mayOpen && (
-          <Checkbox
-            key={String(room.historyOpen)}
-            label={t("members.historyOpen")}
-            name="history"
-            defaultChecked={room.historyOpen}
-          />
-        )}
-        <Button type="submit" label={t("members.save")} />
-      </Form>
-    </details>
+    <Form onSubmit={submit}>
+      <RoomFields room={room} />
+      {mayOpen && (
+        <Switch
+          key={String(room.historyOpen)}
+          label={t("members.historyOpen")}
+          name="history"
+          defaultChecked={room.historyOpen}
+        />
+      )}
+      <PrimaryButton type="submit" label={t("members.save")} />
+    </Form>
   );
 }
 
@@ -83,7 +120,7 @@ function RoomFields({ room }: { readonly room?: Room }) {
         maxLength={LIMITS.topicBytesMax}
       />
       {(room === undefined || isRoomOwner(room)) && (
-        <Checkbox
+        <Switch
           key={room?.visibility}
           label={t("newRoom.private")}
           name="private"

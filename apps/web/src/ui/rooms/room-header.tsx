@@ -2,34 +2,40 @@ import { t } from "../../text/t.ts";
 import { serverNowMs, useChat, usePresent } from "../common/chat-context.ts";
 import { isDirect, plainName, presenceText, roomName } from "../common/format.ts";
 import { Icon, IconButton } from "../common/icon.tsx";
+import { Menu } from "../common/menu.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { goTo } from "../common/route.ts";
-import type { RoomPartProps } from "./members-dialog.tsx";
+import { Face } from "../people/avatar.tsx";
+import { Handle } from "../people/names.tsx";
+import { preferenceItems } from "./preference-items.ts";
 import { RoomMark } from "./room-mark.tsx";
+import type { PanelTab, RoomPartProps } from "./room-panel.tsx";
 
-export function RoomHeader({ room, run }: RoomPartProps) {
+export function RoomHeader({
+  room,
+  run,
+  onPanel,
+}: RoomPartProps & { onPanel: (tab: PanelTab) => void }) {
   const chat = useChat();
   const open = useOpenDialog();
-  const { id: roomId, muted, memberCount } = room;
-  const peer = usePresent(room.peer);
-  const presence = peer && peer.id !== chat.accountId ? presenceText(peer, serverNowMs(chat)) : "";
-  const topic = room.topic === "" ? undefined : plainName(room.topic);
+  const { muted, memberCount } = room;
+  const { star, mute } = preferenceItems(chat.client, { room, run });
+  const settings = {
+    label: t("members.change"),
+    icon: "settings",
+    onSelect: () => onPanel("settings"),
+  } as const;
   return (
     <header>
       <IconButton icon="back" label={t("room.back")} className="back" onClick={() => goTo(0)} />
-      <h1>
-        <RoomMark room={room} />
-        <bdi>{roomName(room, chat.accountId)}</bdi>
-      </h1>
-      <p className="topic" title={topic}>
-        <bdi>{isDirect(room) ? presence : topic}</bdi>
-      </p>
+      <Title room={room} />
       <IconButton
         icon={muted ? "bellOff" : "bell"}
         label={t("room.mute")}
         aria-pressed={muted}
         title={t(muted ? "room.muteOn" : "room.muteOff")}
-        onClick={() => run(() => chat.client.call("setRoomPreference", { roomId, muted: !muted }))}
+        className="for-keyboards"
+        onClick={mute.onSelect}
       />
       <IconButton
         icon="search"
@@ -37,7 +43,12 @@ export function RoomHeader({ room, run }: RoomPartProps) {
         title={t("room.searchHere")}
         onClick={() => open("search-here")}
       />
-      <IconButton icon="pin" label={t("room.pins")} onClick={() => open("pins")} />
+      <IconButton
+        icon="pin"
+        label={t("room.pins")}
+        className="for-keyboards"
+        onClick={() => open("pins")}
+      />
       <IconButton
         icon="help"
         label={t("room.shortcuts")}
@@ -50,11 +61,40 @@ export function RoomHeader({ room, run }: RoomPartProps) {
           className="icon-button members"
           aria-label={t("room.members", { count: memberCount })}
           title={t("room.membersHint")}
-          onClick={() => open("members")}
+          onClick={() => onPanel("members")}
         >
           <Icon name="people" /> {memberCount}
         </button>
       )}
+      <Menu
+        label={t("room.more")}
+        items={[
+          star,
+          mute,
+          { label: t("room.pins"), icon: "pin", onSelect: () => open("pins") },
+          !isDirect(room) && settings,
+        ]}
+      />
     </header>
+  );
+}
+
+function Title({ room }: Pick<RoomPartProps, "room">) {
+  const chat = useChat();
+  const peer = usePresent(room.peer);
+  const presence = peer && peer.id !== chat.accountId ? presenceText(peer, serverNowMs(chat)) : "";
+  const topic = room.topic === "" ? undefined : plainName(room.topic);
+  return (
+    <>
+      {peer && <Face account={peer} />}
+      <h1>
+        {!peer && <RoomMark room={room} />}
+        <bdi>{roomName(room, chat.accountId)}</bdi>
+        <Handle account={peer} />
+      </h1>
+      <p className="topic" title={topic}>
+        <bdi>{isDirect(room) ? presence : topic}</bdi>
+      </p>
+    </>
   );
 }

@@ -1,7 +1,7 @@
 import type { Room } from "@parley/client/browser";
-import { useEffect, useRef } from "react";
+import { useEffect, useRef, useState } from "react";
 import { t } from "../../text/t.ts";
-import { Boundary, WentWrong } from "../common/boundary.tsx";
+import { Boundary, DialogBoundary, WentWrong } from "../common/boundary.tsx";
 import { useChat } from "../common/chat-context.ts";
 import { roomName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
@@ -13,7 +13,9 @@ import { useTimeline } from "../messages/place.ts";
 import { ThreadNews } from "../threads/thread-links.tsx";
 import { EmptyRoom } from "./empty-room.tsx";
 import { RoomHeader } from "./room-header.tsx";
+import type { PanelTab } from "./room-panel.tsx";
 
+const RoomPanel = lazyPart(async () => (await import("./room-panel.tsx")).RoomPanel);
 const ThreadPanel = lazyPart(async () => (await import("../threads/thread-panel.tsx")).ThreadPanel);
 
 export function RoomPage({ room, seq, thread }: Omit<Route, "roomId"> & { readonly room: Room }) {
@@ -23,6 +25,14 @@ export function RoomPage({ room, seq, thread }: Omit<Route, "roomId"> & { readon
   const timeline = useTimeline(room, seq, thread);
   // biome-ignore lint/correctness/useExhaustiveDependencies: reload when the member count changes
   useEffect(() => chat.people.load(room.id), [chat, room.id, room.memberCount]);
+  // The panel and a thread share one place.
+  const [tab, setTab] = useState<PanelTab>();
+  if (thread > 0 && tab !== undefined) setTab(undefined);
+  const closePanel = () => setTab(undefined);
+  const togglePanel = (wanted: PanelTab) => {
+    if (thread > 0) goTo(room.id);
+    setTab(wanted === tab ? undefined : wanted);
+  };
   const closeThread = () => {
     goTo(room.id);
     field.current?.focus();
@@ -35,15 +45,24 @@ export function RoomPage({ room, seq, thread }: Omit<Route, "roomId"> & { readon
   return (
     <div className="room-and-thread" data-thread={thread > 0}>
       <section className="room-page" aria-label={roomName(room, chat.accountId)}>
-        <RoomHeader room={room} run={run} />
+        <RoomHeader room={room} run={run} onPanel={togglePanel} />
         <Alert text={problem} onDismiss={dismiss} />
-        <Conversation {...timeline} field={field} empty={<EmptyRoom room={room} />}>
+        <Conversation
+          {...timeline}
+          field={field}
+          empty={<EmptyRoom room={room} onInvite={() => togglePanel("members")} />}
+        >
           <ThreadNews room={room} openThread={thread} />
         </Conversation>
       </section>
       <Boundary key={thread} instead={brokenThread}>
         {thread > 0 && <ThreadPanel room={room} rootSeq={thread} seq={seq} onClose={closeThread} />}
       </Boundary>
+      {tab && (
+        <DialogBoundary key={tab} onClose={closePanel}>
+          <RoomPanel room={room} tab={tab} onClose={closePanel} />
+        </DialogBoundary>
+      )}
     </div>
   );
 }

@@ -9,16 +9,18 @@ import { type Closable, Modal } from "../common/modal.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { Alert, Button } from "../common/parts.tsx";
 import { enterRoom, goTo } from "../common/route.ts";
-import { usePeopleNamed } from "../people/find-people.ts";
+import { Face } from "../people/avatar.tsx";
+import { folded, usePeopleNamed } from "../people/find-people.ts";
+import { Handle } from "../people/names.tsx";
 import { RoomMark } from "../rooms/room-mark.tsx";
 
 const SHOWN_MAX = 12;
 
 /** Ranks name prefixes, then word prefixes, then other matches. Unread rooms win ties. */
 export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
-  const wanted = text.trim().toLowerCase();
+  const wanted = folded(text);
   const ranked = rooms.flatMap((room) => {
-    const name = roomName(room, ownId).toLowerCase();
+    const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`);
     const at = name.indexOf(wanted);
     if (at < 0) return [];
     const rank = at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
@@ -42,9 +44,7 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
   const [text, setText] = useState("");
   const { people, whenFound } = usePeopleNamed(text);
   const known = new Set(rooms.map(({ peer }) => peer?.id));
-  // `people` may still be the answer to a shorter text.
-  const isOffered = ({ id, username }: Account) =>
-    !known.has(id) && username.toLowerCase().startsWith(text.trim().toLowerCase());
+  const isOffered = ({ id }: Account) => !known.has(id);
   // Rooms come first, so that nothing moves when the people arrive.
   const list = useListbox([...matches(rooms, text, accountId), ...people.filter(isOffered)]);
   const pick = (one: Room | Account | undefined) => {
@@ -81,10 +81,12 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
 function Match({ one }: { readonly one: Room | Account }) {
   const { accountId } = useChat();
   const isPerson = "username" in one;
+  const person = isPerson ? one : one.peer;
   return (
     <>
-      <RoomMark room={isPerson ? undefined : one} />
+      {isPerson || person ? <Face account={person} /> : <RoomMark room={one} />}
       <bdi>{isPerson ? talkName(one, accountId) : roomName(one, accountId)}</bdi>
+      <Handle account={person} />
       {!isPerson && unreadOf(one) > 0 && <span className="badge">{unreadOf(one)}</span>}
     </>
   );

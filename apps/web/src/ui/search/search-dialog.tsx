@@ -1,8 +1,9 @@
 import { type Room, type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
 import { memo, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from "react";
+import type { Chat } from "../../chat/chat.ts";
 import { type PlainKey, t } from "../../text/t.ts";
 import { serverNowMs, useChat, useRooms } from "../common/chat-context.ts";
-import { clockTime, dayName, isDirect, plainName, roomName } from "../common/format.ts";
+import { clockTime, dayName, isDirect, roomName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { Modal } from "../common/modal.tsx";
@@ -10,6 +11,7 @@ import { QuietButton, Status } from "../common/parts.tsx";
 import { goToMessage } from "../common/route.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
 import { lineOf } from "../markdown/markdown.tsx";
+import { useName } from "../people/names.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { searchLocalDays } from "./local-days.ts";
 
@@ -47,23 +49,38 @@ function useSearch(query: string) {
   return { found, whenFound, loadMore, isBusy: more.isBusy, why: first.problem || more.problem };
 }
 
+/** Only the question is kept. Its hits are fetched again, as some may be deleted by now. */
+const lastSearches = new WeakMap<Chat, { readonly text: string; readonly at: number }>();
+
 /** With a `room`, the field starts with a filter for it. */
 export function SearchDialog({ room, onClose }: DialogProps) {
-  const { accountId } = useChat();
+  const chat = useChat();
   const { rooms } = useRooms();
-  const [text, setText] = useState(() => filterOf(room, accountId));
+  const filter = filterOf(room, chat.accountId);
+  const last = lastSearches.get(chat);
+  const start = last?.text.startsWith(filter) ? last : { text: filter, at: 0 };
+  const [text, setText] = useState(start.text);
   const { found, whenFound, loadMore, isBusy, why } = useSearch(text.trim());
-  const list = useListbox(found?.hits ?? []);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: new results start at the top
-  useLayoutEffect(list.reset, [found?.query]);
+  const list = useListbox(found?.hits ?? [], start.at);
   const field = useRef<HTMLInputElement>(null);
+  // Typing replaces the remembered words.
+  useLayoutEffect(
+    () => field.current?.setSelectionRange(filter.length, field.current.value.length),
+    [filter],
+  );
+  const change = (next: string) => {
+    setText(next);
+    list.reset();
+    lastSearches.set(chat, { text: next, at: 0 });
+  };
   const open = (hit: SearchHit | undefined) => {
     if (hit?.message === undefined) return;
+    lastSearches.set(chat, { text, at: Math.max(0, list.items.indexOf(hit)) });
     onClose();
     goToMessage(hit.message);
   };
   const add = (filter: string) => {
-    setText(`${text.trimEnd()} ${filter}`.trimStart());
+    change(`${text.trimEnd()} ${filter}`.trimStart());
     field.current?.focus();
   };
   const isCurrent = found?.query === text.trim();
@@ -74,7 +91,7 @@ export function SearchDialog({ room, onClose }: DialogProps) {
         list={list}
         aria-label={t("search.field")}
         value={text}
-        onChange={(event) => setText(event.target.value)}
+        onChange={(event) => change(event.target.value)}
         onEnter={async () => open(isCurrent ? list.active : (await whenFound())?.hits[0])}
         placeholder={t("search.example")}
         spellCheck="false"
@@ -86,17 +103,7 @@ export function SearchDialog({ room, onClose }: DialogProps) {
           {found && why === "" && (
             <p role="status">{t(found.pageToken ? "search.nothingYet" : "search.nothing")}</p>
           )}
-          <p>{t("search.help")}</p>
-          <ul>
-            {FILTERS.map(([filter, what]) => (
-              <li key={filter}>
-                <button type="button" className="quiet" onClick={() => add(filter)}>
-                  <code>{filter}</code>
-                </button>{" "}
-                {t(what)}
-              </li>
-            ))}
-          </ul>
+          <Filters onAdd={add} />
         </div>
       )}
       <Listbox list={list} className="picks hits" label={t("search.found")} onPick={open}>
@@ -113,6 +120,24 @@ export function SearchDialog({ room, onClose }: DialogProps) {
   );
 }
 
+function Filters({ onAdd }: { readonly onAdd: (filter: string) => void }) {
+  return (
+    <>
+      <p>{t("search.help")}</p>
+      <ul>
+        {FILTERS.map(([filter, what]) => (
+          <li key={filter}>
+            <button type="button" className="quiet" onClick={() => onAdd(filter)}>
+              <code>{filter}</code>
+            </button>{" "}
+            {t(what)}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
 interface HitProps {
   readonly hit: SearchHit;
   readonly room: Room | undefined;
@@ -121,6 +146,7 @@ interface HitProps {
 const Hit = memo(function Hit({ hit, room }: HitProps) {
   const chat = useChat();
   const { message } = hit;
+  const author = useName(message?.authorId ?? 0, message?.author ?? "");
   if (message === undefined) return null;
   const where =
     room === undefined
@@ -133,7 +159,7 @@ const Hit = memo(function Hit({ hit, room }: HitProps) {
         <bdi>{where}</bdi> · {day}, {clockTime(message.sentAtMs)}
       </small>
       <span>
-        <bdi className="author">{plainName(message.author)}</bdi>{" "}
+        <bdi className="author">{author}</bdi>{" "}
         <bdi>
           {wordsOfHit(hit).map(({ text, isMatch }, at) =>
             // biome-ignore lint/suspicious/noArrayIndexKey: parts never move

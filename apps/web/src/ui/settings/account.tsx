@@ -1,14 +1,15 @@
 import { LIMITS, type LoginSession } from "@parley/client/browser";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
+import { confirm } from "../common/confirm.tsx";
 import { Field, Form, PasswordField, type Submit } from "../common/form.tsx";
-import { fullTime, plainName } from "../common/format.ts";
+import { momentName, plainName } from "../common/format.ts";
 import { useLoaded } from "../common/hooks.ts";
 import { Button, QuietButton } from "../common/parts.tsx";
 import type { SettingProps } from "./settings-dialog.tsx";
 
 export function DisplayName({ run }: SettingProps) {
-  const { client } = useChat();
+  const { client, people, accountId } = useChat();
   const submit: Submit = (value) => {
     const displayName = value("name").trim();
     void run(() => client.call("updateProfile", { displayName }), t("settings.nameChanged"));
@@ -20,9 +21,8 @@ export function DisplayName({ run }: SettingProps) {
         name="name"
         required
         maxLength={LIMITS.displayNameBytesMax}
-        defaultValue={client.account?.displayName}
+        defaultValue={people.nameOf(accountId) || client.account?.displayName}
         autoComplete="name"
-        data-first-focus
       />
       <Button type="submit" label={t("app.change")} />
     </Form>
@@ -57,7 +57,9 @@ export function Sessions({ run }: SettingProps) {
         {value?.sessions.map((session) => (
           <li key={session.id}>
             <bdi>{session.device ? plainName(session.device) : t("settings.unnamedDevice")}</bdi>
-            <small>{t("settings.since", { when: fullTime(session.createdAtMs) })}</small>
+            <small>
+              {t("settings.since", { when: momentName(session.createdAtMs, Date.now()) })}
+            </small>
             <span className="spacer" />
             {session.current ? (
               <small>{t("settings.thisOne")}</small>
@@ -93,17 +95,17 @@ export function FileUsage() {
 
 export function DeleteAccount({ run, onDeleted }: SettingProps & { onDeleted: () => void }) {
   const { client } = useChat();
-  const submit: Submit = (value) =>
-    confirm(t("settings.confirmDelete")) &&
+  const submit: Submit = async (value) =>
+    (await confirm({ title: t("settings.confirmDelete"), action: t("settings.deleteMine") })) &&
     run(() => client.call("deleteAccount", { password: value("password") }).then(onDeleted));
   return (
-    <details>
-      <summary>{t("settings.deleteAccount")}</summary>
+    <section>
+      <h3>{t("settings.deleteAccount")}</h3>
       <p>{t("settings.deleteWhat")}</p>
       <Form className="line" onSubmit={submit}>
         <PasswordField label={t("settings.password")} />
-        <Button type="submit" label={t("settings.deleteMine")} />
+        <Button type="submit" className="danger" label={t("settings.deleteMine")} />
       </Form>
-    </details>
+    </section>
   );
 }

@@ -1,12 +1,14 @@
+import type { Account } from "@parley/client/browser";
 import { useState } from "react";
 import { type Colours, chooseColours, coloursChosen } from "../../chat/colours.ts";
 import { saveTellsTyping, tellsTyping } from "../../chat/saved.ts";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { Checkbox, Choice } from "../common/form.tsx";
-import { plainName } from "../common/format.ts";
+import { Choice, Switch } from "../common/form.tsx";
+import { personName } from "../common/format.ts";
 import { useLoaded } from "../common/hooks.ts";
 import { QuietButton } from "../common/parts.tsx";
+import { Person } from "../people/person.tsx";
 import type { SettingProps } from "./settings-dialog.tsx";
 
 const THEMES = [
@@ -26,7 +28,7 @@ export function Theme() {
 
 export function TypingChoice() {
   return (
-    <Checkbox
+    <Switch
       label={t("settings.typing")}
       defaultChecked={tellsTyping()}
       onChange={({ target }) => saveTellsTyping(target.checked)}
@@ -44,7 +46,7 @@ export function Receipts({ run }: SettingProps) {
     if (!(await run(() => client.call("setReadReceipts", { shown }), done))) setChosen(!shown);
   };
   return (
-    <Checkbox
+    <Switch
       label={t("settings.receipts")}
       checked={chosen ?? value?.account?.readsHidden === false}
       disabled={value === undefined}
@@ -57,19 +59,22 @@ export function BlockedPeople({ run }: SettingProps) {
   const { client } = useChat();
   const { value, reload } = useLoaded(() => client.call("listBlocked"));
   if (!value?.accounts.length) return null;
-  const unblock = (username: string) => () => {
-    const done = t("members.isUnblocked", { name: username });
-    void run(() => client.call("block", { username, blocked: false }).then(reload), done);
-  };
+  const unblock =
+    ({ username, displayName }: Account) =>
+    () => {
+      const done = t("members.isUnblocked", { name: personName({ username, displayName }) });
+      void run(() => client.call("block", { username, blocked: false }).then(reload), done);
+    };
   return (
     <section>
       <h3>{t("settings.blocked")}</h3>
       <ul className="people">
-        {value.accounts.map(({ id, username, deleted }) => (
-          <li key={id}>
-            <bdi>{plainName(username)}</bdi>
-            <span className="spacer" />
-            {!deleted && <QuietButton label={t("members.unblock")} onClick={unblock(username)} />}
+        {value.accounts.map((account) => (
+          <li key={account.id}>
+            <Person account={account} />
+            {!account.deleted && (
+              <QuietButton label={t("members.unblock")} onClick={unblock(account)} />
+            )}
           </li>
         ))}
       </ul>

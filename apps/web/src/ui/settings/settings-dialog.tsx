@@ -1,8 +1,9 @@
 import { t } from "../../text/t.ts";
-import { useChat } from "../common/chat-context.ts";
+import { useChat, useHealth } from "../common/chat-context.ts";
 import { type Run, useAction } from "../common/hooks.ts";
 import { Modal } from "../common/modal.tsx";
-import { Alert } from "../common/parts.tsx";
+import { Outcome } from "../common/parts.tsx";
+import { Tabs } from "../common/tabs.tsx";
 import { NotifyChoice, QuietChoice } from "../notifications/notify-settings.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { ChangePassword, DeleteAccount, DisplayName, FileUsage, Sessions } from "./account.tsx";
@@ -15,15 +16,15 @@ export interface SettingProps {
 
 export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
   const { client } = useChat();
+  // The account is known only once connected.
+  useHealth();
   const { run, status, problem } = useAction();
-  return (
-    <Modal title={t("settings.title")} onClose={onClose} className="wide settings">
-      <p role="status">{status}</p>
-      <Alert text={problem} />
-      {!globalThis.isSecureContext && <p className="notice">{t("settings.insecure")}</p>}
+  const general = (
+    <>
       <section>
         <DisplayName run={run} />
         <Theme />
+        <FileUsage />
       </section>
       <section>
         <h3>{t("settings.telling")}</h3>
@@ -32,23 +33,36 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
         <TypingChoice />
         <Receipts run={run} />
       </section>
-      {client.account?.owner === true && (
-        <section>
-          <h3>{t("settings.everybodys")}</h3>
-          <Registration run={run} />
-          <PasswordReset run={run} />
-        </section>
-      )}
+      <BlockedPeople run={run} />
+    </>
+  );
+  const security = (
+    <>
       <section>
-        <h3>{t("settings.password")}</h3>
         <ChangePassword run={run} />
       </section>
       <Sessions run={run} />
-      <BlockedPeople run={run} />
-      <section>
-        <FileUsage />
-        <DeleteAccount run={run} onDeleted={onSignOut} />
-      </section>
+      <DeleteAccount run={run} onDeleted={onSignOut} />
+    </>
+  );
+  const administration = (
+    <section>
+      <Registration run={run} />
+      <PasswordReset run={run} />
+    </section>
+  );
+  return (
+    <Modal title={t("settings.title")} onClose={onClose} className="wide settings">
+      {!globalThis.isSecureContext && <p className="notice">{t("settings.insecure")}</p>}
+      <Tabs
+        initial={t("settings.general")}
+        tabs={[
+          [t("settings.general"), general],
+          [t("settings.security"), security],
+          client.account?.owner === true && [t("settings.everybodys"), administration],
+        ]}
+      />
+      <Outcome status={status} problem={problem} />
     </Modal>
   );
 }

@@ -7,7 +7,6 @@ import type { Dialog, OpenDialog } from "../common/open-dialog.ts";
 import { QuickSwitcher } from "../search/quick-switcher.tsx";
 
 const Cluster = lazyPart(async () => (await import("../cluster/cluster-dialog.tsx")).ClusterDialog);
-const Members = lazyPart(async () => (await import("../rooms/members-dialog.tsx")).MembersDialog);
 const Pins = lazyPart(async () => (await import("../messages/pins-dialog.tsx")).PinsDialog);
 const Search = lazyPart(async () => (await import("../search/search-dialog.tsx")).SearchDialog);
 
@@ -27,14 +26,13 @@ const DIALOGS = {
   shortcuts: lazyPart(async () => (await import("./shortcuts.tsx")).Shortcuts),
   settings: lazyPart(async () => (await import("../settings/settings-dialog.tsx")).SettingsDialog),
   "sign-out": lazyPart(async () => (await import("../sign-in/sign-out.tsx")).SignOut),
-  members: ({ room, onClose }: DialogProps) => room && <Members room={room} onClose={onClose} />,
   pins: ({ room, onClose }: DialogProps) => room && <Pins room={room} onClose={onClose} />,
   search: (props: DialogProps) => <Search {...props} room={undefined} />,
   "search-here": Search,
 };
 
 function isOfRoom(dialog: Dialog): boolean {
-  return typeof dialog !== "string" || ["members", "pins", "search-here"].includes(dialog);
+  return typeof dialog !== "string" || ["pins", "search-here"].includes(dialog);
 }
 
 /** One dialog is open at a time. */

@@ -1,10 +1,11 @@
 import { useWindowEvent } from "../common/hooks.ts";
-import { arrowStep, isTyping } from "../common/keyboard.ts";
+import { arrowStep, isComposing, isTyping } from "../common/keyboard.ts";
 import { isDialogOpen } from "../common/modal.tsx";
 import type { Dialog, OpenDialog } from "../common/open-dialog.ts";
 
 export function useGlobalKeys(open: OpenDialog): void {
   useWindowEvent("keydown", (event) => {
+    if (isComposing(event) || event.defaultPrevented) return;
     const dialog = dialogOf(event);
     if (event.altKey && arrowStep(event) !== 0) {
       event.preventDefault();
@@ -32,7 +33,7 @@ function dialogOf({ ctrlKey, metaKey, shiftKey, key, code }: KeyboardEvent): Dia
 function isStrayText(event: KeyboardEvent): boolean {
   const { key, altKey, ctrlKey, metaKey, target } = event;
   const isLetter = key.length === 1 && key !== " " && !altKey && !ctrlKey && !metaKey;
-  return isLetter && !event.defaultPrevented && target !== null && !isTyping(target);
+  return isLetter && target !== null && !isTyping(target);
 }
 
 function toNeighbour(step: number): void {

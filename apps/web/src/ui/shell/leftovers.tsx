@@ -85,7 +85,7 @@ function KeptTexts({ texts, banner, why, onForget }: KeptTextsProps) {
         >
           <p>{why}</p>
           <TextsToCopy texts={texts} label={t("leftovers.texts")} />
-          <QuietButton label={t("leftovers.forget")} onClick={onForget} />
+          <QuietButton className="quiet danger" label={t("leftovers.forget")} onClick={onForget} />
         </Modal>
       )}
     </>

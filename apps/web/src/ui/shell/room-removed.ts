@@ -2,7 +2,7 @@ import type { Event, Room } from "@parley/client/browser";
 import { useEffect, useEffectEvent, useRef, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { plainName, roomName } from "../common/format.ts";
+import { personName, roomName } from "../common/format.ts";
 import { goTo } from "../common/route.ts";
 
 /** Indexed by the removal's reason: the plain notice, and the one that names who did it. */
@@ -32,7 +32,7 @@ export function useRoomRemoved(openId: number, room: Room | undefined, onGone: (
     if (named === undefined || gone?.id !== openId || accountId === chat.accountId) return;
     const found = await chat.client.call("getAccount", { accountId }).catch(() => undefined);
     if (found?.account === undefined) return;
-    const values = { who: plainName(found.account.username), room: roomName(gone, chat.accountId) };
+    const values = { who: personName(found.account), room: roomName(gone, chat.accountId) };
     setNotice((now) => (now === t(plain) ? t(named, values) : now));
   });
   useEffect(() => chat.sync.onEvents((events) => events.forEach(onEvent)), [chat]);

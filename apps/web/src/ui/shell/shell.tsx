@@ -19,6 +19,9 @@ import { KeepingBanner } from "./keeping-notice.tsx";
 import { useRoomRemoved } from "./room-removed.ts";
 
 const Leftovers = lazyPart(async () => (await import("./leftovers.tsx")).Leftovers);
+const NotifyPrompt = lazyPart(
+  async () => (await import("../notifications/notify-prompt.tsx")).NotifyPrompt,
+);
 const Welcome = lazyPart(async () => (await import("./welcome.tsx")).Welcome);
 
 interface ShellProps {
@@ -58,6 +61,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
           <Boundary>
             <KeepingBanner outbox={durability} />
             <Leftovers />
+            <NotifyPrompt />
           </Boundary>
           <Boundary key={roomId} instead={brokenRoom}>
             {room === undefined ? (

@@ -1,21 +1,18 @@
 // Shown while no room is open.
 import { type Room, RoomVisibility } from "@parley/client/browser";
-import { useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
-import { canNotify } from "../../chat/notify-choice.ts";
 import { keyNames } from "../../text/keys.ts";
 import { rich, t } from "../../text/t.ts";
 import { useChat, useRooms } from "../common/chat-context.ts";
-import { roomName, waitingIn } from "../common/format.ts";
+import { plainName, roomName, waitingIn } from "../common/format.ts";
 import { type Run, useAction, useLoaded } from "../common/hooks.ts";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { Alert, Button, PrimaryButton, Status } from "../common/parts.tsx";
 import { enterRoom, goTo } from "../common/route.ts";
-import { NotifyChoice } from "../notifications/notify-settings.tsx";
+import { useName } from "../people/names.tsx";
 import { Joinable } from "../rooms/directory.tsx";
+import { GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
-
-const GENERAL = "general";
 
 interface WelcomeProps {
   /** The URL names a room that the user is not in. */
@@ -28,9 +25,7 @@ export function Welcome({ isMissing, notice }: WelcomeProps) {
   const open = useOpenDialog();
   const { loaded, rooms } = useRooms();
   const { run, problem } = useAction();
-  // Ask here, so that new users need not find the setting.
-  const [isToAsk] = useState(() => canNotify() && Notification.permission === "default");
-  const start = () => run(() => enterRoom(createOrJoinGeneral(chat)));
+  const name = useName(chat.accountId, chat.signIn.username);
   if (!loaded)
     return (
       <div className="welcome">
@@ -42,13 +37,9 @@ export function Welcome({ isMissing, notice }: WelcomeProps) {
     <div className="welcome">
       <Status text={notice} />
       {isMissing && <p className="notice">{t("welcome.missing")}</p>}
-      <h1>{rich("welcome.hello", { name: <bdi>{chat.signIn.username}</bdi> })}</h1>
+      <h1>{rich("welcome.hello", { name: <bdi>{name}</bdi> })}</h1>
       {rooms.length === 0 ? (
-        <>
-          <p>{t("welcome.first")}</p>
-          <PrimaryButton label={t("welcome.open")} onClick={start} />
-          <OpenRooms run={run} />
-        </>
+        <OpenRooms run={run} />
       ) : (
         <>
           <News rooms={rooms} />
@@ -59,7 +50,6 @@ export function Welcome({ isMissing, notice }: WelcomeProps) {
         <Button label={t("sidebar.find")} onClick={() => open("directory")} />
         <Button label={t("welcome.newRoom")} onClick={() => open("new-room")} />
       </p>
-      {isToAsk && <NotifyChoice />}
       <Alert text={problem} />
     </div>
   );
@@ -76,14 +66,20 @@ async function createOrJoinGeneral({ client }: Chat) {
 const SHOWN_MAX = 5;
 
 function OpenRooms({ run }: { readonly run: Run }) {
-  const { client } = useChat();
-  const found = useLoaded(() => client.call("listRooms", { public: true, pageSize: SHOWN_MAX }));
-  const rooms = found.value?.rooms.filter(({ name }) => name !== GENERAL) ?? [];
-  if (rooms.length === 0) return null;
+  const chat = useChat();
+  const { client } = chat;
+  const { value: all } = useLoaded(() => livelyRooms(client).catch(() => []));
+  if (all === undefined) return null;
+  const best = all.find(({ lastSeq }) => lastSeq > 0);
+  const named = { room: plainName(best?.name ?? GENERAL) };
+  const rooms = all.filter(({ name }) => name !== named.room).slice(0, SHOWN_MAX);
   const join = ({ id: roomId }: Room) => run(() => enterRoom(client.call("joinRoom", { roomId })));
+  const start = () => (best ? join(best) : run(() => enterRoom(createOrJoinGeneral(chat))));
   return (
     <>
-      <p>{t("welcome.others")}</p>
+      <p>{t("welcome.first", named)}</p>
+      <PrimaryButton label={t("welcome.open", named)} onClick={start} />
+      {rooms.length > 0 && <p>{t("welcome.others")}</p>}
       <ul className="picks news">
         {rooms.map((room) => (
           <Joinable key={room.id} room={room} onJoin={() => join(room)} />

@@ -1,32 +1,44 @@
 // There may be thousands of these, so their props are minimal and stable.
 import type { Account, Room } from "@parley/client/browser";
-import { memo } from "react";
+import { type MouseEvent, memo, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat, usePresent } from "../common/chat-context.ts";
-import { isDirect, mentionsOf, roomName, unreadOf, waitingIn } from "../common/format.ts";
+import { isDirect, mentionsOf, roomName, waitingIn } from "../common/format.ts";
 import type { Run } from "../common/hooks.ts";
-import { Icon } from "../common/icon.tsx";
-import { Button } from "../common/parts.tsx";
+import { Icon, IconButton } from "../common/icon.tsx";
+import { lazyPart } from "../common/lazy.tsx";
+import { MenuPopup } from "../common/menu.tsx";
 import { linkTo } from "../common/route.ts";
+import { useHasDraft } from "../composer/drafts.ts";
 import { Face } from "../people/avatar.tsx";
+import { Handle } from "../people/names.tsx";
+import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
+
+const LastWords = lazyPart(async () => (await import("./last-words.tsx")).LastWords);
 
 interface RoomLinkProps {
   readonly room: Room;
   readonly isOpen: boolean;
+  readonly isPhone: boolean;
   readonly run: Run;
 }
 
-export const RoomLink = memo(function RoomLink({ room, isOpen, run }: RoomLinkProps) {
+export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
+  const { room, isOpen, isPhone } = props;
+  const hasDraft = useHasDraft(room.id) && !isOpen;
   const chat = useChat();
   const name = roomName(room, chat.accountId);
-  const unread = room.muted ? 0 : unreadOf(room);
-  const mentions = mentionsOf(room);
-  const toggled = { roomId: room.id, starred: !room.starred };
+  const { star, mute } = preferenceItems(chat.client, props);
+  const [anchor, setAnchor] = useState<Element | null>();
+  const openMenu = (event: MouseEvent) => {
+    event.preventDefault();
+    setAnchor(event.currentTarget.firstElementChild);
+  };
   const isMarked = room.markedSeq > 0;
   return (
     // biome-ignore lint/a11y/useSemanticElements: see the list
-    <div role="listitem" className={room.starred ? "room-line starred" : "room-line"}>
+    <div role="listitem" className="room-line" onContextMenu={openMenu}>
       <a
         {...linkTo(room.id)}
         aria-current={isOpen ? "page" : undefined}
@@ -46,36 +58,49 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, run }: RoomLinkPr
             <span className="sr-only">{t("sidebar.mutedWord")}</span>
           </span>
         )}
-        {isMarked && unread === 0 && (
-          <span className="badge" title={t("sidebar.marked")}>
-            <span aria-hidden="true">•</span>
-            <span className="sr-only"> {t("sidebar.markedWord")}</span>
+        {hasDraft && (
+          <span className="muted" title={t("sidebar.draft")}>
+            <Icon name="edit" />
+            <span className="sr-only"> {t("sidebar.draft")}</span>
           </span>
         )}
-        {mentions > 0 && (
-          <span className="badge mention">
-            @{mentions > 99 ? "99+" : mentions}
-            <span className="sr-only"> {t("sidebar.mentionsOf", { count: mentions })}</span>
-          </span>
-        )}
-        {unread > 0 && (
-          <span className="badge">
-            {unread > 99 ? "99+" : unread}
-            <span className="sr-only"> {t("sidebar.unreadOf")}</span>
-          </span>
-        )}
+        <Badge room={room} />
+        {isPhone && room.lastSeq > 0 && <LastWords roomId={room.id} peerId={room.peer?.id} />}
       </a>
-      <Button
-        label={room.starred ? "★" : "☆"}
-        className="quiet star"
-        aria-label={t("sidebar.star", { room: name })}
+      <IconButton
+        icon="star"
+        className="star"
+        label={t("sidebar.star", { room: name })}
         aria-pressed={room.starred}
-        title={t(room.starred ? "sidebar.starOn" : "sidebar.starOff")}
-        onClick={() => run(() => chat.client.call("setRoomPreference", toggled))}
+        title={star.label}
+        onClick={star.onSelect}
       />
+      {anchor && (
+        <MenuPopup
+          label={t("room.more")}
+          items={[star, mute]}
+          anchor={anchor}
+          onClose={() => setAnchor(undefined)}
+        />
+      )}
     </div>
   );
 });
+
+/** Mentions win over unread messages, and those over a mark. */
+function Badge({ room }: { readonly room: Room }) {
+  const mentions = mentionsOf(room);
+  const count = mentions || waitingIn(room);
+  if (count === 0 && room.markedSeq === 0) return null;
+  const plain = t(count > 0 ? "sidebar.unreadOf" : "sidebar.markedWord");
+  return (
+    <span className={mentions > 0 ? "badge mention" : "badge"}>
+      {mentions > 0 && "@"}
+      {count > 99 ? "99+" : count || <span aria-hidden="true">•</span>}
+      <span className="sr-only"> {mentions > 0 ? t("sidebar.mentionsOf", { count }) : plain}</span>
+    </span>
+  );
+}
 
 /** Separate, so that only direct messages subscribe to presence. */
 function PeerName({ peer, name }: { readonly peer: Account | undefined; readonly name: string }) {
@@ -83,7 +108,10 @@ function PeerName({ peer, name }: { readonly peer: Account | undefined; readonly
   return (
     <>
       <Face account={present} />
-      <bdi className="name">{name}</bdi>
+      <bdi className="name">
+        {name}
+        <Handle account={peer} />
+      </bdi>
       {present?.online && <span className="sr-only"> {t("presence.online")}</span>}
     </>
   );

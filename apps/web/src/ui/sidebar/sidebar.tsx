@@ -2,23 +2,18 @@ import type { Room } from "@parley/client/browser";
 import { memo, type ReactNode, useMemo } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { keepQuiet, QUIET_ALWAYS, quietUntil } from "../../chat/notify-choice.ts";
+import { draftedRooms } from "../../chat/saved.ts";
 import { keyNames } from "../../text/keys.ts";
 import { t } from "../../text/t.ts";
 import { HealthPill } from "../cluster/health-pill.tsx";
 import { useChat, useRooms, useShown } from "../common/chat-context.ts";
-import {
-  compareNames,
-  isDirect,
-  momentName,
-  plainName,
-  roomName,
-  unreadOf,
-} from "../common/format.ts";
-import { type Run, useAction, useStore } from "../common/hooks.ts";
+import { compareNames, isDirect, momentName, roomName, unreadOf } from "../common/format.ts";
+import { type Run, useAction, useIsPhone, useStore } from "../common/hooks.ts";
 import { Icon, IconButton } from "../common/icon.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { Alert, QuietButton } from "../common/parts.tsx";
 import { Avatar } from "../people/avatar.tsx";
+import { useName } from "../people/names.tsx";
 import { RoomLink } from "./room-link.tsx";
 
 /** Computes each name once, because there may be thousands of rooms. */
@@ -36,22 +31,21 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
   const { run, problem, dismiss } = useAction();
   const sorted = useMemo(() => byName(rooms, chat.accountId), [rooms, chat.accountId]);
   const starred = sorted.filter((room) => room.starred);
-  // An empty direct message is listed only while it is open.
-  const direct = sorted.filter(
-    (room) => isDirect(room) && !room.starred && (room.lastSeq > 0 || room.id === openRoomId),
-  );
+  const isInUse = ({ id, lastSeq }: Room) =>
+    lastSeq > 0 || id === openRoomId || draftedRooms.has(chat.scope, id);
+  const direct = sorted.filter((room) => isDirect(room) && !room.starred && isInUse(room));
   const others = sorted.filter((room) => !isDirect(room) && !room.starred);
   useShown(rooms.flatMap(({ peer }) => peer?.id ?? []));
   const hasUnread = rooms.some((room) => unreadOf(room) > 0 || room.markedSeq > 0);
-  const common = { openRoomId, run };
+  const common = { openRoomId, run, isPhone: useIsPhone() };
   return (
     <nav className="sidebar" aria-label={t("sidebar.label")}>
+      <p className="brand">
+        <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
+      </p>
       <header>
-        <p className="brand">
-          <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
-        </p>
         <button type="button" className="switch field" onClick={() => open("switcher")}>
-          <span>{t("sidebar.jump")}</span> <kbd>{keyNames("Ctrl K")}</kbd>
+          <Icon name="forward" /> <span>{t("sidebar.jump")}</span> <kbd>{keyNames("Ctrl K")}</kbd>
         </button>
         <button type="button" className="switch" onClick={() => open("directory")}>
           <Icon name="browse" /> <span>{t("sidebar.find")}</span>
@@ -78,21 +72,30 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
         <Alert text={problem} onDismiss={dismiss} />
         <QuietLine />
         <HealthPill onOpen={() => open("cluster")} />
-        <div className="me">
-          <Avatar id={chat.accountId} name={chat.signIn.username} />
-          <bdi>{plainName(chat.signIn.username)}</bdi>
-          <IconButton
-            icon="settings"
-            label={t("sidebar.account")}
-            title={t("sidebar.accountHint")}
-            onClick={() => open("settings")}
-          />
-          <IconButton icon="leave" label={t("sidebar.signOut")} onClick={() => open("sign-out")} />
-        </div>
+        <Me />
       </footer>
     </nav>
   );
 });
+
+function Me() {
+  const open = useOpenDialog();
+  const { accountId, signIn } = useChat();
+  const name = useName(accountId, signIn.username);
+  return (
+    <div className="me">
+      <Avatar id={accountId} name={name} />
+      <bdi>{name}</bdi>
+      <IconButton
+        icon="settings"
+        label={t("sidebar.account")}
+        title={t("sidebar.accountHint")}
+        onClick={() => open("settings")}
+      />
+      <IconButton icon="leave" label={t("sidebar.signOut")} onClick={() => open("sign-out")} />
+    </div>
+  );
+}
 
 function markAllRead(chat: Chat, rooms: readonly Room[]): void {
   for (const room of rooms) {
@@ -125,6 +128,7 @@ interface SectionProps {
   readonly title: string;
   readonly rooms: readonly Room[];
   readonly openRoomId: number;
+  readonly isPhone: boolean;
   readonly run: Run;
   /** Header buttons. A section that has them is shown even when empty. */
   readonly children?: ReactNode;
@@ -132,9 +136,8 @@ interface SectionProps {
 
 /** The browser lays out only the groups that are visible. */
 const GROUP_SIZE = 32;
-const LINE_REM = 2;
 
-function Section({ title, rooms, openRoomId, run, children }: SectionProps) {
+function Section({ title, rooms, openRoomId, children, ...rest }: SectionProps) {
   if (rooms.length === 0 && children === undefined) return null;
   return (
     <section>
@@ -150,10 +153,12 @@ function Section({ title, rooms, openRoomId, run, children }: SectionProps) {
             key={at}
             role="none"
             className="room-group"
-            style={{ containIntrinsicBlockSize: `auto ${LINE_REM * group.length}rem` }}
+            style={{
+              containIntrinsicBlockSize: `auto ${(rest.isPhone ? 4 : 2) * group.length}rem`,
+            }}
           >
             {group.map((room) => (
-              <RoomLink key={room.id} room={room} isOpen={room.id === openRoomId} run={run} />
+              <RoomLink key={room.id} room={room} isOpen={room.id === openRoomId} {...rest} />
             ))}
           </div>
         ))}

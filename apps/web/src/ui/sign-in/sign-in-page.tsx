@@ -1,11 +1,12 @@
 import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
-import { useId, useState } from "react";
+import { useState } from "react";
 import { keeping, type SavedSignIn } from "../../chat/saved.ts";
 import { t } from "../../text/t.ts";
 import { Field, PasswordField, type Submit } from "../common/form.tsx";
 import { useAction, useLoaded, useStore } from "../common/hooks.ts";
 import { Alert, PrimaryButton, QuietButton, Status } from "../common/parts.tsx";
 import { invitation } from "../rooms/invitation.ts";
+import { joinLiveliest } from "../rooms/lively-rooms.ts";
 import { logIn, signInOf, useVisitor, VisitorForm } from "./visitor.tsx";
 
 interface SignInPageProps {
@@ -25,17 +26,19 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
   const refusal = registration && refusalOf(registration);
   const isNew = wantsNew && !refusal;
   const keepsNothing = useStore(keeping) === "forbidden";
-  const enter = async (username: string, password: string, setupToken: string) => {
+  const enter = async (value: (name: string) => string) => {
+    const [username, password] = [value("username").trim(), value("password")];
     if (client === undefined) return;
     if (!isNew) return onSignedIn(await logIn(client, username, password));
     const inviteSecret = registration && !registration.invite ? "" : invite;
-    const response = await client.register({ username, password, setupToken, inviteSecret });
-    onSignedIn(signInOf(client, response), response.room?.id);
+    const optional = { displayName: value("name").trim(), setupToken: value("setup").trim() };
+    const response = await client.register({ username, password, inviteSecret, ...optional });
+    const roomId = response.room?.id ?? (await joinLiveliest(client).catch(() => 0));
+    onSignedIn(signInOf(client, response), roomId);
   };
   const submit: Submit = async (value) => {
-    const work = () => enter(value("username").trim(), value("password"), value("setup").trim());
     // A refusal may mean that the rules for signing up have changed.
-    if (!(await run(work)) && isNew) await reload();
+    if (!(await run(() => enter(value))) && isNew) await reload();
   };
   const toggle = () => {
     setWantsNew(!isNew);
@@ -67,13 +70,12 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
 }
 
 function Credentials({ isNew }: { readonly isNew: boolean }) {
-  const id = useId();
-  const hintId = isNew ? id : undefined;
   const least = LIMITS.passwordBytesMin;
   return (
     <>
       <Field
         label={t("signIn.username")}
+        hint={isNew ? t("signIn.usernameHint") : ""}
         name="username"
         autoComplete="username"
         autoCapitalize="none"
@@ -82,8 +84,20 @@ function Credentials({ isNew }: { readonly isNew: boolean }) {
         maxLength={LIMITS.usernameBytesMax}
         autoFocus
       />
-      <PasswordField label={t("signIn.password")} isNew={isNew} aria-describedby={hintId} />
-      {isNew && <small id={hintId}>{t("signIn.passwordHint", { least })}</small>}
+      {isNew && (
+        <Field
+          label={t("signIn.name")}
+          hint={t("signIn.nameHint")}
+          name="name"
+          autoComplete="name"
+          maxLength={LIMITS.displayNameBytesMax}
+        />
+      )}
+      <PasswordField
+        label={t("signIn.password")}
+        isNew={isNew}
+        hint={isNew ? t("signIn.passwordHint", { least }) : ""}
+      />
     </>
   );
 }

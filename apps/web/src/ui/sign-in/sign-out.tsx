@@ -23,6 +23,7 @@ export function SignOut({ onClose, onSignOut }: DialogProps) {
         </>
       )}
       <PrimaryButton
+        className={unsent.length > 0 ? "primary danger" : "primary"}
         label={t(unsent.length > 0 ? "signOut.loseThem" : "signOut.leave")}
         onClick={onSignOut}
       />

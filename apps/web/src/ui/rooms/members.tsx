@@ -1,0 +1,54 @@
+import { bannedFrom, type ParleyClient, type Room, type RoomMember } from "@parley/client/browser";
+import { useState } from "react";
+import { t } from "../../text/t.ts";
+import { useChat, useShown } from "../common/chat-context.ts";
+import { isRoomAdmin } from "../common/format.ts";
+import { type Run, useLoaded } from "../common/hooks.ts";
+import { Alert, QuietButton } from "../common/parts.tsx";
+import { BannedPeople } from "./banned-people.tsx";
+import { InviteForm } from "./invite-form.tsx";
+import { MemberRow } from "./member-row.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
+
+const PAGE = 200;
+
+export function Members({ room, run: runAction }: RoomPartProps) {
+  const { client } = useChat();
+  const [wanted, setWanted] = useState(0);
+  const key = [room.id, room.role, room.memberCount, wanted].join();
+  const loaded = useLoaded(() => loadMembers(client, room, wanted), key);
+  const { members = [], banned = [], hasMore = false } = loaded.value ?? {};
+  useShown(members.flatMap(({ account }) => account?.id ?? []));
+  const run: Run = (work, done) => runAction(() => work().then(loaded.reload), done);
+  const more = t("members.more", { shown: members.length, all: room.memberCount });
+  return (
+    <>
+      <InviteForm room={room} run={run} />
+      <Alert text={loaded.problem} />
+      <ul className="people">
+        {members.map((one) => (
+          <MemberRow key={one.account?.id} room={room} run={run} member={one} />
+        ))}
+      </ul>
+      {hasMore && (
+        <QuietButton label={more} onClick={() => setWanted(Math.max(wanted, members.length) + 1)} />
+      )}
+      <BannedPeople room={room} run={run} banned={banned} />
+    </>
+  );
+}
+
+/** Loads whole pages up to `count` members. Bans come with them, so the layout shifts only once. */
+async function loadMembers(client: ParleyClient, room: Room, count: number) {
+  // Older servers can't list bans.
+  const bans = isRoomAdmin(room) ? bannedFrom(client, room.id).catch(() => []) : [];
+  const members: RoomMember[] = [];
+  let pageToken = "";
+  do {
+    const page = await client.call("listMembers", { roomId: room.id, pageSize: PAGE, pageToken });
+    members.push(...page.members);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== "" && members.length < count);
+  const banned = (await bans).flatMap(({ account }) => account ?? []);
+  return { members, banned, hasMore: pageToken !== "" };
+}

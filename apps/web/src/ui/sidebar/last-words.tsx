@@ -1,0 +1,68 @@
+// A room's newest message, in the list on a phone. Only rows on the screen ask for it.
+import { type Message, roomOf } from "@parley/client/browser";
+import { useEffect, useRef, useState } from "react";
+import { dateFormat } from "../../text/locale.ts";
+import { t } from "../../text/t.ts";
+import { useBlocked, useChat, useHealth, useServerNowMs } from "../common/chat-context.ts";
+import { clockTime, dayKey } from "../common/format.ts";
+import { wordsOf } from "../markdown/markdown.tsx";
+import { useName } from "../people/names.tsx";
+
+const REFRESH_MS = 500;
+const shortDay = dateFormat({ day: "numeric", month: "short" });
+
+export function LastWords({ roomId, peerId }: { roomId: number; peerId: number | undefined }) {
+  const ref = useRef<HTMLSpanElement>(null);
+  const [isSeen, setSeen] = useState(false);
+  useEffect(() => {
+    const observer = new IntersectionObserver((all) => setSeen(!!all.at(-1)?.isIntersecting));
+    if (ref.current) observer.observe(ref.current);
+    return () => observer.disconnect();
+  }, []);
+  const message = useNewest(roomId, isSeen);
+  return (
+    <span ref={ref} className="last-words">
+      {message && <Words message={message} isNamed={message.authorId !== peerId} />}
+    </span>
+  );
+}
+
+function useNewest(roomId: number, isWanted: boolean): Message | undefined {
+  const { client, sync } = useChat();
+  const isOnline = useHealth().kind === "online";
+  const [message, setMessage] = useState<Message>();
+  useEffect(() => {
+    if (!isWanted || !isOnline) return;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const load = async () => {
+      timer = undefined;
+      const page = await client.call("history", { roomId, limit: 1 }).catch(() => undefined);
+      if (page) setMessage(page.messages[0]);
+    };
+    const stop = sync.onEvents((events) => {
+      if (events.some((event) => roomOf(event) === roomId)) timer ??= setTimeout(load, REFRESH_MS);
+    });
+    void load();
+    return () => {
+      stop();
+      clearTimeout(timer);
+    };
+  }, [client, sync, roomId, isWanted, isOnline]);
+  return message;
+}
+
+function Words({ message, isNamed }: { readonly message: Message; readonly isNamed: boolean }) {
+  const { authorId, sentAtMs, deleted } = message;
+  const name = useName(authorId, message.author);
+  const isToday = dayKey(sentAtMs) === dayKey(useServerNowMs());
+  if (useBlocked().has(authorId)) return null;
+  const words = deleted ? t("sidebar.deleted") : wordsOf(message);
+  return (
+    <>
+      <span className="names">
+        <bdi>{isNamed ? t("sidebar.lastWords", { name, words }) : words}</bdi>
+      </span>
+      <time>{(isToday ? clockTime : shortDay)(sentAtMs)}</time>
+    </>
+  );
+}
