@@ -91,7 +91,7 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     const most = "🎉".repeat(4_096);
     await say(page, most);
     await delivered(page, most);
-    const seen = rex.page.locator(".message .body");
+    const seen = rex.page.locator(".message .body p");
     await seen.waitFor();
     await expect.poll(() => seen.textContent()).toBe(most);
     const width = await rex.page.evaluate(

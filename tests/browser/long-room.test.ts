@@ -1,10 +1,12 @@
 // Counts the renders, rows and memory that reading a very long room takes.
+
 import type { ParleyClient } from "@parley/client";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM } from "./chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
+import { FLICK_MESSAGES_MAX, flick } from "./steps/messages.ts";
 
 const stage = sharedStage();
 
@@ -150,6 +152,25 @@ describe.skipIf(CHROMIUM === undefined)(
       expect((await heapBytes(page)) - baseline).toBeLessThanOrEqual(HEAP_BYTES_MAX);
       expect(scholar.complaints).toEqual([]);
       await scholar.context.close();
+    });
+
+    test("grown to 100,000, it keeps the place through every flick of the wheel", async () => {
+      const texts = Array.from({ length: 100_000 - MESSAGES }, (_, at) => `more ${at}`);
+      await inTurns(texts, (text) => scribe.send(roomId, text), 500);
+      const reader = await stage.member("skimmer", { room: "chronicle" });
+      await reader.page.getByText(texts.at(-1) ?? "").hover();
+      let top = await flick(reader.page);
+      expect(top).toBeGreaterThan(99_850);
+      // Far enough for the newest messages to be dropped.
+      while (top > 96_500) {
+        const before = top;
+        top = await flick(reader.page);
+        expect(before - top).toBeGreaterThan(0);
+        expect(before - top).toBeLessThan(FLICK_MESSAGES_MAX);
+      }
+      await reader.page.getByRole("button", { name: "Jump to latest" }).click();
+      await reader.page.getByText(texts.at(-1) ?? "").waitFor();
+      await stage.dismiss(reader);
     });
   },
 );

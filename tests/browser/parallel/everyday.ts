@@ -195,7 +195,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await stage.dismiss(gus, hal);
   });
 
-  test("on a phone: the rooms, or one of them; Enter breaks the line, a tap shows what can be done with a message", async ({
+  test("on a phone: the rooms, or one of them; Enter breaks the line, a long press shows what can be done with a message", async ({
     expect,
   }) => {
     const viewport = { width: 380, height: 700 };

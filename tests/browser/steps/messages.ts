@@ -6,22 +6,72 @@ export async function actOn(
   name: string,
   by: "mouse" | "touch" = "mouse",
 ): Promise<void> {
-  const button = message.getByRole("button", { name, exact: true });
-  await (by === "mouse" ? message.hover() : message.locator(".body").tap());
-  await (by === "mouse" ? button.click() : button.tap());
+  const item = message.page().getByRole("menuitem", { name, exact: true });
+  if (by === "touch") return longPress(message).then(() => item.tap());
+  const button = message.locator(".actions").getByRole("button", { name, exact: true });
+  // The row is replaced when its message is committed.
+  await message.locator(DELIVERED).waitFor();
+  await message.hover();
+  await message.locator(MORE).waitFor();
+  if ((await button.count()) > 0) return button.click();
+  await message.locator(MORE).click();
+  await item.click();
 }
 
+const MORE = '.actions [aria-haspopup="menu"]';
+
+/** Holds a finger on the message until its menu opens. */
+export async function longPress(message: Locator): Promise<void> {
+  const page = message.page();
+  await message.scrollIntoViewIfNeeded();
+  const { x = 0, y = 0 } = (await message.locator(".body").boundingBox()) ?? {};
+  const devtools = await page.context().newCDPSession(page);
+  const touchPoints = [{ x: x + 8, y: y + 8 }];
+  await devtools.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints });
+  await page.getByRole("menu").waitFor();
+  await devtools.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+}
+
+/** Flicks the wheel up as a hand does. Returns the message at the top once the list is at rest. */
+export async function flick(page: Page, list = page.getByRole("log")): Promise<number> {
+  for (let notch = 0; notch < 4; notch += 1) await page.mouse.wheel(0, -600);
+  return await list.evaluate(async (scroller) => {
+    // At the very top, only the first day's heading means that nothing more will load.
+    const isLoading = () => scroller.scrollTop === 0 && scroller.querySelector(".day") === null;
+    for (let [quiet, last] = [0, ""]; quiet < 15; ) {
+      await new Promise(requestAnimationFrame);
+      const now = `${scroller.scrollTop} ${scroller.scrollHeight}`;
+      quiet = now === last && !isLoading() ? quiet + 1 : 0;
+      last = now;
+    }
+    const { top } = scroller.getBoundingClientRect();
+    const rows = [...scroller.querySelectorAll<HTMLElement>(".message")];
+    return Number(rows.find((row) => row.getBoundingClientRect().bottom > top)?.dataset.seq);
+  });
+}
+
+/** One flick covers at most this many one-line messages. */
+export const FLICK_MESSAGES_MAX = 100;
+
 /** Matches within the row of one's own message, once it is committed. */
-export const DELIVERED = '.tick[data-kind="committed"]';
+export const DELIVERED = "a.time";
 
 export function delivered(within: Page | Locator, text: string): Promise<void> {
   return within.locator(".message:not(.unsent)", { hasText: text }).locator(DELIVERED).waitFor();
 }
 
 /** Waits until a message is shown to be on `replicas` of `nodes` disks. */
-export function storedOn(page: Page, text: string, replicas: number, nodes: number): Promise<void> {
-  const hasText = replicas === nodes ? "✓✓" : `✓ ${replicas}/${nodes}`;
-  return page.locator(".message", { hasText: text }).locator(".tick", { hasText }).waitFor();
+export async function storedOn(
+  page: Page,
+  text: string,
+  replicas: number,
+  nodes: number,
+): Promise<void> {
+  const message = page.locator(".message:not(.unsent)", { hasText: text });
+  await message.hover();
+  await message.locator(MORE).click();
+  await page.getByRole("menu").getByText(`Stored on ${replicas} of ${nodes} servers`).waitFor();
+  await page.keyboard.press("Escape");
 }
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { pictureOf } from "./pictures.ts";
+import { pictureOf, whyNotShown } from "./pictures.ts";
 
 const PNG = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",
@@ -46,4 +46,17 @@ test("garbage never throws", () => {
     if (seed % 2 === 0) bytes.set(PNG.subarray(0, Math.min(8, bytes.length)));
     expect(() => pictureOf(bytes)).not.toThrow();
   }
+});
+
+test("any phone's JPEG is a picture, the largest on request; a billion pixels never are", () => {
+  const jpeg = (width: number, height: number) => {
+    const bytes = Buffer.from("ffd8ffe000040000ffc00011080000000003012200021101031101", "hex");
+    bytes.writeUInt16BE(height, 13);
+    bytes.writeUInt16BE(width, 15);
+    return bytes;
+  };
+  expect(pictureOf(jpeg(8_160, 6_120), "unasked")).toMatchObject({ width: 8_160 });
+  expect(pictureOf(jpeg(16_320, 12_240), "unasked")).toBeUndefined();
+  expect(whyNotShown(jpeg(16_320, 12_240))).toBe("large");
+  expect(whyNotShown(jpeg(40_000, 25_000))).toBe("tooLarge");
 });

@@ -10,10 +10,12 @@ const SHOWN: Readonly<Record<string, string>> = {
   webp: "image/webp",
   avif: "image/avif",
 };
-/** A decoded pixel takes 4 bytes. */
-const PIXELS_MAX = 40_000_000;
-/** Previews load unasked, so they may be no larger than the ones this page makes. */
-const PREVIEW_PIXELS_MAX = 640 * 640;
+/** A decoded pixel takes 4 bytes. Previews may be no larger than the ones this page makes. */
+const PIXELS_MAX = { preview: 640 * 640, unasked: 70_000_000, whole: 70_000_000 };
+/** Phones take JPEGs of up to 200 megapixels. */
+const PHOTO_PIXELS_MAX = 210_000_000;
+
+export type Use = keyof typeof PIXELS_MAX;
 
 export interface Picture {
   readonly mediaType: string;
@@ -22,18 +24,28 @@ export interface Picture {
 }
 
 /** Undefined if it is not a picture or is too large. Never throws. */
-export function pictureOf(
-  bytes: Uint8Array,
-  what: "whole" | "preview" = "whole",
-): Picture | undefined {
-  const most = what === "whole" ? PIXELS_MAX : PREVIEW_PIXELS_MAX;
+export function pictureOf(bytes: Uint8Array, what: Use = "whole"): Picture | undefined {
   try {
     const { type = "", width, height } = imageSize(bytes);
     const mediaType = SHOWN[type];
+    const most = type === "jpg" && what === "whole" ? PHOTO_PIXELS_MAX : PIXELS_MAX[what];
     const isShown = mediaType !== undefined && width > 0 && height > 0;
     return isShown && width * height <= most ? { mediaType, width, height } : undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** Why `pictureOf` refused. A "large" picture can still be shown on request. */
+export function whyNotShown(bytes: Uint8Array): "heic" | "large" | "tooLarge" | "noPicture" {
+  if (/^ftyp(?:he[iv][cx]|m[is]f1)/.test(String.fromCharCode(...bytes.subarray(4, 12))))
+    return "heic";
+  if (pictureOf(bytes) !== undefined) return "large";
+  try {
+    const { type = "", width, height } = imageSize(bytes);
+    return type in SHOWN && width * height > 0 ? "tooLarge" : "noPicture";
+  } catch {
+    return "noPicture";
   }
 }
 
@@ -48,8 +60,16 @@ const PREVIEWS = [
   [160, 0.5],
 ] as const;
 
+/** Photos are decoded one at a time, because each may take hundreds of megabytes. */
+let latest: Promise<Uint8Array | undefined> = Promise.resolve(undefined);
+
 /** Undefined if no preview is needed or none can be made. */
-export async function previewOf(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array | undefined> {
+export function previewOf(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array | undefined> {
+  latest = latest.then(() => shrunk(bytes));
+  return latest;
+}
+
+async function shrunk(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array | undefined> {
   const picture = bytes.length < PREVIEWED_BYTES_MIN ? undefined : pictureOf(bytes);
   if (picture === undefined) return undefined;
   try {

@@ -2,7 +2,7 @@ import type { HistoryResult, Message } from "@parley/client/browser";
 import { messageOf, Room as RoomView } from "@parley/protocol";
 import { beforeAll, describe, expect, test } from "vitest";
 import { loadProblemTexts } from "../text/problem-text.ts";
-import { Timeline, type TimelineSource } from "./timeline.ts";
+import { KEPT_MAX, Timeline, type TimelineSource } from "./timeline.ts";
 
 function message(seq: number, change: Partial<Message> = {}): Message {
   return {
@@ -209,4 +209,15 @@ describe("a timeline", () => {
     expect(timeline.getSnapshot()).toMatchObject({ problem: "", loaded: true });
     expect(seqs(timeline)).toEqual([1, 2]);
   });
+});
+
+test("P11: paging to the first message and back keeps a bounded range without gaps", async () => {
+  const timeline = new Timeline(1, new Room(5_000));
+  const view = timeline.getSnapshot;
+  await timeline.show(0);
+  while (view().hasOlder) await timeline.loadOlder();
+  expect(view().messages).toEqual(range(1, KEPT_MAX + 50));
+  while (!view().atEnd) await timeline.loadNewer();
+  expect(view().messages).toEqual(range(5_001 - KEPT_MAX, 5_000));
+  expect(view().hasOlder).toBe(true);
 });

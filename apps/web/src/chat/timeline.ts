@@ -26,6 +26,8 @@ export interface TimelineSource {
 export const PAGE = 50;
 /** People skim old history. Even a hundred of the longest messages fit in one frame. */
 const OLDER_PAGE = 100;
+/** Paging drops the far end beyond this, so a page costs the same however far back it is. */
+export const KEPT_MAX = 3_000;
 export const EMPTY: TimelineView = {
   messages: [],
   loaded: false,
@@ -98,7 +100,8 @@ export class Timeline extends Store {
       const changes = this.#changes;
       const { messages } = await this.#source.older(this.roomId, first.seq, OLDER_PAGE);
       const isMore = messages.length > 0 || changes !== this.#changes;
-      return () => this.#join(messages, { hasOlder: isMore && messages[0]?.seq !== 1 });
+      const hasOlder = isMore && messages[0]?.seq !== 1;
+      return () => this.#join(messages, { ...this.#dropNewest(), hasOlder });
     });
   }
 
@@ -107,7 +110,7 @@ export class Timeline extends Store {
     if (last === undefined || this.#view.atEnd || this.#view.loading) return;
     await this.#page(async () => {
       const messages = await this.#source.newer(this.roomId, last.seq, PAGE);
-      return () => this.#join(messages, { atEnd: messages.length < PAGE });
+      return () => this.#join(messages, { ...this.#dropOldest(), atEnd: messages.length < PAGE });
     });
   }
 
@@ -183,6 +186,26 @@ export class Timeline extends Store {
         if (generation === this.#generation) this.#show({ loading: false, problem });
       });
     }
+  }
+
+  /** Thread replies don't count, because they fill no rows. */
+  #rowSeq(at: number): number | undefined {
+    return this.#stretch.filter((one) => !one.threadRootSeq).at(at)?.seq;
+  }
+
+  #dropNewest(): Partial<TimelineView> {
+    const from = this.#rowSeq(KEPT_MAX);
+    if (from === undefined) return {};
+    this.#stretch = this.#stretch.filter(({ seq }) => seq < from);
+    this.#ahead = [];
+    return { atEnd: false };
+  }
+
+  #dropOldest(): Partial<TimelineView> {
+    const to = this.#rowSeq(-KEPT_MAX - 1);
+    if (to === undefined) return {};
+    this.#stretch = this.#stretch.filter(({ seq }) => seq > to);
+    return { hasOlder: true };
   }
 
   /** Ignores a page that would leave a gap. */

@@ -1,6 +1,7 @@
 export const files = {
   "files.of": "Files",
   "files.size": "{size} KB",
+  "files.sizeLarge": "{size} MB",
   "files.show": "Show",
   "files.showNamed": "Show {name}",
   "files.save": "Save",
@@ -8,5 +9,13 @@ export const files = {
   "files.saving": "{percent}%",
   "files.coming": "Loading {name}",
   "files.noPicture": "No preview available.",
+  "files.heic": "HEIC photo. Save it to view it.",
+  "files.large": "Very large photo.",
+  "files.tooLarge": "No preview available. This image is too large.",
+  "files.previous": "Previous image",
+  "files.next": "Next image",
+  "files.position": "{at} of {count}",
+  "files.zoomIn": "Zoom in",
+  "files.zoomOut": "Zoom out",
   "files.only": "📎 {names}",
 } as const;

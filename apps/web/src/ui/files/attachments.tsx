@@ -1,33 +1,31 @@
 import type { Attachment, OutboxFile } from "@parley/client/browser";
-import type { PropsWithChildren } from "react";
 import { t } from "../../text/t.ts";
-import { fileSize, plainName } from "../common/format.ts";
-import { Icon } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
+import { useOpenDialog } from "../common/open-dialog.ts";
+import { FileChip, isPicture, OneFile } from "./one-file.tsx";
 
-const OneFile = lazyPart(async () => (await import("./one-file.tsx")).OneFile, FileChip);
-export const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
+export { FileChip };
 
-/** The files of a sent or unsent message. */
+const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
+
+/** The files of a sent or unsent message. Pictures come first, as a grid. */
 export function Attachments({ files }: { readonly files: readonly (Attachment | OutboxFile)[] }) {
+  const open = useOpenDialog();
   if (files.length === 0) return null;
+  const pictures = files.filter((file) => "fileId" in file).filter(isPicture);
+  const show = (first: Attachment) =>
+    open(({ onClose }) => <Viewer files={pictures} first={first} onClose={onClose} />);
   return (
-    <ul className="files" aria-label={t("files.of")}>
-      {files.map((file) => (
-        <li key={"clientFileId" in file ? file.clientFileId : file.fileId}>
-          {"clientFileId" in file ? <FileChip file={file} /> : <OneFile file={file} />}
-        </li>
-      ))}
+    <ul className="files" data-pictures={pictures.length} aria-label={t("files.of")}>
+      {[...new Set([...pictures, ...files])].map((file) =>
+        "clientFileId" in file ? (
+          <li key={file.clientFileId}>
+            <FileChip file={file} />
+          </li>
+        ) : (
+          <OneFile key={file.fileId} file={file} onShow={() => show(file)} />
+        ),
+      )}
     </ul>
-  );
-}
-
-export function FileChip(props: PropsWithChildren<{ file: Pick<OutboxFile, "name" | "size"> }>) {
-  const { name, size } = props.file;
-  return (
-    <span className="file">
-      <Icon name="file" /> <bdi>{plainName(name)}</bdi> <small>{fileSize(size)}</small>{" "}
-      {props.children}
-    </span>
   );
 }

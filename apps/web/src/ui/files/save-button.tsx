@@ -4,7 +4,7 @@ import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { plainName } from "../common/format.ts";
 import type { Run } from "../common/hooks.ts";
-import { QuietButton } from "../common/parts.tsx";
+import { Icon } from "../common/icon.tsx";
 
 export function SaveButton({ file, run }: { readonly file: Attachment; readonly run: Run }) {
   const { client } = useChat();
@@ -19,12 +19,16 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
     offer(bytes, name);
   }
   return (
-    <QuietButton
-      label={percent === undefined ? t("files.save") : t("files.saving", { percent })}
+    <button
+      type="button"
+      className="icon-button save"
+      title={t("files.save")}
       aria-label={t("files.saveNamed", { name })}
       disabled={percent !== undefined}
       onClick={() => run(save).then(() => setPercent(undefined))}
-    />
+    >
+      {percent === undefined ? <Icon name="save" /> : t("files.saving", { percent })}
+    </button>
   );
 }
 

@@ -1,20 +1,22 @@
 // Downloads a file or its preview, and shows it if it is a picture.
+
 import type { Attachment } from "@parley/client/browser";
-import { useEffect, useState } from "react";
+import { type ComponentProps, useEffect, useState } from "react";
+import type { Use, whyNotShown } from "../../chat/pictures.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { useChat } from "../common/chat-context.ts";
 
 export type PictureState =
   | { readonly kind: "waiting"; readonly percent: number }
-  | { readonly kind: "shown"; readonly image: { src: string; width: number; height: number } }
+  | { readonly kind: "shown"; readonly image: ComponentProps<"img"> }
   /** Not a supported picture, whatever its name. */
-  | { readonly kind: "none" }
+  | { readonly kind: "none"; readonly why: ReturnType<typeof whyNotShown> }
   | { readonly kind: "failed"; readonly problem: string };
 
 const WAITING: PictureState = { kind: "waiting", percent: 0 };
 
 /** "nothing" skips the download. */
-export function usePicture(file: Attachment, what: "preview" | "whole" | "nothing"): PictureState {
+export function usePicture(file: Attachment, what: Use | "nothing"): PictureState {
   const { client } = useChat();
   const [state, setState] = useState(WAITING);
   // biome-ignore lint/correctness/useExhaustiveDependencies: files are immutable
@@ -32,12 +34,14 @@ export function usePicture(file: Attachment, what: "preview" | "whole" | "nothin
         what === "preview"
           ? await downloadPreview(client, file, { signal })
           : await downloadFile(client, file, { signal, onProgress });
-      const { pictureOf } = await import("../../chat/pictures.ts");
+      const { pictureOf, whyNotShown } = await import("../../chat/pictures.ts");
       const picture = pictureOf(bytes, what);
       if (signal.aborted) return;
-      if (picture === undefined) return set({ kind: "none" });
+      if (picture === undefined) return set({ kind: "none", why: whyNotShown(bytes) });
       url = URL.createObjectURL(new Blob([bytes], { type: picture.mediaType }));
-      set({ kind: "shown", image: { src: url, width: picture.width, height: picture.height } });
+      // Only the header was checked. The rest may be broken.
+      const onError = () => set({ kind: "none", why: "noPicture" });
+      set({ kind: "shown", image: { src: url, decoding: "async", onError } });
     };
     setState(WAITING);
     load().catch((cause: unknown) =>

@@ -34,6 +34,7 @@ export function FailedActs({ item, onRewritten }: FailedActsProps) {
         shownIn={(button) => button.closest(".message")?.querySelector(".body")}
       />
       <Button
+        className="danger"
         label={t("app.delete")}
         onClick={() => chat.client.dismissFailed(item.clientMessageId)}
       />

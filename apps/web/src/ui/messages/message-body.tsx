@@ -1,16 +1,20 @@
 import type { Message } from "@parley/client/browser";
-import { useEffect, useMemo, useState, useSyncExternalStore } from "react";
+import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
 import { useAuthor, useBlocked, useChat } from "../common/chat-context.ts";
-import { fullTime, plainName } from "../common/format.ts";
+import { fullTime } from "../common/format.ts";
 import { QuietButton } from "../common/parts.tsx";
 import { linkTo } from "../common/route.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { Markdown, wordsOf } from "../markdown/markdown.tsx";
+import { useName } from "./author.tsx";
+import { Folded } from "./folded.tsx";
+import { withReferences } from "./references.tsx";
 
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
   const { body, deleted, pinned } = message;
   const [isShown, setIsShown] = useState(false);
+  const prose = useCallback((text: string) => withReferences(text, message), [message]);
   return (
     <div className="body" dir="auto">
       {deleted ? (
@@ -22,7 +26,9 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
         </p>
       ) : (
         <>
-          {body !== "" && <Markdown text={body} />}
+          <Folded text={body}>
+            <Markdown text={body} prose={prose} />
+          </Folded>
           <Attachments files={message.attachments} />
         </>
       )}
@@ -43,7 +49,7 @@ export function Quote({ message, loaded }: { message: Message; loaded: Message |
   const { quotes } = useMemo(() => chat.timeline(roomId), [chat, roomId]);
   const found = useSyncExternalStore(quotes.subscribe, () => quotes.of(seq));
   const quoted = loaded ?? found;
-  const author = useAuthor(quoted ?? undefined);
+  const author = useName(quoted?.authorId ?? 0, useAuthor(quoted ?? undefined));
   const blocked = useBlocked().has(quoted?.authorId ?? 0) && t("message.blocked");
   const isMissing = quoted === undefined;
   useEffect(() => {
@@ -55,7 +61,7 @@ export function Quote({ message, loaded }: { message: Message; loaded: Message |
         t("message.answers", { seq: `${seq}` })
       ) : (
         <>
-          <bdi className="author">{plainName(author)}</bdi>{" "}
+          <bdi className="author">{author}</bdi>{" "}
           <bdi>{quoted.deleted ? t("message.quoteDeleted") : blocked || wordsOf(quoted)}</bdi>
         </>
       )}

@@ -1,4 +1,5 @@
 // A virtual list: only the rows in or near the viewport are mounted.
+
 import {
   type KeyboardEvent,
   type PropsWithChildren,
@@ -10,9 +11,11 @@ import { t } from "../../text/t.ts";
 import { Boundary } from "../common/boundary.tsx";
 import { useChat, useOutbox } from "../common/chat-context.ts";
 import { roomName } from "../common/format.ts";
+import { useWindowEvent } from "../common/hooks.ts";
 import { isTyping } from "../common/keyboard.ts";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { Alert, QuietButton, Status } from "../common/parts.tsx";
+import { copySelection } from "./copying.ts";
 import { Jumps } from "./jumps.tsx";
 import type { MessageActs } from "./message-acts.ts";
 import { stepsToMessage } from "./message-keys.ts";
@@ -21,12 +24,16 @@ import { useLooking, useMissed, useReadMark } from "./reading.ts";
 import { RowView, useRowContext } from "./row-view.tsx";
 import { rowsOf } from "./rows.ts";
 import { useScrolling } from "./scrolling.ts";
+import { useWheelAround } from "./wheel.ts";
 
 export interface ListProps extends Place, PropsWithChildren {
   /** Counts the user's sends. Each one scrolls to the end. */
   readonly sends: number;
   /** Undefined unless the user is selecting messages. */
   readonly selected: ReadonlySet<number> | undefined;
+  readonly editedSeq: number | undefined;
+  /** The message whose menu is open. */
+  readonly activeSeq: number | undefined;
   readonly acts: MessageActs;
   readonly empty?: ReactNode;
 }
@@ -37,8 +44,10 @@ export function MessageList(props: ListProps) {
   const open = useOpenDialog();
   const [missedFrom, setMissedFrom] = useState(0);
   const { messages, rows } = useRows(props, missedFrom);
-  const scrolling = useScrolling(props, rows);
+  const scrolling = useScrolling(props, rows, props.editedSeq);
   const { scroller, list, isAtEnd, isSeen, isAimed } = scrolling;
+  useWheelAround(scroller);
+  useWindowEvent("copy", (event) => copySelection(event, scroller.current));
   const isLooking = useLooking();
   const isFollowing = isLooking && isAtEnd && view.atEnd && view.loaded && !isOpening && !isAimed;
   const isRead = isFollowing && isSeen;
@@ -72,7 +81,7 @@ export function MessageList(props: ListProps) {
         <div className="all" style={{ height: list.getTotalSize() }}>
           <div style={{ transform: `translateY(${items[0]?.start ?? 0}px)` }}>
             {items.map(({ key, index }) => (
-              <div key={key} data-index={index} ref={list.measureElement}>
+              <div key={key} data-key={key} data-index={index} ref={list.measureElement}>
                 <Boundary>{rows[index] && <RowView row={rows[index]} {...context} />}</Boundary>
               </div>
             ))}
@@ -88,11 +97,19 @@ function useRows(place: Place, missedFrom: number) {
   const { room, threadRootSeq, view } = place;
   const { accountId: ownId } = useChat();
   const outbox = useOutbox();
+  const { hasOlder } = view;
+  // The list holds on to its top row, so a thread's root must wait for the replies below it.
+  const hasRoot = !hasOlder || !view.loaded || place.target === threadRootSeq;
   // A room's timeline also holds thread replies, because they share its sequence numbers.
   const messages = useMemo(
-    () => view.messages.filter((one) => threadRootSeq > 0 || one.threadRootSeq === 0),
-    [view.messages, threadRootSeq],
+    () =>
+      view.messages.filter((one) =>
+        one.seq === threadRootSeq ? hasRoot : one.threadRootSeq === threadRootSeq,
+      ),
+    [view.messages, threadRootSeq, hasRoot],
   );
+  const [pageStarts] = useState(() => new Set<number>());
+  pageStarts.add(messages[0]?.seq ?? 0);
   const marked = missedFrom > 0 ? 0 : place.markedSeq;
   const newFrom = missedFrom || place.unreadFrom;
   // There is no "New" line if the unread messages start above the loaded ones.
@@ -106,8 +123,18 @@ function useRows(place: Place, missedFrom: number) {
     return inRoom.filter((item) => (item.threadRootSeq ?? 0) === threadRootSeq);
   }, [outbox, room.id, threadRootSeq, view.atEnd]);
   const rows = useMemo(
-    () => rowsOf({ messages, unsent, isHiddenAbove, ownId, unreadFrom, markedSeq }),
-    [messages, unsent, isHiddenAbove, ownId, unreadFrom, markedSeq],
+    () =>
+      rowsOf({
+        messages,
+        unsent,
+        isHiddenAbove,
+        ownId,
+        unreadFrom,
+        markedSeq,
+        hasOlder,
+        pageStarts,
+      }),
+    [messages, unsent, isHiddenAbove, ownId, unreadFrom, markedSeq, hasOlder, pageStarts],
   );
   return { messages, rows };
 }

@@ -2,23 +2,28 @@ import { type Message, mentionsAccount } from "@parley/client/browser";
 import { type ComponentProps, memo, type SyntheticEvent, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useAuthor, useBlocked, useChat } from "../common/chat-context.ts";
-import { clockTime, fullTime, plainName } from "../common/format.ts";
+import { clockTime, fullTime } from "../common/format.ts";
+import { lazyPart } from "../common/lazy.tsx";
 import { Button } from "../common/parts.tsx";
 import { linkTo } from "../common/route.ts";
 import { Avatar } from "../people/avatar.tsx";
 import { ThreadLink } from "../threads/thread-links.tsx";
-import { Author } from "./author.tsx";
+import { Author, useName } from "./author.tsx";
+import { useLongPress } from "./long-press.ts";
 import { MessageActions } from "./message-actions.tsx";
 import type { MessageActs } from "./message-acts.ts";
 import { MessageBody, Quote } from "./message-body.tsx";
 import { Reactions } from "./reactions.tsx";
-import { Tick } from "./tick.tsx";
 import { Withdrawn } from "./unsent-row.tsx";
+
+const Editor = lazyPart(async () => (await import("../composer/message-editor.tsx")).MessageEditor);
 
 interface MessageRowProps {
   readonly message: Message;
   readonly isGrouped: boolean;
   readonly isTarget: boolean;
+  readonly isEdited: boolean;
+  readonly isActive: boolean;
   /** The message it replies to, if that is loaded. */
   readonly quoted: Message | undefined;
   /** Undefined unless it can be selected right now. */
@@ -32,6 +37,9 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const { roomId, seq, threadRootSeq, sentAtMs } = message;
   const { accountId } = useChat();
   const author = useAuthor(message);
+  const name = useName(message.authorId, author);
+  const isEdited = props.isEdited && !message.deleted;
+  const longPress = useLongPress((row) => acts.open("sheet", message, row));
   const isBlocked = useBlocked().has(message.authorId);
   const isOwn = message.authorId === accountId;
   const isForMe = !isOwn && !isBlocked && mentionsAccount(message, accountId);
@@ -44,11 +52,13 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
       <time dateTime={new Date(sentAtMs).toISOString()}>{clockTime(sentAtMs)}</time>
     </a>
   );
-  const hasActions = !message.deleted && isSelected === undefined;
+  const hasActions = !message.deleted && !isEdited && isSelected === undefined;
   return (
     <article
       tabIndex={-1}
       {...handlers}
+      {...(hasActions && longPress)}
+      data-active={props.isActive || isEdited}
       className={`message${isGrouped ? " grouped" : ""}${isTarget ? " target" : ""}${isForMe ? " for-me" : ""}`}
       data-seq={seq}
     >
@@ -56,27 +66,30 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         <input
           type="checkbox"
           checked={isSelected}
-          aria-label={t("message.choose", { author: plainName(author), when })}
+          aria-label={t("message.choose", { author: name, when })}
           onChange={({ nativeEvent }) =>
             acts.select(message, nativeEvent instanceof MouseEvent && nativeEvent.shiftKey)
           }
         />
       )}
-      {isGrouped ? time : <Avatar id={message.authorId} name={author} />}
+      {isGrouped ? time : <Avatar id={message.authorId} name={name} />}
       <div className="content">
         {!isGrouped && (
           <header>
-            <Author id={message.authorId} name={author} tabIndex={tabIndex} />
+            <Author accountId={message.authorId} username={author} tabIndex={tabIndex} />
             {time}
           </header>
         )}
         {message.replyToSeq > 0 && <Quote message={message} loaded={quoted} />}
-        <MessageBody message={message} isBlocked={isBlocked} />
+        {isEdited ? (
+          <Editor message={message} onDone={() => acts.stopEditing(message)} />
+        ) : (
+          <MessageBody message={message} isBlocked={isBlocked} />
+        )}
         {isOwn && <Withdrawn message={message} />}
         {message.reactions.length > 0 && <Reactions message={message} onReact={acts.react} />}
         {acts.isInRoom && <ThreadLink message={message} unread={unreadReplies} />}
       </div>
-      {isOwn && <Tick clientMessageId={message.clientMessageId} revision={message.revision} />}
       {hasActions && (isVisited ? <MessageActions {...props} tabIndex={tabIndex} /> : <Reveal />)}
     </article>
   );

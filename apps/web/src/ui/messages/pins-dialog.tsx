@@ -26,7 +26,9 @@ export function PinsDialog({ room, onClose }: RoomDialogProps) {
                 goToMessage(message);
               }}
             >
-              <bdi className="author">{plainName(message.author)}</bdi>
+              <bdi className="author">
+                {plainName(chat.people.nameOf(message.authorId) || message.author)}
+              </bdi>
               <bdi>{wordsOf(message)}</bdi>
             </button>
           </li>

@@ -18,7 +18,9 @@ export function Reactions({ message, onReact }: ReactionsProps) {
     <ul className="reactions" aria-label={t("message.reactions")}>
       {message.reactions.map(({ emoji, count, accountIds }) => {
         const isMine = accountIds.includes(accountId);
-        const names = accountIds.map((id) => people.usernameOf(id)).filter((name) => name !== "");
+        const names = accountIds
+          .map((id) => people.nameOf(id) || people.usernameOf(id))
+          .filter((name) => name !== "");
         return (
           <li key={emoji}>
             <button

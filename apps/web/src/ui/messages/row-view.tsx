@@ -1,7 +1,7 @@
 import { followedThread, type Message, type Room } from "@parley/client/browser";
-import { useMemo } from "react";
+import { useMemo, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
-import { useReaders, useServerNowMs } from "../common/chat-context.ts";
+import { useChat, useReaders, useServerNowMs } from "../common/chat-context.ts";
 import { dayName, isDirect, plainName } from "../common/format.ts";
 import { linkTo } from "../common/route.ts";
 import type { ListProps } from "./message-list.tsx";
@@ -14,7 +14,15 @@ import { UnsentRow } from "./unsent-row.tsx";
 /** What all rows of a list share. */
 export function useRowContext(props: ListProps, messages: readonly Message[]) {
   const { room, threadRootSeq, view } = props;
-  const readers = useReaders(room);
+  const { people } = useChat();
+  const members = useSyncExternalStore(people.subscribe, () => people.of(room.id));
+  const receipts = useReaders(room);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: names come with the members
+  const readers = useMemo(
+    () =>
+      receipts.map((one) => ({ ...one, username: people.nameOf(one.accountId) || one.username })),
+    [receipts, members],
+  );
   const seen = useMemo(
     () => seenBy(messages, threadRootSeq === 0 ? readers : [], view.atEnd),
     [messages, readers, threadRootSeq, view.atEnd],
@@ -43,6 +51,8 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
             message={message}
             isGrouped={row.isGrouped}
             isTarget={message.seq === list.target}
+            isEdited={message.seq === list.editedSeq}
+            isActive={message.seq === list.activeSeq}
             quoted={list.bySeq.get(message.replyToSeq)}
             isSelected={acts.mayRemove(message) ? list.selected?.has(message.seq) : undefined}
             unreadReplies={followedThread(room, message.seq)?.unreadCount ?? 0}

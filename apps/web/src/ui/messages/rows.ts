@@ -22,6 +22,10 @@ export interface RowsOf {
   readonly unreadFrom: number;
   /** The line goes above this message, whoever wrote it. 0 for none. */
   readonly markedSeq: number;
+  /** The list holds on to its top row, which must not be a heading that older messages remove. */
+  readonly hasOlder?: boolean;
+  /** These were once at the top. They keep their headers, so that nothing below them moves. */
+  readonly pageStarts?: ReadonlySet<number>;
 }
 
 /** A row keeps its key when its message is committed. */
@@ -34,7 +38,8 @@ export function rowsOf(given: RowsOf): readonly Row[] {
   for (const message of messages) {
     const { authorId, clientMessageId, sentAtMs, seq } = message;
     if (authorId === ownId) own.add(clientMessageId);
-    const isNewDay = before === undefined || dayKey(before.sentAtMs) !== dayKey(sentAtMs);
+    const isNewDay =
+      before === undefined ? !given.hasOlder : dayKey(before.sentAtMs) !== dayKey(sentAtMs);
     if (isNewDay) rows.push({ kind: "day", key: `day:${seq}`, atMs: sentAtMs });
     const isNew = markedSeq > 0 ? seq >= markedSeq : seq >= unreadFrom && authorId !== ownId;
     const isLine = !hasLine && isNew;
@@ -45,6 +50,7 @@ export function rowsOf(given: RowsOf): readonly Row[] {
     const isGrouped =
       !isNewDay &&
       !isLine &&
+      !given.pageStarts?.has(seq) &&
       before !== undefined &&
       before.authorId === authorId &&
       message.replyToSeq === 0 &&

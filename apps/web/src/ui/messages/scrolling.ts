@@ -1,7 +1,15 @@
 // Where the list opens, when it loads more, and how it holds its position.
-import { useVirtualizer, type VirtualItem, type Virtualizer } from "@tanstack/react-virtual";
-import { useEffect, useLayoutEffect, useRef, useState } from "react";
+
+import {
+  defaultRangeExtractor,
+  type Range,
+  useVirtualizer,
+  type VirtualItem,
+  type Virtualizer,
+} from "@tanstack/react-virtual";
+import { useCallback, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useHealth } from "../common/chat-context.ts";
+import { isTyping } from "../common/keyboard.ts";
 import type { Place } from "./place.ts";
 import { AT_END_PX, useAtEnd, useStaysAtEnd } from "./reading.ts";
 import type { Row } from "./rows.ts";
@@ -13,8 +21,10 @@ const GROUPED_PX = 29;
 const UNGROUPED_PX = 58;
 /** The next page loads this close to an edge. */
 const ROWS_AHEAD = 8;
+/** A selection or an edit stays mounted up to this many rows away. */
+const HELD_ROWS_MAX = 500;
 
-export function useScrolling(place: Place, rows: readonly Row[]) {
+export function useScrolling(place: Place, rows: readonly Row[], editedSeq: number | undefined) {
   const { view, target, isOpening } = place;
   const scroller = useRef<HTMLDivElement>(null);
   // Scrolling to a row retries by index until it holds. Until then nothing may load above it, and
@@ -23,6 +33,7 @@ export function useScrolling(place: Place, rows: readonly Row[]) {
   const isAimed = placing === "toRow";
   // Follow new messages, but not a page of history that loads below.
   const wasAtEnd = useRef(view.atEnd);
+  const editedAt = editedSeq ? rows.findIndex((row) => isRowOf(row, editedSeq)) : -1;
   const list = useVirtualizer({
     count: rows.length,
     getScrollElement: () => scroller.current,
@@ -30,7 +41,10 @@ export function useScrolling(place: Place, rows: readonly Row[]) {
       const row = rows[at];
       return row !== undefined && "isGrouped" in row && !row.isGrouped ? UNGROUPED_PX : GROUPED_PX;
     },
-    getItemKey: (at) => rows[at]?.key ?? at,
+    // A new function makes the library lay out every row again.
+    getItemKey: useCallback((at: number) => rows[at]?.key ?? at, [rows]),
+    rangeExtractor: (range) =>
+      heldRange(range, [editedAt, ...selectionEnds(scroller.current, rows)]),
     overscan: 10,
     anchorTo: "end",
     followOnAppend: view.atEnd && wasAtEnd.current && !isAimed,
@@ -45,9 +59,7 @@ export function useScrolling(place: Place, rows: readonly Row[]) {
   const placedFor = useRef(-1);
   useLayoutEffect(() => {
     if (placedFor.current === target || !view.loaded || rows.length === 0) return;
-    const at = rows.findIndex((row) =>
-      target > 0 ? row.kind === "message" && row.message.seq === target : row.kind === "unread",
-    );
+    const at = rows.findIndex((row) => (target > 0 ? isRowOf(row, target) : row.kind === "unread"));
     if (at < 0 && (isOpening || (target > 0 && view.loading))) return;
     const isFirst = placedFor.current < 0;
     placedFor.current = target;
@@ -56,11 +68,35 @@ export function useScrolling(place: Place, rows: readonly Row[]) {
     setPlacing(at >= 0 ? "toRow" : "toEnd");
     void whenStill(scroller.current).then(() => setPlacing("done"));
   }, [rows, target, isOpening, view.loaded, view.loading, list]);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: once per edit
+  useEffect(() => {
+    if (editedAt >= 0) list.scrollToIndex(editedAt);
+  }, [editedSeq]);
   usePaging(place, list, placing === "done" || (view.loaded && rows.length === 0));
   const { isAtEnd, isSeen } = useAtEnd(scroller, rows.length);
   useEndAnchor(list, rows, placing === "done" && isAtEnd && view.atEnd);
   useStaysAtEnd(scroller, isAimed ? undefined : list.scrollToEnd);
   return { scroller, list, isAtEnd, isSeen, isAimed };
+}
+
+const isRowOf = (row: Row, seq: number) => row.kind === "message" && row.message.seq === seq;
+
+/** Widens the mounted range. Unmounting a row would cut the selection short, or drop the focus. */
+function heldRange(range: Range, indexes: readonly number[]): number[] {
+  const held = indexes.filter((at) => at >= 0 && Math.abs(at - range.startIndex) < HELD_ROWS_MAX);
+  const startIndex = Math.min(range.startIndex, ...held);
+  const endIndex = Math.max(range.endIndex, ...held);
+  return defaultRangeExtractor({ ...range, startIndex, endIndex });
+}
+
+function selectionEnds(scroller: Element | null, rows: readonly Row[]): number[] {
+  const selection = isTyping(document.activeElement ?? document) ? null : getSelection();
+  if (selection === null || selection.isCollapsed) return [];
+  return [selection.anchorNode, selection.focusNode].map((node) => {
+    if (!scroller?.contains(node)) return -1;
+    const key = node?.parentElement?.closest("[data-key]")?.getAttribute("data-key");
+    return rows.findIndex((one) => one.key === key);
+  });
 }
 
 function usePaging({ source, view }: Place, list: List, isReady: boolean): void {
@@ -100,6 +136,9 @@ function useEndAnchor(list: List, rows: readonly Row[], isAtEnd: boolean): void 
 
 /** Unlike the library's default, this does not round. Half pixels add up to a visible jump. */
 function heightOf(element: Element, entry: ResizeObserverEntry | undefined, list: List): number {
+  // A row that grows at the end keeps its bottom in view, but unfolded text is read from the top.
+  // The next render restores the option.
+  if (entry && element.querySelector(".unfolded")) list.options.scrollEndThreshold = -1;
   const key = list.options.getItemKey(list.indexFromElement(element));
   return (
     entry?.borderBoxSize[0]?.blockSize ??
@@ -110,7 +149,7 @@ function heightOf(element: Element, entry: ResizeObserverEntry | undefined, list
 
 /**
  * Compensates when a row above the viewport resizes, even while scrolling up, which the library
- * skips. A row shrinks when an older message by its author loads above it.
+ * skips.
  */
 function isAbove(item: VirtualItem, _delta: number, { itemSizeCache, scrollOffset }: List) {
   const top = scrollOffset ?? 0;

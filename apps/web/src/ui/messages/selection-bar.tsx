@@ -1,5 +1,6 @@
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
+import { confirm } from "../common/confirm.tsx";
 import { useAction, useWindowEvent } from "../common/hooks.ts";
 import { isDialogOpen } from "../common/modal.tsx";
 import { Alert, Button, QuietButton } from "../common/parts.tsx";
@@ -17,15 +18,20 @@ export function SelectionBar({ roomId, seqs, onDone }: SelectionBarProps) {
   useWindowEvent("keydown", ({ key }) => key === "Escape" && !isDialogOpen() && onDone());
   const count = seqs.length;
   const counted = t(count < SELECTED_MAX ? "selection.count" : "selection.countMost", { count });
-  const remove = () =>
-    confirm(t("selection.confirm", { count })) &&
+  const remove = async () =>
+    (await confirm({ title: t("selection.confirm", { count }), action: t("app.delete") })) &&
     run(() => chat.client.call("delete", { roomId, seqs: [...seqs] }).then(onDone));
   return (
     <div className="selection" role="toolbar" aria-label={t("selection.label")}>
       <span role="status">{count === 0 ? t("selection.hint") : counted}</span>
       <Alert text={problem} />
       <span className="spacer" />
-      <Button label={t("app.delete")} disabled={count === 0 || isBusy} onClick={remove} />
+      <Button
+        className="danger"
+        label={t("app.delete")}
+        disabled={count === 0 || isBusy}
+        onClick={remove}
+      />
       <QuietButton label={t("selection.done")} onClick={onDone} />
     </div>
   );

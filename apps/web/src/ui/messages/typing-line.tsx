@@ -8,9 +8,11 @@ import { plainName } from "../common/format.ts";
 const SAID_GAP_MS = 30_000;
 
 export function TypingLine({ roomId }: { readonly roomId: number }) {
-  const { typists } = useChat();
+  const { typists, people } = useChat();
   const here = useSyncExternalStore(typists.subscribe, () => typists.of(roomId));
-  const text = typingText(here.map(({ username }) => plainName(username)));
+  const text = typingText(
+    here.map((one) => plainName(people.nameOf(one.accountId) || one.username)),
+  );
   const said = useSaid(text);
   return (
     <div className="typing">

@@ -2,15 +2,16 @@ import type { Message, OutboxItem } from "@parley/client/browser";
 import { memo, useCallback, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { plainName } from "../common/format.ts";
 import { useProblemText } from "../common/hooks.ts";
+import { Icon } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
 import { Alert, Button } from "../common/parts.tsx";
 import { Attachments } from "../files/attachments.tsx";
 import { Markdown } from "../markdown/markdown.tsx";
 import { Avatar } from "../people/avatar.tsx";
+import { Author, useName } from "./author.tsx";
+import { Folded } from "./folded.tsx";
 import type { MessageActs } from "./message-acts.ts";
-import { Tick } from "./tick.tsx";
 
 const FailedActs = lazyPart(async () => (await import("./failed-message.tsx")).FailedActs);
 const NotDeleted = lazyPart(async () => (await import("./failed-message.tsx")).NotDeleted);
@@ -29,28 +30,34 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
   const refusal = useSyncExternalStore(onState, () => client.whyUnsent(clientMessageId));
   // Other refusals clear up by themselves.
   const isLasting = refusal?.reason === "DISK_FULL" || refusal?.reason === "WITNESS_LOG_FULL";
+  const delay = useProblemText(isLasting ? refusal : undefined);
+  const waiting = delay === "" ? t("message.waitingLong") : t("message.waitingWhy", { why: delay });
+  const name = useName(signIn.accountId, signIn.username);
   const state = failure ? "message.notSent" : "message.waiting";
   return (
     <article className={`message unsent${isGrouped ? " grouped" : ""}${failure ? " failed" : ""}`}>
-      {isGrouped ? (
-        <span className="time" />
-      ) : (
-        <Avatar id={signIn.accountId} name={signIn.username} />
-      )}
+      {isGrouped ? <span className="time" /> : <Avatar id={signIn.accountId} name={name} />}
       <div className="content">
         {!isGrouped && (
           <header>
-            <bdi className="author">{plainName(signIn.username)}</bdi>
+            <Author accountId={signIn.accountId} username={signIn.username} tabIndex={-1} />
             <span className="time">{t(withdrawal ? "message.willBeDeleted" : state)}</span>
           </header>
         )}
         <div className="body" dir="auto">
-          {item.body !== "" && <Markdown text={item.body} />}
+          <Folded text={item.body}>
+            <Markdown text={item.body} />
+          </Folded>
           <Attachments files={item.files ?? []} />
         </div>
         {why !== "" && <Alert text={t("message.failed", { why })} />}
       </div>
-      <Tick clientMessageId={clientMessageId} refusal={isLasting ? refusal : undefined} />
+      {!failure && (
+        <span className="tick" title={waiting}>
+          <Icon name="clock" />
+          <span className="sr-only">{waiting}</span>
+        </span>
+      )}
       <div className="actions">
         {failure && <FailedActs item={item} onRewritten={acts.rewritten} />}
         {!failure && !withdrawal && (

@@ -1,6 +1,7 @@
 import type { Message, Room } from "@parley/client/browser";
 import { rich, t } from "../../text/t.ts";
-import { clockTime, fullTime } from "../common/format.ts";
+import { useServerNowMs } from "../common/chat-context.ts";
+import { fullTime, momentName } from "../common/format.ts";
 import { Button } from "../common/parts.tsx";
 import { goTo, linkTo } from "../common/route.ts";
 
@@ -8,16 +9,21 @@ export function ThreadLink({ message, unread }: { message: Message; unread: numb
   const { thread, roomId, seq } = message;
   if (thread === undefined || thread.replyCount === 0) return null;
   const { replyCount: count, lastReplyAtMs: atMs } = thread;
-  const when = (
-    <time dateTime={new Date(atMs).toISOString()} title={fullTime(atMs)}>
-      {clockTime(atMs)}
-    </time>
-  );
+  const when = <Moment atMs={atMs} />;
   return (
     <a className={unread > 0 ? "thread unread" : "thread"} {...linkTo(roomId, 0, seq)}>
       {rich("message.replies", { count, when })}
       {unread > 0 && <span className="badge">{t("message.newReplies", { count: unread })}</span>}
     </a>
+  );
+}
+
+function Moment({ atMs }: { readonly atMs: number }) {
+  const nowMs = useServerNowMs();
+  return (
+    <time dateTime={new Date(atMs).toISOString()} title={fullTime(atMs)}>
+      {momentName(atMs, nowMs)}
+    </time>
   );
 }
 

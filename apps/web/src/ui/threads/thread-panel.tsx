@@ -1,4 +1,5 @@
-// A thread beside its room. On a phone it replaces the room.
+// A thread beside its room. On a narrow screen it replaces the room.
+
 import { followedThread } from "@parley/client/browser";
 import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react";
 import { t } from "../../text/t.ts";
@@ -6,6 +7,7 @@ import { useChat } from "../common/chat-context.ts";
 import { roomName } from "../common/format.ts";
 import { useAction, useStore } from "../common/hooks.ts";
 import { IconButton } from "../common/icon.tsx";
+import { isComposing } from "../common/keyboard.ts";
 import { isDialogOpen, type RoomDialogProps } from "../common/modal.tsx";
 import { Alert, QuietButton } from "../common/parts.tsx";
 import { Conversation } from "../messages/conversation.tsx";
@@ -27,7 +29,8 @@ export function ThreadPanel({ room, rootSeq, seq, onClose }: ThreadPanelProps) {
   useEffect(() => void thread.show(seq), [thread, seq]);
   const toggle = { roomId: room.id, seq: rootSeq, follow: followed === undefined };
   const onKey = (event: KeyboardEvent) => {
-    if (event.key !== "Escape" || event.defaultPrevented || isDialogOpen()) return;
+    if (event.key !== "Escape" || event.defaultPrevented || isComposing(event) || isDialogOpen())
+      return;
     event.preventDefault();
     onClose();
   };

@@ -1,0 +1,71 @@
+// Forwarding fills the other room's draft, so the user can add a comment before sending.
+import type { Attachment, Message, Room } from "@parley/client/browser";
+import { useState } from "react";
+import { draftOf, saveDraft } from "../../chat/saved.ts";
+import { downloadFile } from "../../chat/transfers.ts";
+import { t } from "../../text/t.ts";
+import { useAuthor, useChat, useRooms } from "../common/chat-context.ts";
+import { roomName } from "../common/format.ts";
+import { useAction } from "../common/hooks.ts";
+import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
+import { type Closable, Modal } from "../common/modal.tsx";
+import { Alert, Status } from "../common/parts.tsx";
+import { goTo } from "../common/route.ts";
+import { wordsOf } from "../markdown/markdown.tsx";
+import { RoomMark } from "../rooms/room-mark.tsx";
+import { matches } from "../search/quick-switcher.tsx";
+import { useName } from "./author.tsx";
+
+export function ForwardDialog({
+  message,
+  path,
+  onClose,
+}: Closable & { message: Message; path: string }) {
+  const chat = useChat();
+  const { run, isBusy, problem } = useAction();
+  const [text, setText] = useState("");
+  const name = useName(message.authorId, useAuthor(message)).replace(/[[\]]/g, "");
+  const others = useRooms().rooms.filter(({ id }) => id !== message.roomId);
+  const list = useListbox(matches(others, text, chat.accountId));
+  const copyOf = async (file: Attachment) =>
+    new File([await downloadFile(chat.client, file)], file.name);
+  const forward = async ({ id }: Room) => {
+    chat.uploads(id, 0).add(await Promise.all(message.attachments.map(copyOf)));
+    const quote = `[${t("forward.from", { name })}](${path})\n\n${message.body}`
+      .trim()
+      .replace(/^/gm, "> ");
+    saveDraft(chat.scope, id, 0, `${quote}\n${draftOf(chat.scope, id, 0)}`);
+    onClose();
+    goTo(id);
+  };
+  const pick = (room: Room | undefined) => room && !isBusy && run(() => forward(room));
+  return (
+    <Modal title={t("forward.title")} onClose={onClose}>
+      <bdi className="quote">{wordsOf(message)}</bdi>
+      <Combobox
+        list={list}
+        aria-label={t("forward.to")}
+        placeholder={t("forward.to")}
+        value={text}
+        onChange={({ target }) => {
+          setText(target.value);
+          list.reset();
+        }}
+        onEnter={() => pick(list.active)}
+      />
+      <Alert text={problem} />
+      <Status
+        className="empty"
+        text={isBusy ? t("app.loading") : list.active ? "" : t("forward.nothing")}
+      />
+      <Listbox list={list} className="picks" label={t("forward.rooms")} onPick={pick}>
+        {(room) => (
+          <>
+            <RoomMark room={room} />
+            <bdi>{roomName(room, chat.accountId)}</bdi>
+          </>
+        )}
+      </Listbox>
+    </Modal>
+  );
+}
