@@ -88,6 +88,9 @@ describe.skipIf(CHROMIUM === undefined)(
       const { page } = hana;
       const written = texts("word", 10);
       for (const text of written.slice(0, 4)) await say(page, text);
+      await page.evaluate(() => {
+        navigator.storage.persist = async () => document.body.toggleAttribute("data-persisted");
+      });
       // Going offline ends open connections.
       network.trouble = "refused";
       await hana.context.setOffline(true);
@@ -99,6 +102,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByText(/messages will be sent later/).waitFor();
       await page.setViewportSize(VIEWPORT);
       await expect.poll(() => page.locator(".message.unsent").count()).toBeGreaterThanOrEqual(6);
+      await page.locator("body[data-persisted]").waitFor();
       // A draft is no message; it stays where it is.
       await composer(page).fill("not yet");
       network.trouble = "pass";

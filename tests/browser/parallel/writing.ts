@@ -39,7 +39,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await composer(page).pressSequentially("yes :thumbsup");
     await page.getByRole("option", { name: ":thumbsup:" }).waitFor();
     await composer(page).press(":");
-    await expect.poll(() => composer(page).inputValue()).toBe("yes 👍 ");
+    await expect.poll(() => composer(page).inputValue()).toBe("yes 👍");
     // Into the middle of what is written, and the focus comes back.
     await composer(page).fill("a  b");
     await composer(page).evaluate((field) => {
@@ -75,9 +75,6 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await expect.poll(() => first.textContent()).toBe("🔥");
     await page.getByLabel("Search emoji").pressSequentially("no such emoji");
     await page.getByText("No emoji found").waitFor();
-    // Escape empties a search first, as browsers have it, then leaves.
-    await page.keyboard.press("Escape");
-    await expect.poll(() => page.getByLabel("Search emoji").inputValue()).toBe("");
     await page.keyboard.press("Escape");
     await until(async () => (await page.getByRole("dialog").count()) === 0, "the dialog closed");
     await say(page, "still here");
@@ -283,7 +280,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
       "three deleted",
     );
     expect(question).toBe("Delete these 3 messages for everyone?");
-    await until(async () => (await page.getByRole("toolbar").count()) === 0, "the end of it");
+    await until(async () => (await remove.count()) === 0, "the end of it");
     expect((await bodies(page)).filter((body) => body.startsWith("box"))).toEqual([
       "box 1",
       "box 2",

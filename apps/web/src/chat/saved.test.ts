@@ -1,11 +1,13 @@
 // There is no local storage here, so everything falls back to memory.
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import {
+  draftedRooms,
   draftOf,
   draftsOf,
   draftsOfOthers,
   forgetDrafts,
   forgetOthers,
+  keeping,
   roomsOfDrafts,
   saveDraft,
   saveTextAside,
@@ -42,4 +44,22 @@ test("what was written for other clusters or as other accounts is told, and forg
   forgetOthers("mine:1");
   expect(draftsOfOthers("mine:1")).toEqual([]);
   expect(draftOf("mine:1", 1, 0)).toBe("mine");
+});
+
+test("the sidebar hears when a draft appears or goes, but not of every key", () => {
+  const heard: boolean[] = [];
+  const stop = draftedRooms.subscribe(() => heard.push(draftedRooms.has("d:1", 4)));
+  for (const text of ["a", "ab", "abc", ""]) saveDraft("d:1", 4, 0, text);
+  stop();
+  expect(heard).toEqual([true, false]);
+});
+
+test.each(["QuotaExceededError", "NS_ERROR_DOM_QUOTA_REACHED"])("%s means full storage", (name) => {
+  const setItem = () => {
+    throw new DOMException("", name);
+  };
+  vi.stubGlobal("localStorage", { setItem });
+  saveDraft("f:1", 1, 0, name);
+  vi.unstubAllGlobals();
+  expect([keeping.getSnapshot(), draftOf("f:1", 1, 0)]).toEqual(["full", name]);
 });

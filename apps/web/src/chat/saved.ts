@@ -20,6 +20,9 @@ const SERVERS_MAX = 64;
 const PROBE = "parley:probe";
 /** Browsers allow about 5 Mi per origin. A longer draft would crowd out everything else. */
 const DRAFT_CHARACTERS_MAX = 2 * 1024 * 1024;
+const WAITING_MS = 3_000;
+
+let hasAskedToPersist = false;
 
 /** Values that local storage refused. */
 const memory = new Map<string, string>();
@@ -102,6 +105,16 @@ export function probeKeeping(): void {
   write(PROBE, undefined);
 }
 
+/** Asks the browser not to evict the outbox. Firefox prompts, so only when a message waits. */
+export function persistIfSlow(committed: Promise<unknown>): void {
+  const timer = setTimeout(() => {
+    if (!hasAskedToPersist) navigator.storage?.persist?.().catch(() => {});
+    hasAskedToPersist = true;
+  }, WAITING_MS);
+  const stop = () => clearTimeout(timer);
+  committed.then(stop, stop);
+}
+
 /** Parses stored JSON. Null if missing, undefined if invalid. */
 export function keptValue(key: string): unknown {
   try {
@@ -176,7 +189,7 @@ export function saveDraft(
   write(draftKey(scope, roomId, threadRootSeq), text === "" ? undefined : text);
 }
 
-/** An oversized paste. See `useSetAside`. */
+/** An oversized paste. It stays out of the field. */
 export function textAside(scope: string, roomId: number, threadRootSeq: number): string {
   return read(`${draftKey(scope, roomId, threadRootSeq)}${ASIDE}`) ?? "";
 }

@@ -1,13 +1,5 @@
-// The message that each draft edits or replies to. It survives switching rooms.
+// Unsaved edits, and the message that each draft replies to. They survive switching rooms.
 import type { Message } from "@parley/client/browser";
-
-/** Empty for a plain new message. */
-export interface Subject {
-  readonly editing?: Message | undefined;
-  /** The edited text, once the user has typed. */
-  readonly changed?: string | undefined;
-  readonly replying?: Message | undefined;
-}
 
 /** Unsaved changes to a message. */
 export interface Edit {
@@ -16,11 +8,9 @@ export interface Edit {
   readonly version: number;
 }
 
-const NONE: Subject = {};
-
 export class Subjects {
   /** By room, and by thread of it. */
-  readonly #rooms = new Map<number, Map<number, Subject>>();
+  readonly #replies = new Map<number, Map<number, Message | undefined>>();
   /** By room and message. */
   readonly #edits = new Map<number, Map<number, Edit>>();
 
@@ -35,23 +25,22 @@ export class Subjects {
     else room.set(seq, edit);
   }
 
-  of(roomId: number, threadRootSeq: number): Subject {
-    return this.#rooms.get(roomId)?.get(threadRootSeq) ?? NONE;
+  replyOf(roomId: number, threadRootSeq: number): Message | undefined {
+    return this.#replies.get(roomId)?.get(threadRootSeq);
   }
 
-  set(roomId: number, threadRootSeq: number, subject: Subject): void {
-    const room = this.#rooms.get(roomId) ?? new Map<number, Subject>();
-    this.#rooms.set(roomId, room.set(threadRootSeq, subject));
+  setReply(roomId: number, threadRootSeq: number, message: Message | undefined): void {
+    const room = this.#replies.get(roomId) ?? new Map<number, Message | undefined>();
+    this.#replies.set(roomId, room.set(threadRootSeq, message));
   }
 
   forget(roomId: number): void {
-    this.#rooms.delete(roomId);
+    this.#replies.delete(roomId);
     this.#edits.delete(roomId);
   }
 
   /** Whether closing the page would lose an edit. */
   get isChanging(): boolean {
-    const all = [...this.#rooms.values()].flatMap((room) => [...room.values()]);
-    return all.some(({ editing, changed }) => changed !== undefined && changed !== editing?.body);
+    return [...this.#edits.values()].some(({ size }) => size > 0);
   }
 }

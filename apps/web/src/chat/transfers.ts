@@ -1,2 +1,2 @@
-// Loaded with the first upload or download.
-export { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
+// Loaded with the first download.
+export { downloadFile, downloadPreview } from "@parley/client/files";

@@ -2,7 +2,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { LIMITS, type ParleyClient, ParleyError } from "@parley/client/browser";
 import { afterEach, expect, test, vi } from "vitest";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
-import { Uploads } from "./uploads.ts";
+import { DRAFT_FILES_MAX, Uploads } from "./uploads.ts";
 
 interface Asked {
   readonly clientFileId: string;
@@ -73,9 +73,9 @@ test("what was refused says so, and goes again on demand", async () => {
   expect(uploads.getSnapshot()[0]?.file).toMatchObject({ name: "a.txt" });
 });
 
-test("no more than a message has room for, and none that is too large or empty", async () => {
+test("no more than a draft has room for, and none that is too large or empty", async () => {
   const { asked, uploads } = server();
-  const many = Array.from({ length: LIMITS.filesPerMessageMax + 1 }, () => new File(["a"], "a"));
+  const many = Array.from({ length: DRAFT_FILES_MAX + 1 }, () => new File(["a"], "a"));
   expect(() => uploads.add(many)).toThrow("too many files");
   expect(uploads.getSnapshot()).toEqual([]);
   uploads.add([new File([new Uint8Array(LIMITS.fileBytesMax + 1)], "film"), new File([], "empty")]);
@@ -119,7 +119,7 @@ test("what another page has left comes later, and takes no place of what was cho
   });
   const uploads = new Uploads({ call } as unknown as ParleyClient, store);
   const chosen = Array.from(
-    { length: LIMITS.filesPerMessageMax - 1 },
+    { length: DRAFT_FILES_MAX - 1 },
     (_, at) => new File(["a"], `mine ${at}`),
   );
   uploads.add(chosen);
@@ -129,5 +129,21 @@ test("what another page has left comes later, and takes no place of what was cho
     "left 1",
     ...chosen.map(({ name }) => name),
   ]);
-  await settled(uploads);
+  uploads.drop();
+});
+
+test("further files follow in messages of eight, and return to the draft if one is refused", async () => {
+  const { asked, uploads } = server();
+  uploads.add(Array.from({ length: 20 }, (_, at) => new File(["a"], `${at}`)));
+  const ready = () => uploads.next.flatMap(({ file }) => file ?? []);
+  await expect.poll(ready).toHaveLength(8);
+  expect(asked).toHaveLength(8);
+  const posted: string[] = [];
+  uploads.sendRest(ready(), Promise.resolve(), (files) => {
+    posted.push(files.map(({ name }) => name).join());
+    return { stored: Promise.resolve(), committed: Promise.reject(new Error("refused")) };
+  });
+  expect(uploads.next).toEqual([]);
+  await expect.poll(() => ready().map(({ name }) => name)).toEqual(["16", "17", "18", "19"]);
+  expect(posted).toEqual(["8,9,10,11,12,13,14,15"]);
 });

@@ -1,4 +1,4 @@
-// A draft's files. Each starts uploading as soon as it is picked.
+// A draft's files. Servers hold few unsent files, so only the next message's are uploaded.
 import {
   fileNameOf,
   LIMITS,
@@ -7,6 +7,7 @@ import {
   type ParleyClient,
   ParleyError,
 } from "@parley/client/browser";
+import { uploadFile } from "@parley/client/files";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
 import { Store } from "./store.ts";
 
@@ -22,17 +23,25 @@ export interface Upload {
   readonly file: OutboxFile | undefined;
   /** Undefined unless the upload failed. */
   readonly failure: unknown;
+  /** Missing after a reload. */
+  readonly source?: File;
+  readonly isStarted?: boolean;
+  /** The user has sent it, and it waits for its turn. */
+  readonly isQueued?: boolean;
 }
 
-interface Running {
-  readonly source: File;
-  readonly abort: AbortController;
-}
+type Post = (files: OutboxFile[]) => Record<"stored" | "committed", Promise<unknown>>;
+
+export const DRAFT_FILES_MAX = 100;
+const BATCH = LIMITS.filesPerMessageMax;
 
 export class Uploads extends Store {
   readonly #client: ParleyClient;
   readonly #store: ArrivedStore;
-  readonly #running = new Map<string, Running>();
+  readonly #running = new Map<string, AbortController>();
+  #post: Post | undefined;
+  /** Files count as unsent until their message is committed. */
+  #isCommitting = false;
   #uploads: readonly Upload[] = [];
 
   constructor(client: ParleyClient, store: ArrivedStore) {
@@ -46,10 +55,10 @@ export class Uploads extends Store {
   restore(files: readonly ArrivedFile[]): void {
     const taken = files.map(({ atMs, ...file }) => {
       const { clientFileId: id, name, size } = file;
-      return { id, name, size, done: size, atMs, file, failure: undefined };
+      return { id, name, size, done: size, atMs, file, failure: undefined, isStarted: true };
     });
     // Files picked here take priority.
-    const room = LIMITS.filesPerMessageMax - this.#uploads.length;
+    const room = DRAFT_FILES_MAX - this.#uploads.length;
     this.#set([...taken.slice(0, room), ...this.#uploads]);
   }
 
@@ -59,33 +68,39 @@ export class Uploads extends Store {
     return this.#uploads.some(({ file }) => file === undefined);
   }
 
+  /** The files that go with the draft's text. */
+  get next(): readonly Upload[] {
+    return this.#uploads.filter(({ isQueued }) => !isQueued).slice(0, BATCH);
+  }
+
   /** Throws a ParleyError and adds nothing if there would be too many. */
   add(sources: readonly File[]): void {
-    if (this.#uploads.length + sources.length > LIMITS.filesPerMessageMax) {
-      const { filesPerMessageMax: limit } = LIMITS;
-      throw new ParleyError("TOO_LARGE", "too many files", { subject: "files", limit });
+    if (this.#uploads.length + sources.length > DRAFT_FILES_MAX) {
+      throw new ParleyError("TOO_LARGE", "too many files", {
+        subject: "files",
+        limit: DRAFT_FILES_MAX,
+      });
     }
-    for (const source of sources) {
+    const fresh = { done: 0, atMs: Date.now(), file: undefined, failure: undefined };
+    const added = sources.map((source) => {
       // `crypto.randomUUID` needs HTTPS.
-      const id = newSecret();
-      const { size } = source;
-      const name = fileNameOf(source.name);
-      this.#running.set(id, { source, abort: new AbortController() });
-      this.#set([
-        ...this.#uploads,
-        { id, name, size, done: 0, atMs: Date.now(), file: undefined, failure: undefined },
-      ]);
-      void this.#upload(id);
-    }
+      return {
+        ...fresh,
+        id: newSecret(),
+        name: fileNameOf(source.name),
+        size: source.size,
+        source,
+      };
+    });
+    this.#set([...this.#uploads, ...added]);
   }
 
   retry(id: string): void {
-    this.#change(id, { failure: undefined });
-    void this.#upload(id);
+    this.#change(id, { failure: undefined, isStarted: false });
   }
 
   remove(id: string): void {
-    this.#running.get(id)?.abort.abort();
+    this.#running.get(id)?.abort();
     this.#running.delete(id);
     this.#set(this.#uploads.filter((upload) => upload.id !== id));
   }
@@ -95,15 +110,60 @@ export class Uploads extends Store {
     for (const { clientFileId } of files) this.remove(clientFileId);
   }
 
-  /** Call when the draft is gone. */
-  drop(): void {
-    for (const { id } of this.#uploads) this.remove(id);
+  /** Follows the message that took `sent` with the other files, even if the room is closed. */
+  sendRest(sent: readonly OutboxFile[], committed: Promise<unknown>, post: Post): void {
+    // After a message with space to spare, any other file was picked later.
+    if (sent.length === BATCH && this.#uploads.length > BATCH) {
+      this.#post = post;
+      void this.#pauseFor(() => committed);
+      this.#queueAll(true);
+    }
+    this.clear(sent);
   }
 
-  async #upload(id: string): Promise<void> {
-    const running = this.#running.get(id);
-    if (running === undefined) return;
-    const { source, abort } = running;
+  drop(): void {
+    this.#queueAll(false);
+    // Removing the first ones would start the uploads behind them.
+    for (const { id } of this.#uploads.toReversed()) this.remove(id);
+  }
+
+  #queueAll(isQueued: boolean): void {
+    this.#set(this.#uploads.map((upload) => ({ ...upload, isQueued })));
+  }
+
+  /** If a message fails, the files behind it go back to the draft. */
+  async #pauseFor(commit: () => Promise<unknown>): Promise<void> {
+    this.#isCommitting = true;
+    await commit().catch(() => this.#queueAll(false));
+    this.#isCommitting = false;
+    this.#advance();
+  }
+
+  #advance(): void {
+    if (this.#isCommitting) return;
+    const batch = this.#uploads.filter(({ isQueued }) => isQueued).slice(0, BATCH);
+    const files = batch.flatMap(({ file }) => file ?? []);
+    if (files.length > 0 && files.length === batch.length) {
+      void this.#pauseFor(async () => {
+        const sending = this.#post?.(files);
+        await sending?.stored;
+        this.clear(files);
+        await sending?.committed;
+      });
+      return;
+    }
+    const turn = batch.length > 0 ? batch : this.next;
+    // A file that can't be sent says so at once.
+    const isDue = (one: Upload) =>
+      turn.includes(one) || !one.size || one.size > LIMITS.fileBytesMax;
+    const due = this.#uploads.find((one) => !one.isStarted && isDue(one));
+    if (due?.source) void this.#upload(due.id, due.source);
+  }
+
+  async #upload(id: string, source: File): Promise<void> {
+    const abort = new AbortController();
+    this.#running.set(id, abort);
+    this.#change(id, { isStarted: true });
     try {
       // Check before reading a huge file into memory.
       if (source.size > LIMITS.fileBytesMax) {
@@ -111,10 +171,10 @@ export class Uploads extends Store {
         throw new ParleyError("TOO_LARGE", "the file is too large", { subject: "file", limit });
       }
       const bytes = new Uint8Array(await source.arrayBuffer());
-      const { previewOf } = await import("./pictures.ts");
-      const preview = await previewOf(bytes);
+      // Some browsers never retry a failed import. The file then goes without a preview.
+      const pictures = await import("./pictures.ts").catch(() => undefined);
+      const preview = await pictures?.previewOf(bytes);
       const wanted = { clientFileId: id, name: source.name, bytes, preview };
-      const { uploadFile } = await import("./transfers.ts");
       const file = await uploadFile(this.#client, wanted, {
         signal: abort.signal,
         onProgress: ({ done }) => this.#change(id, { done }),
@@ -137,6 +197,7 @@ export class Uploads extends Store {
     const now = arrived(uploads);
     if (now.length !== before.length) this.#store.save(now);
     this.notify();
+    this.#advance();
   }
 }
 

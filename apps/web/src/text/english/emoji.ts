@@ -1,5 +1,5 @@
 export const emoji = {
-  "emoji.failed": "Couldn't load emoji. Try again when you're back online.",
+  "emoji.failed": "Couldn't load emoji. Try again when you're back online, or reload the page.",
   "emoji.hint": "Search",
   "emoji.search": "Search emoji",
   "emoji.skinTone": "Change skin tone",

@@ -1,70 +1,136 @@
-// Suggests members after `@` and emoji after `:`.
-import { type Completable, candidates, completableAt, completed } from "@parley/client/browser";
-import { type KeyboardEvent, useMemo, useState, useSyncExternalStore } from "react";
+// Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
+import type { Account } from "@parley/client/browser";
+import { type ReactNode, useEffect, useState, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { plainName } from "../common/format.ts";
-import { useLoaded } from "../common/hooks.ts";
-import { isComposing } from "../common/keyboard.ts";
+import { isDirect, personName, plainName } from "../common/format.ts";
+import { useLoaded, useWindowEvent } from "../common/hooks.ts";
 import { Listbox, useListbox } from "../common/listbox.tsx";
-import type { EmojiFinder } from "../emoji/emoji.ts";
-import type { Draft } from "./draft.ts";
+import { Avatar } from "../people/avatar.tsx";
+import { usePeopleNamed } from "../people/find-people.ts";
+import { COMMANDS, usageOf } from "./commands.tsx";
+import { edit } from "./edits.ts";
+import { keepFocus } from "./format-bar.tsx";
+import { matching, tokenOf } from "./suggest.ts";
+import type { FieldKey, FieldRef } from "./text-field.tsx";
+
+const LOW_SCREEN_MAX = 4;
 
 interface Offer {
   /** What is inserted. */
   readonly word: string;
-  readonly sign: string;
   readonly name: string;
+  readonly sign?: ReactNode;
+  readonly hint?: string;
 }
 
-export function useCompletion(roomId: number, draft: Draft) {
-  const begun = completableAt(draft.text, draft.cursor);
-  const list = useListbox(useOffers(roomId, begun));
-  const [first] = list.items;
-  const complete = ({ word }: Offer) => begun && draft.put(completed(draft.text, begun, word));
-  /** Returns whether it used the key. */
-  const onKey = (event: KeyboardEvent): boolean => {
-    if (first === undefined || isComposing(event)) return false;
-    if (event.key === ":" && first.name === `:${begun?.begun}:`) complete(first);
-    else if (event.key === "Tab" || event.key === "Enter") complete(list.active ?? first);
-    else if (event.key === "Escape") draft.setCursor(0);
-    else return list.onArrow(event);
-    return true;
-  };
-  const label = begun?.kind === "emoji" ? "composer.offersEmoji" : "composer.offersMembers";
-  const popup = first && (
-    <Listbox list={list} className="names" label={t(label)} onPick={complete}>
-      {({ sign, name }) => (
-        <>
-          {sign}
-          <bdi>{name}</bdi>
-        </>
-      )}
-    </Listbox>
+export function useCompletion(field: FieldRef, roomId: number, hasCommands: boolean) {
+  const [token, setToken] = useState("");
+  const [dismissed, setDismissed] = useState("");
+  const isOff = token === dismissed || (token.startsWith("/") && !hasCommands);
+  const isCommand = token !== "" && field.current?.value.startsWith("/") === true;
+  const offers = useOffers(roomId, isOff ? "" : token, isCommand);
+  const list = useListbox(
+    matchMedia("(max-height: 34rem)").matches ? offers.slice(0, LOW_SCREEN_MAX) : offers,
   );
-  return { popup, onKey, reset: list.reset, aria: first && list.aria };
+  const look = () => {
+    const { value = "", selectionStart, selectionEnd } = field.current ?? {};
+    const hasCursor = document.activeElement === field.current && selectionStart === selectionEnd;
+    const now = hasCursor ? tokenOf(value.slice(0, selectionEnd)) : "";
+    if (now === token) return;
+    setToken(now);
+    setDismissed("");
+    list.reset();
+  };
+  useWindowEvent("input", look);
+  useWindowEvent("keyup", look);
+  useWindowEvent("click", look);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: catches up with what is already typed
+  useEffect(look, []);
+  const { active } = list;
+  useEffect(() => {
+    for (const [name, value] of Object.entries(list.aria)) {
+      if (active && value) field.current?.setAttribute(name, value);
+      else field.current?.removeAttribute(name);
+    }
+  });
+  const complete = ({ word }: Offer) =>
+    edit(field.current, ({ text, to }) => {
+      if (!text.endsWith(token, to)) return undefined;
+      return { from: to - token.length, to: text[to] === " " ? to + 1 : to, insert: `${word} ` };
+    });
+  /** Returns whether it used the key. */
+  const onKey = (event: FieldKey): boolean => {
+    const { key, shiftKey, ctrlKey, metaKey, altKey } = event;
+    if (active === undefined || shiftKey || ctrlKey || metaKey || altKey) return false;
+    if (key === "Tab" || (key === "Enter" && active.word !== token)) return complete(active);
+    if (key === "Escape" || key === "Enter") setDismissed(token);
+    return key === "Escape" || list.onArrow(event);
+  };
+  const popup = active && (
+    <div className="suggestions" onMouseDownCapture={keepFocus}>
+      <Listbox list={list} className="names" label={t("composer.offers")} onPick={complete}>
+        {offerView}
+      </Listbox>
+    </div>
+  );
+  return { popup, onKey };
 }
 
-function useOffers(roomId: number, at: Completable | undefined): readonly Offer[] {
-  const { people } = useChat();
+function offerView({ sign, name, hint }: Offer) {
+  return (
+    <>
+      {sign} <bdi>{name}</bdi>{" "}
+      {hint && (
+        <span className="hint">
+          <bdi>{hint}</bdi>
+        </span>
+      )}
+    </>
+  );
+}
+
+function offerOf(person: Account): Offer {
+  const name = personName(person);
+  const word = `@${person.username}`;
+  return { word, name, sign: <Avatar id={person.id} name={name} />, hint: plainName(word) };
+}
+
+/** A command may name people outside the room. */
+function useOffers(roomId: number, token: string, isCommand: boolean): readonly Offer[] {
+  const { people, sync } = useChat();
+  const [sign, typed] = [token[0], token.slice(1)];
   const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
-  const [find, setFind] = useState<EmojiFinder>();
-  const { kind, begun = "" } = at ?? {};
+  const others = usePeopleNamed(isCommand && sign === "@" ? typed : "").people;
   // The table loads at the first `:`. If that fails, nothing is offered.
-  useLoaded(async () => {
-    if (kind !== "emoji") return;
-    const finder = await (await import("../emoji/emoji.ts")).emojiFinder();
-    setFind(() => finder);
-  }, kind);
-  return useMemo(() => {
-    if (kind === undefined) return [];
-    if (kind === "member") {
-      const names = candidates([...members.map(({ username }) => username), "room"], begun);
-      return names.map((name) => ({ word: `@${name}`, sign: "@", name: plainName(name) }));
+  const { value: findEmoji } = useLoaded(
+    async () => (sign === ":" ? (await import("../emoji/emoji.ts")).emojiFinder() : undefined),
+    sign === ":",
+  );
+  const best = (offers: readonly Offer[]) =>
+    matching(offers, typed, ({ word, name }) => [word.slice(1), sign === "@" ? name : ""]);
+  switch (sign) {
+    case "@": {
+      const byId = new Map([...members, ...others].map((one) => [one.id, offerOf(one)]));
+      const everyone = { word: "@room", name: "@room", hint: t("composer.everyone") };
+      return best([...byId.values(), ...(isCommand ? [] : [everyone])]);
     }
-    return (find?.(begun) ?? []).map(({ emoji, names }) => {
-      const name = names.find((one) => one.startsWith(begun)) ?? names[0];
-      return { word: emoji, sign: emoji, name: `:${name}:` };
-    });
-  }, [kind, begun, members, find]);
+    case "#": {
+      // "#12" is more likely a ticket than part of a room's name.
+      if (/^\d+$/.test(typed)) return [];
+      const rooms = sync.rooms.getSnapshot().rooms.filter((room) => !isDirect(room));
+      return best(rooms.map(({ name }) => ({ word: `#${name}`, name: `#${plainName(name)}` })));
+    }
+    case "/":
+      return best(
+        COMMANDS.map((one) => ({ word: `/${one.name}`, name: usageOf(one), hint: t(one.about) })),
+      );
+    case ":":
+      return (findEmoji?.(typed.toLowerCase()) ?? []).map(({ emoji, names }) => {
+        const name = names.find((one) => one.startsWith(typed)) ?? names[0];
+        return { word: emoji, sign: emoji, name: `:${name}:` };
+      });
+    default:
+      return [];
+  }
 }

@@ -1,10 +1,13 @@
-import type { Message } from "@parley/client/browser";
-import { type KeyboardEvent, useEffect, useRef, useState } from "react";
-import { t } from "../../text/t.ts";
+import { LIMITS, type Message } from "@parley/client/browser";
+import { useEffect, useRef, useState } from "react";
+import { rich, t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
+import { tooLongText } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
-import { isComposing } from "../common/keyboard.ts";
-import { Alert, Button, PrimaryButton } from "../common/parts.tsx";
+import { Alert, Button, PrimaryButton, Status } from "../common/parts.tsx";
+import { withEmoji } from "../emoji/with-emoji.ts";
+import { wordsOf } from "../markdown/markdown.tsx";
+import { type FieldKey, TextField } from "./text-field.tsx";
 
 interface MessageEditorProps {
   readonly message: Message;
@@ -14,38 +17,71 @@ interface MessageEditorProps {
 
 /** Edits a message in place. The text survives unmounting. Load it with `lazyPart`. */
 export function MessageEditor({ message, onDone }: MessageEditorProps) {
-  const { client, subjects } = useChat();
-  const { roomId, seq, body, version } = message;
-  const [edit, setEdit] = useState(() => subjects.editOf(message) ?? { body, version });
-  const { run, problem } = useAction();
   const field = useRef<HTMLTextAreaElement>(null);
-  useEffect(() => field.current?.focus(), []);
+  const edit = useEdit(message, onDone);
+  useEffect(() => field.current?.focus({ preventScroll: true }), []);
+  const onKey = ({ key }: FieldKey) => {
+    if (key === "Escape") edit.close();
+    return key === "Escape";
+  };
+  return (
+    <div className="message-editor">
+      <TextField
+        field={field}
+        roomId={message.roomId}
+        value={edit.text}
+        readOnly={edit.isBusy}
+        aria-label={t("composer.editLabel")}
+        onChange={({ target }) => edit.change(target.value)}
+        onKey={onKey}
+        onEnter={edit.save}
+        onHugeText={edit.refuse}
+      />
+      <Status text={edit.isStale ? t("composer.editedElsewhere", { now: wordsOf(message) }) : ""} />
+      <Alert text={edit.problem} />
+      <div className="row-buttons">
+        <small className="for-keyboards spacer">
+          {rich("composer.editingKeys", { enter: <kbd>Enter</kbd>, escape: <kbd>Escape</kbd> })}
+        </small>
+        <Button label={t("app.cancel")} onClick={edit.close} />
+        <PrimaryButton label={t("composer.save")} disabled={!edit.canSave} onClick={edit.save} />
+      </div>
+    </div>
+  );
+}
+
+function useEdit(message: Message, onDone: () => void) {
+  const { client, subjects } = useChat();
+  const { roomId, seq, body: saved, version } = message;
+  const [edit, setEdit] = useState(() => subjects.editOf(message) ?? { body: saved, version });
+  const [refusal, setRefusal] = useState("");
+  const { run, isBusy, problem: failure } = useAction();
+  const isOpen = useRef(true);
+  const text = edit.body;
+  const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
+  const canSave = !isBusy && tooLong === "" && text.trim() !== "";
+  const change = (body: string) => {
+    setRefusal("");
+    setEdit({ ...edit, body });
+    subjects.setEdit(message, { ...edit, body });
+  };
   const close = () => {
+    // A save that finishes after Cancel must not close the next edit.
+    if (!isOpen.current) return;
+    isOpen.current = false;
     subjects.setEdit(message, undefined);
     onDone();
   };
-  const request = { roomId, seq, body: edit.body, expectedVersion: edit.version };
-  const save = () => run(() => client.call("edit", request).then(close));
-  const onKeyDown = (event: KeyboardEvent) => {
-    if (isComposing(event) || event.shiftKey || !["Enter", "Escape"].includes(event.key)) return;
-    event.preventDefault();
-    void (event.key === "Enter" ? save() : close());
+  const store = async () => {
+    if (text !== saved) {
+      const body = await withEmoji(text.trimEnd());
+      await client.call("edit", { roomId, seq, body, expectedVersion: version });
+    }
+    close();
   };
-  return (
-    <div className="editor">
-      <textarea
-        ref={field}
-        aria-label={t("composer.editLabel")}
-        value={edit.body}
-        onKeyDown={onKeyDown}
-        onChange={({ target }) => {
-          setEdit({ ...edit, body: target.value });
-          subjects.setEdit(message, { ...edit, body: target.value });
-        }}
-      />
-      <Alert text={problem} />
-      <Button label={t("app.cancel")} onClick={close} />
-      <PrimaryButton label={t("composer.save")} onClick={save} />
-    </div>
-  );
+  const save = () => canSave && run(store);
+  const refuse = (huge: string) => setRefusal(tooLongText(huge, LIMITS.bodyBytesMax));
+  const isStale = !isBusy && !message.deleted && version !== edit.version && text !== saved;
+  const problem = tooLong || refusal || failure;
+  return { text, problem, isBusy, isStale, canSave, change, close, save, refuse };
 }

@@ -1,11 +1,16 @@
 import { rich, t } from "../../text/t.ts";
 import { serverNowMs, useAuthor, useChat } from "../common/chat-context.ts";
 import { mutedText, plainName } from "../common/format.ts";
-import { useStore } from "../common/hooks.ts";
+import { lazyPart } from "../common/lazy.tsx";
 import { Alert, QuietButton, Status } from "../common/parts.tsx";
 import { wordsOf } from "../markdown/markdown.tsx";
 import type { Draft } from "./draft.ts";
 import type { Writing } from "./writing.ts";
+
+const LongText = lazyPart(
+  async () => (await import("./long-text.tsx")).LongText,
+  ({ draft }) => <Alert text={draft.tooLong} />,
+);
 
 interface NoticesProps {
   readonly writing: Writing;
@@ -13,34 +18,33 @@ interface NoticesProps {
   readonly isMuted: boolean;
 }
 
-export function Notices({ writing, draft, isMuted }: NoticesProps) {
-  const { room, editing, replying, acts } = writing;
+export function Notices({ writing: { room, replying, acts }, draft, isMuted }: NoticesProps) {
   const chat = useChat();
-  const author = <bdi>{plainName(useAuthor(replying))}</bdi>;
-  const failed = useStore(draft.uploads).find(({ failure }) => failure !== undefined);
-  const wait = failed ? t("files.broken", { name: plainName(failed.name) }) : t("files.wait");
+  const { kind, text = "" } = draft.note ?? {};
+  const username = useAuthor(replying);
+  const author = <bdi>{plainName(chat.people.nameOf(replying?.authorId ?? 0) || username)}</bdi>;
   const muted = isMuted ? t("composer.muted", { why: mutedText(room, serverNowMs(chat)) }) : "";
-  const cancel = <QuietButton label={t("composer.cancel")} onClick={acts.cancel} />;
+  const sendAnyway = () => {
+    draft.change(`/${draft.text.trimStart()}`);
+    draft.setAwaitsFiles(true);
+    draft.field.current?.focus();
+  };
   return (
     <>
-      {editing && (
-        <p className="editing">
-          {t("composer.editing")}{" "}
-          <span className="for-keyboards">
-            {rich("composer.editingKeys", { enter: <kbd>Enter</kbd>, escape: <kbd>Escape</kbd> })}
-          </span>{" "}
-          {cancel}
-        </p>
-      )}
       {replying && (
-        <p className="editing">
-          {rich("composer.answering", { author, excerpt: <bdi>{wordsOf(replying)}</bdi> })} {cancel}
+        <p className="note">
+          {rich("composer.answering", { author, excerpt: <bdi>{wordsOf(replying)}</bdi> })}{" "}
+          <QuietButton label={t("app.cancel")} onClick={acts.cancel} />
         </p>
       )}
-      <Status className="editing" text={muted} />
-      <Alert text={draft.tooLong} />
-      {draft.awaitsFiles && <Status className="editing" text={wait} />}
-      <Alert text={draft.problem} />
+      <Status className="note" text={muted} />
+      <Status className="note" text={kind === "done" ? text : ""} />
+      <Alert text={kind === "done" ? "" : text}>
+        {kind === "unknownCommand" && (
+          <QuietButton label={t("command.sendAnyway")} onClick={sendAnyway} />
+        )}
+      </Alert>
+      {(draft.tooLong || draft.aside) && <LongText draft={draft} />}
     </>
   );
 }

@@ -1,35 +1,40 @@
 // Text leaves the field only once the outbox has stored it.
-import type { Message, OutboxFile, SendOptions } from "@parley/client/browser";
+import type { OutboxFile } from "@parley/client/browser";
 import { useEffect, useRef } from "react";
 import { flushSync } from "react-dom";
+import { persistIfSlow } from "../../chat/saved.ts";
 import { useChat, useMayNotWrite } from "../common/chat-context.ts";
 import { useStore } from "../common/hooks.ts";
+import { useOpenDialog } from "../common/open-dialog.ts";
+import { withEmoji } from "../emoji/with-emoji.ts";
 import type { Draft } from "./draft.ts";
 import type { Writing } from "./writing.ts";
 
+/** Paths such as `/etc/hosts` and code comments are not commands. */
+const isCommand = (text: string) => /^\s*\/[^\s/*]+(?:\s|$)/.test(text);
+
+/** As in the terminal, `//help` sends `/help`. */
+const unescaped = (text: string) =>
+  text.startsWith("//") && isCommand(text.slice(1)) ? text.slice(1) : text;
+
 export function useSubmit(writing: Writing, draft: Draft) {
-  const { room, editing, acts } = writing;
-  const { client } = useChat();
-  const isMuted = useMayNotWrite(room);
-  const uploads = useStore(draft.uploads);
-  const files = uploads.flatMap(({ file }) => file ?? []);
-  const isUploading = files.length < uploads.length;
+  const isMuted = useMayNotWrite(writing.room);
+  useStore(draft.uploads);
+  const { next } = draft.uploads;
+  const files = next.flatMap(({ file }) => file ?? []);
+  const isUploading = files.length < next.length;
   const isStoring = useRef(false);
   const sender = useSender(writing, draft);
-  const body = draft.text.trim();
-  const isEmpty = body === "" && (editing !== undefined || uploads.length === 0);
-  const isRefused = isMuted || draft.tooLong !== "";
-  const edit = async ({ seq, version: expectedVersion, body: before }: Message) => {
-    if (body !== before) await client.call("edit", { roomId: room.id, seq, body, expectedVersion });
-    acts.cancel();
-  };
+  const isMessage = !isCommand(draft.text);
+  const isEmpty = draft.text.trim() === "" && next.length === 0;
+  const isRefused = (isMuted && isMessage) || draft.tooLong !== "";
   const submit = async () => {
     if (isRefused) return;
     if (isStoring.current) return sender.queue();
     if (isEmpty) return;
-    if (editing === undefined && isUploading) return draft.setAwaitsFiles(true);
+    if (isMessage && isUploading) return draft.setAwaitsFiles(true);
     isStoring.current = true;
-    await (editing === undefined ? sender.send(files) : edit(editing)).catch(draft.fail);
+    await sender.send(files).catch(draft.fail);
     isStoring.current = false;
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the last upload finishes
@@ -43,37 +48,59 @@ export function useSubmit(writing: Writing, draft: Draft) {
 
 /** Fast typists press Enter again while a message is being stored. Each Enter ends a message. */
 function useSender({ room, threadRootSeq, replying, acts }: Writing, draft: Draft) {
-  const { client } = useChat();
-  const { field, text } = draft;
+  const chat = useChat();
+  const open = useOpenDialog();
+  const { field, text, uploads } = draft;
   /** The length of the field's text at each of those Enters. */
   const enters = useRef<number[]>([]);
   const queue = () => {
-    const end = field.current?.value.length ?? 0;
+    const end = draft.current().length;
     // Ignoring key repeat bounds the queue by the text's length.
     if (end !== enters.current.at(-1)) enters.current.push(end);
   };
-  /** Removes `typed` from the field once `body` is stored. Text typed since then stays. */
-  const store = async (typed: string, body: string, options: SendOptions) => {
-    const { stored, committed } = client.enqueue(room.id, body, options);
-    // The message's row shows the outcome.
-    committed.catch(() => {});
-    await stored;
-    const now = field.current?.value ?? typed;
+  /** Text typed since then stays. */
+  const remove = (typed: string) => {
+    const now = draft.current();
     const isIntact = now.startsWith(typed);
     enters.current = isIntact ? enters.current.map((end) => end - typed.length) : [];
     // The next read of the field must not see the old text.
     if (isIntact) flushSync(() => draft.change(now.slice(typed.length)));
   };
+  const post = (files: OutboxFile[], body = "", replyToSeq?: number) => {
+    const options = { threadRootSeq, replyToSeq, ...(files.length > 0 && { files }) };
+    const sending = chat.client.enqueue(room.id, body, options);
+    persistIfSlow(sending.committed);
+    return sending;
+  };
+  const run = async (typed: string) => {
+    const { runCommand } = await import("./commands.tsx");
+    const outcome = await runCommand(typed, { chat, room, open });
+    if (outcome.kind === "done") remove(typed);
+    draft.setNote(outcome);
+    // What follows may have been meant for another room.
+    enters.current = [];
+  };
+  const store = async (typed: string, files: OutboxFile[], replyToSeq?: number) => {
+    if (isCommand(typed)) return await run(typed);
+    const body = await withEmoji(unescaped(files.length > 0 ? typed.trim() : typed));
+    const { stored, committed } = post(files, body, replyToSeq);
+    await stored;
+    remove(typed);
+    if (files.length > 0) uploads.sendRest(files, committed, post);
+    acts.sent();
+  };
   const send = async (files: OutboxFile[]) => {
     enters.current = [];
-    const options = { replyToSeq: replying?.seq, threadRootSeq };
-    if (files.length === 0) await store(text, text, options);
-    else await store(text, text.trim(), { ...options, files });
-    draft.uploads.clear(files);
-    acts.sent();
-    for (let end = enters.current.shift(); end !== undefined; end = enters.current.shift()) {
-      const next = field.current?.value.slice(0, end) ?? "";
-      if (next.trim() !== "") await store(next, next, { threadRootSeq });
+    // Keeps shortcodes from being replaced in text that `remove` has yet to find.
+    field.current?.toggleAttribute("data-sending", true);
+    try {
+      await store(text, files, replying?.seq);
+      for (let end = enters.current.shift(); end !== undefined; end = enters.current.shift()) {
+        const next = draft.current().slice(0, end);
+        if (next.trim() !== "") await store(next, []);
+      }
+    } finally {
+      field.current?.removeAttribute("data-sending");
     }
   };
   return { queue, send };

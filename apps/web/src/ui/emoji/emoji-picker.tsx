@@ -1,6 +1,6 @@
 // The picker and its data load when it first opens.
 import type { EmojiPickerListEmojiProps, EmojiPickerListRowProps } from "frimousse";
-import { useState } from "react";
+import { type KeyboardEvent, useState } from "react";
 import { t } from "../../text/t.ts";
 import { DialogBoundary } from "../common/boundary.tsx";
 import { useLoaded } from "../common/hooks.ts";
@@ -47,6 +47,7 @@ function Grid({ EmojiPicker, table, onPick }: GridProps) {
     <EmojiPicker.Root
       className="emoji-picker"
       columns={8}
+      onKeyDown={toDocument}
       resolveEmojiData={() => data}
       onEmojiSelect={({ emoji }) => onPick(emoji)}
     >
@@ -73,6 +74,12 @@ function Grid({ EmojiPicker, table, onPick }: GridProps) {
       </EmojiPicker.ActiveEmoji>
     </EmojiPicker.Root>
   );
+}
+
+/** The library listens on the document. This skips the popup's handler, which stops keys. */
+function toDocument(event: KeyboardEvent): void {
+  if (event.key === "Enter" || event.key.startsWith("Arrow"))
+    event.isPropagationStopped = () => true;
 }
 
 // The library counts rows and columns from 0, a screen reader from 1.

@@ -1,6 +1,6 @@
 import { emojiCandidates, LIMITS } from "@parley/client/browser";
 import { expect, test } from "vitest";
-import { emojiTable } from "./emoji.ts";
+import { emojiTable, replaceShortcodes } from "./emoji.ts";
 
 test("emoji are found by their name, by a part of it, and by another word", async () => {
   const { named } = await emojiTable();
@@ -28,4 +28,10 @@ test("P11: every emoji that is offered is one that a message takes as a reaction
 
 test("one load serves all", () => {
   expect(emojiTable()).toBe(emojiTable());
+});
+
+test("shortcodes are replaced, except in code, addresses and numbers", async () => {
+  expect(await replaceShortcodes(":tada::+1: (:fire:) :nope:")).toBe("🎉👍 (🔥) :nope:");
+  const kept = "`:tada:` 1:100:2 a::b::c x[:100:] https://example.org/?:tada:\n```\n:tada:\n```";
+  expect(await replaceShortcodes(kept)).toBe(kept);
 });

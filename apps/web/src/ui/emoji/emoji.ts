@@ -36,6 +36,20 @@ export async function emojiFinder(): Promise<EmojiFinder> {
   return (begun) => emojiCandidates(named, begun);
 }
 
+/** Matches code and URLs too, in order to skip them. */
+const SHORTCODES =
+  /```.*?(?:```|$)|`[^`\n]*`?|https?:\/\/\S+|(?<![\w:/\\=[])((?::[\w+-]{1,64}:)+)(?![\w:])/gs;
+
+export async function replaceShortcodes(text: string): Promise<string> {
+  const { named } = await emojiTable();
+  const all = new Map(named.flatMap(({ emoji, names }) => names.map((name) => [name, emoji])));
+  const emojiOf = (code: string, name: string) => all.get(name) ?? code;
+  return text.replace(
+    SHORTCODES,
+    (match, codes?: string) => codes?.replace(/:(.+?):/g, emojiOf) ?? match,
+  );
+}
+
 async function loadTable(): Promise<EmojiTable> {
   const [{ default: all }, { default: messages }, { default: shortcodes }] = await Promise.all([
     import("emojibase-data/en/data.json"),

@@ -1,0 +1,149 @@
+// Slash commands, named as in the terminal chat.
+import { inviteSecretIn, type Room, RoomVisibility } from "@parley/client/browser";
+import type { Chat } from "../../chat/chat.ts";
+import { type PlainKey, t } from "../../text/t.ts";
+import { confirm } from "../common/confirm.tsx";
+import { personName, plainName } from "../common/format.ts";
+import { type Closable, Modal } from "../common/modal.tsx";
+import type { Dialog, OpenDialog } from "../common/open-dialog.ts";
+import { enterRoom, goTo } from "../common/route.ts";
+import { withEmoji } from "../emoji/with-emoji.ts";
+import { plainPattern } from "../people/find-people.ts";
+import type { Note } from "./draft.ts";
+
+interface Context {
+  readonly chat: Chat;
+  readonly room: Room;
+  readonly open: OpenDialog;
+}
+
+/** A string result is shown to the user. */
+type Run = (context: Context, ...args: string[]) => unknown;
+
+/** The groups of the pattern are the arguments. */
+const SYNTAX = {
+  none: [/^$/],
+  off: [/^(?:on|(off))?$/i, "args.off"],
+  name: [/^#?(.+)$/, "args.name"],
+  newRoom: [/^#?(.+?)( private)?$/i, "args.newRoom"],
+  text: [/^(.*)$/, "args.text"],
+  person: [/^@?(\S+)$/, "args.person"],
+  personText: [/^@?(\S+)\s*(.*)$/s, "args.personText"],
+} as const;
+
+const LISTED_MAX = 30;
+const ECHOED_MAX = 40;
+
+function command(name: string, syntax: keyof typeof SYNTAX, about: PlainKey, run: Run) {
+  const [pattern, args] = SYNTAX[syntax];
+  return { name, pattern, args, about, run };
+}
+
+function opens(dialog: Dialog): Run {
+  return ({ open }, text) => open(dialog, text);
+}
+
+function prefers(flag: "muted" | "starred"): Run {
+  return async ({ chat, room }, off) => {
+    await chat.client.call("setRoomPreference", { roomId: room.id, [flag]: !off });
+    return t("command.saved");
+  };
+}
+
+export const COMMANDS = [
+  command("help", "none", "command.help", opens(Help)),
+  command("dm", "personText", "command.dm", async ({ chat: { client } }, username, text) => {
+    const roomId = (await client.call("openDirect", { username })).room?.id ?? 0;
+    if (text !== "") {
+      const { stored, committed } = client.enqueue(roomId, await withEmoji(text));
+      // The message's row shows the outcome.
+      committed.catch(() => {});
+      await stored;
+    }
+    goTo(roomId);
+  }),
+  command("join", "name", "command.join", join),
+  command("invite", "person", "command.invite", async ({ chat, room }, username) => {
+    await chat.client.call("inviteMember", { roomId: room.id, username });
+    return t("command.invited", { username });
+  }),
+  command("search", "text", "command.search", opens("search")),
+  command("topic", "text", "command.topic", async ({ chat, room }, topic) => {
+    if (topic === "") return room.topic || t("command.noTopic");
+    const change = topic.toLowerCase() === "off" ? { clearTopic: true } : { topic };
+    await chat.client.call("updateRoom", { roomId: room.id, ...change });
+    return t("command.saved");
+  }),
+  command("mute", "off", "command.mute", prefers("muted")),
+  command("leave", "none", "members.leave", async ({ chat, room }) => {
+    const title = t("members.confirmLeave", { room: plainName(room.name) });
+    if (!(await confirm({ title, action: t("members.leave") }))) return;
+    await chat.client.call("leaveRoom", { roomId: room.id });
+  }),
+  command("create", "newRoom", "command.create", ({ chat }, name, isPrivate) => {
+    const visibility = RoomVisibility[`ROOM_VISIBILITY_${isPrivate ? "PRIVATE" : "PUBLIC"}`];
+    return enterRoom(chat.client.call("createRoom", { name, visibility }));
+  }),
+  command("rename", "name", "command.rename", ({ chat, room }, name) =>
+    chat.client.call("updateRoom", { roomId: room.id, name }),
+  ),
+  command("star", "off", "command.star", prefers("starred")),
+  command("who", "none", "command.who", ({ chat, room }) => {
+    const names = chat.people.of(room.id).slice(0, LISTED_MAX).map(personName);
+    return [...names, ...(room.memberCount > names.length ? ["…"] : [])].join(", ");
+  }),
+  command("pins", "none", "command.pins", opens("pins")),
+  command("rooms", "none", "command.rooms", opens("directory")),
+  command("name", "name", "command.name", async ({ chat }, displayName) => {
+    await chat.client.call("updateProfile", { displayName });
+    return t("command.saved");
+  }),
+  command("status", "none", "command.status", opens("cluster")),
+];
+
+/** Without an exact match, the directory shows similar rooms. */
+async function join({ chat: { client, sync }, open }: Context, name: string): Promise<void> {
+  const inviteSecret = inviteSecretIn(name);
+  if (inviteSecret !== undefined) return enterRoom(client.call("joinRoom", { inviteSecret }));
+  const isNamed = (room: Room) => room.name.toLowerCase() === name.toLowerCase();
+  const joined = sync.rooms.getSnapshot().rooms.find(isNamed);
+  if (joined) return goTo(joined.id);
+  const { rooms } = await client.call("listRooms", { pattern: plainPattern(name), public: true });
+  const roomId = rooms.find(isNamed)?.id;
+  return roomId ? enterRoom(client.call("joinRoom", { roomId })) : open("directory", name);
+}
+
+export function usageOf({ name, args }: ReturnType<typeof command>): string {
+  return args ? `/${name} ${t(args)}` : `/${name}`;
+}
+
+/** Rejects if the servers refuse it. */
+export async function runCommand(line: string, context: Context): Promise<Note> {
+  const [, word = "", rest = ""] = /^(\S+)\s*(.*)$/s.exec(line.trim()) ?? [];
+  const found = COMMANDS.find(({ name }) => `/${name}` === word.toLowerCase());
+  const args = found?.pattern.exec(rest);
+  if (!found || !args) {
+    const text = found
+      ? t("command.usage", { usage: usageOf(found) })
+      : t("command.unknown", { word: word.slice(0, ECHOED_MAX) });
+    return { kind: "unknownCommand", text };
+  }
+  const result = await found.run(context, ...args.slice(1).map((arg = "") => arg));
+  return { kind: "done", text: typeof result === "string" ? result : "" };
+}
+
+function Help({ onClose }: Closable) {
+  return (
+    <Modal title={t("command.title")} onClose={onClose}>
+      <dl className="commands">
+        {COMMANDS.map((one) => (
+          <div key={one.name}>
+            <dt dir="ltr">{usageOf(one)}</dt>
+            <dd className="soft">{t(one.about)}</dd>
+          </div>
+        ))}
+      </dl>
+      <small>{t("command.escape")}</small>
+    </Modal>
+  );
+}

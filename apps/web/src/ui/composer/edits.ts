@@ -1,0 +1,47 @@
+// Changes to a field that the browser can undo.
+
+/** A text with its selection. */
+export interface Selected {
+  readonly text: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Replaces `from`–`to` with `insert`. */
+export interface Change {
+  readonly from: number;
+  readonly to: number;
+  readonly insert: string;
+  /** The selection afterwards, counted from `from`. By default the cursor follows `insert`. */
+  readonly select?: readonly [number, number];
+}
+
+export type Editing = (now: Selected) => Change | undefined;
+
+export function selectedIn(field: HTMLTextAreaElement): Selected {
+  return { text: field.value, from: field.selectionStart, to: field.selectionEnd };
+}
+
+/** Returns whether there was a change to make. */
+export function edit(field: HTMLTextAreaElement | null, editing: Editing): boolean {
+  const change = field && !field.readOnly && editing(selectedIn(field));
+  if (!change) return false;
+  const { from, to, insert, select: [start, end] = [insert.length, insert.length] } = change;
+  field.focus();
+  field.setSelectionRange(from, to);
+  // `execCommand` is deprecated, but nothing else keeps the undo history.
+  if (!document.execCommand(insert === "" ? "delete" : "insertText", false, insert)) {
+    field.setRangeText(insert);
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+  field.setSelectionRange(from + start, from + end);
+  return true;
+}
+
+/** Puts `block` on lines of its own, with `breaks` line breaks around it. */
+export function asBlock({ text, from, to }: Selected, block: string, breaks: 1 | 2): Change {
+  const gap = "\n".repeat(breaks);
+  const present = /\n{0,2}$/.exec(text.slice(0, from))?.[0].length;
+  const before = from === 0 ? "" : gap.slice(present);
+  return { from, to, insert: before + block + (to < text.length ? gap : "") };
+}

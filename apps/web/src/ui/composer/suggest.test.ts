@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { matching, tokenOf } from "./suggest.ts";
+
+test.each([
+  ["hi @Hugo Mü", "@Hugo Mü"],
+  ["hi @hugo ", ""],
+  ["(#kit", "#kit"],
+  ["ann@example", ""],
+  ["C#", ""],
+  ["/he", "/he"],
+  ["and /he", ""],
+  ["so :ta", ":ta"],
+  ["```\n@dec", ""],
+])("%j ends with the token %j", (text, token) => {
+  expect(tokenOf(text)).toBe(token);
+});
+
+const PEOPLE = [
+  ["samule", ""],
+  ["hugo", "Hugo Müller-Lüdenscheidt"],
+  ["lk", "Łukasz Strauß"],
+  ["josé", ""],
+];
+
+test.each([
+  ["mül", ["hugo", "samule"]],
+  ["MU\u0308LL", ["hugo"]],
+  ["luden", ["hugo"]],
+  ["lukasz strauss", ["lk"]],
+  ["jose", ["josé"]],
+  ["hugo", []],
+  ["hugo hi", []],
+])("%j suggests %j", (typed, usernames) => {
+  expect(matching(PEOPLE, typed, (names) => names).map(([name]) => name)).toEqual(usernames);
+});
