@@ -1,17 +1,10 @@
-import { type ComponentProps, type MouseEvent, useSyncExternalStore } from "react";
-import { useChat } from "../common/chat-context.ts";
-import { isSameName, personName, plainName } from "../common/format.ts";
+import type { ComponentProps, MouseEvent } from "react";
+import { isSameName, plainName } from "../common/format.ts";
 import { lazyPart } from "../common/lazy.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
+import { useName } from "../people/names.tsx";
 
 const Card = lazyPart(async () => (await import("../people/person-dialog.tsx")).PersonDialog);
-
-/** The display name, or else the username. */
-export function useName(accountId: number, username: string): string {
-  const { people } = useChat();
-  const displayName = useSyncExternalStore(people.subscribe, () => people.nameOf(accountId));
-  return personName({ username, displayName });
-}
 
 interface PersonProps extends ComponentProps<"button"> {
   readonly accountId: number;
@@ -39,7 +32,7 @@ export function Author(props: PersonProps) {
   return (
     <>
       <PersonLink className="author" {...props} />
-      {!isSameName(username, name) && (
+      {!isSameName(username, name.split(" ")[0] ?? "") && name !== username && (
         <small>
           <bdi>@{username}</bdi>
         </small>

@@ -12,9 +12,9 @@ import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, Status } from "../common/parts.tsx";
 import { goTo } from "../common/route.ts";
 import { wordsOf } from "../markdown/markdown.tsx";
+import { useName } from "../people/names.tsx";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import { matches } from "../search/quick-switcher.tsx";
-import { useName } from "./author.tsx";
 
 export function ForwardDialog({
   message,

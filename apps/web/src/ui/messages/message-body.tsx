@@ -7,7 +7,7 @@ import { QuietButton } from "../common/parts.tsx";
 import { linkTo } from "../common/route.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { Markdown, wordsOf } from "../markdown/markdown.tsx";
-import { useName } from "./author.tsx";
+import { useName } from "../people/names.tsx";
 import { Folded } from "./folded.tsx";
 import { withReferences } from "./references.tsx";
 

@@ -9,7 +9,8 @@ import { Alert, Button } from "../common/parts.tsx";
 import { Attachments } from "../files/attachments.tsx";
 import { Markdown } from "../markdown/markdown.tsx";
 import { Avatar } from "../people/avatar.tsx";
-import { Author, useName } from "./author.tsx";
+import { useName } from "../people/names.tsx";
+import { Author } from "./author.tsx";
 import { Folded } from "./folded.tsx";
 import type { MessageActs } from "./message-acts.ts";
 
