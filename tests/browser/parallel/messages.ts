@@ -118,7 +118,7 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       const [other = 0] = await createRooms(client, ["back kitchen"]);
       const reader = await stage.member("mada", { room: "recipes" });
       const { page } = reader;
-      const typed = "2*3*4 in C:\\Users\\ann\\.ssh\n4. onions\n7. salt";
+      const typed = "2*3*4\n\nin C:\\Users\\ann\\.ssh\n4. onions\n7. salt";
       const cells = "City\tQ1\tQ2\nMünchen\t\t85";
       const names = "@mada. @everyone `@mada` a@mada.example @room: #back kitchen, not #fff";
       for (const text of [typed, cells, "🎉", names]) await client.send(roomId, text);

@@ -5,6 +5,7 @@ import { useChat } from "../common/chat-context.ts";
 import { plainName } from "../common/format.ts";
 import type { Run } from "../common/hooks.ts";
 import { Icon } from "../common/icon.tsx";
+import { retryImport } from "../common/retry-import.ts";
 
 export function SaveButton({ file, run }: { readonly file: Attachment; readonly run: Run }) {
   const { client } = useChat();
@@ -12,7 +13,7 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
   const name = plainName(file.name);
   async function save() {
     setPercent(0);
-    const { downloadFile } = await import("../../chat/transfers.ts");
+    const { downloadFile } = await retryImport(() => import("../../chat/transfers.ts"));
     const bytes = await downloadFile(client, file, {
       onProgress: ({ done }) => setPercent(Math.round((done / file.size) * 100)),
     });

@@ -5,6 +5,7 @@ import { type ComponentProps, useEffect, useState } from "react";
 import type { Use, whyNotShown } from "../../chat/pictures.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { useChat } from "../common/chat-context.ts";
+import { retryImport } from "../common/retry-import.ts";
 
 export type PictureState =
   | { readonly kind: "waiting"; readonly percent: number }
@@ -27,14 +28,16 @@ export function usePicture(file: Attachment, what: Use | "nothing"): PictureStat
     let url = "";
     const set = (next: PictureState) => !signal.aborted && setState(next);
     const load = async () => {
-      const { downloadFile, downloadPreview } = await import("../../chat/transfers.ts");
+      const { downloadFile, downloadPreview } = await retryImport(
+        () => import("../../chat/transfers.ts"),
+      );
       const onProgress = ({ done }: { done: number }) =>
         set({ kind: "waiting", percent: Math.round((done / file.size) * 100) });
       const bytes =
         what === "preview"
           ? await downloadPreview(client, file, { signal })
           : await downloadFile(client, file, { signal, onProgress });
-      const { pictureOf, whyNotShown } = await import("../../chat/pictures.ts");
+      const { pictureOf, whyNotShown } = await retryImport(() => import("../../chat/pictures.ts"));
       const picture = pictureOf(bytes, what);
       if (signal.aborted) return;
       if (picture === undefined) return set({ kind: "none", why: whyNotShown(bytes) });

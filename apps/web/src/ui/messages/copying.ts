@@ -58,7 +58,8 @@ function selectedIn(node: Node, range: Range): Node[] {
   if (node.matches("ol")) copy.setAttribute("start", `${copy.querySelector("li")?.value}`);
   if (node.matches(".task-done, .task-open"))
     copy.firstElementChild?.prepend(node.matches(".task-done") ? "☑ " : "☐ ");
-  return [copy];
+  const above = node.matches("p + p") && node.previousSibling;
+  return above && range.intersectsNode(above) ? [elementOf("br"), copy] : [copy];
 }
 
 /** Each block ends in a line break. Tabs separate cells, as spreadsheets expect. */

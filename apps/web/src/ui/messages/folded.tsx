@@ -7,13 +7,13 @@ const LINES_MAX = 24;
 /** About what fits on a line of a wide screen. */
 const LINE_CHARACTERS = 120;
 
-/** Shows only the start of a long `text`. It is not measured, so the row never changes by itself. */
+/** Shows only the start of a long `text`. Measuring it instead would make the row jump. */
 export function Folded({ text, children }: PropsWithChildren<{ text: string }>) {
   const [isOpen, setIsOpen] = useState(false);
   const box = useRef<HTMLDivElement>(null);
   const lines = text
     .split("\n")
-    .reduce((sum, { length }) => sum + Math.ceil(length / LINE_CHARACTERS), 0);
+    .reduce((sum, { length }) => sum + 1 + Math.floor(length / LINE_CHARACTERS), 0);
   if (lines <= LINES_MAX) return children;
   const toggle = () => {
     flushSync(() => setIsOpen(!isOpen));
