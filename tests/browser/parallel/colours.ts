@@ -157,7 +157,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await actOn(row(page, "right"), "Edit");
       await editor(page).waitFor();
       await isReadable(page, "a message that is edited");
-      await composer(page).press("Escape");
+      await editor(page).press("Escape");
       await page
         .locator('.room-page input[type="file"]')
         .setInputFiles([
@@ -170,7 +170,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await composer(page).fill("");
       await page.getByRole("button", { name: "Remove chosen.txt" }).click();
       await paste(composer(page), "far too long to be shortened in the field ".repeat(2_000));
-      await page.getByText("It's saved here for you to copy.").waitFor();
+      await page.getByRole("button", { name: "Discard" }).waitFor();
       await isReadable(page, "a text that is kept beside the field");
       await page.setViewportSize(PHONE);
       await isReadable(page, "a text that is kept beside the field, on a phone");
@@ -184,7 +184,7 @@ describe.skipIf(CHROMIUM === undefined)(
         clearInterval(typing);
       }
       await actOn(row(page, "right"), "Select");
-      await page.getByRole("toolbar").waitFor();
+      await page.getByRole("toolbar", { name: "Selected messages" }).waitFor();
       await isReadable(page, "messages that are chosen");
       await page.getByRole("button", { name: "Done" }).click();
       await page.getByRole("link", { name: /2 replies.*2 new/ }).click();

@@ -33,7 +33,8 @@ function strangers(page: Page): Promise<string[]> {
           for (const name of ["aria-label", "title", "placeholder", "alt"]) {
             let text = node.getAttribute(name) ?? "";
             while (outside(text) !== text) text = outside(text);
-            const isName = name === "title" && node.closest(theirs) !== null;
+            const repeatsName = text === node.textContent && node.querySelector("bdi") !== null;
+            const isName = name === "title" && (repeatsName || node.closest(theirs) !== null);
             const isRoom = node.matches(".room-page");
             if (isWord(text) && !isName && !isRoom && node.closest(data) === null)
               found.push(`${name}: ${text}`);
@@ -63,13 +64,15 @@ function cutOff(page: Page): Promise<string[]> {
     const found = new Set<string>();
     // Text for screen readers is one pixel wide.
     const isForReaders = (element: Element) => element.getBoundingClientRect().width <= 1;
-    for (const area of document.querySelectorAll(".sidebar, main, dialog[open]")) {
+    for (const area of document.querySelectorAll(".sidebar, main, dialog[open], .popup")) {
+      const isElsewhere = (one: Element) => (one.closest(".popup") ?? area) !== area;
       const limits = area.getBoundingClientRect();
       const walker = document.createTreeWalker(area, NodeFilter.SHOW_TEXT);
       for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
         const element = node.parentElement;
         if (element === null || !/\p{L}/u.test(node.textContent ?? "")) continue;
-        if (element.closest(names) !== null || isForReaders(element)) continue;
+        if (element.closest(names) !== null || isForReaders(element) || isElsewhere(element))
+          continue;
         const range = document.createRange();
         range.selectNodeContents(node);
         const box = range.getBoundingClientRect();
@@ -92,6 +95,7 @@ function cutOff(page: Page): Promise<string[]> {
       }
       // Selects and buttons can't wrap.
       for (const field of area.querySelectorAll("select, input, button")) {
+        if (isElsewhere(field) || !field.checkVisibility({ visibilityProperty: true })) continue;
         const box = field.getBoundingClientRect();
         if (box.width > 0 && (box.left < limits.left - 1 || box.right > limits.right + 1))
           found.add(`a field stands out: ${field.outerHTML.slice(0, 80)}`);
@@ -190,7 +194,7 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await look("what can be done with a message");
   await act("message.reply");
   await look("a reply");
-  await page.getByRole("button", { name: said("composer.cancel") }).click();
+  await page.getByRole("button", { name: said("app.cancel") }).click();
   await act("message.edit");
   await look("an edited message");
   await page.keyboard.press("Escape");

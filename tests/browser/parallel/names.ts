@@ -79,8 +79,8 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await page.getByRole("heading", { name: "ann @eve" }).waitFor();
     const author = page.locator(".message .author").first();
     await author.waitFor();
-    await expect.poll(() => author.textContent()).toBe("eve");
-    await page.locator(".message header small", { hasText: "ann" }).waitFor();
+    await expect.poll(() => author.textContent()).toBe("ann");
+    await page.locator(".message header small", { hasText: "@eve" }).waitFor();
     await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
     await page.getByPlaceholder("Search by name").fill("eve");
     await page.getByRole("dialog").getByText("@eve").waitFor();
