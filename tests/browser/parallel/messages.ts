@@ -115,18 +115,18 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       const client = await sdkPerson(stage.cluster, "mhugo");
       await client.call("updateProfile", { displayName: "Hugo Müller" });
       const roomId = await stage.enter(client, "recipes");
-      const [other = 0] = await createRooms(client, ["back kitchen"]);
+      const [other = 0] = await createRooms(client, ["tea nook"]);
       const reader = await stage.member("mada", { room: "recipes" });
       const { page } = reader;
       const typed = "2*3*4\n\nin C:\\Users\\ann\\.ssh\n4. onions\n7. salt";
       const cells = "City\tQ1\tQ2\nMünchen\t\t85";
-      const names = "@mada. @everyone `@mada` a@mada.example @room: #back kitchen, not #fff";
+      const names = "@mada. @everyone `@mada` a@mada.example @room: #tea nook, not #fff";
       for (const text of [typed, cells, "🎉", names]) await client.send(roomId, text);
       await actOn(row(page, "onions"), "React with 👍");
       await button(page, "👍, 1").waitFor();
       await expect
         .poll(() => page.locator(".body :is(.mentioned, .room-link)").allTextContents())
-        .toEqual(["@mada", "@room", "#back kitchen"]);
+        .toEqual(["@mada", "@room", "#tea nook"]);
       await hasNoViolations(page);
       await select(row(page, "onions"), page.locator(".large-emoji"));
       const time = await page.locator(".message time").first().textContent();
@@ -142,10 +142,10 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       await button(page, "@mada").click();
       await page.getByRole("dialog", { name: "mada" }).press("Escape");
       await page.locator(".body .room-link").click();
-      await page.getByRole("dialog").getByRole("button", { name: "back kitchen" }).first().click();
-      await page.getByRole("heading", { name: "back kitchen" }).waitFor();
+      await page.getByRole("dialog").getByRole("button", { name: "tea nook" }).first().click();
+      await page.getByRole("heading", { name: "tea nook" }).waitFor();
       await client.call("updateRoom", { roomId: other, name: "scullery" });
-      await createRooms(client, ["back kitchen"]);
+      await createRooms(client, ["tea nook"]);
       await page.goto(`${stage.originOf(1)}/r/${roomId}`);
       await page.getByRole("log").getByRole("link", { name: "#scullery" }).click();
       await page.getByRole("heading", { name: "scullery" }).waitFor();

@@ -7,7 +7,7 @@ import { useAction } from "../common/hooks.ts";
 import { Icon } from "../common/icon.tsx";
 import { Alert, QuietButton } from "../common/parts.tsx";
 import { SaveButton } from "./save-button.tsx";
-import { usePicture } from "./use-picture.ts";
+import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
 
 /** Larger pictures without a preview load on request. */
 const SHOWN_UNASKED_BYTES_MAX = 1024 * 1024;
@@ -49,7 +49,7 @@ export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void
         )}
         {save}
       </FileChip>
-      {note && <small>{t(`files.${note}`)}</small>}
+      {note && <small>{t(WHY_NOT_SHOWN[note])}</small>}
       {alert}
     </li>
   );

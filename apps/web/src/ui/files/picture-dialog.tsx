@@ -10,7 +10,7 @@ import { IconButton } from "../common/icon.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert } from "../common/parts.tsx";
 import { SaveButton } from "./save-button.tsx";
-import { usePicture } from "./use-picture.ts";
+import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
 
 const SWIPE_PX = 50;
 
@@ -53,7 +53,7 @@ export function PictureDialog({ files, first, onClose }: PictureDialogProps) {
           <progress value={state.percent} max={100} aria-label={t("files.coming", { name })} />
         )}
         {state.kind === "shown" && <img {...state.image} alt={name} draggable={false} />}
-        {state.kind === "none" && <p>{t(`files.${state.why}`)}</p>}
+        {state.kind === "none" && <p>{t(WHY_NOT_SHOWN[state.why])}</p>}
       </div>
       <footer>
         <Alert text={state.kind === "failed" ? state.problem : problem} />
@@ -64,7 +64,11 @@ export function PictureDialog({ files, first, onClose }: PictureDialogProps) {
             <IconButton icon="next" label={t("files.next")} onClick={() => step(1)} />
           </>
         )}
-        <IconButton icon={zoomName} label={t(`files.${zoomName}`)} onClick={zoom} />
+        <IconButton
+          icon={zoomName}
+          label={t(isZoomed ? "files.zoomOut" : "files.zoomIn")}
+          onClick={zoom}
+        />
         <SaveButton file={file} run={run} />
       </footer>
     </Modal>

@@ -14,6 +14,13 @@ export type PictureState =
   | { readonly kind: "none"; readonly why: ReturnType<typeof whyNotShown> }
   | { readonly kind: "failed"; readonly problem: string };
 
+export const WHY_NOT_SHOWN = {
+  heic: "files.heic",
+  large: "files.large",
+  tooLarge: "files.tooLarge",
+  noPicture: "files.noPicture",
+} as const;
+
 const WAITING: PictureState = { kind: "waiting", percent: 0 };
 
 /** "nothing" skips the download. */

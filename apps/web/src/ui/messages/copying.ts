@@ -2,7 +2,6 @@
 // drop the numbers of lists.
 import { isTyping } from "../common/keyboard.ts";
 
-const LEFT_OUT = "small, .quiet, svg, img, .save";
 const KEPT = /^(?:p|strong|em|del|code|pre|blockquote|[uo]l|li|hr|a|table|t[rhd])$/;
 
 export function copySelection(event: ClipboardEvent, list: Element | null): void {
@@ -47,7 +46,7 @@ function selectedIn(node: Node, range: Range): Node[] {
     const lines = text.split(/(\n)/).filter((line) => line !== "");
     return lines.map((line) => (line === "\n" ? elementOf("br") : new Text(line)));
   }
-  if (!(node instanceof Element) || node.matches(LEFT_OUT)) return [];
+  if (!(node instanceof Element) || node.matches("small, .quiet, svg, img, .save")) return [];
   const children = [...node.childNodes].flatMap((child) => selectedIn(child, range));
   if (!KEPT.test(node.localName)) return children;
   // Empty cells keep the columns in line.
