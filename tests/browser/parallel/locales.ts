@@ -33,7 +33,7 @@ function strangers(page: Page): Promise<string[]> {
           for (const name of ["aria-label", "title", "placeholder", "alt"]) {
             let text = node.getAttribute(name) ?? "";
             while (outside(text) !== text) text = outside(text);
-            const repeatsName = text === node.textContent && node.querySelector("bdi") !== null;
+            const repeatsName = text === node.querySelector("bdi")?.textContent;
             const isName = name === "title" && (repeatsName || node.closest(theirs) !== null);
             const isRoom = node.matches(".room-page");
             if (isWord(text) && !isName && !isRoom && node.closest(data) === null)
