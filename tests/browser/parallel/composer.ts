@@ -137,6 +137,10 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     await press("Control+Shift+v", `Sales${cells}`);
     expect(await page.locator(".uploads").count()).toBe(0);
     await field.fill("");
+    await copy(page, { "text/plain": "&lt;\t<b>\n" }, 500);
+    const row = "| &lt; | <b> |\n";
+    await press("Control+v", `${row}| --- | --- |\n${row.repeat(499)}\n`);
+    await press("Control+z", "");
     await copy(page, { "text/plain": cells });
     await press("Control+v", table);
     await press("Enter", "");

@@ -2,8 +2,6 @@
 import { LIMITS } from "@parley/client/browser";
 import { bytesOf } from "../common/format.ts";
 
-/** Browsers insert text line by line, which is slow. */
-const ROWS_MAX = 500;
 /** A cell is in quotes if it contains a tab or a line break. */
 const CELL = /(?:"((?:[^"\t\n]|"")*[\t\n](?:[^"]|"")*)"|([^\t\n]*))([\t\n])/gy;
 /** Declarations, macros and comments that are aligned with tabs. */
@@ -24,7 +22,7 @@ export function tableOf(plain: string, html: string): string | undefined {
   const text = plain.replace(/\r\n?/g, "\n").replace(/(?<!\n)\n*$/, "\n");
   const rows = rowsOf(text);
   const [head = [], ...body] = rows;
-  const isGrid = rows.length <= ROWS_MAX && rows.every((row) => row.length === head.length);
+  const isGrid = rows.every((row) => row.length === head.length);
   // In indented text a line has one filled cell. Code viewers copy as HTML tables, too.
   const hasColumns = rows.some((row) => row.filter((cell) => cell !== "").length > 1);
   const looksLikeCells = body.some(([first]) => first !== "") && !CODE.test(text);

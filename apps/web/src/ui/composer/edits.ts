@@ -1,5 +1,8 @@
 // Changes to a field that the browser can undo.
 
+/** Chromium's `insertText` lays out the field once per line, which takes seconds for hundreds. */
+const TYPED_LINES_MAX = 50;
+
 /** A text with its selection. */
 export interface Selected {
   readonly text: string;
@@ -18,7 +21,7 @@ export interface Change {
 
 export type Editing = (now: Selected) => Change | undefined;
 
-export function selectedIn(field: HTMLTextAreaElement): Selected {
+function selectedIn(field: HTMLTextAreaElement): Selected {
   return { text: field.value, from: field.selectionStart, to: field.selectionEnd };
 }
 
@@ -29,13 +32,24 @@ export function edit(field: HTMLTextAreaElement | null, editing: Editing): boole
   const { from, to, insert, select: [start, end] = [insert.length, insert.length] } = change;
   field.focus();
   field.setSelectionRange(from, to);
-  // `execCommand` is deprecated, but nothing else keeps the undo history.
-  if (!document.execCommand(insert === "" ? "delete" : "insertText", false, insert)) {
-    field.setRangeText(insert);
+  const expected = field.value.slice(0, from) + insert + field.value.slice(to);
+  replaceSelection(insert);
+  if (field.value !== expected) {
+    field.setRangeText(expected, 0, field.value.length);
     field.dispatchEvent(new Event("input", { bubbles: true }));
   }
   field.setSelectionRange(from + start, from + end);
   return true;
+}
+
+/** `execCommand` is deprecated, but nothing else keeps the undo history. */
+function replaceSelection(text: string): void {
+  if (text.split("\n").length > TYPED_LINES_MAX) {
+    const html = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+    // A final line break would be dropped.
+    if (document.execCommand("insertHTML", false, html.replace(/\n$/, "\n<br>"))) return;
+  }
+  document.execCommand(text === "" ? "delete" : "insertText", false, text);
 }
 
 /** Puts `block` on lines of its own, with `breaks` line breaks around it. */

@@ -55,13 +55,14 @@ function useEdit(message: Message, onDone: () => void) {
   const { roomId, seq, body: saved, version } = message;
   const [edit, setEdit] = useState(() => subjects.editOf(message) ?? { body: saved, version });
   const [refusal, setRefusal] = useState("");
-  const { run, isBusy, problem: failure } = useAction();
+  const { run, isBusy, problem: failure, dismiss } = useAction();
   const isOpen = useRef(true);
   const text = edit.body;
   const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
   const canSave = !isBusy && tooLong === "" && text.trim() !== "";
   const change = (body: string) => {
     setRefusal("");
+    dismiss();
     setEdit({ ...edit, body });
     subjects.setEdit(message, { ...edit, body });
   };
