@@ -4,7 +4,7 @@ import type { ParleyClient } from "@parley/client";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM } from "./chromium.ts";
-import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
+import { inTurns, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
 import { FLICK_MESSAGES_MAX, flick } from "./steps/messages.ts";
 
@@ -94,7 +94,7 @@ describe.skipIf(CHROMIUM === undefined)(
   () => {
     beforeAll(async () => {
       scribe = await sdkPerson(stage.cluster, "scribe");
-      [roomId = 0] = await createRooms(scribe, ["chronicle"]);
+      roomId = await stage.enter(scribe, "chronicle");
       // Mixed heights make the list's estimates wrong.
       const texts = Array.from({ length: MESSAGES }, (_, at) =>
         at % 7 === 0 ? `line ${at + 1}\n\nwith a second paragraph` : `line ${at + 1}`,
