@@ -188,7 +188,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await until(async () => (await banner.count()) === 0, "it forgotten in both tabs");
     await gus.page.getByText("hal was removed.").waitFor();
     await gus.page.keyboard.press("Escape");
-    await openAccount(gus.page);
+    await openAccount(gus.page, "Security");
     await gus.page.getByText("This device").waitFor();
     await hasNoViolations(gus.page);
     expect(hal.complaints).toEqual([]);
