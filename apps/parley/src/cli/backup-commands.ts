@@ -1,22 +1,21 @@
 // Backing up, restoring and verifying the chat.
-import { appendFileSync, createWriteStream, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { appendFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ServiceError } from "@grpc/grpc-js";
 import {
-  type BackupHead,
   type BackupResponse,
   type Member,
   MemberRole,
   ParleyError,
   type StatusResponse,
 } from "@parley/protocol";
+import type { Wanted } from "../backup/retrieve.ts";
 import type { ServerNode } from "../config/load.ts";
 import { givenPath } from "../config/paths.ts";
 import { writePrivately } from "../platform/files.ts";
 import { nodeNumber } from "./arguments.ts";
-import { type BackupTarget, BackupWriter, readBackup, verifyBackup } from "./backup-file.ts";
+import { type BackupTarget, BackupWriter, readBackup } from "./backup-file.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
 import { askNode, connectTo, errorOf } from "./cluster-client.ts";
 import { type Asked, asked, bestStatus } from "./cluster-commands.ts";
@@ -33,12 +32,12 @@ const PAUSE_MS = 200;
 
 export const commands: Commands = {
   backup: asOperator({
-    help: "save the whole chat to a file, from a running node",
-    takes: { file: argument("<file>", "where to; - is standard output") },
+    help: "back up the chat from a running node",
+    takes: { file: argument("<file>", "file to write (- for standard output)") },
     async run({ file, ...flags }) {
       const from = asked(flags);
       const source = backupSource(from.servers, await bestStatus(from));
-      if (source === undefined) throw new ParleyError("NOT_READY", "No node can be reached.");
+      if (source === undefined) throw new ParleyError("NOT_READY", "Can't reach any node.");
       const isPiped = file === "-";
       const target = isPiped ? outputTarget() : new FileTarget(file);
       const { revision, bytes, clusterId, stateHash } = await fetchBackup(source, from, target);
@@ -49,26 +48,41 @@ export const commands: Commands = {
     },
   }),
 
-  restore: plain({
-    help: "fill the empty data folders of a new cluster from a backup",
-    takes: {
-      file: argument("<file>", "a file that `parley backup` wrote; - is standard input"),
-      config: required(
-        "--config <file>",
-        "the YAML file that lists the new cluster's nodes",
-        givenPath,
-      ),
-      id: option("--id <n>", "only this node (default: all of them)", nodeNumber),
-      insecure: flag("--insecure", "as for `parley server`"),
+  "backup-key": plain({
+    help: "make a key pair for encrypted backups",
+    takes: { file: argument("<file>", "a new file for the private key", givenPath) },
+    async run({ file }) {
+      const { writeKey } = await import("../backup/encryption.ts");
+      printLines([await writeKey(file)]);
+      const advice = `Set backup.encrypt_to to this public key. Keep ${file} safe and off the servers: nothing else opens the backups.`;
+      printLines([advice], process.stderr);
     },
-    async run({ file, config, id, insecure }) {
+  }),
+
+  restore: plain({
+    help: "restore a backup into a new cluster's empty data folders",
+    takes: {
+      file: argument(
+        "<file>",
+        "a file or s3://bucket/object, the newest in a folder or s3://bucket/prefix, or - for standard input",
+      ),
+      config: required("--config <file>", "the new cluster's YAML configuration", givenPath),
+      id: option("--id <n>", "restore only this node (default: all)", nodeNumber),
+      identity: option("--identity <file>", "the private key of an encrypted backup", givenPath),
+      insecure: flag("--insecure", "same as for `parley server`"),
+    },
+    async run({ file, config, id, identity, insecure }) {
       const { loadConfig } = await import("../config/load.ts");
-      const { nodes } = loadConfig(config, { insecure });
+      const { nodes, backup } = loadConfig(config, { insecure });
       const chosen = id === undefined ? nodes : nodes.filter((node) => node.id === id);
       if (chosen.length === 0) throw new UsageError(`${config} has no node ${id}.`);
-      const { revision } = await restore(file, chosen);
+      const { revision, location } = await restore(
+        { from: file, identity, access: backup },
+        chosen,
+      );
       const others = nodes.filter((node) => !chosen.includes(node));
       printLines([
+        location !== file && `the newest backup is ${location}`,
         `restored ${namesOf(chosen)} to revision ${revision}`,
         others.length > 0
           ? `Restore ${namesOf(others)} from the same file as well, where they run; then start them all.`
@@ -78,8 +92,8 @@ export const commands: Commands = {
   }),
 
   verify: asOperator({
-    help: "compare the state of all nodes at one revision, while they run",
-    takes: { deep: flag("--deep", "also compute it from each node's tables") },
+    help: "check that all running nodes have the same state",
+    takes: { deep: flag("--deep", "also recompute each node's hash from its tables") },
     async run(flags) {
       const { revision, nodes } = await compareHashes(asked(flags), flags.deep);
       const equal = new Set(nodes.map(({ hash }) => hash)).size === 1;
@@ -141,26 +155,19 @@ async function fetchBackup(address: string, from: Asked, target: BackupTarget) {
   }
 }
 
-async function restore(file: string, nodes: readonly ServerNode[]): Promise<BackupHead> {
+async function restore(wanted: Wanted, nodes: readonly ServerNode[]) {
   writePrivately();
   const { mustBeEmpty } = await import("@parley/store");
   const { restoreNode, restoreWitness } = await import("@parley/store/restore");
   // Check all before filling any, or a second try would trip over the first node's new data.
   for (const { dbPath } of nodes) mustBeEmpty(dbPath);
-  // The backup is read several times, so standard input goes to a file first.
-  const spool = join(dirname(nodes[0]?.dbPath ?? ""), `.standard-input-${process.pid}`);
-  const path = file === "-" ? spool : file;
-  if (path !== file) await pipeline(process.stdin, createWriteStream(path));
-  try {
-    const head = verifyBackup(path);
+  const { withBackup } = await import("../backup/retrieve.ts");
+  return await withBackup(wanted, dirname(nodes[0]?.dbPath ?? ""), (path, head) => {
     for (const { dbPath, isWitness } of nodes) {
       if (isWitness) restoreWitness(dbPath, head);
       else restoreNode(dbPath, head, (chat) => copyChat(path, chat));
     }
-    return head;
-  } finally {
-    if (path !== file) rmSync(path);
-  }
+  });
 }
 
 function copyChat(backup: string, path: string): void {
@@ -174,7 +181,7 @@ async function compareHashes(from: Asked, deep: boolean) {
     const members = (await bestStatus(from)).members.filter(hasChat);
     const absent = members.filter((member) => !member.healthy);
     if (absent.length > 0) {
-      const message = `${namesOf(absent)} can't be reached; all nodes must run to be compared.`;
+      const message = `Can't reach ${namesOf(absent)}. All nodes must be running to verify.`;
       throw new ParleyError("NOT_READY", message);
     }
     const applied = members.map((member) => member.appliedIndex);

@@ -12,6 +12,8 @@ export interface MetricsSources {
   readonly httpConnections: () => number;
   /** Undefined without TLS. */
   readonly certificateExpiresAtMs: () => number | undefined;
+  /** Undefined without a schedule. */
+  readonly backups?: () => { readonly ageMs: number; readonly intervalMs: number } | undefined;
 }
 
 /** How finely the stalls of the loop are measured; finer costs more timers. */
@@ -47,6 +49,7 @@ const HELP = {
   member_lag_entries: "Entries behind the leader's commit index",
   member_last_contact_seconds: "Since this node heard of the member",
   member_healthy: "1 while the member is in contact and keeps up",
+  member_voter: "1 if the member votes, 0 for a learner",
   queue_depth: "What waits on this node, of each kind",
   refusals_total: "Requests that were refused or failed, by reason",
   connections: "Open gRPC connections of clients and peers",
@@ -55,6 +58,9 @@ const HELP = {
   file_bytes: "Size of the node's files, of each kind",
   certificate_expiry_timestamp_seconds:
     "When the node's certificate expires, in Unix time; absent without TLS",
+  backup_age_seconds:
+    "Since the cluster's last scheduled backup; before the first, since the start",
+  backup_interval_seconds: "Time between scheduled backups; absent without a schedule",
   build_info: "1, with the versions as labels",
 };
 const LABELS = ["member", "queue", "reason", "file", "version", "node"] as const;
@@ -93,11 +99,12 @@ function sampleNode(sample: Sample, node: NodeMetrics): void {
   sample("queue_depth", node.pendingWrites, { queue: "writes" });
   sample("queue_depth", node.pendingReads, { queue: "reads" });
   for (const [reason, count] of node.refusals) sample("refusals_total", count, { reason });
-  for (const { id, lag, lastContactMs, healthy } of node.members) {
+  for (const { id, lag, lastContactMs, healthy, isVoter } of node.members) {
     const member = String(id);
     sample("member_lag_entries", lag, { member });
     sample("member_last_contact_seconds", seconds(lastContactMs), { member });
     sample("member_healthy", healthy ? 1 : 0, { member });
+    sample("member_voter", isVoter ? 1 : 0, { member });
   }
 }
 
@@ -128,6 +135,9 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     sample("disk_free_bytes", freeBytes);
     for (const [file, bytes] of Object.entries(files)) sample("file_bytes", bytes, { file });
     sample("certificate_expiry_timestamp_seconds", expiresAtMs && seconds(expiresAtMs));
+    const backups = sources.backups?.();
+    sample("backup_age_seconds", backups && seconds(backups.ageMs));
+    sample("backup_interval_seconds", backups && seconds(backups.intervalMs));
     sample("build_info", 1, { version: VERSION, node: process.versions.node });
     return await registry.metrics();
   };

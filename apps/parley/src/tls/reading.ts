@@ -119,13 +119,13 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   const late = untimely(own, nowMs);
   if (late !== undefined) {
     throw new CertificateError(
-      `${files.cert}: the certificate ${late}; make a new one with \`parley certs node ${owner.nodeId}\``,
+      `${files.cert}: the certificate ${late}; make a new one with \`parley certs node ${owner.nodeId} --config FILE --replace\``,
     );
   }
   if (!isVouchedFor(chain, authorities)) {
     throw new CertificateError(
       `${files.cert}: it was issued by "${issuerOf(own)}", which is not the authority in ${files.ca}: ` +
-        "they belong to different clusters, or one of them was made anew",
+        "they belong to different clusters, or one of them was recreated",
     );
   }
   const fits = attempt(() => own.checkPrivateKey(createPrivateKey(key)));

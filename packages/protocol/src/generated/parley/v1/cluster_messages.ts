@@ -55,7 +55,7 @@ export interface Member {
   state: MemberState;
   /** host:port of gRPC. */
   address: string;
-  /** Where browsers reach it: host:port of HTTP, or an origin such as https://chat.example.org; empty = none. */
+  /** For browsers: host:port, or an origin such as https://chat.example.org; empty = none. */
   httpAddress: string;
   commitIndex: number;
   appliedIndex: number;
@@ -69,7 +69,7 @@ export interface Member {
   lag: number;
   /** Of the server's disk; another one under the same id is another server (P9). */
   serverUuid: string;
-  /** What it is meant to be: a learner that is meant to vote becomes a voter (or a voting witness) once it has caught up. */
+  /** Its intended role. A learner is promoted to it after catching up. */
   targetRole: MemberRole;
   storage:
     | MemberStorage
@@ -78,10 +78,7 @@ export interface Member {
   stateVersion: number;
   /** How much the operator prefers it as leader; 0 = not more than others. */
   priority: number;
-  /**
-   * What the leader still has to send it: the rest of a copy of the chat file, and entries at their average size. An estimate; 0 =
-   * nothing, or not known.
-   */
+  /** An estimate of the snapshot and log bytes that it still needs; 0 = none, or unknown. */
   bytesToGo: number;
   /** What its own clock says, milliseconds since the Unix epoch; 0 = not known. */
   clockMs: number;
@@ -97,10 +94,26 @@ export interface MemberStorage {
   copies: number;
   copyBytes: number;
   copyAgeMs: number;
-  /** With witnesses: the log is kept from here on, because a data node that votes has it only up to here; 0 without. */
+  /** The log is kept from here, because a voting data node has no more; 0 without witnesses. */
   dataFloor: number;
-  /** There is less room than the reserve: as a leader it would take no writes, so it does not lead while another one can. */
+  /** Free space is below the reserve. It would refuse writes, so it leads only if no other can. */
   diskLow: boolean;
+  /** Absent if the member has no backup schedule. */
+  backup: BackupReport | undefined;
+}
+
+/** A member's part in the scheduled backups. */
+export interface BackupReport {
+  intervalMs: number;
+  /** The cluster's last backup that it knows of, in milliseconds since the Unix epoch; 0 = none. */
+  lastAtMs: number;
+  /** It can make the next one. */
+  ready: boolean;
+  running: boolean;
+  /** Its failed attempts at the backup that is due. */
+  failures: number;
+  /** What went wrong, and what to do; empty = nothing. */
+  problem: string;
 }
 
 export interface StatusRequest {
@@ -122,11 +135,11 @@ export interface StatusResponse {
   /** A change of several members is being carried out: the old and the new majority are both needed. */
   joint: boolean;
   /**
-   * What the replicated state may hold: the newest version that all members knew when it was raised. Operations that came
-   * later are refused (NOT_YET_SUPPORTED) until the last server has been upgraded.
+   * The version of the replicated state. Newer operations fail with NOT_YET_SUPPORTED until every
+   * server is upgraded.
    */
   stateVersion: number;
-  /** What the clocks of the servers that vote say together: new messages bear this time. Milliseconds since the Unix epoch. */
+  /** The time that the voters agree on, used for new messages. Milliseconds since the Unix epoch. */
   timeMs: number;
 }
 
@@ -144,7 +157,7 @@ export interface StateHashResponse {
   appliedIndex: number;
   /** Equal on every node at equal applied_index. Hexadecimal. */
   hash: string;
-  /** With `deep`: as of `recomputed_index`, what the tables give and what was kept when they were written. */
+  /** With `deep`: the recomputed and the stored hash, both as of `recomputed_index`. */
   recomputedIndex: number;
   recomputedHash: string;
   recomputedKeptHash: string;
@@ -178,8 +191,8 @@ export interface BackupResponse {
 }
 
 /**
- * Adds a server as a learner, which becomes a voter once it has caught up; one that was started as a witness stays one. Answered when it is a learner; asking again for the
- * same server goes on.
+ * Adds a server as a learner, which votes once it has caught up. A witness stays a witness. Returns
+ * when it is a learner. Repeating the request resumes it.
  */
 export interface AddServerRequest {
   id: number;
@@ -525,6 +538,7 @@ function createBaseMemberStorage(): MemberStorage {
     copyAgeMs: 0,
     dataFloor: 0,
     diskLow: false,
+    backup: undefined,
   };
 }
 
@@ -553,6 +567,9 @@ export const MemberStorage: MessageFns<MemberStorage> = {
     }
     if (message.diskLow !== false) {
       writer.uint32(64).bool(message.diskLow);
+    }
+    if (message.backup !== undefined) {
+      BackupReport.encode(message.backup, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -632,6 +649,115 @@ export const MemberStorage: MessageFns<MemberStorage> = {
             }
 
             message.diskLow = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.backup = BackupReport.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseBackupReport(): BackupReport {
+  return { intervalMs: 0, lastAtMs: 0, ready: false, running: false, failures: 0, problem: "" };
+}
+
+export const BackupReport: MessageFns<BackupReport> = {
+  encode(message: BackupReport, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.intervalMs !== 0) {
+      writeUint64(writer.uint32(8), message.intervalMs);
+    }
+    if (message.lastAtMs !== 0) {
+      writeUint64(writer.uint32(16), message.lastAtMs);
+    }
+    if (message.ready !== false) {
+      writer.uint32(24).bool(message.ready);
+    }
+    if (message.running !== false) {
+      writer.uint32(32).bool(message.running);
+    }
+    if (message.failures !== 0) {
+      writer.uint32(40).uint32(message.failures);
+    }
+    if (message.problem !== "") {
+      writer.uint32(50).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BackupReport {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBackupReport();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.intervalMs = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.lastAtMs = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.ready = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.running = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.failures = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.problem = reader.string();
             continue;
           }
         }

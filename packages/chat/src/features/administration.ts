@@ -1,0 +1,105 @@
+// The instance's owner creates accounts, deactivates them, and hands the instance over.
+import { LIMITS } from "@parley/protocol";
+import {
+  accountDeactivated,
+  checkAccountId,
+  checkSecretHash,
+  denied,
+  ensure,
+  isId,
+} from "../checks.ts";
+import { write } from "../operation.ts";
+import { accountOf, isDirect, membershipOf } from "../state/access.ts";
+import { ACCOUNTS } from "../state/tables.ts";
+import { accountView } from "../state/views.ts";
+import { LINES, validateSecret } from "../text.ts";
+import { dropInvitesBy, dropInvitesTo } from "./invites.ts";
+import { passOwnership } from "./members.ts";
+import { saveWithLink } from "./passwords.ts";
+import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
+import { closeSession } from "./sessions.ts";
+
+const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
+
+export const createAccount = write("createAccount", {
+  since: 21,
+  // `Server.write` would look the username up.
+  async serve(server, { secret, requestId, ...rest }, caller, actor) {
+    const secretHash = server.authentication.hashOf(validateSecret(secret));
+    const draft = { ...rest, secretHash, ttlMs: rest.ttlMs || LIMITS.firstLinkTtlMsDefault };
+    const command = server.command("createAccount", draft, actor, server.requestId(requestId));
+    return (await server.submit(command, caller)).response;
+  },
+  normalise: normaliseNames,
+  normalised: LINES.username.what,
+  check(command) {
+    checkNames(command);
+    checkSecretHash(command.secretHash);
+    const isInRange = isId(command.ttlMs) && command.ttlMs <= LIMITS.firstLinkTtlMsMax;
+    ensure(isInRange, "A new account's link lasts at most 90 days.");
+  },
+  retryKey: (one) => [one.usernameKey, one.displayName, one.secretHash, one.ttlMs, one.renewLink],
+  apply(context, actor, command) {
+    const { state, revision, dateMs } = context;
+    const { username, usernameKey, displayName } = command;
+    if (!actor.owner) throw denied("Only the instance's owner creates accounts.", "instance");
+    const existing = state.usernameKeys.get(usernameKey);
+    if (existing !== undefined) {
+      const hasPassword = existing.passwordHash !== "";
+      // Under another name, the link would go to somebody else.
+      const isSamePerson = existing.displayName === displayName;
+      const renews = command.renewLink && isSamePerson && !hasPassword && !existing.deactivated;
+      const expiresAtMs = renews ? saveWithLink(context, existing, command) : 0;
+      return { account: accountView(existing), hasPassword, expiresAtMs };
+    }
+    checkUsernameFree(context, command);
+    const account = { ...ACCOUNTS.blank, id: revision, username, usernameKey, displayName };
+    const expiresAtMs = saveWithLink(context, account, command);
+    context.saveAccount(account, { credentialsRevision: revision, createdAtMs: dateMs });
+    return { account: accountView(account), created: true, expiresAtMs };
+  },
+});
+
+/** A room with an active member always has an active owner. */
+export const setAccountActive = write("setAccountActive", {
+  since: 21,
+  check: checkAccountId,
+  retryKey: ({ accountId, active }) => [accountId, active],
+  apply(context, actor, { accountId, active }) {
+    const { state } = context;
+    if (!actor.owner)
+      throw denied("Only the instance's owner deactivates and reactivates accounts.", "instance");
+    const account = accountOf(context, accountId);
+    if (account.deactivated !== active) return { account: accountView(account) };
+    ensure(!account.owner, "The owner can't be deactivated. Transfer the ownership first.");
+    for (const session of state.sessionsOf(accountId)) closeSession(context, session);
+    dropInvitesBy(context, accountId);
+    context.publishAccount(account, { ...NO_LINK, deactivated: !active });
+    for (const roomId of [...state.roomIdsOf(accountId)].sort((x, y) => x - y)) {
+      const { room } = membershipOf(context, roomId, account);
+      if (!isDirect(room)) passOwnership(context, room);
+    }
+    return { account: accountView(account) };
+  },
+});
+
+export const transferOwnership = write("transferOwnership", {
+  since: 21,
+  check: checkAccountId,
+  retryKey: ({ accountId }) => [accountId],
+  apply(context, actor, { accountId }) {
+    const { state } = context;
+    if (!actor.owner) throw denied("Only the instance's owner can hand it over.", "instance");
+    const heir = accountOf(context, accountId);
+    if (heir.deactivated) throw accountDeactivated(heir);
+    ensure(!heir.owner, "You own this instance already.");
+    ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
+    dropInvitesTo(context, 0);
+    // The former owner knows every link's secret, and could take over those accounts.
+    const linked = [...state.usernameKeys.values()].filter(({ linkHash }) => linkHash !== "");
+    for (const account of linked.sort((x, y) => x.id - y.id)) state.saveAccount(account, NO_LINK);
+    context.publishAccount(actor, { owner: false });
+    context.publishAccount(heir, { owner: true });
+    return { account: accountView(heir) };
+  },
+});
