@@ -28,18 +28,23 @@ class StubLocks {
     const closing = Promise.withResolvers<void>();
     const request = async (
       name: string,
-      ...rest: [() => unknown] | [LockOptions, () => unknown]
+      ...rest: [() => unknown] | [LockOptions, (lock?: null) => unknown]
     ) => {
       const [options, use] = rest.length === 1 ? [{} as LockOptions, rest[0]] : rest;
+      if (options.ifAvailable && this.#tails.has(name)) return await use(null);
       const before = this.#tails.get(name) ?? Promise.resolve();
       const over = Promise.withResolvers<void>();
       this.#tails.set(name, over.promise);
+      void over.promise.then(() => {
+        if (this.#tails.get(name) === over.promise) this.#tails.delete(name);
+      });
       try {
         const { signal } = options;
         const aborted = new Promise((_, reject) =>
           signal?.addEventListener("abort", () => reject(signal.reason)),
         );
         await Promise.race([before, aborted]);
+        signal?.throwIfAborted();
         await Promise.race([use(), closing.promise]);
       } finally {
         void before.then(over.resolve);
@@ -92,6 +97,19 @@ test("a page that is reloaded has them when the one before is gone, and nobody e
   first.close();
   await passed();
   expect([reloaded.ids, beside.ids]).toEqual([["a"], []]);
+});
+
+test("a page that is busy for seconds after a reload still gets its files", async () => {
+  const locks = new StubLocks();
+  const first = locks.tab();
+  offeredTo(first.page).store.save([file("a")]);
+  first.close();
+  await passed();
+  const { ids } = offeredTo(locks.tab().page);
+  // Timers fire before any promise settles.
+  vi.advanceTimersByTime(10_000);
+  await passed();
+  expect(ids).toEqual(["a"]);
 });
 
 test("what another tab has is not offered, not even when that is closed later; and is not lost by what is chosen here", async () => {

@@ -36,6 +36,14 @@ function lockOf(pageId: string): string {
   return `parley:page:${pageId}`;
 }
 
+/** Asks without a timeout first: on a busy page, the timer can beat the grant of a free lock. */
+async function ifGone(locks: LockManager, pageId: string, claim: () => void): Promise<void> {
+  const name = lockOf(pageId);
+  await locks.request(name, { ifAvailable: true }, (lock) =>
+    lock === null ? locks.request(name, { signal: AbortSignal.timeout(GOING_MS) }, claim) : claim(),
+  );
+}
+
 function thisPage(): LoadedPage {
   ownPage ??= loadedPage(globalThis.navigator?.locks);
   return ownPage;
@@ -60,8 +68,7 @@ export function arrivedStore(
         const ownerId = key.slice(prefix.length);
         if (locks === undefined || ownerId === id) claim();
         else {
-          const signal = AbortSignal.timeout(GOING_MS);
-          locks.request(lockOf(ownerId), { signal }, claim).catch((cause: unknown) => {
+          ifGone(locks, ownerId, claim).catch((cause: unknown) => {
             // If the browser blocks locks, no page holds one.
             if (cause instanceof Error && cause.name === "SecurityError") claim();
           });

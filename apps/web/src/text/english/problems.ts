@@ -32,7 +32,7 @@ export const englishProblems = {
   tooLarge: "That's too large.",
   tooLong: "That's too long. The limit is {limit} bytes.",
   largeFile: "Files can be up to {mebibytes} MiB.",
-  manyFiles: "You can attach up to {limit} files per message.",
+  manyFiles: "You can attach up to {limit} files at a time.",
 
   limit: "Limit reached: {message}",
   pins: "A room can have up to {limit} pinned messages. Unpin one first.",

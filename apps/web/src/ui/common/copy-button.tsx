@@ -33,7 +33,7 @@ export function CopyButton({ text, label, className, shownIn }: CopyButtonProps)
   );
 }
 
-async function isCopied(text: string): Promise<boolean> {
+export async function isCopied(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);
     return true;

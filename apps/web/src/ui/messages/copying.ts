@@ -70,20 +70,3 @@ function textOf(node: Node): string {
   const marker = node.hasAttribute("value") ? `${node.getAttribute("value")}. ` : "- ";
   return `${marker}${text.trim().replaceAll("\n", `\n${" ".repeat(marker.length)}`)}\n`;
 }
-
-/** Resolves with whether it worked. Plain HTTP has no clipboard API. */
-export async function copyText(text: string): Promise<boolean> {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    const fill = (event: ClipboardEvent) => {
-      event.clipboardData?.setData("text/plain", text);
-      event.preventDefault();
-    };
-    document.addEventListener("copy", fill);
-    const isCopied = document.execCommand("copy");
-    document.removeEventListener("copy", fill);
-    return isCopied;
-  }
-}

@@ -3,6 +3,7 @@ import { useSyncExternalStore } from "react";
 import { type PlainKey, t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { confirm } from "../common/confirm.tsx";
+import { isCopied } from "../common/copy-button.tsx";
 import type { Run } from "../common/hooks.ts";
 import type { IconName } from "../common/icon.tsx";
 import { MenuPopup } from "../common/menu.tsx";
@@ -11,7 +12,6 @@ import { useOpenDialog } from "../common/open-dialog.ts";
 import { goTo, pathOf } from "../common/route.ts";
 import { EmojiPopover } from "../emoji/emoji-popover.tsx";
 import { wordsOf } from "../markdown/markdown.tsx";
-import { copyText } from "./copying.ts";
 import { ForwardDialog } from "./forward-dialog.tsx";
 import { type ActionProps, QuickReactions } from "./message-actions.tsx";
 import type { Popup } from "./message-acts.ts";
@@ -53,7 +53,7 @@ function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupPr
     onSelect,
   });
   const copy = async (text: string) =>
-    onNotice(t((await copyText(text)) ? "copy.done" : "copy.failed"));
+    onNotice(t((await isCopied(text)) ? "copy.done" : "copy.failed"));
   const forward = () =>
     open(({ onClose }) => <ForwardDialog message={message} path={path} onClose={onClose} />);
   const pin = () => run(() => client.call("pin", { roomId, seq, pinned: !pinned }));

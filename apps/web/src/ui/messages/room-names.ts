@@ -1,6 +1,6 @@
 // Finds the room that `#name` means. Servers keep no former names, so the browser remembers them.
 import type { Room } from "@parley/client/browser";
-import { keptValue, write } from "../../chat/saved.ts";
+import { keptValue, roomNamesKey, write } from "../../chat/saved.ts";
 
 const NAMES_MAX = 5_000;
 const NAME_CHARACTERS_MAX = 128;
@@ -23,7 +23,7 @@ export class RoomNames {
   readonly #ids = new Map<number, number[]>();
 
   constructor(scope: string) {
-    this.#key = `parley:room-names:${scope}`;
+    this.#key = roomNamesKey(scope);
     const kept = keptValue(this.#key);
     for (const entry of Array.isArray(kept) ? kept : []) {
       if (Array.isArray(entry?.[1])) this.#ids.set(entry[0], entry[1]);
