@@ -103,6 +103,10 @@ export default defineConfig({
               name: (id, modules) => (isNeededFirst(id, modules) ? "shared" : null),
               test: (id) => !id.endsWith("service-worker.ts"),
             },
+            // A group takes its imports along, unless an earlier one has them.
+            { name: "sign-in-page", test: /\/(?:sign-in|password)-page\.tsx$/ },
+            // The late parts are all fetched after sign-in, so they are one chunk too.
+            { name: "parts", test: /\/src\/ui\/.*\.tsx$/ },
           ],
         },
         entryFileNames: ({ name }) =>

@@ -1,6 +1,7 @@
 // Everything around the messages: the room list, panels, menus and first steps.
-import type { Locator, Page } from "playwright-core";
+import type { Locator, Page, Request } from "playwright-core";
 import { describe, test } from "vitest";
+import { ORDINARY } from "../browser-pool.ts";
 import { CHROMIUM, hasNoViolations, isReadable, Person, PHONE } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { GREETING, sdkPerson } from "../sdk-person.ts";
@@ -51,6 +52,24 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     await page.getByRole("link", { name: "general Draft" }).waitFor();
     expect(grace.complaints).toEqual([]);
     await stage.dismiss(grace);
+  });
+
+  test("a first visit, from signing up to a room with its late parts, is under 300 KB", async ({
+    expect,
+  }) => {
+    const context = await stage.browser.newContext(ORDINARY);
+    const requests: Request[] = [];
+    context.on("request", (request) => requests.push(request));
+    const visitor = await Person.in(context, "frugal", stage.originOf(1));
+    await visitor.signUp();
+    await visitor.page.getByRole("log").getByText(GREETING).waitFor();
+    await button(visitor.page, "Bold").waitFor();
+    let bytes = 0;
+    // The list may grow meanwhile.
+    for (const request of requests) bytes += (await request.sizes()).responseBodySize;
+    expect(bytes).toBeGreaterThan(100_000);
+    expect(bytes).toBeLessThan(300 * 1024);
+    await context.close();
   });
 
   test("at a desk, people are added by display name, and panels, menus and cards open beside things", {

@@ -1,4 +1,5 @@
 // Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
+
 import type { Account } from "@parley/client/browser";
 import { type ReactNode, useEffect, useState, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
@@ -6,6 +7,7 @@ import { useChat } from "../common/chat-context.ts";
 import { isDirect, personName, plainName } from "../common/format.ts";
 import { useLoaded, useWindowEvent } from "../common/hooks.ts";
 import { Listbox, useListbox } from "../common/listbox.tsx";
+import { emojiFinder } from "../emoji/emoji.ts";
 import { Avatar } from "../people/avatar.tsx";
 import { usePeopleNamed } from "../people/find-people.ts";
 import { COMMANDS, usageOf } from "./commands.tsx";
@@ -104,7 +106,7 @@ function useOffers(roomId: number, token: string, isCommand: boolean): readonly 
   const others = usePeopleNamed(isCommand && sign === "@" ? typed : "").people;
   // The table loads at the first `:`. If that fails, nothing is offered.
   const { value: findEmoji } = useLoaded(
-    async () => (sign === ":" ? (await import("../emoji/emoji.ts")).emojiFinder() : undefined),
+    async () => (sign === ":" ? await emojiFinder() : undefined),
     sign === ":",
   );
   const best = (offers: readonly Offer[]) =>
