@@ -75,18 +75,18 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
   test("at a desk, people are added by display name, and panels, menus and cards open beside things", {
     tags: "slow",
   }, async ({ expect }) => {
-    const hugo = await named("hml", "Hugo Müller-Lüdenscheidt");
+    const hugo = await named("hkd", "Hugo Köhler-Dörnberg");
     const inga = await stage.member("ingrid", { room: "atelier" });
     const { page } = inga;
     await openMembers(page);
     const field = page.getByLabel("Add people by name");
-    await field.fill("luden");
-    await page.getByRole("option", { name: "Hugo Müller" }).waitFor();
+    await field.fill("dornb");
+    await page.getByRole("option", { name: "Hugo Köhler" }).waitFor();
     await compose(field);
     await hasNoViolations(page);
-    expect(await field.inputValue()).toBe("luden");
+    expect(await field.inputValue()).toBe("dornb");
     await field.press("Enter");
-    await page.getByText("Hugo Müller-Lüdenscheidt was added.").waitFor();
+    await page.getByText("Hugo Köhler-Dörnberg was added.").waitFor();
     await hugo.send(await stage.enter(hugo, "atelier"), "The easels are here 😂");
     const panel = page.getByRole("dialog", { name: "About atelier" });
     expect((await boxOf(panel)).left).toBeGreaterThan((await boxOf(composer(page))).right);
@@ -102,7 +102,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     await openTab(page, "Settings");
     const author = page.locator("button.author");
     await author.click();
-    await page.locator(".card").getByText("@hml").waitFor();
+    await page.locator(".card").getByText("@hkd").waitFor();
     const [name, card] = [await boxOf(author), await boxOf(page.locator(".card"))];
     expect(Math.abs(card.left - name.left)).toBeLessThan(10);
     expect(
@@ -168,8 +168,8 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     tags: "slow",
   }, async ({ expect }) => {
     const [pia, own] = await Promise.all([named("pilar", "Pilar Ruiz"), named("thumb", "Tom")]);
-    const roomId = await stage.enter(own, "terrace");
-    await stage.enter(pia, "terrace");
+    const roomId = await stage.enter(own, "veranda");
+    await stage.enter(pia, "veranda");
     for (const text of ["@thumb lunch?", "At **noon**"]) await pia.send(roomId, text);
     const { room: direct } = await pia.call("openDirect", { username: "thumb" });
     await pia.send(direct?.id ?? 0, "Bring the keys to the shed, and the long ladder too");
@@ -180,7 +180,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     });
     const { page, complaints } = await Person.in(context, "thumb", stage.originOf(1));
     await signIn(page, "thumb");
-    const row = page.getByRole("link", { name: "terrace" });
+    const row = page.getByRole("link", { name: "veranda" });
     await row.getByText("Pilar Ruiz: At noon").waitFor();
     await page
       .getByRole("link", { name: /^Pilar Ruiz.*Bring the keys/ })
