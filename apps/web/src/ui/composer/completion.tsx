@@ -1,5 +1,4 @@
 // Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
-
 import type { Account } from "@parley/client/browser";
 import { type ReactNode, useEffect, useState, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
