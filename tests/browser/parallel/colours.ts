@@ -8,7 +8,15 @@ import { stage } from "../parallel.ts";
 import { createRooms, OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer, editor } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
-import { openAccount, openCluster, openMembers, signIn } from "../steps/shell.ts";
+import {
+  confirming,
+  openAccount,
+  openCluster,
+  openMembers,
+  openRoomSettings,
+  openTab,
+  signIn,
+} from "../steps/shell.ts";
 
 const PNG = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",
@@ -108,6 +116,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await isReadable(page, "a new account");
       await page.reload();
       await nora.signUp();
+      await openRoomSettings(page);
+      await confirming(page, () => page.getByRole("button", { name: "Leave room" }).click());
+      await page.getByRole("button", { name: "Open #general" }).waitFor();
       await page.getByRole("heading", { name: "Welcome" }).waitFor();
       await isReadable(page, "the welcome");
       await page.setViewportSize(PHONE);
@@ -146,7 +157,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await actOn(row(page, "right"), "Edit");
       await editor(page).waitFor();
       await isReadable(page, "a message that is edited");
-      await composer(page).press("Escape");
+      await editor(page).press("Escape");
       await page
         .locator('.room-page input[type="file"]')
         .setInputFiles([
@@ -159,7 +170,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await composer(page).fill("");
       await page.getByRole("button", { name: "Remove chosen.txt" }).click();
       await paste(composer(page), "far too long to be shortened in the field ".repeat(2_000));
-      await page.getByText("It's saved here for you to copy.").waitFor();
+      await page.getByRole("button", { name: "Discard" }).waitFor();
       await isReadable(page, "a text that is kept beside the field");
       await page.setViewportSize(PHONE);
       await isReadable(page, "a text that is kept beside the field, on a phone");
@@ -173,7 +184,7 @@ describe.skipIf(CHROMIUM === undefined)(
         clearInterval(typing);
       }
       await actOn(row(page, "right"), "Select");
-      await page.getByRole("toolbar").waitFor();
+      await page.getByRole("toolbar", { name: "Selected messages" }).waitFor();
       await isReadable(page, "messages that are chosen");
       await page.getByRole("button", { name: "Done" }).click();
       await page.getByRole("link", { name: /2 replies.*2 new/ }).click();
@@ -207,9 +218,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await row(page, "here too").waitFor();
       const nav = page.getByRole("navigation");
       const dialog = page.getByRole("dialog");
-      const titles = new Set<string>();
+      const titles = new Set<string | null>();
       const look = async (what: string) => {
-        titles.add((await dialog.getByRole("heading").first().textContent()) ?? "");
+        titles.add(
+          (await dialog.getAttribute("aria-label")) ??
+            (await dialog.getByRole("heading").first().textContent()),
+        );
         await isReadable(page, what);
         await page.setViewportSize(PHONE);
         await hasNoViolations(page, `${what} on a phone`);
@@ -243,9 +257,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await dialog.getByRole("cell", { name: "leader" }).waitFor();
       await look("the cluster");
       await openAccount(page);
-      await dialog.getByLabel("Who can sign up").waitFor();
       await dialog.getByRole("button", { name: "Unblock" }).waitFor();
-      await dialog.getByText("Delete account").click();
+      await isReadable(page, "general settings");
+      await openTab(page, "Security");
+      await isReadable(page, "security settings");
+      await openTab(page, "Administration");
+      await dialog.getByLabel("Who can sign up").waitFor();
       await dialog.getByLabel("Reset someone's password").fill("otto");
       await dialog.getByRole("button", { name: "Create link" }).click();
       await dialog.getByLabel("Reset link").waitFor();

@@ -188,14 +188,14 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await until(async () => (await banner.count()) === 0, "it forgotten in both tabs");
     await gus.page.getByText("hal was removed.").waitFor();
     await gus.page.keyboard.press("Escape");
-    await openAccount(gus.page);
+    await openAccount(gus.page, "Security");
     await gus.page.getByText("This device").waitFor();
     await hasNoViolations(gus.page);
     expect(hal.complaints).toEqual([]);
     await stage.dismiss(gus, hal);
   });
 
-  test("on a phone: the rooms, or one of them; Enter breaks the line, a tap shows what can be done with a message", async ({
+  test("on a phone: the rooms, or one of them; Enter breaks the line, a long press shows what can be done with a message", async ({
     expect,
   }) => {
     const viewport = { width: 380, height: 700 };

@@ -33,7 +33,8 @@ function strangers(page: Page): Promise<string[]> {
           for (const name of ["aria-label", "title", "placeholder", "alt"]) {
             let text = node.getAttribute(name) ?? "";
             while (outside(text) !== text) text = outside(text);
-            const isName = name === "title" && node.closest(theirs) !== null;
+            const repeatsName = text === node.querySelector("bdi")?.textContent;
+            const isName = name === "title" && (repeatsName || node.closest(theirs) !== null);
             const isRoom = node.matches(".room-page");
             if (isWord(text) && !isName && !isRoom && node.closest(data) === null)
               found.push(`${name}: ${text}`);
@@ -63,13 +64,15 @@ function cutOff(page: Page): Promise<string[]> {
     const found = new Set<string>();
     // Text for screen readers is one pixel wide.
     const isForReaders = (element: Element) => element.getBoundingClientRect().width <= 1;
-    for (const area of document.querySelectorAll(".sidebar, main, dialog[open]")) {
+    for (const area of document.querySelectorAll(".sidebar, main, dialog[open], .popup")) {
+      const isElsewhere = (one: Element) => (one.closest(".popup") ?? area) !== area;
       const limits = area.getBoundingClientRect();
       const walker = document.createTreeWalker(area, NodeFilter.SHOW_TEXT);
       for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
         const element = node.parentElement;
         if (element === null || !/\p{L}/u.test(node.textContent ?? "")) continue;
-        if (element.closest(names) !== null || isForReaders(element)) continue;
+        if (element.closest(names) !== null || isForReaders(element) || isElsewhere(element))
+          continue;
         const range = document.createRange();
         range.selectNodeContents(node);
         const box = range.getBoundingClientRect();
@@ -92,6 +95,7 @@ function cutOff(page: Page): Promise<string[]> {
       }
       // Selects and buttons can't wrap.
       for (const field of area.querySelectorAll("select, input, button")) {
+        if (isElsewhere(field) || !field.checkVisibility({ visibilityProperty: true })) continue;
         const box = field.getBoundingClientRect();
         if (box.width > 0 && (box.left < limits.left - 1 || box.right > limits.right + 1))
           found.add(`a field stands out: ${field.outerHTML.slice(0, 80)}`);
@@ -132,7 +136,7 @@ const bracketed = (text: string) => `${OPEN}${accented(text)}${CLOSE}`;
 
 /** Every view that one account can open by itself, with its name. */
 async function views(page: Page, look: (view: string) => Promise<void>): Promise<void> {
-  const dialog = page.locator("dialog[open]");
+  const dialog = page.getByRole("dialog");
   const closed = async () => {
     await page.keyboard.press("Escape");
     await dialog.waitFor({ state: "detached" });
@@ -146,9 +150,12 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   const atTheSide = (key: PlainKey) => nav(page).getByRole("button", { name: said(key) });
   const inHeader = (name: string) =>
     page.locator(".room-page > header").getByRole("button", { name });
-  const details = async () => {
-    await dialog.locator("summary").first().waitFor();
-    for (const summary of await dialog.locator("summary").all()) await summary.click();
+  const tabs = async () => {
+    await dialog.getByRole("tablist").waitFor();
+    for (const tab of await dialog.getByRole("tab").all()) {
+      await tab.click();
+      await look(`the tab ${await tab.textContent()}`);
+    }
   };
   await look("a room");
   await inDialog("jump", () => atTheSide("sidebar.jump").click());
@@ -158,14 +165,15 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await inDialog("cluster", () => openCluster(page));
   await inDialog("account", async () => {
     await atTheSide("sidebar.account").click();
-    await details();
+    await tabs();
   });
   await inDialog("sign out", () => atTheSide("sidebar.signOut").click());
   await inDialog("search here", () => inHeader(said("room.search")).click());
   await inDialog("pins", () => inHeader(said("room.pins")).click());
   await inDialog("members", async () => {
     await page.locator(".room-page > header .members").click();
-    await details();
+    await tabs();
+    await dialog.getByRole("tab", { name: said("links.title") }).click();
     await dialog.getByRole("button", { name: said("links.make") }).click();
     await dialog
       .getByRole("button", { name: said("links.revoke") })
@@ -186,7 +194,7 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await look("what can be done with a message");
   await act("message.reply");
   await look("a reply");
-  await page.getByRole("button", { name: said("composer.cancel") }).click();
+  await page.getByRole("button", { name: said("app.cancel") }).click();
   await act("message.edit");
   await look("an edited message");
   await page.keyboard.press("Escape");
@@ -248,7 +256,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await isClean(page, "a new account");
     await page.getByRole("button", { name: said("signIn.create") }).click();
     await nav(page).waitFor();
-    await isClean(page, "where no room is open");
+    await isClean(page, "the first room");
     const box = await nav(page).boundingBox();
     expect(box?.x ?? 0).toBeGreaterThan(600);
     const choose = async (locale: string) => {

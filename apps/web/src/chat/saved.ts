@@ -20,6 +20,9 @@ const SERVERS_MAX = 64;
 const PROBE = "parley:probe";
 /** Browsers allow about 5 Mi per origin. A longer draft would crowd out everything else. */
 const DRAFT_CHARACTERS_MAX = 2 * 1024 * 1024;
+const WAITING_MS = 3_000;
+
+let hasAskedToPersist = false;
 
 /** Values that local storage refused. */
 const memory = new Map<string, string>();
@@ -58,6 +61,7 @@ export function read(key: string): string | undefined {
 
 /** Undefined removes the key. */
 export function write(key: string, value: string | undefined): void {
+  const isNewOrGone = (read(key) === undefined) !== (value === undefined);
   // Stored values are not cached, because another tab may change them.
   memory.delete(key);
   const refusal = value === undefined ? remove(key) : store(key, value);
@@ -68,6 +72,7 @@ export function write(key: string, value: string | undefined): void {
   }
   if (refusal !== "") setProblem(refusal);
   else if (memory.size === 0) setProblem("");
+  if (isNewOrGone) draftedRooms.notify();
 }
 
 function store(key: string, value: string): KeepingProblem {
@@ -90,13 +95,24 @@ function remove(key: string): KeepingProblem {
 }
 
 function refusalOf(cause: unknown): KeepingProblem {
-  return cause instanceof Error && cause.name === "QuotaExceededError" ? "full" : "forbidden";
+  // Firefox calls it NS_ERROR_DOM_QUOTA_REACHED.
+  return cause instanceof Error && /quota/i.test(cause.name) ? "full" : "forbidden";
 }
 
 /** Detects blocked storage before there is anything to lose. */
 export function probeKeeping(): void {
   write(PROBE, "1");
   write(PROBE, undefined);
+}
+
+/** Asks the browser not to evict the outbox. Firefox prompts, so only when a message waits. */
+export function persistIfSlow(committed: Promise<unknown>): void {
+  const timer = setTimeout(() => {
+    if (!hasAskedToPersist) navigator.storage?.persist?.().catch(() => {});
+    hasAskedToPersist = true;
+  }, WAITING_MS);
+  const stop = () => clearTimeout(timer);
+  committed.then(stop, stop);
 }
 
 /** Parses stored JSON. Null if missing, undefined if invalid. */
@@ -173,7 +189,7 @@ export function saveDraft(
   write(draftKey(scope, roomId, threadRootSeq), text === "" ? undefined : text);
 }
 
-/** An oversized paste. See `useSetAside`. */
+/** An oversized paste. It stays out of the field. */
 export function textAside(scope: string, roomId: number, threadRootSeq: number): string {
   return read(`${draftKey(scope, roomId, threadRootSeq)}${ASIDE}`) ?? "";
 }
@@ -202,6 +218,27 @@ export function roomsOfDrafts(scope: string): readonly number[] {
   return [...new Set(ids)];
 }
 
+/** Changes only when a key appears or goes, so that typing does not wake the sidebar. */
+class DraftedRooms extends Store {
+  readonly #byScope = new Map<string, ReadonlySet<number>>();
+
+  has(scope: string, roomId: number): boolean {
+    const rooms = this.#byScope.get(scope) ?? new Set(roomsOfDrafts(scope));
+    this.#byScope.set(scope, rooms);
+    return rooms.has(roomId);
+  }
+
+  override notify(): void {
+    this.#byScope.clear();
+    super.notify();
+  }
+}
+
+export const draftedRooms = new DraftedRooms();
+globalThis.addEventListener?.("storage", ({ oldValue, newValue }) => {
+  if (oldValue === null || newValue === null) draftedRooms.notify();
+});
+
 /** Includes oversized pastes. */
 export function draftsOf(scope: string): readonly string[] {
   return textsAt(keptKeys(`${DRAFT}${scope}:`));
@@ -225,7 +262,12 @@ function keysOfOthers(kind: string, scope: string): readonly string[] {
   return keptKeys(kind).filter((key) => !`${key}:`.startsWith(`${kind}${scope}:`));
 }
 
+export function roomNamesKey(scope: string): string {
+  return `parley:room-names:${scope}`;
+}
+
 export function forgetKept(scope: string): void {
+  write(roomNamesKey(scope), undefined);
   for (const key of keptKeys(`${DRAFT}${scope}:`)) write(key, undefined);
 }
 

@@ -3,6 +3,7 @@ export const common = {
   "app.titleWaiting": "({count}) Parley",
   "app.loading": "Loading…",
   "app.close": "Close",
+  "app.cancel": "Cancel",
   "app.ok": "OK",
   "app.copy": "Copy",
   "app.change": "Change",
@@ -22,6 +23,7 @@ export const common = {
   "wrong.title": "Something went wrong",
   "wrong.part": "Couldn't display this. Your drafts and unsent messages are safe.",
   "wrong.reload": "Reload page",
+  "wrong.notLoaded": "Part of Parley didn't load.",
 
   "name.none": "(no name)",
   "name.unknown": "(unknown)",

@@ -81,17 +81,18 @@ export function isSameName(username: string, displayName: string): boolean {
   return displayName === "" || displayName.toLowerCase() === username.toLowerCase();
 }
 
+/** The display name, or else the username. */
+export function personName(person: Pick<Account, "username" | "displayName">): string {
+  return plainName(person.displayName || person.username);
+}
+
 export function roomName(room: Room, ownAccountId: number): string {
   if (!isDirect(room)) return plainName(room.name);
   return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);
 }
 
-export function talkName({ id, username, displayName }: Account, ownAccountId: number): string {
-  if (id === ownAccountId) return t("name.self");
-  // The username is unique and comes first; a display name may be anybody's.
-  return isSameName(username, displayName)
-    ? plainName(displayName === "" ? username : displayName)
-    : `${plainName(username)} (${plainName(displayName)})`;
+export function talkName(account: Account, ownAccountId: number): string {
+  return account.id === ownAccountId ? t("name.self") : personName(account);
 }
 
 export function unreadOf(room: Room): number {

@@ -4,7 +4,8 @@ import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { plainName } from "../common/format.ts";
 import type { Run } from "../common/hooks.ts";
-import { QuietButton } from "../common/parts.tsx";
+import { Icon } from "../common/icon.tsx";
+import { retryImport } from "../common/retry-import.ts";
 
 export function SaveButton({ file, run }: { readonly file: Attachment; readonly run: Run }) {
   const { client } = useChat();
@@ -12,19 +13,23 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
   const name = plainName(file.name);
   async function save() {
     setPercent(0);
-    const { downloadFile } = await import("../../chat/transfers.ts");
+    const { downloadFile } = await retryImport(() => import("../../chat/transfers.ts"));
     const bytes = await downloadFile(client, file, {
       onProgress: ({ done }) => setPercent(Math.round((done / file.size) * 100)),
     });
     offer(bytes, name);
   }
   return (
-    <QuietButton
-      label={percent === undefined ? t("files.save") : t("files.saving", { percent })}
+    <button
+      type="button"
+      className="icon-button save"
+      title={t("files.save")}
       aria-label={t("files.saveNamed", { name })}
       disabled={percent !== undefined}
       onClick={() => run(save).then(() => setPercent(undefined))}
-    />
+    >
+      {percent === undefined ? <Icon name="save" /> : t("files.saving", { percent })}
+    </button>
   );
 }
 

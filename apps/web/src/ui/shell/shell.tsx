@@ -4,6 +4,7 @@ import { useEffect } from "react";
 import { t } from "../../text/t.ts";
 import { Boundary, WentWrong } from "../common/boundary.tsx";
 import { useRooms } from "../common/chat-context.ts";
+import { Confirmations } from "../common/confirm.tsx";
 import { fetchParts, lazyPart } from "../common/lazy.tsx";
 import { DialogContext } from "../common/open-dialog.ts";
 import { QuietButton } from "../common/parts.tsx";
@@ -18,6 +19,9 @@ import { KeepingBanner } from "./keeping-notice.tsx";
 import { useRoomRemoved } from "./room-removed.ts";
 
 const Leftovers = lazyPart(async () => (await import("./leftovers.tsx")).Leftovers);
+const NotifyPrompt = lazyPart(
+  async () => (await import("../notifications/notify-prompt.tsx")).NotifyPrompt,
+);
 const Welcome = lazyPart(async () => (await import("./welcome.tsx")).Welcome);
 
 interface ShellProps {
@@ -57,6 +61,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
           <Boundary>
             <KeepingBanner outbox={durability} />
             <Leftovers />
+            <NotifyPrompt />
           </Boundary>
           <Boundary key={roomId} instead={brokenRoom}>
             {room === undefined ? (
@@ -67,6 +72,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
           </Boundary>
         </main>
         {dialogs.element}
+        <Confirmations />
       </div>
     </DialogContext>
   );

@@ -1,3 +1,0 @@
-import { lazyPart } from "../common/lazy.tsx";
-
-export const PickEmoji = lazyPart(async () => (await import("./emoji-dialog.tsx")).EmojiDialog);
