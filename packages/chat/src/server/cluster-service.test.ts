@@ -39,7 +39,7 @@ function serviceOf(world: World, options: Options = {}): ClusterService {
     chatStore: world.log.chatStore,
     clock: world.clock,
     operators,
-    // Membership has a real cluster in test/members.test.ts.
+    // Membership has a real cluster in cluster/members.test.ts.
     snapshots: {
       take: (minRevision) => {
         onCopy?.(minRevision);
