@@ -119,7 +119,7 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       const reader = await stage.member("mada", { room: "recipes" });
       const { page } = reader;
       const typed = "2*3*4\n\nin C:\\Users\\ann\\.ssh\n4. onions\n7. salt";
-      const cells = "City\tQ1\tQ2\nMünchen\t\t85";
+      const cells = "City\tQ1\t=Q2\nMünchen\t\t85";
       const names = "@mada. @everyone `@mada` a@mada.example @room: #tea nook, not #fff";
       for (const text of [typed, cells, "🎉", names]) await client.send(roomId, text);
       await actOn(row(page, "onions"), "React with 👍");
@@ -131,7 +131,7 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       await select(row(page, "onions"), page.locator(".large-emoji"));
       const time = await page.locator(".message time").first().textContent();
       const [text, html] = await copied(page);
-      expect(text).toBe(`Hugo Müller ${time}\n${typed}\n${cells}\n🎉`);
+      expect(text).toBe(`Hugo Müller ${time}\n${typed}\n${cells.replace("=", "'=")}\n🎉`);
       expect(html).toContain('<li value="7">');
       expect(html).not.toMatch(/class=|button|👍/);
       await select(page.locator(".body tr").last());

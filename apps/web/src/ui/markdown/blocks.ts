@@ -14,8 +14,23 @@ const HEADING = /^(?:#{2,6} |# (?!\p{Ll}))(?=\S)/u;
 /** Longer numbers are years. */
 const ITEM = /^( {0,3}(?:[-*]|(0|[1-9]\d{0,2})\.) )(?:\[([ xX])\] )?(?= *[^\s*]|\*+[^\s*])/;
 
+/** Every reader has to lay a message out. Beyond these, it is shown as typed (P11). */
+const ELEMENTS_MAX = 3_000;
+const COLUMNS_MAX = 64;
+
 export function parse(text: string): Syntax[] {
-  return blocksOf(text.split(/\r?\n/), 0);
+  const blocks = blocksOf(text.split(/\r?\n/), 0);
+  return weightOf(blocks) <= ELEMENTS_MAX ? blocks : [{ kind: "p", children: [text] }];
+}
+
+function weightOf(nodes: readonly (Syntax | string)[]): number {
+  let weight = 0;
+  for (const node of nodes) {
+    if (typeof node === "string") continue;
+    if (node.kind === "tr" && node.children.length > COLUMNS_MAX) return Number.POSITIVE_INFINITY;
+    weight += 1 + weightOf(node.children);
+  }
+  return weight;
 }
 
 function blocksOf(lines: Lines, depth: number): Syntax[] {

@@ -85,3 +85,10 @@ test("P11: no repeated pattern stalls the parser", { tags: "slow" }, () => {
     expect(process.threadCpuUsage(before).user / 1_000, unit).toBeLessThan(500);
   }
 });
+
+test("P11: a message with too many elements or columns is shown as typed", () => {
+  for (const text of ["#a\n\n".repeat(4_000), `${"|".repeat(100)}\n-|\n|`]) {
+    expect(parse(text)).toEqual([{ kind: "p", children: [text] }]);
+  }
+  expect(parse("a\tb\tc\n".repeat(500))).toMatchObject([{ kind: "table" }]);
+});

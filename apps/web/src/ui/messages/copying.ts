@@ -3,6 +3,8 @@
 import { isTyping } from "../common/keyboard.ts";
 
 const KEPT = /^(?:p|strong|em|del|code|pre|blockquote|[uo]l|li|hr|a|table|t[rhd])$/;
+/** A spreadsheet would run such a cell. Signed numbers and lone dashes are harmless. */
+const FORMULA = /^\s*(?:[=@]|[+-](?![\d\s.,%]*$))/;
 
 export function copySelection(event: ClipboardEvent, list: Element | null): void {
   const selection = event.defaultPrevented ? null : getSelection();
@@ -22,6 +24,9 @@ export function copySelection(event: ClipboardEvent, list: Element | null): void
   const [only, ...more] = copy.querySelectorAll("p, pre, th, td");
   if (only && more.length === 0)
     copy.replaceChildren(...(only.matches("pre") ? [only] : only.childNodes));
+  for (const cell of copy.querySelectorAll("th, td")) {
+    if (FORMULA.test(cell.textContent)) cell.prepend("'");
+  }
   event.clipboardData?.setData("text/plain", textOf(copy).replace(/\n$/, ""));
   event.clipboardData?.setData("text/html", copy.innerHTML);
   event.preventDefault();

@@ -1,6 +1,6 @@
 // Forwarding fills the other room's draft, so the user can add a comment before sending.
 import type { Attachment, Message, Room } from "@parley/client/browser";
-import { useState } from "react";
+import { useRef, useState } from "react";
 import { draftOf, saveDraft } from "../../chat/saved.ts";
 import { downloadFile } from "../../chat/transfers.ts";
 import { t } from "../../text/t.ts";
@@ -24,13 +24,17 @@ export function ForwardDialog({
   const chat = useChat();
   const { run, isBusy, problem } = useAction();
   const [text, setText] = useState("");
+  const preview = useRef<HTMLElement>(null);
   const name = useName(message.authorId, useAuthor(message)).replace(/[[\]]/g, "");
   const others = useRooms().rooms.filter(({ id }) => id !== message.roomId);
   const list = useListbox(matches(others, text, chat.accountId));
   const copyOf = async (file: Attachment) =>
     new File([await downloadFile(chat.client, file)], file.name);
   const forward = async ({ id }: Room) => {
-    chat.uploads(id, 0).add(await Promise.all(message.attachments.map(copyOf)));
+    const files = await Promise.all(message.attachments.map(copyOf));
+    // Closing the dialog during the download cancels.
+    if (preview.current === null) return;
+    chat.uploads(id, 0).add(files);
     const quote = `[${t("forward.from", { name })}](${path})\n\n${message.body}`
       .trim()
       .replace(/^/gm, "> ");
@@ -41,7 +45,9 @@ export function ForwardDialog({
   const pick = (room: Room | undefined) => room && !isBusy && run(() => forward(room));
   return (
     <Modal title={t("forward.title")} onClose={onClose}>
-      <bdi className="quote">{wordsOf(message)}</bdi>
+      <bdi className="quote" ref={preview}>
+        {wordsOf(message)}
+      </bdi>
       <Combobox
         list={list}
         aria-label={t("forward.to")}
