@@ -7,7 +7,7 @@ import { until } from "../harness/dev-cluster.ts";
 import { CHROMIUM } from "./chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
-import { composer } from "./steps/composer.ts";
+import { composer, say } from "./steps/composer.ts";
 
 const stage = sharedStage();
 
@@ -48,6 +48,14 @@ describe.skipIf(CHROMIUM === undefined)(
     afterAll(async () => {
       await planner?.close();
     }, 60_000);
+
+    test("#name links to a room that is not among the directory's first thousand", async () => {
+      await createRooms(planner, ["zoo visit"]);
+      const reader = await stage.member("browser", { room: "outings" });
+      await say(reader.page, "see #zoo visit");
+      await reader.page.getByRole("log").getByRole("link", { name: "#zoo visit" }).waitFor();
+      await stage.dismiss(reader);
+    });
 
     test("any is four keys away; who comes back after 6,000 messages is told at most 2,000 events, and what is unread where", async () => {
       const builder = await stage.member("builder", { node: 2 });

@@ -14,6 +14,7 @@ import { plainName } from "../common/format.ts";
 import { useLoaded, useStore } from "../common/hooks.ts";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { linkTo } from "../common/route.ts";
+import { publicRooms } from "../rooms/public-rooms.ts";
 import { PersonLink } from "./author.tsx";
 import { foldName, RoomNames } from "./room-names.ts";
 
@@ -111,13 +112,14 @@ function RoomLink({ text, message }: ReferenceProps) {
   const open = useOpenDialog();
   const { names } = knownTo(chat);
   const own = useStore(chat.sync.rooms).rooms;
-  const { value: others = [] } = useLoaded(() =>
-    shared(chat, "#", async () => {
-      const { rooms } = await chat.client.call("listRooms", { public: true });
-      names.learn(rooms);
-      return rooms;
-    }),
-  );
+  // Where the name ends is not known yet. Asking by its initial keeps the requests few.
+  const [initial] = foldName(text.slice(1, 9));
+  const ask = async () => {
+    const rooms = await publicRooms(chat.client, `${initial}*`);
+    names.learn(rooms);
+    return rooms;
+  };
+  const { value: others = [] } = useLoaded(() => shared(chat, `#${initial}`, ask), initial);
   const found = names.find(text.slice(1), [...own, ...others], message.sentAtMs);
   if (found === undefined) return text;
   const { room, end } = found;

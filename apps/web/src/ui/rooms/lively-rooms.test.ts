@@ -9,7 +9,9 @@ function landing(...all: [name: string, memberCount: number, lastSeq: number][])
     memberCount,
     lastSeq,
   }));
-  return joinLiveliest({ call: async () => ({ rooms }) } as unknown as ParleyClient);
+  return joinLiveliest({
+    call: async () => ({ rooms, nextPageToken: "" }),
+  } as unknown as ParleyClient);
 }
 
 test("newcomers join #general if it is used, else where most people talk, and never an empty room", async () => {

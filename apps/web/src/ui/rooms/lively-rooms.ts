@@ -1,10 +1,11 @@
 import type { ParleyClient, Room } from "@parley/client/browser";
+import { publicRooms } from "./public-rooms.ts";
 
 export const GENERAL = "general";
 
 /** Public rooms, the best for a newcomer first: #general if it is used, then by activity. */
 export async function livelyRooms(client: ParleyClient): Promise<readonly Room[]> {
-  const { rooms } = await client.call("listRooms", { public: true });
+  const rooms = await publicRooms(client, "");
   const isHome = (room: Room) => Number(room.name === GENERAL && room.lastSeq > 0);
   // People count for more than messages, so that a bot's log does not win.
   const life = (room: Room) => room.memberCount * Math.log1p(Math.min(room.lastSeq, 100));
