@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
+import subsetFont from "subset-font";
 import { defineConfig, type Plugin } from "vite";
 
 /** Writes the list of assets into the worker. That changes its bytes, so browsers update it. */
@@ -40,6 +41,23 @@ function packedFiles(): Plugin {
         const packed = gzipSync(bytes, { level: 9 });
         if (packed.length < bytes.length) writeFileSync(join(dir, `${name}.gz`), packed);
       }
+    },
+  };
+}
+
+/** Every visit loads the Latin font. A third of it is weights and features that no style uses. */
+function trimmedFont(): Plugin {
+  const options = {
+    variationAxes: { wght: { min: 400, max: 700 } },
+    keepFeatures: ["calt", "ccmp", "kern", "locl", "mark", "mkmk", "tnum"],
+  };
+  const characters = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code));
+  return {
+    name: "parley-trimmed-font",
+    async generateBundle(_, bundle) {
+      const font = Object.values(bundle).find((file) => file.fileName.includes("inter-latin-wght"));
+      if (font?.type !== "asset") throw new Error("the build has no Latin font");
+      font.source = await subsetFont(Buffer.from(font.source), characters.join(""), options);
     },
   };
 }
@@ -82,7 +100,7 @@ function isNeededFirst(id: string, modules: Modules, seen = new Set<string>()): 
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: "warn",
-  plugins: [withoutServerCodecs(), react(), listOfFiles(), packedFiles()],
+  plugins: [withoutServerCodecs(), react(), trimmedFont(), listOfFiles(), packedFiles()],
   build: {
     target: "es2023",
     // The content security policy forbids data: URLs and inline scripts.
