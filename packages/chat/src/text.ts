@@ -30,6 +30,7 @@ export const LINES = {
   displayName: { what: "The display name", subject: "name", bytesMax: LIMITS.displayNameBytesMax },
   roomName: { what: "The room's name", subject: "name", bytesMax: LIMITS.roomNameBytesMax },
   topic: { what: "The topic", subject: "name", bytesMax: LIMITS.topicBytesMax },
+  status: { what: "The status", subject: "status", bytesMax: LIMITS.statusBytesMax },
   device: { what: "The device's name", subject: "name", bytesMax: LIMITS.deviceBytesMax },
   fileName: { what: "The file's name", subject: "name", bytesMax: LIMITS.fileNameBytesMax },
   emoji: { what: "The emoji", subject: "emoji", bytesMax: LIMITS.emojiBytesMax },
@@ -131,6 +132,11 @@ export function validateRoomName(name: string): string {
 /** A topic, trimmed; may be empty. */
 export function validateTopic(topic: string): string {
   return validateShown(LINES.topic, topic, 0);
+}
+
+/** A status's text, trimmed; may be empty. */
+export function validateStatus(text: string): string {
+  return validateShown(LINES.status, text, 0);
 }
 
 /** What a list of sessions shows of a device; may be empty. */

@@ -1,5 +1,5 @@
 // What goes into the chat state and what comes out: plain data, so that it crosses threads.
-import type { RoomRole, RoomVisibility, Error as WireError } from "@parley/protocol";
+import type { AccountStatus, RoomRole, RoomVisibility, Error as WireError } from "@parley/protocol";
 import type { ChatTime } from "./state/time.ts";
 
 /** Who asks, by the bearer token. `sessionId` 0 = through no session. */
@@ -62,6 +62,8 @@ export type AccessChange =
       /** The revision that last set the password. */
       readonly credentialsRevision: number;
       readonly readsHidden: boolean;
+      readonly avatarVersion?: number | undefined;
+      readonly status?: AccountStatus | undefined;
     }
   | {
       readonly kind: "session";

@@ -203,6 +203,11 @@ export class ParleyClient {
     return this.#session.cluster.view;
   }
 
+  /** Compare it with `PEOPLE_SINCE`. 0 = not connected yet, or an older node. See `onState`. */
+  get stateVersion(): number {
+    return this.cluster?.stateVersion ?? 0;
+  }
+
   /** Sorted ids of healthy nodes that this device recently failed to reach. See `onState`. */
   get unreached(): readonly number[] {
     return this.#session.book.unreached(this.#session.clock.monotonicMs(), TIMING.unreachedShownMs);

@@ -2,6 +2,7 @@
 // their own (`@parley/client/grpc`, `@parley/client/file-outbox`), so that a browser loads neither.
 export {
   type Account,
+  type AccountStatus,
   type Attachment,
   type ClusterView,
   type Event,
@@ -12,7 +13,9 @@ export {
   type Message,
   type NodePosition,
   ParleyError,
+  PEOPLE_SINCE,
   type PresenceNews,
+  type PushSubscription,
   type Reason,
   RegistrationMode,
   type Room,
@@ -57,7 +60,9 @@ export {
   mayNotWrite,
   mentionsAccount,
   newCachedRoom,
+  othersIn,
   roomOf,
+  statusOf,
   unreadOf,
 } from "./views/chat-cache.ts";
 export {
@@ -71,4 +76,5 @@ export { type Health, HealthMonitor } from "./views/health.ts";
 export type { Observable } from "./views/observable.ts";
 export { type Presence, Presences } from "./views/presences.ts";
 export { type Reader, RoomReaders } from "./views/room-readers.ts";
+export { SavedMessages } from "./views/saved-messages.ts";
 export { type RoomTypist, Typists, typingText } from "./views/typists.ts";

@@ -134,6 +134,14 @@ export const SUBJECTS = [
   "file",
   // Those of one message (files).
   "files",
+  // A person's picture: its type or size (bytes), and its longest side (pixels).
+  "avatar",
+  "avatar_pixels",
+  // A status's text (bytes), and how long it lasts (milliseconds).
+  "status",
+  "status_end",
+  // Too few or too many for a group (people).
+  "group",
   // A search: INVALID_ARGUMENT.
   "search",
   "search_quote",
@@ -156,6 +164,8 @@ export const SUBJECTS = [
   "members",
   "invites",
   "blocks",
+  "saved",
+  "groups",
   "outbox",
   // Not before then: MUTED (milliseconds since the Unix epoch).
   "until",

@@ -2,14 +2,22 @@
 
 /** Version of the session and peer protocols; a hello with another one is refused. */
 export const PROTOCOL_VERSION = 1;
+/** The state version that brought avatars, status, saved messages, groups and Web Push. */
+export const PEOPLE_SINCE = 21;
 export const LIMITS = {
   usernameBytesMax: 64,
   displayNameBytesMax: 128,
+  avatarBytesMax: 64 * 1024,
+  avatarSidePixelsMax: 512,
+  statusBytesMax: 256,
+  statusMsMax: 365 * 24 * 60 * 60 * 1000,
   passwordBytesMin: 8,
   passwordBytesMax: 1024,
   roomNameBytesMax: 128,
+  formerNamesMax: 5,
   topicBytesMax: 1024,
   deviceBytesMax: 128,
+  pushEndpointBytesMax: 2_048,
   bodyBytesMax: 16_384,
   clientMessageIdBytesMax: 64,
   fileBytesMax: 8 * 1024 * 1024,
@@ -47,6 +55,8 @@ export const LIMITS = {
   pinsPerRoomMax: 50,
   pinsPageMax: 50,
   pinsPageDefault: 50,
+  savedPerAccountMax: 500,
+  savedPageMax: 50,
   emojiBytesMax: 32,
   /** Different emoji on one message. */
   emojiPerMessageMax: 20,
@@ -89,6 +99,11 @@ export const LIMITS = {
   inviteTtlMsMax: 365 * 24 * 60 * 60 * 1000,
   inviteUsesMax: 100_000,
   roomsPerAccountMax: 5_000,
+  /** Including oneself. */
+  groupMembersMin: 3,
+  groupMembersMax: 10,
+  /** Nobody can leave a group, so groups must not use up an account's rooms. */
+  groupsPerAccountMax: 500,
   membersPerRoomMax: 50_000,
   loginSessionsPerAccountMax: 50,
   rememberedRequestsPerAccountMax: 1_000,

@@ -8,10 +8,12 @@ import { fitsPattern, foldPattern, pageSize, positionOf, scanPage } from "../sta
 import { ACCOUNTS, type AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 import { checkLine, LINES, validateDisplayName } from "../text.ts";
+import { dropAvatar } from "./avatars.ts";
 import { unsentFiles } from "./files.ts";
 import { dropInvitesBy } from "./invites.ts";
 import { exitRoom } from "./members.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
+import { dropSaved } from "./saved.ts";
 import { closeSession } from "./sessions.ts";
 
 const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
@@ -55,6 +57,8 @@ export const deleteAccount = write("deleteAccount", {
     for (const session of state.sessionsOf(account.id)) closeSession(context, session);
     dropInvitesBy(context, account.id);
     state.files.drop(unsentFiles(context, account));
+    dropAvatar(context, account);
+    dropSaved(context, account);
     // Whatever is not named here is erased.
     const { id, createdAtMs, lastSeenMs, requestFloor, readsHidden } = account;
     const kept = { id, createdAtMs, lastSeenMs, requestFloor, readsHidden, credentialsRevision };

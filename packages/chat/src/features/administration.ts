@@ -18,6 +18,7 @@ import { passOwnership } from "./members.ts";
 import { saveWithLink } from "./passwords.ts";
 import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
 import { closeSession } from "./sessions.ts";
+import { NO_STATUS } from "./status.ts";
 
 const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
 
@@ -74,7 +75,7 @@ export const setAccountActive = write("setAccountActive", {
     ensure(!account.owner, "The owner can't be deactivated. Transfer the ownership first.");
     for (const session of state.sessionsOf(accountId)) closeSession(context, session);
     dropInvitesBy(context, accountId);
-    context.publishAccount(account, { ...NO_LINK, deactivated: !active });
+    context.publishAccount(account, { ...NO_LINK, ...NO_STATUS, deactivated: !active });
     for (const roomId of [...state.roomIdsOf(accountId)].sort((x, y) => x - y)) {
       const { room } = membershipOf(context, roomId, account);
       if (!isDirect(room)) passOwnership(context, room);

@@ -1,7 +1,9 @@
 // Every entry and every table that these files export is found by itself.
 export * from "./accounts.ts";
 export * from "./administration.ts";
+export * from "./avatars.ts";
 export * from "./blocks.ts";
+export * from "./direct.ts";
 export * from "./files.ts";
 export * from "./invites.ts";
 export * from "./members.ts";
@@ -14,8 +16,10 @@ export * from "./preferences.ts";
 export * from "./reactions.ts";
 export * from "./registration.ts";
 export * from "./rooms.ts";
+export * from "./saved.ts";
 export * from "./search.ts";
 export * from "./sessions.ts";
+export * from "./status.ts";
 export * from "./threads.ts";
 export * from "./unread.ts";
 export * from "./upgrades.ts";

@@ -109,7 +109,7 @@ export const leaveRoom = write("leaveRoom", {
   check: checkRoomId,
   retryKey: ({ roomId }) => [roomId],
   apply(context, account, { roomId }) {
-    exitRoom(context, groupMembership(context, roomId, account), account, LEFT, account.id);
+    exitRoom(context, namedRoomMembership(context, roomId, account), account, LEFT, account.id);
   },
 });
 
@@ -120,7 +120,7 @@ export const inviteMember = write("inviteMember", {
   retryKey: ({ roomId, accountId }) => [roomId, accountId],
   apply(context, account, command) {
     const { state } = context;
-    const { room, member: inviter } = groupMembership(context, command.roomId, account);
+    const { room, member: inviter } = namedRoomMembership(context, command.roomId, account);
     const invited = accountOf(context, command.accountId);
     const about = { subject: "account", named: invited.username } as const;
     const row = state.memberRow(room.id, invited.id);
@@ -146,7 +146,7 @@ export const removeMember = write("removeMember", {
   check: checkMemberIds,
   retryKey: ({ roomId, accountId, ban }) => [roomId, accountId, ban],
   apply(context, account, { roomId, accountId, ban }) {
-    const { room, member: actor } = groupMembership(context, roomId, account);
+    const { room, member: actor } = namedRoomMembership(context, roomId, account);
     if (!isAdmin(actor))
       throw denied("Only admins and owners of the room may remove members.", "room");
     ensure(accountId !== account.id, "To go yourself, leave the room.");
@@ -170,7 +170,7 @@ export const setRole = write("setRole", {
   retryKey: ({ roomId, accountId, role }) => [roomId, accountId, role],
   apply(context, account, command) {
     const { state } = context;
-    const { room, member: actor } = groupMembership(context, command.roomId, account);
+    const { room, member: actor } = namedRoomMembership(context, command.roomId, account);
     if (!isOwner(actor)) {
       throw denied("Only an owner of the room may change roles.", "room");
     }
@@ -235,7 +235,7 @@ export function checkMemberIds(command: { roomId: number; accountId: number }): 
 }
 
 /** The membership in a room that is not a direct one. */
-export function groupMembership(
+export function namedRoomMembership(
   context: ApplyContext,
   roomId: number,
   account: AccountRow,

@@ -6,7 +6,7 @@ import { accountOf, isAdmin, UNTIL_LIFTED } from "../state/access.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
 import type { MemberRow } from "../state/tables.ts";
 import { roomWritingEvent } from "../state/views.ts";
-import { checkMemberIds, groupMembership, memberView, notAMember } from "./members.ts";
+import { checkMemberIds, memberView, namedRoomMembership, notAMember } from "./members.ts";
 
 /** A former member's mute can be lifted, but not set. */
 export const muteMember = write("muteMember", {
@@ -19,7 +19,7 @@ export const muteMember = write("muteMember", {
   retryKey: ({ roomId, accountId, muted, durationMs }) => [roomId, accountId, muted, durationMs],
   apply(context, account, command) {
     const { state, dateMs } = context;
-    const { room, member: actor } = groupMembership(context, command.roomId, account);
+    const { room, member: actor } = namedRoomMembership(context, command.roomId, account);
     if (!isAdmin(actor)) {
       throw denied("Only admins and owners of the room may mute members.", "room");
     }

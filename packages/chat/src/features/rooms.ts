@@ -3,18 +3,16 @@ import {
   LIMITS,
   type ListRoomsRequest,
   ParleyError,
+  PEOPLE_SINCE,
   type Room,
   RoomHistory,
   RoomRemovalReason,
   RoomRole,
-  RoomVisibility,
   type UpdateRoomCommand,
 } from "@parley/protocol";
-import { checkAccountId, checkRoomId, denied, ensure, invalid } from "../checks.ts";
+import { checkRoomId, denied, ensure, invalid } from "../checks.ts";
 import { type Draft, read, write } from "../operation.ts";
 import {
-  accountOf,
-  blockedByPeer,
   historyFloor,
   isAdmin,
   isDirect,
@@ -22,9 +20,10 @@ import {
   isPublic,
   type Membership,
   membershipOf,
-  peerOf,
+  othersIn,
 } from "../state/access.ts";
 import { type ApplyContext, type Rows, roomChange } from "../state/context.ts";
+import { formerNamesFor, isPastPublic, withNameRetired } from "../state/former-names.ts";
 import {
   cutPage,
   fitsPattern,
@@ -34,7 +33,7 @@ import {
   scanPage,
 } from "../state/paging.ts";
 import { OWN_ROOMS } from "../state/queries.ts";
-import { type AccountRow, ROOMS, type RoomRow } from "../state/tables.ts";
+import { type AccountRow, type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
 import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../state/views.ts";
 import { FULL_CHAT_SINCE } from "../state-version.ts";
 import { checkLine, foldName, LINES, validateRoomName, validateTopic } from "../text.ts";
@@ -103,6 +102,8 @@ export const updateRoom = write("updateRoom", {
     };
     checkReaders(context, { room, member }, next.visibility, command);
     checkNameFree(context, next);
+    if (next.nameKey !== room.nameKey && state.stateVersion >= PEOPLE_SINCE)
+      next.formerNames = withNameRetired(context, room);
     if (isPublic(next)) next.historyOpen = false;
     else if (command.history !== 0) next.historyOpen = command.history === ROOM_HISTORY_OPEN;
     const isTurned = next.visibility !== room.visibility;
@@ -115,7 +116,7 @@ export const updateRoom = write("updateRoom", {
       state.saveRoom(room, { ...next, ...opened, infoRevision: revision });
       context.roomActivity(room);
       if (isTurned || isOpening) context.changes.push(roomChange(room));
-      context.toRoom(room.id, roomChangedEvent(revision, room));
+      publishRoom(context, room);
     }
     return { room: ownRoomView(context, room, account) };
   },
@@ -141,27 +142,6 @@ export const deleteRoom = write("deleteRoom", {
   },
 });
 
-/** Two accounts have one direct room. An account can also have one with itself. */
-export const openDirect = write("openDirect", {
-  since: 1,
-  check: checkAccountId,
-  retryKey: ({ accountId }) => [accountId],
-  apply(context, account, { accountId }) {
-    const { state } = context;
-    const peer = accountOf(context, accountId);
-    if (state.blockedBy(peer.id).has(account.id)) throw blockedByPeer();
-    const ids = [...new Set([account.id, peer.id])];
-    const [directLow, directHigh] = [Math.min(...ids), Math.max(...ids)];
-    let room = state.directRoom(directLow, directHigh);
-    if (room === undefined) {
-      for (const id of ids) checkRoomLimits(context, id);
-      const fields = { visibility: RoomVisibility.ROOM_VISIBILITY_DIRECT, directLow, directHigh };
-      room = foundRoom(context, fields, ids, RoomRole.ROOM_ROLE_MEMBER);
-    }
-    return { room: ownRoomView(context, room, account) };
-  },
-});
-
 export const listRooms = read("listRooms", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.roomsPageDefault, LIMITS.roomsPageMax);
@@ -173,20 +153,22 @@ export const listRooms = read("listRooms", {
     );
     return { rooms, nextPageToken };
   },
-  complete: ({ rooms }, server) => server.markOnline(rooms.map(({ peer }) => peer)),
+  complete: ({ rooms }, server) =>
+    server.markOnline(rooms.flatMap(({ peer, group }) => group?.others ?? [peer])),
 });
 
-/** In id order. A direct room goes by its other member's name. */
+/** In id order. A direct room goes by its other members' names. */
 function ownPage(rows: Rows, accountId: number, request: ListRoomsRequest): [Room[], string] {
   const list = ["own rooms", accountId, request.pattern];
   const afterId = Number(positionOf(list, request.pageToken));
   const threads = followedThreads(rows, accountId);
   const rooms: Room[] = [];
   for (const [member, room] of rows.db.iterate(OWN_ROOMS, accountId, afterId)) {
-    const peer = peerOf(rows, room, accountId);
-    if (!fitsPattern(request.pattern, peer?.usernameKey ?? room.nameKey)) continue;
+    const others = othersIn(rows, room, accountId);
+    const names = [others].flat().map((other) => other?.usernameKey ?? room.nameKey);
+    if (!names.some((name) => fitsPattern(request.pattern, name))) continue;
     const counts = unreadInRoom(rows, member, room.lastSeq);
-    rooms.push(roomView(room, member, peer, counts, threads.get(room.id)));
+    rooms.push(roomView(room, member, others, counts, threads.get(room.id)));
     if (rooms.length > request.pageSize) break;
   }
   return cutPage(list, rooms, request.pageSize, ({ id }) => id);
@@ -250,7 +232,22 @@ function checkReaders(
   }
 }
 
-function foundRoom(
+/** Members who may know the same former names share one event. */
+function publishRoom(context: ApplyContext, room: RoomRow): void {
+  const { state, revision } = context;
+  if (isPastPublic(room)) {
+    context.toRoom(room.id, roomChangedEvent(revision, room));
+    return;
+  }
+  const members = state.membersOf(room.id).sort((x, y) => x.accountId - y.accountId);
+  const known = (member: MemberRow) => formerNamesFor(room, member)?.names.length;
+  for (const alike of Map.groupBy(members, known).values()) {
+    const event = roomChangedEvent(revision, room, alike[0]);
+    for (const member of alike) context.toMember(member, event);
+  }
+}
+
+export function foundRoom(
   context: ApplyContext,
   fields: Partial<RoomRow>,
   memberIds: readonly number[],
@@ -261,8 +258,8 @@ function foundRoom(
   state.saveRoom(room);
   context.changes.push(roomChange(room));
   for (const member of memberIds.map((id) => enterRoom(context, room, id, role))) {
-    const peer = peerOf(state, room, member.accountId);
-    context.toMember(member, roomResetEvent(revision, room, member, peer));
+    const others = othersIn(state, room, member.accountId);
+    context.toMember(member, roomResetEvent(revision, room, member, others));
   }
   return room;
 }
@@ -279,5 +276,5 @@ export function ownRoomView({ state }: ApplyContext, room: RoomRow, { id }: Acco
   const member = state.member(room.id, id);
   const isCounted = member !== undefined && state.stateVersion >= FULL_CHAT_SINCE;
   const counts = isCounted ? unreadInRoom(state, member, room.lastSeq) : undefined;
-  return roomView(room, member, peerOf(state, room, id), counts);
+  return roomView(room, member, othersIn(state, room, id), counts);
 }

@@ -5,7 +5,14 @@ import { read } from "../operation.ts";
 import { followedTo, LAG_REVISIONS_MAX, PLAIN_BYTES_MAX, tagsOf } from "../search/index-table.ts";
 import { expressionOf, findPhrases } from "../search/phrases.ts";
 import { parseSearch, type SearchQuery } from "../search/query.ts";
-import { blockedIds, historyFloor, readableRoom } from "../state/access.ts";
+import {
+  blockedIds,
+  directKey,
+  historyFloor,
+  isDirect,
+  peopleOf,
+  readableRoom,
+} from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
 import { query, scalar } from "../state/database.ts";
 import { pageSize, pageToken, positionOf } from "../state/paging.ts";
@@ -134,15 +141,16 @@ function roomsToSearch(
   for (const name of query.in) {
     const before = rooms.size;
     if (name.startsWith("@")) {
-      const peerId = idOfName(context, name.slice(1));
-      const [low, high] = [Math.min(account.id, peerId), Math.max(account.id, peerId)];
-      for (const { room, hidden } of own) {
-        if (room.directLow === low && room.directHigh === high) rooms.set(room.id, hidden);
-      }
+      const ids = name
+        .slice(1)
+        .split(",")
+        .map((one) => idOfName(context, one));
+      const key = directKey(peopleOf([account.id, ...ids]));
+      for (const { room, hidden } of own) if (directKey(room) === key) rooms.set(room.id, hidden);
     } else {
       const keys = [name, name.replace(/^#/, "")].map(foldName);
       for (const { room, hidden } of own) {
-        if (room.directLow === 0 && keys.includes(room.nameKey)) rooms.set(room.id, hidden);
+        if (!isDirect(room) && keys.includes(room.nameKey)) rooms.set(room.id, hidden);
       }
       if (rooms.size === before) addPublicRoom(context, rooms, keys, account);
     }

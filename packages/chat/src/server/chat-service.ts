@@ -75,12 +75,14 @@ export class ChatService {
       typing: new Typing({ replica, clock, fanOut: this.#fanOut }),
       registry: this.#registry,
     };
+    const tellView = () => this.#registry.viewChanged(() => replica.view());
     replica.onApplied({
       onEntry: (entry) => {
         this.#fanOut.onEntry(entry);
         this.#receipts.onEntry(entry);
         for (const change of entry.changes) {
           if (change.kind === "session-ended") this.#loginSessionEnded(change.sessionId);
+          else if (change.kind === "state-version") tellView();
         }
       },
       onBatchEnd: () => {
@@ -90,11 +92,12 @@ export class ChatService {
       },
       onJump: () => {
         this.#fanOut.onJump();
+        tellView();
         this.#endLoginSessions((id) => replica.accessCache.session(id) === undefined);
         this.#registry.cursorsMoved();
       },
     });
-    replica.onViewChanged(() => this.#registry.viewChanged(() => replica.view()));
+    replica.onViewChanged(tellView);
   }
 
   /** Checks tokens; the operators' service shares it. */

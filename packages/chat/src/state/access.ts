@@ -28,10 +28,37 @@ export function isOwner(member: MemberRow): boolean {
   return member.role === RoomRole.ROOM_ROLE_OWNER;
 }
 
-/** The other account of a direct room. In a room with oneself, that is oneself. */
+/** A direct room of three or more. */
+export function isGroup(room: RoomRow): boolean {
+  return room.groupKey !== "";
+}
+
+/** The columns that say whose direct room it is. */
+export type DirectPeople = Pick<RoomRow, "directLow" | "directHigh" | "groupKey">;
+
+export function peopleOf(accountIds: readonly number[]): DirectPeople {
+  const ids = [...new Set(accountIds)].sort((x, y) => x - y);
+  if (ids.length > 2) return { directLow: 0, directHigh: 0, groupKey: ids.join() };
+  return { directLow: Math.min(...ids), directHigh: Math.max(...ids), groupKey: "" };
+}
+
+export function directKey({ directLow, directHigh, groupKey }: DirectPeople): string {
+  return groupKey || `${directLow},${directHigh}`;
+}
+
+/** The other account of a direct room of two. In a room with oneself, that is oneself. */
 export function peerOf(rows: Rows, room: RoomRow, accountId: number): AccountRow | undefined {
-  if (!isDirect(room)) return undefined;
+  if (room.directLow === 0) return undefined;
   return rows.account(room.directLow === accountId ? room.directHigh : room.directLow);
+}
+
+/** A direct room's peer, or the rest of a group. */
+export type Others = AccountRow | AccountRow[] | undefined;
+
+export function othersIn(rows: Rows, room: RoomRow, accountId: number): Others {
+  if (!isGroup(room)) return peerOf(rows, room, accountId);
+  const ids = room.groupKey.split(",").map(Number);
+  return ids.filter((id) => id !== accountId).flatMap((id) => rows.account(id) ?? []);
 }
 
 /** Ids of those whom the account has blocked, ascending. */
@@ -134,7 +161,7 @@ export function checkNotMuted({ dateMs }: ApplyContext, { member }: Membership):
   });
 }
 
-/** In a direct room, the other account must not have blocked the member. */
+/** In a direct room of two, the other account must not have blocked the member. */
 export function checkNotBlocked({ state }: ApplyContext, { room, member }: Membership): void {
   const peer = peerOf(state, room, member.accountId);
   if (peer !== undefined && state.blockedBy(peer.id).has(member.accountId)) throw blockedByPeer();
@@ -145,5 +172,5 @@ export function blockedByPeer(): ParleyError {
 }
 
 export function membersAreFixed(): ParleyError {
-  return new ParleyError("DIRECT_ROOM", "The two members of a direct conversation are fixed.");
+  return new ParleyError("DIRECT_ROOM", "The members of a direct conversation are fixed.");
 }

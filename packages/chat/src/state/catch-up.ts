@@ -6,9 +6,10 @@
 // In each room the account sees what came after `base`: the cursor or its join, whichever is later.
 // Joining gives a RoomReset. Of a room that it has left, only the removal remains.
 import { encode, MentionList, Message } from "@parley/protocol";
+import { savedIds } from "../features/saved.ts";
 import { unreadInRoom, unreadInThread } from "../features/unread.ts";
 import type { ChatAnswer, QueryOf } from "../types.ts";
-import { historyFloor, type Membership, peerOf } from "./access.ts";
+import { historyFloor, type Membership, othersIn } from "./access.ts";
 import type { ReadContext, Rows } from "./context.ts";
 import { type Query, scalar } from "./database.ts";
 import { merge, type Pending, type Source } from "./merge.ts";
@@ -33,6 +34,7 @@ import {
   roomRemovedEvent,
   roomResetEvent,
   roomWritingEvent,
+  savedEvent,
   threadMarkerEvent,
 } from "./views.ts";
 
@@ -40,6 +42,7 @@ import {
 const RANK = {
   account: 0,
   blocked: 0,
+  saved: 0,
   reset: 1,
   room: 2,
   member: 3,
@@ -110,10 +113,11 @@ export function catchUpCount(context: ReadContext, query: QueryOf<"catch-up-coun
 function* sources(rows: Rows, accountId: number, after: number): Generator<Source> {
   yield accountChanges(rows, after);
   yield followChanges(rows, accountId, after);
-  const { blocked, blockedRevision } = rows.account(accountId) ?? ACCOUNTS.blank;
+  const { blocked, blockedRevision, savedRevision } = rows.account(accountId) ?? ACCOUNTS.blank;
   yield* since(
     after,
     pending(blockedRevision, "blocked", (at) => blockedEvent(at, blocked)),
+    pending(savedRevision, "saved", (at) => savedEvent(at, savedIds(rows, accountId))),
   );
   for (const [member, room] of rows.db.all(CHANGED_MEMBERSHIPS, accountId, after)) {
     if (member.role !== 0) yield* roomSources(rows, { room, member }, after);
@@ -131,7 +135,7 @@ function* roomSources(rows: Rows, membership: Membership, after: number): Genera
   yield* since(after, reset(rows, membership));
   yield* since(
     base,
-    pending(room.infoRevision, "room", (at) => roomChangedEvent(at, room)),
+    pending(room.infoRevision, "room", (at) => roomChangedEvent(at, room, member)),
     readMarker(rows, membership, member.readRevision),
     pending(member.preferenceRevision, "preference", (at) =>
       roomPreferenceEvent(at, room.id, member),
@@ -154,7 +158,7 @@ function reset(rows: Rows, { room, member }: Membership): Pending {
       at,
       { ...room, lastSeq },
       viewer,
-      peerOf(rows, room, member.accountId),
+      othersIn(rows, room, member.accountId),
       counts,
     );
   });

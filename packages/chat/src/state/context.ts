@@ -19,7 +19,13 @@ import {
   type SessionRow,
 } from "./tables.ts";
 import { type ChatTime, timeOf } from "./time.ts";
-import { accountChangedEvent, authorName, messageChangedEvent, messageView } from "./views.ts";
+import {
+  accountChangedEvent,
+  authorName,
+  messageChangedEvent,
+  messageView,
+  profileView,
+} from "./views.ts";
 
 /** The lookups that apply and reads have in common, so that they can share their rules. */
 export interface Rows {
@@ -158,6 +164,7 @@ export function accountChange(account: AccountRow): AccessChange {
     lastSeenMs: account.lastSeenMs,
     credentialsRevision: account.credentialsRevision,
     readsHidden: account.readsHidden,
+    ...profileView(account),
   };
 }
 

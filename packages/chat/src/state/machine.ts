@@ -5,6 +5,7 @@ import { ParleyError } from "@parley/protocol";
 import { accountDeactivated, accountGone, sessionEnded } from "../checks.ts";
 import { type CheckedCommand, checkBounds, decodeCommand, rulesOf } from "../commands.ts";
 import { moveMutes } from "../features/muting.ts";
+import { moveStatuses } from "../features/status.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
 import { type AnyCommandRules, encodeResponse, type RetryKey } from "../operation.ts";
 import { SearchIndex } from "../search/index-table.ts";
@@ -257,7 +258,10 @@ function passTime(context: ApplyContext, stampMs: number): void {
   const isNews = Math.floor(time.dateMs / 1000) !== Math.floor(before.dateMs / 1000);
   if (isNews) changes.push({ kind: "time", time });
   const setByMs = dateShift(time) - dateShift(before);
-  if (setByMs !== 0) moveMutes(context, setByMs);
+  if (setByMs !== 0) {
+    moveMutes(context, setByMs);
+    moveStatuses(context, setByMs);
+  }
   state.requests.purge();
 }
 

@@ -5,7 +5,7 @@ import { skeletonOf } from "../confusables.ts";
 import type { SearchIndex } from "../search/index-table.ts";
 import { STATE_VERSION_FIRST } from "../state-version.ts";
 import type { AccessChange } from "../types.ts";
-import { blockedIds, isDirect, isPublic } from "./access.ts";
+import { blockedIds, type DirectPeople, directKey, isDirect, isPublic } from "./access.ts";
 import {
   accountChange,
   blockedChange,
@@ -217,14 +217,14 @@ export class ChatState implements Rows {
     return this.#publicRooms.get(nameKey);
   }
 
-  directRoom(low: number, high: number): RoomRow | undefined {
-    return this.#directRooms.get(`${low}:${high}`);
+  directRoom(people: DirectPeople): RoomRow | undefined {
+    return this.#directRooms.get(directKey(people));
   }
 
   /** Adds the room, or changes it in place. */
   saveRoom(room: RoomRow, change?: Partial<RoomRow>): void {
     if (this.publicRoom(room.nameKey) === room) this.#publicRooms.delete(room.nameKey);
-    this.#directRooms.delete(`${room.directLow}:${room.directHigh}`);
+    this.#directRooms.delete(directKey(room));
     this.#indexRoom(Object.assign(room, change));
     this.touchRoom(room);
   }
@@ -238,7 +238,7 @@ export class ChatState implements Rows {
     this.#rooms.set(room.id, room);
     if (room.deleted) return;
     if (isPublic(room)) this.#publicRooms.set(room.nameKey, room);
-    if (isDirect(room)) this.#directRooms.set(`${room.directLow}:${room.directHigh}`, room);
+    if (isDirect(room)) this.#directRooms.set(directKey(room), room);
   }
 
   // ---- Members

@@ -30,6 +30,14 @@ export const ACCOUNTS = new Table("accounts", {
     /** The account neither sends nor gets read receipts. */
     readsHidden: bool,
     deactivated: bool,
+    /** The revision that set its picture; 0 = none. */
+    avatarVersion: int,
+    statusEmoji: text,
+    statusText: text,
+    /** A date; 0 = no status. */
+    statusUntilMs: int,
+    /** The last change of its saved messages. */
+    savedRevision: int,
   },
   addedFrom: "linkHash",
   unique: { accounts_by_name: "(username_key) WHERE username_key IS NOT NULL" },
@@ -70,7 +78,7 @@ export const ROOMS = new Table("rooms", {
     activityRevision: int,
     /** The last change of name, topic or visibility. */
     infoRevision: int,
-    /** The two accounts of a direct room; 0 in other rooms. */
+    /** The two accounts of a direct room; 0 in groups and other rooms. */
     directLow: int,
     directHigh: int,
     /** How many of its messages are replies in threads. */
@@ -81,6 +89,10 @@ export const ROOMS = new Table("rooms", {
     historyOpenedRevision: int,
     /** An owner with a history floor inherited it. Only one without a floor may open it. */
     historySealed: bool,
+    /** A group's account ids, ascending and joined by commas. */
+    groupKey: text,
+    /** See former-names.ts. */
+    formerNames: text,
   },
   addedFrom: "replyCount",
   // Not unique: rows are written once per transaction, and two rooms may swap names within one.

@@ -1,6 +1,6 @@
 import { Event } from "@parley/protocol";
 import { expect, test } from "vitest";
-import type { AccountRow, MemberRow, RoomRow } from "./tables.ts";
+import { ACCOUNTS, type AccountRow, type MemberRow, ROOMS, type RoomRow } from "./tables.ts";
 import {
   accountChangedEvent,
   membershipChangedEvent,
@@ -15,6 +15,7 @@ import {
 } from "./views.ts";
 
 const account: AccountRow = {
+  ...ACCOUNTS.blank,
   id: 5,
   username: "anna",
   usernameKey: "anna",
@@ -35,6 +36,7 @@ const account: AccountRow = {
   deactivated: true,
 };
 const room: RoomRow = {
+  ...ROOMS.blank,
   id: 6,
   name: "General",
   nameKey: "general",

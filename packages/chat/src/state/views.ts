@@ -9,6 +9,7 @@ import {
   MembershipChanged,
   MentionList,
   type Message,
+  messageOf,
   type Reaction,
   ReactionList,
   ReadMarker,
@@ -17,13 +18,15 @@ import {
   RoomRemoved,
   RoomReset,
   RoomWriting,
+  SavedList,
   ThreadMarker,
   ThreadSummary,
   varintField,
 } from "@parley/protocol";
 import type { Counts } from "../features/unread.ts";
 import { NO_BYTES } from "../operation.ts";
-import { historyFloor, UNTIL_LIFTED } from "./access.ts";
+import { historyFloor, type Others, UNTIL_LIFTED } from "./access.ts";
+import { formerNamesFor } from "./former-names.ts";
 import type { AccountRow, FollowRow, MemberRow, MessageRow, RoomRow } from "./tables.ts";
 
 export const NOTHING_UNREAD: Counts = { unreadCount: 0, mentionCount: 0 };
@@ -43,7 +46,23 @@ export function accountView(row: AccountRow): Account {
     deleted: row.deleted,
     readsHidden: row.readsHidden,
     deactivated: row.deactivated || undefined,
+    ...profileView(row),
   };
+}
+
+export function profileView(row: AccountRow): Pick<Account, "avatarVersion" | "status"> {
+  const { statusEmoji: emoji, statusText: text, statusUntilMs: untilMs } = row;
+  return {
+    avatarVersion: row.avatarVersion || undefined,
+    status: untilMs === 0 ? undefined : { emoji, text, untilMs },
+  };
+}
+
+/** Older clients name a direct room after its peer, so a group gets a stand-in. */
+function othersView(rows: Others): Pick<Room, "peer" | "group"> {
+  if (!Array.isArray(rows)) return { peer: rows && accountView(rows) };
+  const username = rows.map(authorName).join();
+  return { peer: messageOf(Account, { username }), group: { others: rows.map(accountView) } };
 }
 
 /** Without a member, it shows no mute. */
@@ -61,7 +80,7 @@ export function writingView(
 export function roomView(
   row: RoomRow,
   viewer: MemberRow | undefined,
-  peer: AccountRow | undefined,
+  others: Others,
   counts: Counts = NOTHING_UNREAD,
   threads: FollowedThread[] = [],
 ): Room {
@@ -82,7 +101,8 @@ export function roomView(
     hiddenUpToSeq: isMember ? historyFloor(row, viewer) : 0,
     historyOpen: row.historyOpen,
     historyOpenedRevision: row.historyOpenedRevision,
-    peer: peer === undefined ? undefined : accountView(peer),
+    ...othersView(others),
+    former: formerNamesFor(row, isMember ? viewer : undefined),
     createdAtMs: row.createdAtMs,
     deleted: row.deleted,
     ...counts,
@@ -150,19 +170,20 @@ export function messageChangedEvent(revision: number, message: Uint8Array): Uint
   return event(revision, 3, message);
 }
 
-/** For all members at once, so without what depends on the viewer (role, read position, peer). */
-export function roomChangedEvent(revision: number, room: RoomRow): Uint8Array {
-  return event(revision, 4, Room.encode(roomView(room, undefined, undefined)).finish());
+/** Shared by many members. Of the personal fields it has only the former names. */
+export function roomChangedEvent(revision: number, room: RoomRow, viewer?: MemberRow): Uint8Array {
+  const view = { ...roomView(room, undefined, undefined), former: formerNamesFor(room, viewer) };
+  return event(revision, 4, Room.encode(view).finish());
 }
 
 export function roomResetEvent(
   revision: number,
   room: RoomRow,
   viewer: MemberRow,
-  peer: AccountRow | undefined,
+  others: Others,
   counts?: Counts,
 ): Uint8Array {
-  const view = roomView(room, viewer, peer, counts);
+  const view = roomView(room, viewer, others, counts);
   return event(revision, 5, RoomReset.encode({ room: view }).finish());
 }
 
@@ -211,6 +232,10 @@ export function threadMarkerEvent(revision: number, row: FollowRow, counts: Coun
 
 export function blockedEvent(revision: number, list: Uint8Array | null): Uint8Array {
   return event(revision, 12, list ?? NO_BYTES);
+}
+
+export function savedEvent(revision: number, messageIds: number[]): Uint8Array {
+  return event(revision, 14, SavedList.encode({ messageIds }).finish());
 }
 
 export function accountChangedEvent(revision: number, account: AccountRow): Uint8Array {

@@ -7,6 +7,7 @@ import {
   type CacheContents,
   type CachedRoom,
   type ChatCacheStore,
+  completed,
   type EventBatch,
   type HistoryPage,
   roomOf,
@@ -28,7 +29,9 @@ type Change = IDBPTransaction<CacheSchema, ("rooms" | "messages" | "cursor")[], 
 export const CACHE_BYTES_MAX = 50 * 1024 * 1024;
 const STORES = ["rooms", "messages", "cursor"] as const;
 const CURSOR = "cursor";
-/** Raised when messages or rooms gain fields. */
+/** A copy of the cursor, which falls behind when an older page writes. */
+const COMPLETE = "complete";
+/** Raising it empties the cache. Optional fields are no reason; see `complete`. */
 const SCHEMA_VERSION = 4;
 const MESSAGE_OVERHEAD_BYTES = 300;
 
@@ -76,7 +79,8 @@ export class IndexedDbCache implements ChatCacheStore {
       const transaction = this.#database.transaction(["rooms", "cursor"]);
       const rooms = await transaction.objectStore("rooms").getAll();
       const cursor = (await transaction.objectStore("cursor").get(CURSOR)) ?? 0;
-      return { cursor, rooms };
+      const complete = (await transaction.objectStore("cursor").get(COMPLETE)) ?? 0;
+      return { cursor, rooms, ...(complete !== cursor && { isPartial: true }) };
     });
   }
 
@@ -102,7 +106,9 @@ export class IndexedDbCache implements ChatCacheStore {
         }
       }
       await flush();
-      await change.objectStore("cursor").put(batch.cursor, CURSOR);
+      const cursors = change.objectStore("cursor");
+      await cursors.put(batch.cursor, CURSOR);
+      if (((await cursors.get(COMPLETE)) ?? 0) === have) await cursors.put(batch.cursor, COMPLETE);
     });
   }
 
@@ -123,7 +129,19 @@ export class IndexedDbCache implements ChatCacheStore {
       if (cursor < have) return;
       for (const store of STORES) await change.objectStore(store).clear();
       for (const row of rooms) await change.objectStore("rooms").put(row, row.room.id);
-      await change.objectStore("cursor").put(cursor, CURSOR);
+      for (const key of [CURSOR, COMPLETE]) await change.objectStore("cursor").put(cursor, key);
+    });
+  }
+
+  complete(listed: CacheContents): Promise<void> {
+    return this.#change(async (change, have) => {
+      if (listed.cursor < have) return;
+      const rooms = change.objectStore("rooms");
+      for (const { room } of listed.rooms) {
+        const row = await rooms.get(room.id);
+        if (row !== undefined) await rooms.put(completed(row, room), room.id);
+      }
+      await change.objectStore("cursor").put(have, COMPLETE);
     });
   }
 
@@ -223,6 +241,7 @@ async function putAccount(change: Change, account: Account): Promise<void> {
     const next = withAccount(row, account);
     if (next !== row) await change.objectStore("rooms").put(next, row.room.id);
   }
+  if (!account.deleted) return;
   for await (const at of change.objectStore("messages")) {
     const message = at.value;
     if (message.authorId === account.id && message.author !== account.username) {

@@ -1,6 +1,13 @@
 // How a cached room follows events. Stores apply these pure functions in the transaction that moves
 // the cursor, so rows and cursor agree (P5).
-import type { Account, Event, FollowedThread, Message, Room } from "@parley/protocol";
+import type {
+  Account,
+  AccountStatus,
+  Event,
+  FollowedThread,
+  Message,
+  Room,
+} from "@parley/protocol";
 import { type SeqRanges, withRange } from "./seq-ranges.ts";
 
 /** A room at a revision, and which of its messages are cached. */
@@ -19,6 +26,8 @@ export interface CacheContents {
   /** Everything up to here is in the rows; 0 = nothing is. */
   readonly cursor: number;
   readonly rooms: readonly CachedRoom[];
+  /** An older page wrote to the cache, and dropped the fields that it doesn't know. */
+  readonly isPartial?: boolean;
 }
 
 /** All events after one cursor up to another, in the order of their revisions. */
@@ -42,6 +51,8 @@ export interface ChatCacheStore {
   apply(batch: EventBatch): Promise<void>;
   /** The cursor was too old, or there was none: these rooms are all there is, as of the cursor. */
   replace(contents: CacheContents): Promise<void>;
+  /** Repairs a partial cache with freshly listed rooms, and keeps its messages. */
+  complete?(listed: CacheContents): Promise<void>;
   keep(page: HistoryPage): Promise<void>;
   /** Up to `limit` messages below `beforeSeq` without a gap, ascending; empty = not at hand. */
   messages(roomId: number, beforeSeq: number, limit: number): Promise<readonly Message[]>;
@@ -62,10 +73,28 @@ export function roomOf(event: Event): number {
   return change !== undefined && "roomId" in change.value ? change.value.roomId : 0;
 }
 
-/** Updates a direct room's peer. Returns the same row if the account is someone else. */
+/** The people after whom a direct room is named: its peer, or the rest of its group. */
+export function othersIn({ group, peer }: Room): readonly Account[] {
+  return group?.others ?? (peer ? [peer] : []);
+}
+
+/** The status, unless it has ended. `nowMs` is Unix time by the servers' clock. */
+export function statusOf(account: Account | undefined, nowMs: number): AccountStatus | undefined {
+  return account?.status && nowMs < account.status.untilMs ? account.status : undefined;
+}
+
+/** Updates a direct room's people. Returns the same row if the account is someone else. */
 export function withAccount(row: CachedRoom, account: Account): CachedRoom {
-  if (row.room.peer?.id !== account.id) return row;
-  return { ...row, room: { ...row.room, peer: account } };
+  const { room } = row;
+  const at = othersIn(room).findIndex(({ id }) => id === account.id);
+  if (at < 0) return row;
+  const others = room.group?.others.with(at, account);
+  return { ...row, room: others ? { ...room, group: { others } } : { ...room, peer: account } };
+}
+
+/** Takes over the fields that an older page leaves out; see `CacheContents.isPartial`. */
+export function completed(row: CachedRoom, { peer, group, former }: Room): CachedRoom {
+  return { ...row, room: { ...row.room, peer, group, former } };
 }
 
 /** Whether a message mentions the account, by name or with @room. */
@@ -171,8 +200,13 @@ export function afterEvent(
       // The event is the same for everyone, so it lacks this account's history floor.
       const isOpened = historyOpenedRevision > room.historyOpenedRevision;
       const hiddenUpToSeq = isOpened ? 0 : room.hiddenUpToSeq;
-      const history = { historyOpen, historyOpenedRevision, hiddenUpToSeq };
-      return { ...row, revision, room: { ...room, name, topic, visibility, deleted, ...history } };
+      const past = {
+        historyOpen,
+        historyOpenedRevision,
+        hiddenUpToSeq,
+        former: change.value.former,
+      };
+      return { ...row, revision, room: { ...room, name, topic, visibility, deleted, ...past } };
     }
     case "membershipChanged": {
       const { account, role, memberCount } = change.value;
@@ -182,6 +216,7 @@ export function afterEvent(
     case "roomReset":
     case "accountChanged":
     case "blocked":
+    case "saved":
     case undefined:
       return row;
   }

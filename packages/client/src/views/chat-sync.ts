@@ -12,6 +12,7 @@ import {
   type CacheContents,
   type CachedRoom,
   type ChatCacheStore,
+  completed,
   newCachedRoom,
   roomOf,
   withAccount,
@@ -128,6 +129,7 @@ export class ChatSync {
   async #run(): Promise<void> {
     try {
       if (this.#cursor === 0) await this.#reload(0);
+      else if (this.#options.contents?.isPartial) await this.#complete();
       if (this.#stopping.signal.aborted) return;
       const subscription = this.#client.subscribe({
         afterRevision: this.#cursor,
@@ -202,16 +204,30 @@ export class ChatSync {
 
   /** All rooms as of `revision` or later (0 = any); events after it follow. */
   async #reload(revision: number): Promise<void> {
+    const contents = await this.#loadPatiently(revision);
+    if (this.#isForeign()) return;
+    this.#replace(contents);
+    // Start this first, so that a listener that asks for messages gets no stale ones.
+    const replaced = this.#tryStore((store) => store.replace(contents));
+    this.#tell(this.#resetListeners, undefined);
+    await replaced;
+  }
+
+  async #complete(): Promise<void> {
+    const listed = await this.#loadPatiently(0);
+    if (this.#isForeign() || listed.cursor < this.#cursor) return;
+    for (const { room } of listed.rooms) {
+      const row = this.#rows.get(room.id);
+      if (row !== undefined) this.#rows.set(room.id, completed(row, room));
+    }
+    this.#publish();
+    await this.#tryStore(async (store) => store.complete?.(listed));
+  }
+
+  async #loadPatiently(revision: number): Promise<CacheContents> {
     for (;;) {
       try {
-        const contents = await this.#loadRooms(revision);
-        if (this.#isForeign()) return;
-        this.#replace(contents);
-        // Start this first, so that a listener that asks for messages gets no stale ones.
-        const replaced = this.#tryStore((store) => store.replace(contents));
-        this.#tell(this.#resetListeners, undefined);
-        await replaced;
-        return;
+        return await this.#loadRooms(revision);
       } catch (cause) {
         // Signed out or closed: nothing more can be loaded.
         if (this.#stopping.signal.aborted || !this.#client.state.signedIn) throw cause;

@@ -50,7 +50,7 @@ export class ChatReplica implements Service<AppliedEntry> {
       readIndex: ({ deadlineMs }) => log.reads.readIndex(deadlineMs),
       waitApplied: (revision, { deadlineMs }) => log.reads.waitApplied(revision, deadlineMs),
       onApplied: (listener) => this.#listeners.push(listener),
-      view: () => log.view.now(),
+      view: () => ({ ...log.view.now(), stateVersion: this.accessCache.stateVersion }),
       onViewChanged: (listener) => this.#viewListeners.push(listener),
       status: () => log.status.now(),
       replicasAt: (revision) => log.status.replicasAt(revision),

@@ -32,6 +32,8 @@ import {
   CreateInviteResponse,
   CreatePasswordLinkRequest,
   CreatePasswordLinkResponse,
+  CreatePushKeyRequest,
+  CreatePushKeyResponse,
   CreateRoomRequest,
   CreateRoomResponse,
   DeleteAccountRequest,
@@ -49,6 +51,10 @@ import {
   FollowThreadResponse,
   GetAccountRequest,
   GetAccountResponse,
+  GetAvatarRequest,
+  GetAvatarResponse,
+  GetPushRequest,
+  GetPushResponse,
   GetRegistrationRequest,
   GetRegistrationResponse,
   HistoryRequest,
@@ -71,6 +77,8 @@ import {
   ListPinsResponse,
   ListRoomsRequest,
   ListRoomsResponse,
+  ListSavedRequest,
+  ListSavedResponse,
   ListSessionsRequest,
   ListSessionsResponse,
   LoginRequest,
@@ -83,6 +91,8 @@ import {
   MuteMemberResponse,
   OpenDirectRequest,
   OpenDirectResponse,
+  OpenGroupRequest,
+  OpenGroupResponse,
   PinRequest,
   PinResponse,
   ReactRequest,
@@ -97,14 +107,20 @@ import {
   RevokeInviteResponse,
   RevokeSessionRequest,
   RevokeSessionResponse,
+  SaveMessageRequest,
+  SaveMessageResponse,
   SearchRequest,
   SearchResponse,
   SendRequest,
   SendResponse,
   SetAccountActiveRequest,
   SetAccountActiveResponse,
+  SetAvatarRequest,
+  SetAvatarResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
+  SetPushRequest,
+  SetPushResponse,
   SetReadReceiptsRequest,
   SetReadReceiptsResponse,
   SetRegistrationRequest,
@@ -113,6 +129,8 @@ import {
   SetRoleResponse,
   SetRoomPreferenceRequest,
   SetRoomPreferenceResponse,
+  SetStatusRequest,
+  SetStatusResponse,
   SubscribeRequest,
   ThreadRequest,
   ThreadResponse,
@@ -554,6 +572,78 @@ export const ChatDefinition = {
       requestType: TransferOwnershipRequest as typeof TransferOwnershipRequest,
       requestStream: false,
       responseType: TransferOwnershipResponse as typeof TransferOwnershipResponse,
+      responseStream: false,
+      options: {},
+    },
+    setAvatar: {
+      name: "SetAvatar",
+      requestType: SetAvatarRequest as typeof SetAvatarRequest,
+      requestStream: false,
+      responseType: SetAvatarResponse as typeof SetAvatarResponse,
+      responseStream: false,
+      options: {},
+    },
+    getAvatar: {
+      name: "GetAvatar",
+      requestType: GetAvatarRequest as typeof GetAvatarRequest,
+      requestStream: false,
+      responseType: GetAvatarResponse as typeof GetAvatarResponse,
+      responseStream: false,
+      options: {},
+    },
+    setStatus: {
+      name: "SetStatus",
+      requestType: SetStatusRequest as typeof SetStatusRequest,
+      requestStream: false,
+      responseType: SetStatusResponse as typeof SetStatusResponse,
+      responseStream: false,
+      options: {},
+    },
+    openGroup: {
+      name: "OpenGroup",
+      requestType: OpenGroupRequest as typeof OpenGroupRequest,
+      requestStream: false,
+      responseType: OpenGroupResponse as typeof OpenGroupResponse,
+      responseStream: false,
+      options: {},
+    },
+    saveMessage: {
+      name: "SaveMessage",
+      requestType: SaveMessageRequest as typeof SaveMessageRequest,
+      requestStream: false,
+      responseType: SaveMessageResponse as typeof SaveMessageResponse,
+      responseStream: false,
+      options: {},
+    },
+    listSaved: {
+      name: "ListSaved",
+      requestType: ListSavedRequest as typeof ListSavedRequest,
+      requestStream: false,
+      responseType: ListSavedResponse as typeof ListSavedResponse,
+      responseStream: false,
+      options: {},
+    },
+    getPush: {
+      name: "GetPush",
+      requestType: GetPushRequest as typeof GetPushRequest,
+      requestStream: false,
+      responseType: GetPushResponse as typeof GetPushResponse,
+      responseStream: false,
+      options: {},
+    },
+    createPushKey: {
+      name: "CreatePushKey",
+      requestType: CreatePushKeyRequest as typeof CreatePushKeyRequest,
+      requestStream: false,
+      responseType: CreatePushKeyResponse as typeof CreatePushKeyResponse,
+      responseStream: false,
+      options: {},
+    },
+    setPush: {
+      name: "SetPush",
+      requestType: SetPushRequest as typeof SetPushRequest,
+      requestStream: false,
+      responseType: SetPushResponse as typeof SetPushResponse,
       responseStream: false,
       options: {},
     },
@@ -1084,6 +1174,88 @@ export const ChatService = {
       Buffer.from(TransferOwnershipResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): TransferOwnershipResponse => TransferOwnershipResponse.decode(value),
   },
+  setAvatar: {
+    path: "/parley.v1.Chat/SetAvatar" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetAvatarRequest): Buffer => Buffer.from(SetAvatarRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetAvatarRequest => SetAvatarRequest.decode(value),
+    responseSerialize: (value: SetAvatarResponse): Buffer => Buffer.from(SetAvatarResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetAvatarResponse => SetAvatarResponse.decode(value),
+  },
+  getAvatar: {
+    path: "/parley.v1.Chat/GetAvatar" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetAvatarRequest): Buffer => Buffer.from(GetAvatarRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetAvatarRequest => GetAvatarRequest.decode(value),
+    responseSerialize: (value: GetAvatarResponse): Buffer => Buffer.from(GetAvatarResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetAvatarResponse => GetAvatarResponse.decode(value),
+  },
+  setStatus: {
+    path: "/parley.v1.Chat/SetStatus" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetStatusRequest): Buffer => Buffer.from(SetStatusRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetStatusRequest => SetStatusRequest.decode(value),
+    responseSerialize: (value: SetStatusResponse): Buffer => Buffer.from(SetStatusResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetStatusResponse => SetStatusResponse.decode(value),
+  },
+  openGroup: {
+    path: "/parley.v1.Chat/OpenGroup" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: OpenGroupRequest): Buffer => Buffer.from(OpenGroupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): OpenGroupRequest => OpenGroupRequest.decode(value),
+    responseSerialize: (value: OpenGroupResponse): Buffer => Buffer.from(OpenGroupResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): OpenGroupResponse => OpenGroupResponse.decode(value),
+  },
+  saveMessage: {
+    path: "/parley.v1.Chat/SaveMessage" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SaveMessageRequest): Buffer => Buffer.from(SaveMessageRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SaveMessageRequest => SaveMessageRequest.decode(value),
+    responseSerialize: (value: SaveMessageResponse): Buffer => Buffer.from(SaveMessageResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SaveMessageResponse => SaveMessageResponse.decode(value),
+  },
+  listSaved: {
+    path: "/parley.v1.Chat/ListSaved" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListSavedRequest): Buffer => Buffer.from(ListSavedRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListSavedRequest => ListSavedRequest.decode(value),
+    responseSerialize: (value: ListSavedResponse): Buffer => Buffer.from(ListSavedResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListSavedResponse => ListSavedResponse.decode(value),
+  },
+  getPush: {
+    path: "/parley.v1.Chat/GetPush" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetPushRequest): Buffer => Buffer.from(GetPushRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetPushRequest => GetPushRequest.decode(value),
+    responseSerialize: (value: GetPushResponse): Buffer => Buffer.from(GetPushResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetPushResponse => GetPushResponse.decode(value),
+  },
+  createPushKey: {
+    path: "/parley.v1.Chat/CreatePushKey" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreatePushKeyRequest): Buffer => Buffer.from(CreatePushKeyRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreatePushKeyRequest => CreatePushKeyRequest.decode(value),
+    responseSerialize: (value: CreatePushKeyResponse): Buffer =>
+      Buffer.from(CreatePushKeyResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreatePushKeyResponse => CreatePushKeyResponse.decode(value),
+  },
+  setPush: {
+    path: "/parley.v1.Chat/SetPush" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetPushRequest): Buffer => Buffer.from(SetPushRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetPushRequest => SetPushRequest.decode(value),
+    responseSerialize: (value: SetPushResponse): Buffer => Buffer.from(SetPushResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetPushResponse => SetPushResponse.decode(value),
+  },
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session: {
     path: "/parley.v1.Chat/Session" as const,
@@ -1159,6 +1331,15 @@ export interface ChatServer extends UntypedServiceImplementation {
   createAccount: handleUnaryCall<CreateAccountRequest, CreateAccountResponse>;
   setAccountActive: handleUnaryCall<SetAccountActiveRequest, SetAccountActiveResponse>;
   transferOwnership: handleUnaryCall<TransferOwnershipRequest, TransferOwnershipResponse>;
+  setAvatar: handleUnaryCall<SetAvatarRequest, SetAvatarResponse>;
+  getAvatar: handleUnaryCall<GetAvatarRequest, GetAvatarResponse>;
+  setStatus: handleUnaryCall<SetStatusRequest, SetStatusResponse>;
+  openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
+  saveMessage: handleUnaryCall<SaveMessageRequest, SaveMessageResponse>;
+  listSaved: handleUnaryCall<ListSavedRequest, ListSavedResponse>;
+  getPush: handleUnaryCall<GetPushRequest, GetPushResponse>;
+  createPushKey: handleUnaryCall<CreatePushKeyRequest, CreatePushKeyResponse>;
+  setPush: handleUnaryCall<SetPushRequest, SetPushResponse>;
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
   /** Events alone, for tools that can't use Session. */
@@ -1936,6 +2117,141 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
+  ): ClientUnaryCall;
+  setAvatar(
+    request: SetAvatarRequest,
+    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  setAvatar(
+    request: SetAvatarRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  setAvatar(
+    request: SetAvatarRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  getAvatar(
+    request: GetAvatarRequest,
+    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  getAvatar(
+    request: GetAvatarRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  getAvatar(
+    request: GetAvatarRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  setStatus(
+    request: SetStatusRequest,
+    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  setStatus(
+    request: SetStatusRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  setStatus(
+    request: SetStatusRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  openGroup(
+    request: OpenGroupRequest,
+    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
+  ): ClientUnaryCall;
+  openGroup(
+    request: OpenGroupRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
+  ): ClientUnaryCall;
+  openGroup(
+    request: OpenGroupRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
+  ): ClientUnaryCall;
+  saveMessage(
+    request: SaveMessageRequest,
+    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
+  ): ClientUnaryCall;
+  saveMessage(
+    request: SaveMessageRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
+  ): ClientUnaryCall;
+  saveMessage(
+    request: SaveMessageRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
+  ): ClientUnaryCall;
+  listSaved(
+    request: ListSavedRequest,
+    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+  ): ClientUnaryCall;
+  listSaved(
+    request: ListSavedRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+  ): ClientUnaryCall;
+  listSaved(
+    request: ListSavedRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+  ): ClientUnaryCall;
+  getPush(
+    request: GetPushRequest,
+    callback: (error: ServiceError | null, response: GetPushResponse) => void,
+  ): ClientUnaryCall;
+  getPush(
+    request: GetPushRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetPushResponse) => void,
+  ): ClientUnaryCall;
+  getPush(
+    request: GetPushRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetPushResponse) => void,
+  ): ClientUnaryCall;
+  createPushKey(
+    request: CreatePushKeyRequest,
+    callback: (error: ServiceError | null, response: CreatePushKeyResponse) => void,
+  ): ClientUnaryCall;
+  createPushKey(
+    request: CreatePushKeyRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreatePushKeyResponse) => void,
+  ): ClientUnaryCall;
+  createPushKey(
+    request: CreatePushKeyRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreatePushKeyResponse) => void,
+  ): ClientUnaryCall;
+  setPush(
+    request: SetPushRequest,
+    callback: (error: ServiceError | null, response: SetPushResponse) => void,
+  ): ClientUnaryCall;
+  setPush(
+    request: SetPushRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetPushResponse) => void,
+  ): ClientUnaryCall;
+  setPush(
+    request: SetPushRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetPushResponse) => void,
   ): ClientUnaryCall;
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session(): ClientDuplexStream<ClientFrame, ServerFrame>;

@@ -15,7 +15,7 @@ export const RoomVisibility = {
   ROOM_VISIBILITY_PUBLIC: 1,
   /** ROOM_VISIBILITY_PRIVATE - Known to its members only; joined by invitation. */
   ROOM_VISIBILITY_PRIVATE: 2,
-  /** ROOM_VISIBILITY_DIRECT - Exactly two accounts; made by OpenDirect only. */
+  /** ROOM_VISIBILITY_DIRECT - A fixed set of accounts; made by OpenDirect or OpenGroup. */
   ROOM_VISIBILITY_DIRECT: 3,
   UNRECOGNIZED: -1,
 } as const;
@@ -146,7 +146,23 @@ export interface Account {
   /** Nobody is told how far it has read, and it is told of nobody; see SetReadReceipts. */
   readsHidden: boolean;
   /** It can't sign in; see SetAccountActive. Absent for an active account. */
-  deactivated?: boolean | undefined;
+  deactivated?:
+    | boolean
+    | undefined;
+  /** Rises with each new picture; see GetAvatar. Absent without one. */
+  avatarVersion?:
+    | number
+    | undefined;
+  /** Absent without one. No event tells of its end, so clients compare that with the time. */
+  status?: AccountStatus | undefined;
+}
+
+export interface AccountStatus {
+  /** One of the two may be empty. */
+  emoji: string;
+  text: string;
+  /** Milliseconds since the Unix epoch, by the servers' clocks. */
+  untilMs: number;
 }
 
 export interface Room {
@@ -162,7 +178,10 @@ export interface Room {
   role: RoomRole;
   /** The asking account's read position (sequence number). */
   readSeq: number;
-  /** For a direct room: the other account (oneself in a room with oneself). */
+  /**
+   * For a direct room: the other account (oneself in a room with oneself). In a group it is a
+   * stand-in for older clients, with id 0 and a name such as "ann,ben".
+   */
   peer: Account | undefined;
   createdAtMs: number;
   deleted: boolean;
@@ -197,6 +216,31 @@ export interface Room {
   historyOpenedRevision: number;
   /** The first message that the caller marked as unread; 0 = none. See SetRoomPreference. */
   markedSeq: number;
+  /** Present for a direct room of three or more; see OpenGroup. */
+  group?:
+    | Group
+    | undefined;
+  /** Absent if there are none that the caller may know. */
+  former?: FormerNames | undefined;
+}
+
+export interface Group {
+  /** Everybody but the caller, in id order. Deleted accounts stay listed. */
+  others: Account[];
+}
+
+/**
+ * A room's last 5 names, oldest first. A private room's name is shown only to members who have been
+ * there since it was in use.
+ */
+export interface FormerNames {
+  names: FormerName[];
+}
+
+export interface FormerName {
+  name: string;
+  /** When it was replaced, in milliseconds since the Unix epoch. */
+  untilMs: number;
 }
 
 /** Somebody's place in a thread that they follow: replies up to it count as read. */
@@ -364,6 +408,12 @@ export interface BlockList {
   accountIds: number[];
 }
 
+/** All messages that the subscriber has saved, including any that are now out of reach. */
+export interface SavedList {
+  /** Message.id, the latest saved first. */
+  messageIds: number[];
+}
+
 /** What the subscriber wants of a room, set by one of their devices. */
 export interface RoomPreference {
   roomId: number;
@@ -401,6 +451,7 @@ export interface Event {
     | //
     /** The subscriber has blocked somebody or taken a block back, on one of their devices. */
     { $case: "blocked"; value: BlockList }
+    | { $case: "saved"; value: SavedList }
     | undefined;
 }
 
@@ -638,9 +689,9 @@ export interface CreateAccountResponse {
 }
 
 /**
- * For the instance's owner. Deactivating ends the account's sessions, invites and password link,
- * and its logins fail with PERMISSION_DENIED. Its name, password, messages and memberships stay.
- * A room left without an active owner gets one, as when its owner leaves. Idempotent.
+ * For the instance's owner. Deactivating ends the account's sessions, invites, status and password
+ * link, and its logins fail with PERMISSION_DENIED. Its name, password, messages and memberships
+ * stay. A room left without an active owner gets one, as when its owner leaves. Idempotent.
  */
 export interface SetAccountActiveRequest {
   username: string;
@@ -711,6 +762,53 @@ export interface UpdateProfileRequest {
 }
 
 export interface UpdateProfileResponse {
+  account: Account | undefined;
+  revision: number;
+}
+
+/** Sets or removes the caller's picture. The instance's owner may also remove anybody's. */
+export interface SetAvatarRequest {
+  /** A PNG, JPEG or WebP of at most 65,536 bytes and 512 pixels a side; empty = remove. */
+  data: Uint8Array;
+  /** 0 = the caller. */
+  accountId: number;
+  requestId: string;
+}
+
+export interface SetAvatarResponse {
+  account: Account | undefined;
+  revision: number;
+}
+
+/** An account's current picture. Cache it by its version. */
+export interface GetAvatarRequest {
+  accountId: number;
+  consistency: Consistency;
+  minRevision: number;
+}
+
+export interface GetAvatarResponse {
+  /** Empty, like the next two fields, if there is no picture or no such account. */
+  data: Uint8Array;
+  /** image/png, image/jpeg or image/webp, as read from the bytes. */
+  mediaType: string;
+  version: number;
+  revision: number;
+  staleMs: number;
+}
+
+/** Sets the caller's status. Without an emoji and a text, it clears the status. */
+export interface SetStatusRequest {
+  /** One emoji, or empty. */
+  emoji: string;
+  /** One line of at most 256 bytes. */
+  text: string;
+  /** Milliseconds until it ends: more than 0, and at most 365 days. */
+  durationMs: number;
+  requestId: string;
+}
+
+export interface SetStatusResponse {
   account: Account | undefined;
   revision: number;
 }
@@ -970,13 +1068,29 @@ export interface ListMembersResponse {
   staleMs: number;
 }
 
-/** The one room of two accounts, made if it is not there. */
+/** The one room of two accounts, made if it is not there. For older clients, "ann,ben" is a group. */
 export interface OpenDirectRequest {
   username: string;
   requestId: string;
 }
 
 export interface OpenDirectResponse {
+  room: Room | undefined;
+  revision: number;
+}
+
+/**
+ * The one direct room of 3 to 10 people, made if it is not there. Its members are fixed. A new one
+ * can't include a deactivated account, or one that has blocked the caller (BLOCKED). Inside it,
+ * blocks work as in other rooms. An account can be in 500 groups.
+ */
+export interface OpenGroupRequest {
+  /** In any order. The caller and repeated names are ignored. */
+  usernames: string[];
+  requestId: string;
+}
+
+export interface OpenGroupResponse {
   room: Room | undefined;
   revision: number;
 }
@@ -1134,6 +1248,45 @@ export interface ListPinsResponse {
 }
 
 /**
+ * Adds a message of one's rooms to one's private list, or removes it. Idempotent; at most 500. A
+ * full list first drops the messages that are out of reach.
+ */
+export interface SaveMessageRequest {
+  roomId: number;
+  seq: number;
+  /** False removes it. */
+  saved: boolean;
+  requestId: string;
+}
+
+export interface SaveMessageResponse {
+  revision: number;
+}
+
+/**
+ * Saved messages, the latest saved first. It skips those out of reach: deleted, hidden, or in a
+ * room that the caller is no longer in.
+ */
+export interface ListSavedRequest {
+  /** 1–50; 0 = 50. */
+  pageSize: number;
+  pageToken: string;
+  /** Answers with `message_ids` instead of a page. */
+  idsOnly: boolean;
+  consistency: Consistency;
+  minRevision: number;
+}
+
+export interface ListSavedResponse {
+  messages: Message[];
+  nextPageToken: string;
+  /** As in SavedList. */
+  messageIds: number[];
+  revision: number;
+  staleMs: number;
+}
+
+/**
  * Messages in ascending sequence. With `before_seq` the last ones before it; with `after_seq` the
  * first ones after it; with both, the first ones between; with neither, the newest.
  */
@@ -1165,7 +1318,8 @@ export interface HistoryResponse {
  * `hel*` a prefix. The last word is a prefix too, unless it is quoted or a single letter. In Korean
  * and in scripts without spaces, a word matches anywhere. Filters:
  * - `from:@ann`: the author. If repeated, any of them.
- * - `in:#room`, `in:"a room"`, `in:@ann`: a joined, public or direct room. If repeated, any.
+ * - `in:#room`, `in:"a room"`, `in:@ann`, `in:@ann,ben`: a joined, public or direct room. If
+ *   repeated, any.
  * - `before:2026-01-31`, `after:2026-01-31`: excluding that day, in UTC.
  * - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller).
  * A malformed query fails with INVALID_ARGUMENT and an explanation.
@@ -1324,6 +1478,61 @@ export interface SubscribeRequest {
   clusterId: string;
 }
 
+/** Where and when a sign-in session gets Web Push notifications. It ends with the session. */
+export interface PushSubscription {
+  /** The URL at the browser's push service. */
+  endpoint: string;
+  /** The browser's public key (65 bytes) and secret (16 bytes); see RFC 8291. */
+  p256dh: Uint8Array;
+  auth: Uint8Array;
+  /** False = mentions and direct messages only. */
+  allMessages: boolean;
+  /** Send only who wrote and where. */
+  hideText: boolean;
+  /** "Do not disturb" until this time, in milliseconds since the Unix epoch. */
+  quietUntilMs: number;
+}
+
+export interface GetPushRequest {
+  consistency: Consistency;
+  minRevision: number;
+}
+
+export interface GetPushResponse {
+  /** False if the operator turned push off, or some servers are too old. */
+  available: boolean;
+  /** The cluster's VAPID key. Empty before CreatePushKey. */
+  publicKey: Uint8Array;
+  /** The calling session's. Unset again once the push service reports it gone. */
+  subscription:
+    | PushSubscription
+    | undefined;
+  /** Its last notification could not be delivered. */
+  failing: boolean;
+  revision: number;
+  staleMs: number;
+}
+
+/** Creates the cluster's VAPID key, unless there is one. */
+export interface CreatePushKeyRequest {
+  requestId: string;
+}
+
+export interface CreatePushKeyResponse {
+  publicKey: Uint8Array;
+  revision: number;
+}
+
+/** Replaces the calling session's subscription. Unset = unsubscribe. */
+export interface SetPushRequest {
+  subscription: PushSubscription | undefined;
+  requestId: string;
+}
+
+export interface SetPushResponse {
+  revision: number;
+}
+
 function createBaseAccount(): Account {
   return {
     id: 0,
@@ -1335,6 +1544,8 @@ function createBaseAccount(): Account {
     deleted: false,
     readsHidden: false,
     deactivated: undefined,
+    avatarVersion: undefined,
+    status: undefined,
   };
 }
 
@@ -1366,6 +1577,12 @@ export const Account: MessageFns<Account> = {
     }
     if (message.deactivated !== undefined) {
       writer.uint32(88).bool(message.deactivated);
+    }
+    if (message.avatarVersion !== undefined) {
+      writeUint64(writer.uint32(96), message.avatarVersion);
+    }
+    if (message.status !== undefined) {
+      AccountStatus.encode(message.status, writer.uint32(106).fork()).join();
     }
     return writer;
   },
@@ -1455,6 +1672,90 @@ export const Account: MessageFns<Account> = {
             message.deactivated = reader.bool();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.avatarVersion = readUint64(reader);
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.status = AccountStatus.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAccountStatus(): AccountStatus {
+  return { emoji: "", text: "", untilMs: 0 };
+}
+
+export const AccountStatus: MessageFns<AccountStatus> = {
+  encode(message: AccountStatus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.emoji !== "") {
+      writer.uint32(10).string(message.emoji);
+    }
+    if (message.text !== "") {
+      writer.uint32(18).string(message.text);
+    }
+    if (message.untilMs !== 0) {
+      writeUint64(writer.uint32(24), message.untilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AccountStatus {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAccountStatus();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.emoji = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.text = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.untilMs = readUint64(reader);
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1492,6 +1793,8 @@ function createBaseRoom(): Room {
     historyOpen: false,
     historyOpenedRevision: 0,
     markedSeq: 0,
+    group: undefined,
+    former: undefined,
   };
 }
 
@@ -1562,6 +1865,12 @@ export const Room: MessageFns<Room> = {
     }
     if (message.markedSeq !== 0) {
       writeUint64(writer.uint32(176), message.markedSeq);
+    }
+    if (message.group !== undefined) {
+      Group.encode(message.group, writer.uint32(186).fork()).join();
+    }
+    if (message.former !== undefined) {
+      FormerNames.encode(message.former, writer.uint32(194).fork()).join();
     }
     return writer;
   },
@@ -1753,6 +2062,171 @@ export const Room: MessageFns<Room> = {
             }
 
             message.markedSeq = readUint64(reader);
+            continue;
+          }
+          case 23: {
+            if (tag !== 186) {
+              break;
+            }
+
+            message.group = Group.decode(reader, reader.uint32());
+            continue;
+          }
+          case 24: {
+            if (tag !== 194) {
+              break;
+            }
+
+            message.former = FormerNames.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGroup(): Group {
+  return { others: [] };
+}
+
+export const Group: MessageFns<Group> = {
+  encode(message: Group, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.others) {
+      Account.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Group {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGroup();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.others.push(Account.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFormerNames(): FormerNames {
+  return { names: [] };
+}
+
+export const FormerNames: MessageFns<FormerNames> = {
+  encode(message: FormerNames, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      FormerName.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FormerNames {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFormerNames();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(FormerName.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFormerName(): FormerName {
+  return { name: "", untilMs: 0 };
+}
+
+export const FormerName: MessageFns<FormerName> = {
+  encode(message: FormerName, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.untilMs !== 0) {
+      writeUint64(writer.uint32(16), message.untilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FormerName {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFormerName();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.untilMs = readUint64(reader);
             continue;
           }
         }
@@ -2971,6 +3445,66 @@ export const BlockList: MessageFns<BlockList> = {
   },
 };
 
+function createBaseSavedList(): SavedList {
+  return { messageIds: [] };
+}
+
+export const SavedList: MessageFns<SavedList> = {
+  encode(message: SavedList, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.messageIds.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.messageIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SavedList {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSavedList();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.messageIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.messageIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseRoomPreference(): RoomPreference {
   return { roomId: 0, starred: false, muted: false, markedSeq: 0 };
 }
@@ -3096,6 +3630,9 @@ export const Event: MessageFns<Event> = {
       case "blocked":
         BlockList.encode(message.event.value, writer.uint32(98).fork()).join();
         break;
+      case "saved":
+        SavedList.encode(message.event.value, writer.uint32(114).fork()).join();
+        break;
     }
     return writer;
   },
@@ -3215,6 +3752,14 @@ export const Event: MessageFns<Event> = {
             }
 
             message.event = { $case: "blocked", value: BlockList.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.event = { $case: "saved", value: SavedList.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -5912,6 +6457,425 @@ export const UpdateProfileResponse: MessageFns<UpdateProfileResponse> = {
   },
 };
 
+function createBaseSetAvatarRequest(): SetAvatarRequest {
+  return { data: new Uint8Array(0), accountId: 0, requestId: "" };
+}
+
+export const SetAvatarRequest: MessageFns<SetAvatarRequest> = {
+  encode(message: SetAvatarRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.data.length !== 0) {
+      writer.uint32(10).bytes(message.data);
+    }
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(16), message.accountId);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(26).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAvatarRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAvatarRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.data = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAvatarResponse(): SetAvatarResponse {
+  return { account: undefined, revision: 0 };
+}
+
+export const SetAvatarResponse: MessageFns<SetAvatarResponse> = {
+  encode(message: SetAvatarResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAvatarResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAvatarResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetAvatarRequest(): GetAvatarRequest {
+  return { accountId: 0, consistency: 0, minRevision: 0 };
+}
+
+export const GetAvatarRequest: MessageFns<GetAvatarRequest> = {
+  encode(message: GetAvatarRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    if (message.consistency !== 0) {
+      writer.uint32(16).int32(message.consistency);
+    }
+    if (message.minRevision !== 0) {
+      writeUint64(writer.uint32(24), message.minRevision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetAvatarRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetAvatarRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.consistency = reader.int32() as any;
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.minRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetAvatarResponse(): GetAvatarResponse {
+  return { data: new Uint8Array(0), mediaType: "", version: 0, revision: 0, staleMs: 0 };
+}
+
+export const GetAvatarResponse: MessageFns<GetAvatarResponse> = {
+  encode(message: GetAvatarResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.data.length !== 0) {
+      writer.uint32(10).bytes(message.data);
+    }
+    if (message.mediaType !== "") {
+      writer.uint32(18).string(message.mediaType);
+    }
+    if (message.version !== 0) {
+      writeUint64(writer.uint32(24), message.version);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(32), message.revision);
+    }
+    if (message.staleMs !== 0) {
+      writeUint64(writer.uint32(40), message.staleMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetAvatarResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetAvatarResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.data = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.mediaType = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.version = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.staleMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetStatusRequest(): SetStatusRequest {
+  return { emoji: "", text: "", durationMs: 0, requestId: "" };
+}
+
+export const SetStatusRequest: MessageFns<SetStatusRequest> = {
+  encode(message: SetStatusRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.emoji !== "") {
+      writer.uint32(10).string(message.emoji);
+    }
+    if (message.text !== "") {
+      writer.uint32(18).string(message.text);
+    }
+    if (message.durationMs !== 0) {
+      writeUint64(writer.uint32(24), message.durationMs);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(34).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetStatusRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetStatusRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.emoji = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.text = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.durationMs = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetStatusResponse(): SetStatusResponse {
+  return { account: undefined, revision: 0 };
+}
+
+export const SetStatusResponse: MessageFns<SetStatusResponse> = {
+  encode(message: SetStatusResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetStatusResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetStatusResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseBlockRequest(): BlockRequest {
   return { username: "", blocked: false, requestId: "" };
 }
@@ -8314,6 +9278,120 @@ export const OpenDirectResponse: MessageFns<OpenDirectResponse> = {
   },
 };
 
+function createBaseOpenGroupRequest(): OpenGroupRequest {
+  return { usernames: [], requestId: "" };
+}
+
+export const OpenGroupRequest: MessageFns<OpenGroupRequest> = {
+  encode(message: OpenGroupRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.usernames) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(18).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenGroupRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOpenGroupRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.usernames.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseOpenGroupResponse(): OpenGroupResponse {
+  return { room: undefined, revision: 0 };
+}
+
+export const OpenGroupResponse: MessageFns<OpenGroupResponse> = {
+  encode(message: OpenGroupResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.room !== undefined) {
+      Room.encode(message.room, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenGroupResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOpenGroupResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.room = Room.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseSendRequest(): SendRequest {
   return {
     roomId: 0,
@@ -9545,6 +10623,325 @@ export const ListPinsResponse: MessageFns<ListPinsResponse> = {
           }
           case 4: {
             if (tag !== 32) {
+              break;
+            }
+
+            message.staleMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSaveMessageRequest(): SaveMessageRequest {
+  return { roomId: 0, seq: 0, saved: false, requestId: "" };
+}
+
+export const SaveMessageRequest: MessageFns<SaveMessageRequest> = {
+  encode(message: SaveMessageRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomId !== 0) {
+      writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.seq !== 0) {
+      writeUint64(writer.uint32(16), message.seq);
+    }
+    if (message.saved !== false) {
+      writer.uint32(24).bool(message.saved);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(34).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SaveMessageRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSaveMessageRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.roomId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.seq = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.saved = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSaveMessageResponse(): SaveMessageResponse {
+  return { revision: 0 };
+}
+
+export const SaveMessageResponse: MessageFns<SaveMessageResponse> = {
+  encode(message: SaveMessageResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SaveMessageResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSaveMessageResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListSavedRequest(): ListSavedRequest {
+  return { pageSize: 0, pageToken: "", idsOnly: false, consistency: 0, minRevision: 0 };
+}
+
+export const ListSavedRequest: MessageFns<ListSavedRequest> = {
+  encode(message: ListSavedRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.pageSize !== 0) {
+      writer.uint32(8).uint32(message.pageSize);
+    }
+    if (message.pageToken !== "") {
+      writer.uint32(18).string(message.pageToken);
+    }
+    if (message.idsOnly !== false) {
+      writer.uint32(24).bool(message.idsOnly);
+    }
+    if (message.consistency !== 0) {
+      writer.uint32(32).int32(message.consistency);
+    }
+    if (message.minRevision !== 0) {
+      writeUint64(writer.uint32(40), message.minRevision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListSavedRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListSavedRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.pageSize = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.pageToken = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.idsOnly = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.consistency = reader.int32() as any;
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.minRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListSavedResponse(): ListSavedResponse {
+  return { messages: [], nextPageToken: "", messageIds: [], revision: 0, staleMs: 0 };
+}
+
+export const ListSavedResponse: MessageFns<ListSavedResponse> = {
+  encode(message: ListSavedResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.messages) {
+      Message.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.nextPageToken !== "") {
+      writer.uint32(18).string(message.nextPageToken);
+    }
+    if (message.messageIds.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.messageIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(32), message.revision);
+    }
+    if (message.staleMs !== 0) {
+      writeUint64(writer.uint32(40), message.staleMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListSavedResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListSavedResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.messages.push(Message.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.nextPageToken = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag === 24) {
+              message.messageIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.messageIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
               break;
             }
 
@@ -11052,6 +12449,485 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
             }
 
             message.clusterId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePushSubscription(): PushSubscription {
+  return {
+    endpoint: "",
+    p256dh: new Uint8Array(0),
+    auth: new Uint8Array(0),
+    allMessages: false,
+    hideText: false,
+    quietUntilMs: 0,
+  };
+}
+
+export const PushSubscription: MessageFns<PushSubscription> = {
+  encode(message: PushSubscription, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.endpoint !== "") {
+      writer.uint32(10).string(message.endpoint);
+    }
+    if (message.p256dh.length !== 0) {
+      writer.uint32(18).bytes(message.p256dh);
+    }
+    if (message.auth.length !== 0) {
+      writer.uint32(26).bytes(message.auth);
+    }
+    if (message.allMessages !== false) {
+      writer.uint32(32).bool(message.allMessages);
+    }
+    if (message.hideText !== false) {
+      writer.uint32(40).bool(message.hideText);
+    }
+    if (message.quietUntilMs !== 0) {
+      writeUint64(writer.uint32(48), message.quietUntilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PushSubscription {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePushSubscription();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.endpoint = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.p256dh = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.auth = reader.bytes();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.allMessages = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.hideText = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.quietUntilMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetPushRequest(): GetPushRequest {
+  return { consistency: 0, minRevision: 0 };
+}
+
+export const GetPushRequest: MessageFns<GetPushRequest> = {
+  encode(message: GetPushRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.consistency !== 0) {
+      writer.uint32(8).int32(message.consistency);
+    }
+    if (message.minRevision !== 0) {
+      writeUint64(writer.uint32(16), message.minRevision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetPushRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetPushRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.consistency = reader.int32() as any;
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.minRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetPushResponse(): GetPushResponse {
+  return {
+    available: false,
+    publicKey: new Uint8Array(0),
+    subscription: undefined,
+    failing: false,
+    revision: 0,
+    staleMs: 0,
+  };
+}
+
+export const GetPushResponse: MessageFns<GetPushResponse> = {
+  encode(message: GetPushResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.available !== false) {
+      writer.uint32(8).bool(message.available);
+    }
+    if (message.publicKey.length !== 0) {
+      writer.uint32(18).bytes(message.publicKey);
+    }
+    if (message.subscription !== undefined) {
+      PushSubscription.encode(message.subscription, writer.uint32(26).fork()).join();
+    }
+    if (message.failing !== false) {
+      writer.uint32(32).bool(message.failing);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(40), message.revision);
+    }
+    if (message.staleMs !== 0) {
+      writeUint64(writer.uint32(48), message.staleMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetPushResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetPushResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.available = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.publicKey = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.subscription = PushSubscription.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.failing = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.staleMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCreatePushKeyRequest(): CreatePushKeyRequest {
+  return { requestId: "" };
+}
+
+export const CreatePushKeyRequest: MessageFns<CreatePushKeyRequest> = {
+  encode(message: CreatePushKeyRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.requestId !== "") {
+      writer.uint32(10).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CreatePushKeyRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCreatePushKeyRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCreatePushKeyResponse(): CreatePushKeyResponse {
+  return { publicKey: new Uint8Array(0), revision: 0 };
+}
+
+export const CreatePushKeyResponse: MessageFns<CreatePushKeyResponse> = {
+  encode(message: CreatePushKeyResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.publicKey.length !== 0) {
+      writer.uint32(10).bytes(message.publicKey);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CreatePushKeyResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCreatePushKeyResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.publicKey = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetPushRequest(): SetPushRequest {
+  return { subscription: undefined, requestId: "" };
+}
+
+export const SetPushRequest: MessageFns<SetPushRequest> = {
+  encode(message: SetPushRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.subscription !== undefined) {
+      PushSubscription.encode(message.subscription, writer.uint32(10).fork()).join();
+    }
+    if (message.requestId !== "") {
+      writer.uint32(18).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetPushRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetPushRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.subscription = PushSubscription.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetPushResponse(): SetPushResponse {
+  return { revision: 0 };
+}
+
+export const SetPushResponse: MessageFns<SetPushResponse> = {
+  encode(message: SetPushResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetPushResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetPushResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
             continue;
           }
         }

@@ -7,7 +7,17 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../uint64.ts";
-import { Attachment, Reaction, RegistrationMode, RoomHistory, RoomRole, RoomVisibility } from "./chat_messages.ts";
+import {
+  Attachment,
+  PushSubscription,
+  Reaction,
+  RegistrationMode,
+  RoomHistory,
+  RoomRole,
+  RoomVisibility,
+  SaveMessageRequest,
+  SetStatusRequest,
+} from "./chat_messages.ts";
 
 export interface RegisterCommand {
   username: string;
@@ -166,6 +176,18 @@ export interface OpenDirectCommand {
   accountId: number;
 }
 
+export interface OpenGroupCommand {
+  /** Everybody including the actor, ascending. */
+  accountIds: number[];
+}
+
+export interface SetAvatarCommand {
+  data: Uint8Array;
+  accountId: number;
+  /** Read from the bytes before proposing. */
+  mediaType: string;
+}
+
 export interface SendCommand {
   roomId: number;
   body: string;
@@ -250,6 +272,29 @@ export interface SetReadReceiptsCommand {
   shown: boolean;
 }
 
+export interface CreatePushKeyCommand {
+  publicKey: Uint8Array;
+  privateKey: Uint8Array;
+}
+
+export interface SetPushCommand {
+  sessionId: number;
+  subscription: PushSubscription | undefined;
+}
+
+/** The leader records what it has pushed, so that the next leader continues from there. */
+export interface RecordPushesCommand {
+  results: PushResult[];
+}
+
+export interface PushResult {
+  sessionId: number;
+  messageId: number;
+  failed: boolean;
+  /** The push service no longer knows the subscription. */
+  gone: boolean;
+}
+
 /** How a message's row keeps its files; no command. */
 export interface AttachmentList {
   attachments: Attachment[];
@@ -307,6 +352,7 @@ export interface Command {
     | { $case: "pin"; value: PinCommand }
     | { $case: "setRegistration"; value: SetRegistrationCommand }
     | { $case: "followThread"; value: FollowThreadCommand }
+    | { $case: "recordPushes"; value: RecordPushesCommand }
     | { $case: "createInvite"; value: CreateInviteCommand }
     | { $case: "revokeInvite"; value: RevokeInviteCommand }
     | { $case: "createPasswordLink"; value: CreatePasswordLinkCommand }
@@ -320,6 +366,12 @@ export interface Command {
     | { $case: "createAccount"; value: CreateAccountCommand }
     | { $case: "setAccountActive"; value: SetAccountActiveCommand }
     | { $case: "transferOwnership"; value: TransferOwnershipCommand }
+    | { $case: "setAvatar"; value: SetAvatarCommand }
+    | { $case: "setStatus"; value: SetStatusRequest }
+    | { $case: "openGroup"; value: OpenGroupCommand }
+    | { $case: "saveMessage"; value: SaveMessageRequest }
+    | { $case: "createPushKey"; value: CreatePushKeyCommand }
+    | { $case: "setPush"; value: SetPushCommand }
     | undefined;
 }
 
@@ -1957,6 +2009,134 @@ export const OpenDirectCommand: MessageFns<OpenDirectCommand> = {
   },
 };
 
+function createBaseOpenGroupCommand(): OpenGroupCommand {
+  return { accountIds: [] };
+}
+
+export const OpenGroupCommand: MessageFns<OpenGroupCommand> = {
+  encode(message: OpenGroupCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountIds.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.accountIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenGroupCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOpenGroupCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.accountIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.accountIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAvatarCommand(): SetAvatarCommand {
+  return { data: new Uint8Array(0), accountId: 0, mediaType: "" };
+}
+
+export const SetAvatarCommand: MessageFns<SetAvatarCommand> = {
+  encode(message: SetAvatarCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.data.length !== 0) {
+      writer.uint32(10).bytes(message.data);
+    }
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(16), message.accountId);
+    }
+    if (message.mediaType !== "") {
+      writer.uint32(26).string(message.mediaType);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAvatarCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAvatarCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.data = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.mediaType = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseSendCommand(): SendCommand {
   return {
     roomId: 0,
@@ -2918,6 +3098,245 @@ export const SetReadReceiptsCommand: MessageFns<SetReadReceiptsCommand> = {
   },
 };
 
+function createBaseCreatePushKeyCommand(): CreatePushKeyCommand {
+  return { publicKey: new Uint8Array(0), privateKey: new Uint8Array(0) };
+}
+
+export const CreatePushKeyCommand: MessageFns<CreatePushKeyCommand> = {
+  encode(message: CreatePushKeyCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.publicKey.length !== 0) {
+      writer.uint32(10).bytes(message.publicKey);
+    }
+    if (message.privateKey.length !== 0) {
+      writer.uint32(18).bytes(message.privateKey);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CreatePushKeyCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCreatePushKeyCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.publicKey = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.privateKey = reader.bytes();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetPushCommand(): SetPushCommand {
+  return { sessionId: 0, subscription: undefined };
+}
+
+export const SetPushCommand: MessageFns<SetPushCommand> = {
+  encode(message: SetPushCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sessionId !== 0) {
+      writeUint64(writer.uint32(8), message.sessionId);
+    }
+    if (message.subscription !== undefined) {
+      PushSubscription.encode(message.subscription, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetPushCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetPushCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.sessionId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.subscription = PushSubscription.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRecordPushesCommand(): RecordPushesCommand {
+  return { results: [] };
+}
+
+export const RecordPushesCommand: MessageFns<RecordPushesCommand> = {
+  encode(message: RecordPushesCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.results) {
+      PushResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RecordPushesCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRecordPushesCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.results.push(PushResult.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePushResult(): PushResult {
+  return { sessionId: 0, messageId: 0, failed: false, gone: false };
+}
+
+export const PushResult: MessageFns<PushResult> = {
+  encode(message: PushResult, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sessionId !== 0) {
+      writeUint64(writer.uint32(8), message.sessionId);
+    }
+    if (message.messageId !== 0) {
+      writeUint64(writer.uint32(16), message.messageId);
+    }
+    if (message.failed !== false) {
+      writer.uint32(24).bool(message.failed);
+    }
+    if (message.gone !== false) {
+      writer.uint32(32).bool(message.gone);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PushResult {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePushResult();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.sessionId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.messageId = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.failed = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.gone = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseAttachmentList(): AttachmentList {
   return { attachments: [] };
 }
@@ -3200,6 +3619,9 @@ export const Command: MessageFns<Command> = {
       case "followThread":
         FollowThreadCommand.encode(message.op.value, writer.uint32(266).fork()).join();
         break;
+      case "recordPushes":
+        RecordPushesCommand.encode(message.op.value, writer.uint32(274).fork()).join();
+        break;
       case "createInvite":
         CreateInviteCommand.encode(message.op.value, writer.uint32(322).fork()).join();
         break;
@@ -3238,6 +3660,24 @@ export const Command: MessageFns<Command> = {
         break;
       case "transferOwnership":
         TransferOwnershipCommand.encode(message.op.value, writer.uint32(522).fork()).join();
+        break;
+      case "setAvatar":
+        SetAvatarCommand.encode(message.op.value, writer.uint32(530).fork()).join();
+        break;
+      case "setStatus":
+        SetStatusRequest.encode(message.op.value, writer.uint32(546).fork()).join();
+        break;
+      case "openGroup":
+        OpenGroupCommand.encode(message.op.value, writer.uint32(554).fork()).join();
+        break;
+      case "saveMessage":
+        SaveMessageRequest.encode(message.op.value, writer.uint32(562).fork()).join();
+        break;
+      case "createPushKey":
+        CreatePushKeyCommand.encode(message.op.value, writer.uint32(586).fork()).join();
+        break;
+      case "setPush":
+        SetPushCommand.encode(message.op.value, writer.uint32(594).fork()).join();
         break;
     }
     return writer;
@@ -3491,6 +3931,14 @@ export const Command: MessageFns<Command> = {
             message.op = { $case: "followThread", value: FollowThreadCommand.decode(reader, reader.uint32()) };
             continue;
           }
+          case 34: {
+            if (tag !== 274) {
+              break;
+            }
+
+            message.op = { $case: "recordPushes", value: RecordPushesCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 40: {
             if (tag !== 322) {
               break;
@@ -3602,6 +4050,54 @@ export const Command: MessageFns<Command> = {
               $case: "transferOwnership",
               value: TransferOwnershipCommand.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 66: {
+            if (tag !== 530) {
+              break;
+            }
+
+            message.op = { $case: "setAvatar", value: SetAvatarCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 68: {
+            if (tag !== 546) {
+              break;
+            }
+
+            message.op = { $case: "setStatus", value: SetStatusRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 69: {
+            if (tag !== 554) {
+              break;
+            }
+
+            message.op = { $case: "openGroup", value: OpenGroupCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.op = { $case: "saveMessage", value: SaveMessageRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 73: {
+            if (tag !== 586) {
+              break;
+            }
+
+            message.op = { $case: "createPushKey", value: CreatePushKeyCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 74: {
+            if (tag !== 594) {
+              break;
+            }
+
+            message.op = { $case: "setPush", value: SetPushCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -19,6 +19,8 @@ import {
   CreateInviteResponse,
   CreatePasswordLinkRequest,
   CreatePasswordLinkResponse,
+  CreatePushKeyRequest,
+  CreatePushKeyResponse,
   CreateRoomRequest,
   CreateRoomResponse,
   DeleteAccountRequest,
@@ -36,6 +38,10 @@ import {
   FollowThreadResponse,
   GetAccountRequest,
   GetAccountResponse,
+  GetAvatarRequest,
+  GetAvatarResponse,
+  GetPushRequest,
+  GetPushResponse,
   GetRegistrationRequest,
   GetRegistrationResponse,
   HistoryRequest,
@@ -58,6 +64,8 @@ import {
   ListPinsResponse,
   ListRoomsRequest,
   ListRoomsResponse,
+  ListSavedRequest,
+  ListSavedResponse,
   ListSessionsRequest,
   ListSessionsResponse,
   LoginRequest,
@@ -70,6 +78,8 @@ import {
   MuteMemberResponse,
   OpenDirectRequest,
   OpenDirectResponse,
+  OpenGroupRequest,
+  OpenGroupResponse,
   PinRequest,
   PinResponse,
   ReactRequest,
@@ -84,14 +94,20 @@ import {
   RevokeInviteResponse,
   RevokeSessionRequest,
   RevokeSessionResponse,
+  SaveMessageRequest,
+  SaveMessageResponse,
   SearchRequest,
   SearchResponse,
   SendRequest,
   SendResponse,
   SetAccountActiveRequest,
   SetAccountActiveResponse,
+  SetAvatarRequest,
+  SetAvatarResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
+  SetPushRequest,
+  SetPushResponse,
   SetReadReceiptsRequest,
   SetReadReceiptsResponse,
   SetRegistrationRequest,
@@ -100,6 +116,8 @@ import {
   SetRoleResponse,
   SetRoomPreferenceRequest,
   SetRoomPreferenceResponse,
+  SetStatusRequest,
+  SetStatusResponse,
   ThreadRequest,
   ThreadResponse,
   TransferOwnershipRequest,
@@ -173,6 +191,8 @@ export interface ClusterView {
   staleMs: number;
   /** All members, witnesses and learners too; empty: the node's program is older. */
   members: MemberView[];
+  /** Says which operations work. It rises once every server is upgraded. Absent from older nodes. */
+  stateVersion?: number | undefined;
 }
 
 /** The first frame of a session; a later one re-authenticates and resets the subscription. */
@@ -262,6 +282,15 @@ export interface Request {
     | { $case: "createAccount"; value: CreateAccountRequest }
     | { $case: "setAccountActive"; value: SetAccountActiveRequest }
     | { $case: "transferOwnership"; value: TransferOwnershipRequest }
+    | { $case: "setAvatar"; value: SetAvatarRequest }
+    | { $case: "getAvatar"; value: GetAvatarRequest }
+    | { $case: "setStatus"; value: SetStatusRequest }
+    | { $case: "openGroup"; value: OpenGroupRequest }
+    | { $case: "saveMessage"; value: SaveMessageRequest }
+    | { $case: "listSaved"; value: ListSavedRequest }
+    | { $case: "getPush"; value: GetPushRequest }
+    | { $case: "createPushKey"; value: CreatePushKeyRequest }
+    | { $case: "setPush"; value: SetPushRequest }
     | undefined;
 }
 
@@ -322,6 +351,15 @@ export interface Reply {
     | { $case: "createAccount"; value: CreateAccountResponse }
     | { $case: "setAccountActive"; value: SetAccountActiveResponse }
     | { $case: "transferOwnership"; value: TransferOwnershipResponse }
+    | { $case: "setAvatar"; value: SetAvatarResponse }
+    | { $case: "getAvatar"; value: GetAvatarResponse }
+    | { $case: "setStatus"; value: SetStatusResponse }
+    | { $case: "openGroup"; value: OpenGroupResponse }
+    | { $case: "saveMessage"; value: SaveMessageResponse }
+    | { $case: "listSaved"; value: ListSavedResponse }
+    | { $case: "getPush"; value: GetPushResponse }
+    | { $case: "createPushKey"; value: CreatePushKeyResponse }
+    | { $case: "setPush"; value: SetPushResponse }
     | undefined;
 }
 
@@ -738,7 +776,16 @@ export const MemberView: MessageFns<MemberView> = {
 };
 
 function createBaseClusterView(): ClusterView {
-  return { clusterId: "", nodes: [], leaderId: 0, term: 0, hasQuorum: false, staleMs: 0, members: [] };
+  return {
+    clusterId: "",
+    nodes: [],
+    leaderId: 0,
+    term: 0,
+    hasQuorum: false,
+    staleMs: 0,
+    members: [],
+    stateVersion: undefined,
+  };
 }
 
 export const ClusterView: MessageFns<ClusterView> = {
@@ -763,6 +810,9 @@ export const ClusterView: MessageFns<ClusterView> = {
     }
     for (const v of message.members) {
       MemberView.encode(v!, writer.uint32(58).fork()).join();
+    }
+    if (message.stateVersion !== undefined) {
+      writer.uint32(64).uint32(message.stateVersion);
     }
     return writer;
   },
@@ -834,6 +884,14 @@ export const ClusterView: MessageFns<ClusterView> = {
             }
 
             message.members.push(MemberView.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.stateVersion = reader.uint32();
             continue;
           }
         }
@@ -1219,6 +1277,33 @@ export const Request: MessageFns<Request> = {
         break;
       case "transferOwnership":
         TransferOwnershipRequest.encode(message.op.value, writer.uint32(522).fork()).join();
+        break;
+      case "setAvatar":
+        SetAvatarRequest.encode(message.op.value, writer.uint32(530).fork()).join();
+        break;
+      case "getAvatar":
+        GetAvatarRequest.encode(message.op.value, writer.uint32(538).fork()).join();
+        break;
+      case "setStatus":
+        SetStatusRequest.encode(message.op.value, writer.uint32(546).fork()).join();
+        break;
+      case "openGroup":
+        OpenGroupRequest.encode(message.op.value, writer.uint32(554).fork()).join();
+        break;
+      case "saveMessage":
+        SaveMessageRequest.encode(message.op.value, writer.uint32(562).fork()).join();
+        break;
+      case "listSaved":
+        ListSavedRequest.encode(message.op.value, writer.uint32(570).fork()).join();
+        break;
+      case "getPush":
+        GetPushRequest.encode(message.op.value, writer.uint32(578).fork()).join();
+        break;
+      case "createPushKey":
+        CreatePushKeyRequest.encode(message.op.value, writer.uint32(586).fork()).join();
+        break;
+      case "setPush":
+        SetPushRequest.encode(message.op.value, writer.uint32(594).fork()).join();
         break;
     }
     return writer;
@@ -1678,6 +1763,78 @@ export const Request: MessageFns<Request> = {
             };
             continue;
           }
+          case 66: {
+            if (tag !== 530) {
+              break;
+            }
+
+            message.op = { $case: "setAvatar", value: SetAvatarRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 67: {
+            if (tag !== 538) {
+              break;
+            }
+
+            message.op = { $case: "getAvatar", value: GetAvatarRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 68: {
+            if (tag !== 546) {
+              break;
+            }
+
+            message.op = { $case: "setStatus", value: SetStatusRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 69: {
+            if (tag !== 554) {
+              break;
+            }
+
+            message.op = { $case: "openGroup", value: OpenGroupRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.op = { $case: "saveMessage", value: SaveMessageRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 71: {
+            if (tag !== 570) {
+              break;
+            }
+
+            message.op = { $case: "listSaved", value: ListSavedRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 72: {
+            if (tag !== 578) {
+              break;
+            }
+
+            message.op = { $case: "getPush", value: GetPushRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 73: {
+            if (tag !== 586) {
+              break;
+            }
+
+            message.op = { $case: "createPushKey", value: CreatePushKeyRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 74: {
+            if (tag !== 594) {
+              break;
+            }
+
+            message.op = { $case: "setPush", value: SetPushRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1859,6 +2016,33 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "transferOwnership":
         TransferOwnershipResponse.encode(message.result.value, writer.uint32(522).fork()).join();
+        break;
+      case "setAvatar":
+        SetAvatarResponse.encode(message.result.value, writer.uint32(530).fork()).join();
+        break;
+      case "getAvatar":
+        GetAvatarResponse.encode(message.result.value, writer.uint32(538).fork()).join();
+        break;
+      case "setStatus":
+        SetStatusResponse.encode(message.result.value, writer.uint32(546).fork()).join();
+        break;
+      case "openGroup":
+        OpenGroupResponse.encode(message.result.value, writer.uint32(554).fork()).join();
+        break;
+      case "saveMessage":
+        SaveMessageResponse.encode(message.result.value, writer.uint32(562).fork()).join();
+        break;
+      case "listSaved":
+        ListSavedResponse.encode(message.result.value, writer.uint32(570).fork()).join();
+        break;
+      case "getPush":
+        GetPushResponse.encode(message.result.value, writer.uint32(578).fork()).join();
+        break;
+      case "createPushKey":
+        CreatePushKeyResponse.encode(message.result.value, writer.uint32(586).fork()).join();
+        break;
+      case "setPush":
+        SetPushResponse.encode(message.result.value, writer.uint32(594).fork()).join();
         break;
     }
     return writer;
@@ -2331,6 +2515,78 @@ export const Reply: MessageFns<Reply> = {
               $case: "transferOwnership",
               value: TransferOwnershipResponse.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 66: {
+            if (tag !== 530) {
+              break;
+            }
+
+            message.result = { $case: "setAvatar", value: SetAvatarResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 67: {
+            if (tag !== 538) {
+              break;
+            }
+
+            message.result = { $case: "getAvatar", value: GetAvatarResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 68: {
+            if (tag !== 546) {
+              break;
+            }
+
+            message.result = { $case: "setStatus", value: SetStatusResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 69: {
+            if (tag !== 554) {
+              break;
+            }
+
+            message.result = { $case: "openGroup", value: OpenGroupResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.result = { $case: "saveMessage", value: SaveMessageResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 71: {
+            if (tag !== 570) {
+              break;
+            }
+
+            message.result = { $case: "listSaved", value: ListSavedResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 72: {
+            if (tag !== 578) {
+              break;
+            }
+
+            message.result = { $case: "getPush", value: GetPushResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 73: {
+            if (tag !== 586) {
+              break;
+            }
+
+            message.result = { $case: "createPushKey", value: CreatePushKeyResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 74: {
+            if (tag !== 594) {
+              break;
+            }
+
+            message.result = { $case: "setPush", value: SetPushResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -1,0 +1,100 @@
+// Pictures of people. An account carries only the version; clients fetch the bytes and cache them.
+import { LIMITS, PEOPLE_SINCE } from "@parley/protocol";
+import { JPG } from "image-size/types/jpg";
+import { PNG } from "image-size/types/png";
+import { WEBP } from "image-size/types/webp";
+import { denied, ensure, invalid, isWhole, tooLarge } from "../checks.ts";
+import { read, write } from "../operation.ts";
+import { accountOf } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { contentHash } from "../state/hash.ts";
+import { blob, int, rowId, Table, text } from "../state/table.ts";
+import type { AccountRow } from "../state/tables.ts";
+import { accountView } from "../state/views.ts";
+
+export const AVATARS = new Table("avatars", {
+  tag: 15,
+  columns: { accountId: rowId, version: int, mediaType: text, data: blob },
+});
+
+/** SVG is left out because it can run scripts. */
+const FORMATS = { "image/png": PNG, "image/jpeg": JPG, "image/webp": WEBP };
+const NO_PICTURE = "A picture must be a PNG, JPEG or WebP file.";
+
+export const setAvatar = write("setAvatar", {
+  since: PEOPLE_SINCE,
+  isRateLimited: true,
+  prepare: ({ data, accountId }) => ({ data, accountId, mediaType: "" }),
+  // Not in apply: a later version of the library may judge the same bytes differently.
+  normalise: (draft) => ({ ...draft, mediaType: mediaTypeOf(draft.data) }),
+  normalised: "The picture's type",
+  check({ data, accountId, mediaType }) {
+    checkBytes(data);
+    ensure(isWhole(accountId), "An account's id is out of bounds.");
+    ensure(data.length === 0 || Object.hasOwn(FORMATS, mediaType), NO_PICTURE, "avatar");
+  },
+  retryKey: ({ data, accountId }) => [accountId, contentHash([data])],
+  apply(context, actor, { data, accountId, mediaType }) {
+    const account = accountOf(context, accountId || actor.id);
+    const version = data.length === 0 ? 0 : context.revision;
+    if (account !== actor && version !== 0) throw denied("You can only set your own picture.");
+    if (account !== actor && !actor.owner)
+      throw denied("Only the instance's owner can remove someone else's picture.", "instance");
+    if (version === 0) dropAvatar(context, account);
+    else context.db.put(AVATARS, { accountId: account.id, version, mediaType, data });
+    if (version !== account.avatarVersion)
+      context.publishAccount(account, { avatarVersion: version });
+    return { account: accountView(account) };
+  },
+});
+
+export const getAvatar = read("getAvatar", {
+  answer: ({ db }, _account, { accountId }) => db.get(AVATARS.byKey, accountId) ?? {},
+});
+
+export function dropAvatar({ db }: ApplyContext, { id }: AccountRow): void {
+  db.delete(AVATARS, db.all(AVATARS.byKey, id));
+}
+
+function checkBytes({ length }: Uint8Array): void {
+  const { avatarBytesMax: max } = LIMITS;
+  if (length > max) throw tooLarge(`A picture can be at most ${max / 1024} KiB.`, "avatar", max);
+}
+
+/** Throws unless the header describes a small picture. The pixels are never decoded here. */
+function mediaTypeOf(data: Uint8Array): string {
+  if (data.length === 0) return "";
+  checkBytes(data);
+  const header = headerOf(data);
+  if (!header?.sides.every((side) => side > 0)) throw invalid(NO_PICTURE, "avatar");
+  const { avatarSidePixelsMax: max } = LIMITS;
+  if (header.sides.some((side) => side > max))
+    throw tooLarge(`A picture can be at most ${max} × ${max} pixels.`, "avatar_pixels", max);
+  return header.mediaType;
+}
+
+function headerOf(bytes: Uint8Array): { mediaType: string; sides: number[] } | undefined {
+  // The library reads past the end of a view into its buffer, so it gets a copy.
+  const data = new Uint8Array(bytes);
+  try {
+    for (const [mediaType, format] of Object.entries(FORMATS)) {
+      if (!format.validate(data)) continue;
+      const { width, height } = format.calculate(data);
+      return { mediaType, sides: [width, height, ...(format === JPG ? frameSides(data) : [])] };
+    }
+  } catch {
+    // The header is cut off or damaged.
+  }
+  return undefined;
+}
+
+/** A crafted JPEG can show the library one frame header and a browser another, so all count. */
+function* frameSides(data: Uint8Array): Generator<number> {
+  const view = new DataView(data.buffer);
+  for (let at = 0; at + 9 < data.length; at += 1) {
+    const isFrame = [0xffc0, 0xffc1, 0xffc2, 0xffc3, 0xffc9, 0xffca].includes(view.getUint16(at));
+    // Decoders insist that the length fits the number of components.
+    if (isFrame && view.getUint16(at + 2) === 8 + 3 * view.getUint8(at + 9))
+      yield* [view.getUint16(at + 5), view.getUint16(at + 7)];
+  }
+}

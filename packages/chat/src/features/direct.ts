@@ -1,0 +1,101 @@
+// Direct rooms, of two people or of a group. The same people always get the same room.
+import {
+  LIMITS,
+  type OpenGroupRequest,
+  ParleyError,
+  PEOPLE_SINCE,
+  RoomRole,
+  RoomVisibility,
+} from "@parley/protocol";
+import { accountDeactivated, checkAccountId, ensure, isId } from "../checks.ts";
+import { write } from "../operation.ts";
+import type { Caller } from "../server/context.ts";
+import type { Server } from "../server/server.ts";
+import { accountOf, blockedByPeer, peopleOf } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import type { AccountRow, RoomRow } from "../state/tables.ts";
+import type { Actor } from "../types.ts";
+import { checkRoomLimits } from "./members.ts";
+import { foundRoom, ownRoomView } from "./rooms.ts";
+
+/** An account can also have a room with itself. */
+export const openDirect = write("openDirect", {
+  since: 1,
+  // Older clients ask for a group by its stand-in's name. Both responses have the same fields.
+  serve(server, request, caller, actor) {
+    const usernames = request.username.split(",", LIMITS.groupMembersMax + 1);
+    if (usernames.length === 1) return server.write("openDirect", request, caller);
+    return serveGroup(server, { ...request, usernames }, caller, actor);
+  },
+  check: checkAccountId,
+  retryKey: ({ accountId }) => [accountId],
+  apply(context, account, { accountId }) {
+    const { state } = context;
+    const peer = accountOf(context, accountId);
+    if (state.blockedBy(peer.id).has(account.id)) throw blockedByPeer();
+    const ids = [...new Set([account.id, peer.id])];
+    const room = state.directRoom(peopleOf(ids)) ?? foundDirect(context, ids);
+    return { room: ownRoomView(context, room, account) };
+  },
+});
+
+/** Blocks between the others are ignored, since a refusal would reveal them. */
+export const openGroup = write("openGroup", {
+  since: PEOPLE_SINCE,
+  isRateLimited: true,
+  serve: serveGroup,
+  check({ accountIds: ids }) {
+    if (ids.length < LIMITS.groupMembersMin || ids.length > LIMITS.groupMembersMax)
+      throw wrongSize();
+    const isAscending = ids.every((id, at) => isId(id) && id > (ids[at - 1] ?? 0));
+    ensure(isAscending, "A group's account ids must ascend.");
+  },
+  retryKey: ({ accountIds }) => accountIds,
+  apply(context, account, { accountIds }) {
+    ensure(accountIds.includes(account.id), "A group must include you.");
+    let room = context.state.directRoom(peopleOf(accountIds));
+    if (room === undefined) {
+      for (const id of accountIds) checkMayAdd(context, account, accountOf(context, id));
+      room = foundDirect(context, accountIds);
+    }
+    return { room: ownRoomView(context, room, account) };
+  },
+});
+
+async function serveGroup(
+  server: Server,
+  { usernames, requestId }: OpenGroupRequest,
+  caller: Caller,
+  actor: Actor,
+): Promise<Uint8Array> {
+  const names = new Set(usernames);
+  if (names.size > LIMITS.groupMembersMax) throw wrongSize();
+  const ids = new Set([actor.accountId]);
+  for (const name of names) ids.add(await server.accountIdOf(name, caller));
+  const accountIds = [...ids].sort((x, y) => x - y);
+  return server.write("openGroup", { accountIds, requestId }, caller);
+}
+
+function wrongSize(): ParleyError {
+  const { groupMembersMin: min, groupMembersMax: limit } = LIMITS;
+  const message = `A group has ${min} to ${limit} people, including you.`;
+  return new ParleyError("INVALID_ARGUMENT", message, { subject: "group", limit });
+}
+
+function checkMayAdd({ state }: ApplyContext, actor: AccountRow, added: AccountRow): void {
+  const { id, username: named } = added;
+  if (added.deactivated) throw accountDeactivated(added);
+  if (state.blockedBy(id).has(actor.id))
+    throw new ParleyError("BLOCKED", `You can't add ${named}.`, { subject: "account", named });
+  const { groupsPerAccountMax: limit } = LIMITS;
+  const groups = [...state.roomIdsOf(id)].filter((roomId) => state.room(roomId)?.groupKey);
+  if (groups.length < limit) return;
+  const message = `${named} is already in ${limit} groups. Create a private room instead.`;
+  throw new ParleyError("LIMIT_REACHED", message, { subject: "groups", limit, named });
+}
+
+function foundDirect(context: ApplyContext, ids: readonly number[]): RoomRow {
+  for (const id of ids) checkRoomLimits(context, id);
+  const fields = { visibility: RoomVisibility.ROOM_VISIBILITY_DIRECT, ...peopleOf(ids) };
+  return foundRoom(context, fields, ids, RoomRole.ROOM_ROLE_MEMBER);
+}

@@ -1,0 +1,84 @@
+// An account's private list of saved messages. Access is checked when the list is read, so deleting
+// a message or leaving a room need not touch it.
+import { LIMITS, PEOPLE_SINCE } from "@parley/protocol";
+import { checkRoomAndSeq, limitReached } from "../checks.ts";
+import { read, write } from "../operation.ts";
+import { historyFloor, membershipOf, visibleMessage } from "../state/access.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
+import { scalar } from "../state/database.ts";
+import { cutPage, pageSize, positionOf } from "../state/paging.ts";
+import { messagesWhere } from "../state/queries.ts";
+import { int, rowId, Table } from "../state/table.ts";
+import type { AccountRow } from "../state/tables.ts";
+import { savedEvent } from "../state/views.ts";
+
+export const SAVED = new Table("saved", {
+  tag: 16,
+  columns: { id: rowId, accountId: int, roomId: int, seq: int, messageId: int },
+  indexes: { saved_by_account: "(account_id, id)" },
+});
+type SavedRow = typeof SAVED.blank;
+
+const OF_ACCOUNT = SAVED.where("account_id = ? ORDER BY id DESC");
+const IS_DELETED = scalar("SELECT deleted FROM messages WHERE id = ?");
+const MESSAGE = messagesWhere("m.id = ?");
+
+export const saveMessage = write("saveMessage", {
+  since: PEOPLE_SINCE,
+  isRateLimited: true,
+  check: checkRoomAndSeq,
+  retryKey: ({ roomId, seq, saved }) => [roomId, seq, saved],
+  apply(context, account, { roomId, seq, saved }) {
+    const { db, state, revision } = context;
+    const { id: accountId } = account;
+    const message = saved && visibleMessage(context, membershipOf(context, roomId, account), seq);
+    const rows = db.all(OF_ACCOUNT, accountId);
+    const same = rows.filter((row) => row.roomId === roomId && row.seq === seq);
+    if (saved === same.length > 0) return;
+    if (message) {
+      makeSpace(context, rows);
+      db.insert(SAVED, { id: revision, accountId, roomId, seq, messageId: message.id });
+    } else db.delete(SAVED, same);
+    state.saveAccount(account, { savedRevision: revision });
+    context.toAccount(accountId, savedEvent(revision, savedIds(state, accountId)));
+  },
+});
+
+export const listSaved = read("listSaved", {
+  answer(context, account, request) {
+    if (request.idsOnly) return { messageIds: savedIds(context, account.id) };
+    const size = pageSize(request.pageSize, LIMITS.savedPageMax, LIMITS.savedPageMax);
+    const list = ["saved", account.id];
+    const before = Number(positionOf(list, request.pageToken) || Number.MAX_SAFE_INTEGER);
+    const rows = context.db.all(OF_ACCOUNT, account.id);
+    const found = rows.filter((row) => row.id < before && isInReach(context, row));
+    const [page, nextPageToken] = cutPage(list, found, size, ({ id }) => id);
+    const messages = page.flatMap((row) => context.db.get(MESSAGE, row.messageId)?.message ?? []);
+    return { messages, nextPageToken };
+  },
+});
+
+/** The latest saved first, in reach or not. */
+export function savedIds({ db }: Rows, accountId: number): number[] {
+  return db.all(OF_ACCOUNT, accountId).map(({ messageId }) => messageId);
+}
+
+export function dropSaved({ db }: ApplyContext, { id }: AccountRow): void {
+  db.delete(SAVED, db.all(OF_ACCOUNT, id));
+}
+
+function isInReach(rows: Rows, { accountId, roomId, seq, messageId }: SavedRow): boolean {
+  const member = rows.memberRow(roomId, accountId);
+  if (!member?.role || seq <= historyFloor(rows.room(roomId), member)) return false;
+  return rows.db.number(IS_DELETED, messageId) === 0;
+}
+
+/** People can't remove what they can't see, so a full list drops those entries. */
+function makeSpace({ db, state }: ApplyContext, rows: readonly SavedRow[]): void {
+  const { savedPerAccountMax: max } = LIMITS;
+  if (rows.length < max) return;
+  const lost = rows.filter((row) => !isInReach(state, row));
+  if (lost.length === 0)
+    throw limitReached(`You can save at most ${max} messages. Remove one first.`, "saved", max);
+  db.delete(SAVED, lost);
+}

@@ -1,0 +1,50 @@
+// A status: an emoji and a line of text beside a person's name, until a date.
+import { LIMITS, ParleyError, PEOPLE_SINCE } from "@parley/protocol";
+import { ensure, isId } from "../checks.ts";
+import { write } from "../operation.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { accountView } from "../state/views.ts";
+import { checkLine, LINES, validateStatus } from "../text.ts";
+
+export const NO_STATUS = { statusEmoji: "", statusText: "", statusUntilMs: 0 };
+
+/** Unicode reserves pictographs in advance, so next year's emoji match too. */
+const PICTOGRAPH = String.raw`\p{ExtPict}[\p{EMod}\ufe0f\u{e0020}-\u{e007f}]*`;
+const ONE_EMOJI = String.raw`^(${PICTOGRAPH}(\u200d${PICTOGRAPH})*|\p{RI}{2}|[\d#*]\ufe0f?\u20e3)$`;
+
+export const setStatus = write("setStatus", {
+  since: PEOPLE_SINCE,
+  isRateLimited: true,
+  normalise(draft) {
+    const { emoji, text } = draft;
+    checkLine(LINES.emoji, emoji, 0);
+    const isEmoji = emoji === "" || new RegExp(ONE_EMOJI, "u").test(emoji);
+    ensure(isEmoji, "Choose a single emoji for the status.", "emoji");
+    return { ...draft, text: validateStatus(text) };
+  },
+  normalised: LINES.status.what,
+  check({ emoji, text, durationMs }) {
+    const { statusMsMax: limit } = LIMITS;
+    checkLine(LINES.emoji, emoji, 0);
+    checkLine(LINES.status, text, 0);
+    if (emoji + text === "" || (isId(durationMs) && durationMs <= limit)) return;
+    const message = "A status needs an end, at most 365 days from now.";
+    throw new ParleyError("INVALID_ARGUMENT", message, { subject: "status_end", limit });
+  },
+  retryKey: ({ emoji, text, durationMs }) => [emoji, text, durationMs],
+  apply(context, account, { emoji: statusEmoji, text: statusText, durationMs }) {
+    const statusUntilMs = statusEmoji + statusText === "" ? 0 : context.dateMs + durationMs;
+    if (statusUntilMs !== 0 || account.statusUntilMs !== 0)
+      context.publishAccount(account, { statusEmoji, statusText, statusUntilMs });
+    return { account: accountView(account) };
+  },
+});
+
+/** The clocks were set. A status keeps its remaining length, and one that has ended goes. */
+export function moveStatuses(context: ApplyContext, byMs: number): void {
+  const accounts = [...context.state.usernameKeys.values()].filter((one) => one.statusUntilMs > 0);
+  for (const account of accounts.sort((x, y) => x.id - y.id)) {
+    const statusUntilMs = account.statusUntilMs + byMs;
+    context.publishAccount(account, statusUntilMs > context.dateMs ? { statusUntilMs } : NO_STATUS);
+  }
+}
