@@ -35,7 +35,7 @@ let output = "";
 await new Promise((resolve, reject) => {
   createInterface({ input: dev.stdout }).on("line", (line) => {
     output += `${line}\n`;
-    if (line.includes("may die")) resolve();
+    if (line.includes("can fail")) resolve();
   });
   dev.once("close", () => reject(new Error(output)));
 });

@@ -123,7 +123,9 @@ test("preference, a witness that joins, and a spare for the dead", {
   await say("with the preferred leader again");
   const moved = await parley("transfer-leader", at(1), "3");
   expect(moved, moved.output).toMatchObject({ code: 0 });
-  expect(moved.output).toContain(`n${PREFERRED} is preferred (priority 10) and takes over again`);
+  expect(moved.output).toContain(
+    `n${PREFERRED} is preferred (priority 10) and will take over again`,
+  );
   await seen(1, "the preferred one to lead once more", ({ leaderId }) => leaderId === PREFERRED);
 
   // A witness joins, and votes.

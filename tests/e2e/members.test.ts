@@ -112,7 +112,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
       );
       expect((await fetch(`http://${gone.http}/readyz`)).status).toBe(503);
       const status = await parley("status", "--server", gone.grpc);
-      expect(status.output).toContain(`n${leader}, which answers, has been removed`);
+      expect(status.output).toContain(`n${leader} has been removed`);
     }
     await progress(run.crowd);
 

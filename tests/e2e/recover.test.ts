@@ -87,7 +87,7 @@ test("P6: a new cluster from one survivor's disk", { tags: "slow", timeout: 300_
   });
   const unconfirmed = await recover(kept);
   expect(unconfirmed.code).toBe(2);
-  expect(unconfirmed.stderr).toContain("Lost is what the others acknowledged without this server");
+  expect(unconfirmed.stderr).toContain("You will lose anything the others acknowledged");
   const made = await recover(kept, "--yes");
   expect(made, made.stderr).toMatchObject({ code: 0 });
   expect(made.stdout).toContain(`--join ${address}`);

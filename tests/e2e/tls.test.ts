@@ -145,7 +145,7 @@ describe("a cluster with certificates", () => {
     const plain = await parley(["status", "--server", server], elsewhere);
     expect([plain.code, plain.stderr]).toEqual([
       5,
-      expect.stringMatching(/speaks TLS: name the cluster's authority with --ca/),
+      expect.stringMatching(/uses TLS\. Specify the cluster's CA with --ca/),
     ]);
     const login = [
       "login",
@@ -157,7 +157,7 @@ describe("a cluster with certificates", () => {
       "a long password",
     ];
     const guest = await parley(login, elsewhere);
-    expect([guest.code, guest.stderr]).toEqual([5, expect.stringMatching(/speaks TLS/)]);
+    expect([guest.code, guest.stderr]).toEqual([5, expect.stringMatching(/uses TLS/)]);
   });
 
   it("a node that claims to be another than its certificate says is refused", async () => {

@@ -30,7 +30,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const checker = page.locator("#checker");
       // A person must create the first account.
       await checker.click();
-      await page.getByText("make an account of your own first").waitFor();
+      await page.getByText("create your own account first").waitFor();
       const owner = await stage.arrive("owner");
       await owner.signUp();
       await checker.click();
@@ -39,18 +39,18 @@ describe.skipIf(CHROMIUM === undefined)(
         return Number((text ?? "").replace(/\D/g, ""));
       };
       await until(async () => (await count("acknowledged")) > 5, "the checker to write");
-      const leader = await page.locator("li", { hasText: "leads" }).locator("strong").textContent();
+      const leader = await page.locator("li", { hasText: "leader" }).locator("strong").textContent();
       await page.getByRole("button", { name: `Kill -9 ${leader}` }).click();
       await page.locator('li[data-state="dead"]', { hasText: leader ?? "" }).waitFor();
       await until(async () => {
-        const now = page.locator("li", { hasText: "leads" }).locator("strong");
+        const now = page.locator("li", { hasText: "leader" }).locator("strong");
         return (await now.count()) === 1 && (await now.textContent()) !== leader;
       }, "another one to lead");
       const before = await count("acknowledged");
       await until(async () => (await count("acknowledged")) > before + 10, "it to go on");
       await page.getByRole("button", { name: `Restart ${leader}` }).click();
       await page.locator('li[data-state="running"]', { hasText: leader ?? "" }).waitFor();
-      const paused = page.locator("li", { hasText: "follows" }).first();
+      const paused = page.locator("li", { hasText: "follower" }).first();
       const name = (await paused.locator("strong").textContent()) ?? "";
       await page.getByRole("button", { name: `Pause ${name}` }).click();
       await page.locator('li[data-state="paused"]').waitFor();
@@ -91,7 +91,7 @@ describe.skipIf(CHROMIUM === undefined)(
       /** An isolated leader briefly still claims to lead. */
       const leadersBut = async (one: number) => {
         const names = await page
-          .locator("li", { hasText: "leads" })
+          .locator("li", { hasText: "leader" })
           .locator("strong")
           .allTextContents();
         return names.map((name) => Number(name.replace(/\D/g, ""))).filter((id) => id !== one);

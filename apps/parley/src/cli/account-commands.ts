@@ -74,9 +74,9 @@ export const commands: Commands = {
       saveSignIn(connected, reply.revision);
       print(
         reply,
-        `Welcome, ${username}. You are signed in.`,
-        reply.account?.owner === true && "You are the first here, so you own this instance.",
-        reply.room !== undefined && `You are in ${roomTitle(reply.room)}.`,
+        `Welcome, ${username}. You're signed in.`,
+        reply.account?.owner === true && "You're the first user, so you own this instance.",
+        reply.room !== undefined && `Joined ${roomTitle(reply.room)}.`,
       );
     },
   }),
@@ -115,7 +115,7 @@ export const commands: Commands = {
   }),
 
   accounts: signedIn({
-    help: "list accounts; for the instance's owner: import and manage them",
+    help: "list accounts, or import and manage them (instance owner)",
     subcommands: ownerCommands,
     takes: {
       pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
@@ -135,7 +135,7 @@ export const commands: Commands = {
         ["", (account) => (account.deactivated ? pc.yellow("deactivated") : lastSeen(account))],
         ["", ({ owner }) => (owner ? pc.dim("owner") : "")],
       ]);
-      const more = nextPageToken !== "" && pc.dim("There are more; raise --limit.");
+      const more = nextPageToken !== "" && pc.dim("Raise --limit to see more.");
       print({ accounts, nextPageToken, staleMs }, staleRemark(staleMs), table.slice(1), more);
     },
   }),
@@ -154,7 +154,7 @@ export const commands: Commands = {
       help: "revoke a session",
       takes: { sessionId: argument("<id>", "its id in the list", fromOne) },
       async run({ sessionId }, { call, print }) {
-        print(await call("revokeSession", { sessionId }), `Session ${sessionId} has ended.`);
+        print(await call("revokeSession", { sessionId }), `Session ${sessionId} signed out.`);
       },
     }),
   }),
@@ -178,7 +178,7 @@ export const commands: Commands = {
       const password = await passwordFor(flags, "Current password: ");
       const request = { password, newPassword: await newPassword(flags.given) };
       const reply = await call("changePassword", request);
-      print(reply, "The password is changed; your other sign-ins have ended.");
+      print(reply, "Password changed. You're signed out everywhere else.");
     },
   }),
 
@@ -188,7 +188,7 @@ export const commands: Commands = {
     async run({ account, given }, { call, print }) {
       const request = { username: account, newPassword: await newPassword(given) };
       const reply = await call("resetPassword", request);
-      print(reply, `${account} has a new password; their sign-ins have ended.`);
+      print(reply, `Password reset. ${account} is signed out everywhere.`);
     },
   }),
 
@@ -203,7 +203,7 @@ export const commands: Commands = {
       const path = passwordPath(request.secret);
       print(
         { ...(await call("createPasswordLink", request)), path },
-        `Whoever opens this link sets ${account}'s password; it works once, and is not shown again:`,
+        `Password reset link for ${account}. It works once, and you won't see it again:`,
         linkLine(client, path, trust !== undefined),
       );
     },
@@ -220,7 +220,7 @@ export const commands: Commands = {
     async run({ secret, given }, { call, print }) {
       const request = { secret, newPassword: await newPassword(given) };
       const reply = await call("usePasswordLink", request);
-      print(reply, `The password of ${reply.username} is set; all its sign-ins have ended.`);
+      print(reply, `Password set. ${reply.username} is signed out everywhere.`);
     },
   }),
 
@@ -238,7 +238,7 @@ export const commands: Commands = {
         ]);
       }
       const reply = await call("deleteAccount", { password: await passwordFor(flags) });
-      print(reply, `The account ${username} is gone.`);
+      print(reply, `Deleted ${username}.`);
     },
   }),
 
@@ -280,11 +280,11 @@ export function modeOf(name: ModeName): RegistrationMode {
 export function registrationText(mode: RegistrationMode): string {
   switch (mode) {
     case RegistrationMode.REGISTRATION_MODE_CLOSED:
-      return "Registration is closed: nobody can make an account here at present.";
+      return "Registration is closed: no one can sign up.";
     case RegistrationMode.REGISTRATION_MODE_INVITE_ONLY:
-      return "Registration is invite-only: an account here takes an invite.";
+      return "Registration is invite-only: you need an invite link to sign up.";
     default:
-      return "Registration is open: everybody who reaches a node can make an account.";
+      return "Registration is open: anyone can sign up.";
   }
 }
 

@@ -49,12 +49,12 @@ export const commands: Commands = {
   }),
 
   "backup-key": plain({
-    help: "make a key pair for encrypted backups",
+    help: "create a key pair for encrypted backups",
     takes: { file: argument("<file>", "a new file for the private key", givenPath) },
     async run({ file }) {
       const { writeKey } = await import("../backup/encryption.ts");
       printLines([await writeKey(file)]);
-      const advice = `Set backup.encrypt_to to this public key. Keep ${file} safe and off the servers: nothing else opens the backups.`;
+      const advice = `Set backup.encrypt_to to this public key. Keep ${file} safe and off the servers: you can't restore without it.`;
       printLines([advice], process.stderr);
     },
   }),
@@ -85,8 +85,8 @@ export const commands: Commands = {
         location !== file && `the newest backup is ${location}`,
         `restored ${namesOf(chosen)} to revision ${revision}`,
         others.length > 0
-          ? `Restore ${namesOf(others)} from the same file as well, where they run; then start them all.`
-          : "Start them all: they become a new cluster with this chat. Clients fetch their history anew.",
+          ? `Restore ${namesOf(others)} from the same file on their own machines, then start all nodes.`
+          : "Start all nodes to form the new cluster. Clients will reload their history.",
       ]);
     },
   }),

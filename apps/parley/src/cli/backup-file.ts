@@ -39,7 +39,7 @@ export class BackupWriter {
 
   /** Comes before any `add`. */
   async begin(head: BackupHead): Promise<void> {
-    checkVersion("This", head);
+    checkVersion("This backup", head);
     this.#head = head;
     await this.#target.write(encodeHead(head));
   }

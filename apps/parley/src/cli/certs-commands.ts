@@ -52,21 +52,21 @@ const init = inFolder({
   takes: {
     cluster: option("--cluster <name>", "cluster name to put in certificates").or("parley"),
   },
-  check: ({ cluster }) => validName("The name of a cluster", cluster),
+  check: ({ cluster }) => validName("A cluster name", cluster),
   async run({ cluster, config }, { folder, print }) {
     const paths = await createAuthority(folder, cluster, AUTHORITY_DAYS);
     const where = config === undefined ? "" : ` --config ${config}`;
     print(
       { files: [paths.certificate, paths.key] },
-      `The cluster ${cluster} has an authority of its own:`,
-      `  ${shownPath(paths.certificate)}   for everybody: every node and every client`,
-      `  ${shownPath(paths.key)}   for you alone: whoever has it can make nodes and operators; keep it off the nodes`,
+      `Created a certificate authority (CA) for ${cluster}:`,
+      `  ${shownPath(paths.certificate)}   public: copy it to every node and client`,
+      `  ${shownPath(paths.key)}   secret: it issues node and operator certificates, so keep it off the nodes`,
       "",
       "Next:",
-      `  parley certs node${where === "" ? " --config config.yaml" : where}      a certificate for each node of the file`,
+      `  parley certs node${where === "" ? " --config config.yaml" : where}      a certificate for each node`,
       `  parley certs client --operator${where}   one for yourself`,
       "",
-      "So that a browser trusts the nodes, import ca.crt as an authority in its settings: in Firefox under Privacy & Security,",
+      "To make a browser trust the nodes, import ca.crt as an authority: in Firefox under Privacy & Security,",
       "View Certificates, Authorities; in Chrome under Privacy and security, Security, Manage certificates.",
       "For curl and other programs, on Debian or Ubuntu:",
       `  sudo cp ${shownPath(paths.certificate)} /usr/local/share/ca-certificates/parley-${cluster}.crt && sudo update-ca-certificates`,
@@ -92,15 +92,15 @@ const node = inFolder({
       const { certificate, key } = writePair(folder, `node-${id}`, issued, replace);
       files.push(certificate, key);
       const remote = hosts.find((host) => !isLoopback(host));
-      const where = remote === undefined ? "this machine" : `the machine of node ${id} (${remote})`;
+      const where = remote === undefined ? "this machine" : `node ${id}'s machine (${remote})`;
       lines.push(
-        `node ${id}, reached as ${hosts.join(", ")}, until ${until(days)}`,
+        `node ${id} (${hosts.join(", ")}), valid until ${until(days)}`,
         `  copy ${shownPath(certificate)}, ${shownPath(key)} and ${shownPath(join(folder, CA_FILE))}`,
-        `  to ${CERTS_FOLDER}/ beside the configuration on ${where}`,
+        `  to ${CERTS_FOLDER}/ next to the configuration on ${where}`,
       );
     }
     const hint =
-      "A running node takes new files up within seconds; a restart is needed only to turn TLS on.";
+      "Running nodes pick up new certificates within seconds. Restart them only to turn TLS on.";
     print({ files }, lines, "", hint);
   },
 });
@@ -123,10 +123,10 @@ const client = inFolder({
     print(
       { files },
       operator
-        ? `An operator's certificate for ${name}, until ${until(days)}: who has it may change the cluster.`
-        : `A client's certificate for ${name}, until ${until(days)}. It names the machine or person; people still sign in.`,
+        ? `Created an operator certificate for ${name}, valid until ${until(days)}. Anyone who has it can change the cluster.`
+        : `Created a client certificate for ${name}, valid until ${until(days)}. People still need to sign in.`,
       owner === undefined
-        ? `  Commands that run beside ${CERTS_FOLDER}/ find it by themselves; elsewhere say`
+        ? `  Commands run next to ${CERTS_FOLDER}/ find it automatically. Elsewhere, use`
         : "  Use it with",
       `  parley status --server host:port --ca ${ca} --cert ${certificate} --key ${key}`,
       "  or set PARLEY_CA, PARLEY_CERT and PARLEY_KEY.",

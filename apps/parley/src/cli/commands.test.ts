@@ -152,7 +152,7 @@ describe("commands for scripts", () => {
     ]);
     const unsure = await run(["delete-room", "hall"]);
     expect([unsure.code, unsure.err]).toEqual([2, expect.stringContaining("--yes")]);
-    expect((await run(["delete-room", "hall", "--yes"])).out).toMatch(/hall is gone/);
+    expect((await run(["delete-room", "hall", "--yes"])).out).toMatch(/Deleted hall/);
   });
 
   it("P3: lines of standard input become messages in their order", SLOW, async () => {
@@ -202,11 +202,11 @@ describe("commands for scripts", () => {
       /ann: lunch\? {2}1 reply, .*\n.*bob \(thread #\d+\): at one\n$/,
     );
     expect((await run(["read", "lobby", "--thread", seq])).out).toMatch(
-      /^The thread of #\d+ is read/,
+      /^Marked thread #\d+ as read/,
     );
     expect((await json(["thread", "lobby", seq])).followed).toMatchObject({ unread_count: 0 });
-    expect((await run(["follow", "lobby", seq, "--remove"], bob)).out).toMatch(/do not follow/);
-    expect((await run(["read", "lobby", "--thread", seq], bob)).out).toMatch(/do not follow/);
+    expect((await run(["follow", "lobby", seq, "--remove"], bob)).out).toMatch(/not following/);
+    expect((await run(["read", "lobby", "--thread", seq], bob)).out).toMatch(/not following/);
   });
 
   it("files go with messages, and are saved from them", SLOW, async () => {
@@ -283,7 +283,7 @@ describe("commands for scripts", () => {
     const doomed = ["delete-account", "--yes"];
     const password = { PARLEY_PASSWORD: "forgotten again" };
     expect((await run(["delete-account"], { ...carl, env: password })).code).toBe(2);
-    expect((await run(doomed, { ...carl, env: password })).out).toMatch(/carl is gone/);
+    expect((await run(doomed, { ...carl, env: password })).out).toMatch(/Deleted carl/);
     expect((await json(["accounts", "carl"])).accounts).toEqual([]);
   });
 

@@ -35,7 +35,7 @@ export const commands: Commands = {
     async run({ quota }, { call, print }) {
       const reply =
         quota === undefined ? await fileUse(call) : await call("setFileQuota", { bytes: quota });
-      print(reply, `All files together take ${size(reply.usedBytes)} of ${size(reply.bytes)}.`);
+      print(reply, `Files use ${size(reply.usedBytes)} of ${size(reply.bytes)}.`);
     },
   }),
 };

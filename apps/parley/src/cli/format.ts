@@ -178,7 +178,7 @@ export function lastSeen(account: Account): string {
 /** A warning above data that may be old. */
 export function staleRemark(staleMs: number): readonly string[] {
   if (staleMs <= 0) return [];
-  return [pc.yellow(`No majority of the servers answers; this is ${formatAge(staleMs)} old.`)];
+  return [pc.yellow(`Too many servers are down. This data is ${formatAge(staleMs)} old.`)];
 }
 
 export function formatAge(ms: number): string {

@@ -34,7 +34,7 @@ export const commands: Commands = {
     takes: { account: ACCOUNT, role: argument("<role>").oneOf(ROLE_NAMES) },
     async run({ account, role }, { call, print, roomId, title }) {
       const reply = await call("setRole", { roomId, username: account, role: roleOf(role) });
-      print(reply, `${account} is ${role} in ${title}.`);
+      print(reply, `${account} now has the ${role} role in ${title}.`);
     },
   }),
 
@@ -72,7 +72,7 @@ export const commands: Commands = {
     async run({ yes }, { call, print, roomId, title }) {
       const warning = `This permanently deletes ${title} and all its messages for everyone.`;
       if (!yes) await confirmDeletion("room", title, [warning]);
-      print(await call("deleteRoom", { roomId }), `${title} is gone.`);
+      print(await call("deleteRoom", { roomId }), `Deleted ${title}.`);
     },
   }),
 };

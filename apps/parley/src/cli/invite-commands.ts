@@ -54,7 +54,7 @@ export const commands: Commands = {
     takes: { inviteId: argument("<id>", "its id in the list", fromOne) },
     async run({ inviteId }, { call, print }) {
       const reply = await call("revokeInvite", { inviteId });
-      print(reply, `The invite ${inviteId} admits nobody any more.`);
+      print(reply, `Invite link ${inviteId} revoked.`);
     },
   }),
 };
@@ -82,7 +82,7 @@ export async function makeInvite(
 
 export function inviteLines(client: ParleyClient, path: string, isSecure: boolean): string[] {
   return [
-    "Whoever opens this link comes in. It works at every node, and is not shown again:",
+    "Anyone with this link can join. Copy it now; you won't see it again:",
     linkLine(client, path, isSecure),
   ];
 }
@@ -96,7 +96,7 @@ export function linkOf(client: ParleyClient, path: string, isSecure: boolean): s
 }
 
 export function linkLine(client: ParleyClient, path: string, isSecure: boolean): string {
-  return `  ${linkOf(client, path, isSecure) ?? `${path} (after the address of a node's page)`}`;
+  return `  ${linkOf(client, path, isSecure) ?? `${path} (append this to the web app's address)`}`;
 }
 
 export function inviteTable(invites: readonly Invite[]): readonly string[] {
@@ -106,6 +106,6 @@ export function inviteTable(invites: readonly Invite[]): readonly string[] {
     ["to", ({ roomId, roomName }) => (roomId === 0 ? "the instance" : printable(roomName))],
     ["by", ({ maker }) => printable(maker?.username ?? "?")],
     ["used", ({ useCount, usesMax }) => (usesMax ? `${useCount}/${usesMax}` : useCount), "right"],
-    ["until", ({ expiresAtMs }) => (expiresAtMs === 0 ? "it is revoked" : shortTime(expiresAtMs))],
+    ["until", ({ expiresAtMs }) => (expiresAtMs === 0 ? "no expiry" : shortTime(expiresAtMs))],
   ]);
 }

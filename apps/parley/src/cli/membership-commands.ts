@@ -118,7 +118,7 @@ export const commands: Commands = {
       await change(from, "transferLeadership", { toId: args.length === 0 ? 0 : idOf(args[0]) });
       const { leaderId = 0, members = [] } = (await leaderStatus(from).catch(() => {})) ?? {};
       if (leaderId !== 0) print({ leaderId }, `n${leaderId} leads`, takeover(leaderId, members));
-      else print({ leaderId }, "leadership was given up; no new leader is known yet");
+      else print({ leaderId }, "the leader stepped down; there is no new one yet");
     },
   }),
 };
@@ -246,7 +246,7 @@ async function follow(from: Asked, { id, learner }: Newcomer, say: (text: string
       answeredMs = performance.now();
     } catch (cause) {
       if (performance.now() - answeredMs > UNANSWERED_MS_MAX) throw cause;
-      say(`nobody answers at ${from.servers.join(", ")}; asking again`);
+      say(`can't reach ${from.servers.join(", ")}; retrying`);
       continue;
     }
     const member = status.members.find((one) => one.id === id);
@@ -258,7 +258,7 @@ async function follow(from: Asked, { id, learner }: Newcomer, say: (text: string
     const text = progress.describe(member, leader?.commitIndex ?? 0, performance.now());
     if (learner && progress.isCaughtUp) return status;
     if (!isIntroduced) {
-      say(`server ${id} is a learner and catches up; interrupting this does not stop it`);
+      say(`server ${id} is a learner and is catching up; it continues if you press Ctrl-C`);
       isIntroduced = true;
     }
     say(text);
@@ -282,6 +282,6 @@ function takeover(leaderId: number, members: readonly Member[]): readonly string
     .sort((a, b) => b.priority - a.priority);
   if (preferred === undefined) return [];
   return [
-    `n${preferred.id} is preferred (priority ${preferred.priority}) and takes over again in a few seconds, unless it is stopped`,
+    `n${preferred.id} is preferred (priority ${preferred.priority}) and will take over again in a few seconds unless you stop it`,
   ];
 }

@@ -64,7 +64,7 @@ export const commands: Commands = {
     takes: { seq: MESSAGE, remove: flag("--remove", "unfollow") },
     async run({ seq, remove }, { call, print, roomId }) {
       const reply = await call("followThread", { roomId, seq, follow: !remove });
-      print(reply, `You ${reply.followed === undefined ? "do not follow" : "follow"} #${seq}.`);
+      print(reply, `You're ${reply.followed === undefined ? "not " : ""}following #${seq}.`);
     },
   }),
 
@@ -109,9 +109,9 @@ export const commands: Commands = {
     async run({ seq, thread = 0 }, { call, print, room, title }) {
       const request = { roomId: room.id, seq: seq ?? room.lastSeq, threadRootSeq: thread };
       const reply = await call("markRead", request);
-      const where = thread === 0 ? title : `The thread of #${thread}`;
-      if (thread > 0 && reply.readSeq === 0) print(reply, `You do not follow #${thread}.`);
-      else print(reply, `${where} is read up to #${reply.readSeq}.`);
+      const where = thread === 0 ? title : `thread #${thread}`;
+      if (thread > 0 && reply.readSeq === 0) print(reply, `You're not following #${thread}.`);
+      else print(reply, `Marked ${where} as read up to #${reply.readSeq}.`);
     },
   }),
 
@@ -218,7 +218,7 @@ export function searchLines(
   return [
     ...staleRemark(staleMs),
     ...hits.map((hit) => searchLine(hit, titles.get(hit.message?.roomId ?? 0) ?? "")),
-    ...(isNothing && isTerminal ? ["None."] : []),
+    ...(isNothing && isTerminal ? ["No results."] : []),
     ...(nextPageToken === "" ? [] : [`More with --token ${nextPageToken}`]),
   ];
 }

@@ -11,9 +11,9 @@ export const ownerCommands: Commands = {
   import: unconnected({
     help: "create accounts from a CSV file, and print a link for each person",
     takes: {
-      file: argument("<file>", "with usernames, names or emails; - for standard input", givenPath),
+      file: argument("<file>", "usernames, names or emails (- for standard input)", givenPath),
       out: option("--out <file>", "add the links to this private CSV file instead", givenPath),
-      links: option("--links <kind>", "invite: people register themselves, by one shared link")
+      links: option("--links <kind>", "password: one link each; invite: one shared sign-up link")
         .oneOf(["password", "invite"])
         .or("password"),
       days: option(
@@ -21,8 +21,8 @@ export const ownerCommands: Commands = {
         "how long the links last",
         wholeNumber(1, LIMITS.firstLinkTtlMsMax / UNIT_MS.d),
       ).or(LIMITS.firstLinkTtlMsDefault / UNIT_MS.d),
-      renew: flag("--renew", "replace the links of those who have not set a password yet"),
-      dryRun: flag("--dry-run", "only show how the file is read"),
+      renew: flag("--renew", "create new links for people who haven't set a password yet"),
+      dryRun: flag("--dry-run", "preview the import without changing anything"),
     },
     async run(flags) {
       const { importPeople } = await import("./people-import.ts");
@@ -30,23 +30,23 @@ export const ownerCommands: Commands = {
     },
   }),
 
-  deactivate: activation(false, "sign somebody out and keep them out; their messages stay"),
-  reactivate: activation(true, "let somebody sign in again"),
+  deactivate: activation(false, "deactivate an account, keeping its messages"),
+  reactivate: activation(true, "let someone sign in again"),
 
   "transfer-ownership": signedIn({
-    help: "make somebody else the instance's owner",
+    help: "make someone else the instance owner",
     takes: { account: ACCOUNT, yes: YES },
     async run({ account, yes }, { call, print }) {
       if (!yes) {
-        const warning = `Only ${account} will be able to give the instance back.`;
-        if (!isInteractive()) throw new UsageError(`${warning} Say --yes to go on.`);
-        const typed = await ask(`${warning} Type ${account} to go on: `);
+        const warning = `Only ${account} will be able to undo this.`;
+        if (!isInteractive()) throw new UsageError(`${warning} Use --yes to confirm.`);
+        const typed = await ask(`${warning} Type ${account} to confirm: `);
         if (typed !== account) throw new UsageError("Nothing was changed.");
       }
       const reply = await call("transferOwnership", { username: account });
       print(reply, [
         `${account} now owns this instance. Unused password links no longer work.`,
-        `To replace imported ones, ${account} runs \`parley accounts import <file> --renew\`.`,
+        `To replace imported ones, ${account} can run \`parley accounts import <file> --renew\`.`,
       ]);
     },
   }),

@@ -65,7 +65,7 @@ test("without an email, a row is a repeat only if all its cells match", () => {
 });
 
 test.each([
-  ["names nobody", ""],
+  ["No people found", ""],
   ["save it as CSV", "PK\x03\x04\x14\0"],
   ["line 3 is never closed", 'name\nAnn\n"Bo\nCy'],
   ["Add a header", "Ann,Sales\nBo,Legal"],

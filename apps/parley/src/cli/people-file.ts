@@ -83,9 +83,9 @@ export function readPeople(bytes: Buffer): PeopleFile {
     }
   }
   const count = file.people.length + file.problems.length;
-  if (count === 0) throw new UsageError("The file names nobody. Put one person on each row.");
+  if (count === 0) throw new UsageError("No people found in the file. Put one person on each row.");
   if (count > PEOPLE_MAX)
-    throw new UsageError(`The file names over ${PEOPLE_MAX} people. Split it.`);
+    throw new UsageError(`The file lists more than ${PEOPLE_MAX} people. Split it.`);
   return file;
 }
 
@@ -100,7 +100,7 @@ function addPerson(file: PeopleFile, seen: Seen, person: Person, { cells }: Row)
     return;
   }
   const isRepeat = earlier.identity === identity;
-  const message = `${username} is already on line ${earlier.line}. If this is somebody else, give them another name in a username column.`;
+  const message = `${username} is already on line ${earlier.line}. If this is someone else, give them a different name in a username column.`;
   (isRepeat ? file.skipped : file.problems).push({ line, message });
 }
 
@@ -151,7 +151,7 @@ function guessColumns(rows: readonly Row[]): Columns {
   const found = columns.filter((field) => field !== undefined);
   // Later columns of single words are more often roles or departments than usernames.
   if (new Set(found).size === found.length && found.indexOf("username") <= 0) return columns;
-  throw new UsageError(`It is not clear what the columns mean. ${ADD_HEADER}`);
+  throw new UsageError(`Can't tell which column is which. ${ADD_HEADER}`);
 }
 
 /** In a file without a known header, titles show by how they differ from the rows below. */
@@ -181,7 +181,9 @@ function isNote({ cells }: Row, columns: Columns): boolean {
 
 function personOf({ line, cells }: Row, columns: Columns): Person {
   if (cells.slice(columns.length).some(hasText)) {
-    throw new UsageError("It has more cells than the header. Put names with commas in quotes.");
+    throw new UsageError(
+      "This row has more cells than the header. Put names with commas in quotes.",
+    );
   }
   const read = (field: Field): string => {
     const cell = cells[columns.indexOf(field)] ?? "";
@@ -198,7 +200,7 @@ function personOf({ line, cells }: Row, columns: Columns): Person {
     fullName(read("first"), withoutEmail("name"), read("last")) || label.replaceAll('"', "").trim();
   const given = withoutEmail("username").replace(/^@/, "");
   const wanted = given || usernameFrom(email.split("@")[0] || name);
-  if (wanted === "") throw new UsageError("It has no username, name or email. Add one.");
+  if (wanted === "") throw new UsageError("This row has no username, name or email. Add one.");
   const username = validateUsername(wanted);
   return { line, username, name: validateDisplayName(name, username), email };
 }

@@ -108,7 +108,7 @@ function openOutput(
   };
   const [source, target] = [file, out].map((path) => statSync(path, { throwIfNoEntry: false }));
   if (target && target.ino === source?.ino && target.dev === source.dev) {
-    throw new UsageError("--out names the file to import. Choose another.");
+    throw new UsageError("--out is the file you're importing. Choose another.");
   }
   append(target?.size ? "" : BOM + header);
   return (result) => {
@@ -133,7 +133,7 @@ async function* create(
     const isPending = statusOf(reply) === "pending";
     const holder = reply.account?.displayName;
     if (holder !== displayName && (displayName !== username || (renew && isPending))) {
-      const message = `${username} exists as "${holder}". If ${displayName} is somebody else, choose another username.`;
+      const message = `${username} exists as "${holder}". If ${displayName} is someone else, choose another username.`;
       // Only somebody who has signed in can have changed their name.
       if (isPending) {
         file.problems.push({ line, message: `${message} Otherwise, use the existing name.` });
@@ -203,7 +203,7 @@ function report({ skipped, problems }: PeopleFile, people: Result[], flags: Impo
     `${counts.join(", ")}.`,
     byStatus.has("pending") &&
       "Pending accounts have no password yet. --renew replaces their links.",
-    people.some(({ link }) => link) && "Hand the links out privately. They are not shown again.",
+    people.some(({ link }) => link) && "Share the links privately. You won't see them again.",
     flags.dryRun && "Nothing was changed.",
   ];
   printLines(lines, process.stderr);

@@ -304,7 +304,7 @@ describe("output", () => {
   });
   it("a search that finds nothing says so in a terminal", () => {
     const reply = messageOf(SearchResponse, {});
-    expect(searchLines(reply, new Map(), true)).toEqual(["None."]);
+    expect(searchLines(reply, new Map(), true)).toEqual(["No results."]);
     expect(searchLines(reply, new Map(), false)).toEqual([]);
     const goesOn = { ...reply, nextPageToken: "t" };
     expect(searchLines(goesOn, new Map(), true)).toEqual(["More with --token t"]);

@@ -119,8 +119,8 @@ test("whoever types the old cluster's id, after what may be lost was said, has t
   await recover();
   expect(terminal.asked).toHaveLength(1);
   expect(terminal.asked[0]).toContain("Type the old cluster's id");
-  expect(written).toContain("voters n1, n2, n3: any 2 of them that come back are enough");
-  expect(written).toMatch(/Lost is what the others acknowledged[\s\S]*made cluster/);
+  expect(written).toContain("voters n1, n2, n3: if any 2 of them come back, nothing is lost");
+  expect(written).toMatch(/You will lose anything the others acknowledged[\s\S]*made cluster/);
   expect(isMade()).toBe(true);
 });
 
@@ -146,7 +146,7 @@ test("a look asks nothing and makes nothing", async () => {
   await recover("--dry-run");
   expect(terminal.asked).toEqual([]);
   expect(isMade()).toBe(false);
-  expect(written).toContain(`of cluster ${OLD_CLUSTER}`);
+  expect(written).toContain(`from cluster ${OLD_CLUSTER}`);
 });
 
 test("a disk that has lost the end of its log can be taken, which is said, and still does not pass for whole", async () => {

@@ -55,10 +55,10 @@ export const commands: Commands = {
       recoverNode(dbPath, node.dbPath, founderIdentity(clusterId, node));
       print(
         { ...facts, clusterId },
-        `made cluster ${clusterId} of n${id} alone, in ${node.dbPath}`,
+        `made cluster ${clusterId} with only n${id}, in ${node.dbPath}`,
         `Start it: parley server --id ${id} --config ${config}`,
-        `Then bring in the others, each with an empty disk: parley server --id N --join ${node.address} --data DIR,`,
-        `and parley add-server ${node.address} N HOST:PORT. Clients fetch their history anew; what waits in their outboxes is sent.`,
+        `Then add the others, each with an empty disk: parley server --id N --join ${node.address} --data DIR,`,
+        `and parley add-server ${node.address} N HOST:PORT. Clients will reload their history and deliver unsent messages.`,
       );
     },
   }),
@@ -91,24 +91,24 @@ function surveyLines({ newestMs, loss }: DiskSurvey, facts: ReturnType<typeof fa
   const majority = Math.floor(voters.length / 2) + 1;
   const ageMs = Date.now() - newestMs;
   // A date in the future came from a wrong clock.
-  const ago = ageMs < 0 ? "a date still to come" : `${formatAge(ageMs)} ago`;
+  const ago = ageMs < 0 ? "in the future" : `${formatAge(ageMs)} ago`;
   const newest =
     newestMs === 0
       ? "nothing was ever written"
-      : `the newest change is of ${new Date(newestMs).toISOString()}, ${ago}`;
+      : `last changed ${new Date(newestMs).toISOString()}, ${ago}`;
   return [
-    `n${nodeId}'s disk, of cluster ${oldClusterId}`,
-    `  voters ${voters.map((id) => `n${id}`).join(", ")}: any ${majority} of them that come back are enough, and lose nothing`,
+    `n${nodeId}'s disk, from cluster ${oldClusterId}`,
+    `  voters ${voters.map((id) => `n${id}`).join(", ")}: if any ${majority} of them come back, nothing is lost and you don't need to recover`,
     `  log up to index ${lastIndex} of term ${lastTerm}; ${newest}`,
-    `  it has heard that everything up to index ${commitIndex} was acknowledged`,
+    `  everything up to index ${commitIndex} is known to be acknowledged`,
     loss !== undefined &&
-      `  IT HAS LOST SOME OF THAT ITSELF: ${loss}. Take it only if no other disk is whole`,
+      `  THIS DISK HAS LOST SOME OF THAT: ${loss}. Use it only if no other disk is intact`,
     "",
-    `Everything up to index ${lastIndex} becomes the chat of a new cluster, acknowledged or not.`,
-    "Lost is what the others acknowledged without this server: what was sent after the newest change that it has, and",
-    "whatever it missed if it was cut off or behind. This disk can't know how much that is. If another disk survived, look at it",
-    "with --dry-run as well, and take the one whose log has the higher term, and of equal terms the higher index.",
-    "The new cluster has another id. The old servers can't come back into it as themselves: empty their disks and add them.",
+    `The new cluster gets everything up to index ${lastIndex}, acknowledged or not.`,
+    "You will lose anything the others acknowledged while this server was down, cut off or behind.",
+    "There's no way to tell from this disk how much that is. If another disk survived, check it with --dry-run too.",
+    "Use the one with the higher term or, if the terms are equal, the higher index.",
+    "The new cluster has a different id. To reuse the old servers, erase their data and add them again.",
   ];
 }
 

@@ -37,7 +37,7 @@ export const commands: Commands = {
     async run({ name, isPrivate, topic }, { call, print }) {
       const visibility = VISIBILITIES[isPrivate ? "private" : "public"];
       const reply = await call("createRoom", { name, visibility, topic });
-      print(reply, `The room ${name} is there (id ${reply.room?.id ?? "?"}).`);
+      print(reply, `Created ${name} (id ${reply.room?.id ?? "?"}).`);
     },
   }),
 
@@ -51,7 +51,7 @@ export const commands: Commands = {
     async run(_, { client, call, print, roomId }) {
       const reply = await call("listMembers", { roomId, pageSize: 200 });
       const lines = seenLines(reply.members, client.state.account?.id ?? 0);
-      print(reply, lines.length === 0 ? "Nobody shows it." : lines);
+      print(reply, lines.length === 0 ? "No read receipts." : lines);
     },
   }),
 
@@ -73,14 +73,14 @@ export const commands: Commands = {
     },
     async run({ room }, { client, deadlineMs, print }) {
       const reply = await joinByReference(client, room, deadlineMs);
-      print(reply, `You are in ${reply.room === undefined ? "it" : roomTitle(reply.room)}.`);
+      print(reply, `Joined ${reply.room === undefined ? "the room" : roomTitle(reply.room)}.`);
     },
   }),
 
   leave: inRoom({
     help: "leave a room",
     async run(_, { call, print, roomId, title }) {
-      print(await call("leaveRoom", { roomId }), `You have left ${title}.`);
+      print(await call("leaveRoom", { roomId }), `Left ${title}.`);
     },
   }),
 
@@ -89,7 +89,7 @@ export const commands: Commands = {
     takes: { account: ACCOUNT },
     async run({ account }, { call, print, roomId, title }) {
       const reply = await call("inviteMember", { roomId, username: account });
-      print(reply, `${account} is in ${title}.`);
+      print(reply, `Added ${account} to ${title}.`);
     },
   }),
 
@@ -98,7 +98,7 @@ export const commands: Commands = {
     takes: { account: ACCOUNT, ban: flag("--ban", "also ban them") },
     async run({ account, ban }, { call, print, roomId, title }) {
       const reply = await call("removeMember", { roomId, username: account, ban });
-      print(reply, `${account} is out of ${title}.`);
+      print(reply, `${ban ? "Banned" : "Removed"} ${account} from ${title}.`);
     },
   }),
 
@@ -110,7 +110,7 @@ export const commands: Commands = {
     },
     async run({ account, durationMs = 0 }, { call, print, roomId, title }) {
       const request = { roomId, username: account, muted: true, durationMs };
-      print(await call("muteMember", request), `${account} can't write in ${title}.`);
+      print(await call("muteMember", request), `${account} can't post in ${title}.`);
     },
   }),
 
@@ -119,7 +119,7 @@ export const commands: Commands = {
     takes: { account: ACCOUNT },
     async run({ account }, { call, print, roomId, title }) {
       const reply = await call("muteMember", { roomId, username: account, muted: false });
-      print(reply, `${account} can write in ${title}.`);
+      print(reply, `${account} can post in ${title}.`);
     },
   }),
 
@@ -180,8 +180,8 @@ export function seenLines(members: readonly RoomMember[], ownId: number): readon
 
 export function receiptsText(shown: boolean): string {
   return shown
-    ? "in rooms of up to 50 members others see how far you have read, and you see it of them"
-    : "nobody sees how far you have read, and you see it of nobody";
+    ? "read receipts are on: you send and see them in rooms of up to 50 members"
+    : "read receipts are off: you don't send or see them";
 }
 
 export function mutedText(member: { readonly writeForbiddenUntilMs: number }): string {

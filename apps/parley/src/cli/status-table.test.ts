@@ -10,7 +10,7 @@ test("who has yet to be upgraded is told by a server that knows the state, which
   ];
   const told = (nodeId: number) =>
     statusLines(messageOf(StatusResponse, { nodeId, members, stateVersion: 1 })).join("\n");
-  expect(told(1)).toContain("version 1 of 2; it rises once n2 runs the newer Parley");
+  expect(told(1)).toContain("version 1 of 2; it will be upgraded once n2 runs the newer Parley");
   expect(told(3)).not.toContain("upgrading");
 });
 
@@ -33,7 +33,7 @@ test("a clock that differs is told with what most say, and one that is not heard
   const lines = statusLines(messageOf(StatusResponse, { members, timeMs }));
   expect(lines.filter((line) => line.includes("clock"))).toEqual([
     expect.stringContaining(
-      "n2's clock says 2026-12-21 13:00, the chat goes by 2026-12-21 10:00 UTC: set whichever is wrong",
+      "n2's clock says 2026-12-21 13:00, the cluster's says 2026-12-21 10:00 UTC: fix whichever is wrong",
     ),
   ]);
 });

@@ -65,8 +65,8 @@ function upgradeLines({ members, nodeId, stateVersion }: StatusResponse): readon
   const who = older.map(({ id }) => `n${id}`).join(", ");
   const wait =
     who === ""
-      ? "rises in a moment"
-      : `rises once ${who} run${older.length === 1 ? "s" : ""} the newer Parley too`;
+      ? "will be upgraded shortly"
+      : `will be upgraded once ${who} run${older.length === 1 ? "s" : ""} the newer Parley too`;
   return [pc.yellow(`upgrading: the state has version ${stateVersion} of ${newest}; it ${wait}`)];
 }
 
@@ -80,7 +80,7 @@ function clockLines({ members, timeMs }: StatusResponse): readonly string[] {
   );
   return differing.map(({ id, clockMs }) =>
     pc.yellow(
-      `n${id}'s clock says ${at(clockMs)}, the chat goes by ${at(timeMs)} UTC: set whichever is wrong`,
+      `n${id}'s clock says ${at(clockMs)}, the cluster's says ${at(timeMs)} UTC: fix whichever is wrong`,
     ),
   );
 }
@@ -113,7 +113,7 @@ export function statusLines(status: StatusResponse, { withHttp = true } = {}): r
   const leader = status.leaderId === 0 ? pc.yellow("no leader") : `leader n${status.leaderId}`;
   const members = [...status.members].sort((a, b) => a.id - b.id);
   const columns = COLUMNS.filter(([title]) => withHttp || title !== "http");
-  const removed = `n${status.nodeId}, which answers, has been removed from the cluster; ask another server`;
+  const removed = `n${status.nodeId} has been removed from the cluster; ask another server`;
   return [
     `${leader} · term ${status.term} · ${quorum} · as n${status.nodeId} sees it`,
     pc.dim(`cluster ${status.clusterId}`),
@@ -121,7 +121,7 @@ export function statusLines(status: StatusResponse, { withHttp = true } = {}): r
     ...clockLines(status),
     ...upgradeLines(status),
     ...backupLines(status),
-    ...(status.joint ? [pc.yellow("a change of the membership is being carried out")] : []),
+    ...(status.joint ? [pc.yellow("a membership change is in progress")] : []),
     ...formatTable(members, columns),
   ];
 }

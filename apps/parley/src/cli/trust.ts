@@ -76,7 +76,7 @@ async function distrustOfOne(address: string, trust?: Trust): Promise<string | u
   if (outcome === "unreachable") return undefined;
   if (trust === undefined) {
     if (outcome === "no-tls") return "";
-    return `${address} speaks TLS: name the cluster's authority with --ca ca.crt (or in PARLEY_CA).`;
+    return `${address} uses TLS. Specify the cluster's CA with --ca ca.crt or PARLEY_CA.`;
   }
   if (outcome === "no-tls") {
     return `${address} doesn't use TLS, but ${trust.caFile} was found. Is it a different cluster? Use --insecure to connect anyway.`;

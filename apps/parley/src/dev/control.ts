@@ -122,6 +122,6 @@ export function askSupervisor(path: string, request: ControlRequest): Promise<Co
     socket.once("error", () =>
       fail("no dev cluster is running there; start one with `parley dev`"),
     );
-    socket.once("close", () => fail("the dev cluster hung up before it answered"));
+    socket.once("close", () => fail("the dev cluster closed the connection without replying"));
   }).finally(() => socket.destroy());
 }

@@ -42,25 +42,25 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
         text: "Key to the dome: in the blue box, second shelf. The last one out **locks the shutter**.",
         pinned: true,
       },
-      { by: "ada", text: "Clear sky from 22:40 on. Who brings the camera?" },
+      { by: "ada", text: "Clear sky from 22:40 on. Who's bringing the camera?" },
       {
         by: "ben",
-        text: "I do. The mount needs these settings, as last time:\n\n```\nra  = 14h 03m\ndec = +54° 21'\n```",
+        text: "I am. Same mount settings as last time:\n\n```\nra  = 14h 03m\ndec = +54° 21'\n```",
         reactions: { "👍": ["ada", "dara"] },
       },
       {
         by: "cleo",
-        text: "I can be there at ten. Tea for everybody.",
+        text: "I can be there at ten. I'll bring tea.",
         reactions: { "❤️": ["ada", "ben", "emil"] },
       },
-      { by: "ben", text: "@cleo could you take the spare battery?", answers: 1 },
-      { by: "cleo", text: "It is in my bag already." },
+      { by: "ben", text: "@cleo could you bring the spare battery?", answers: 1 },
+      { by: "cleo", text: "It's already in my bag." },
       {
         by: "dara",
         text: "First picture, 30 s at ISO 1600: the tail is about **two degrees** long!",
         reactions: { "🎉": ["ada", "ben", "cleo", "emil"] },
       },
-      { by: "emil", text: "Two degrees? The forecast said half of that.", answers: 1 },
+      { by: "emil", text: "Two degrees? The forecast said half that.", answers: 1 },
       { by: "dara", text: "Measured twice. Come and look before it sets behind the hill." },
       {
         by: "ada",
@@ -92,14 +92,14 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
       { by: "ada", text: "Better than 4.1 in every row. What changed?", answers: 1 },
       {
         by: "dara",
-        text: "One line, more or less:\n\n```ts\nconst batch = queue.splice(0, queue.length);\n```\n\nWe wrote each entry by itself before.",
+        text: "One line, more or less:\n\n```ts\nconst batch = queue.splice(0, queue.length);\n```\n\nWe used to write one entry at a time.",
         reactions: { "😮": ["ada", "ben"], "🚀": ["emil"] },
       },
       {
         by: "emil",
         text: "Notes are in. @ben please read the part on upgrades, nobody else knows it.",
       },
-      { by: "ben", text: "Read, two commas changed. Friday it is." },
+      { by: "ben", text: "Done, just moved two commas. Friday it is." },
     ],
   },
   {
@@ -111,15 +111,15 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
     lines: [
       { by: "cleo", text: "Soup today. Lentils, cumin, a lemon. Enough for six." },
       { by: "emil", text: "Count me in 🙋" },
-      { by: "dara", text: "Me too, I bring bread." },
+      { by: "dara", text: "Me too, I'll bring bread." },
       {
         by: "cleo",
-        text: "Whoever has the good knife: it is missed.",
+        text: "Has anyone seen the good knife?",
         reactions: { "👀": ["ada", "dara"] },
       },
       {
         by: "ben",
-        text: "It is in the observatory. Do not ask.",
+        text: "It's in the observatory. Don't ask.",
         answers: 1,
         reactions: { "😂": ["ada", "cleo", "dara", "emil"] },
       },
@@ -138,11 +138,11 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
     readBy: ["dara"],
     lines: [
       { by: "dara", text: "He turns forty on the 12th. Ideas?" },
-      { by: "ben", text: "An eyepiece. He has been looking at the 13 mm one for a year." },
+      { by: "ben", text: "An eyepiece. He's been eyeing the 13 mm one for a year." },
       { by: "ada", text: "Yes!", answers: 1, reactions: { "👍": ["dara", "cleo"] } },
       {
         by: "cleo",
-        text: "I make the cake. It will have rings, like Saturn.",
+        text: "I'll make the cake. It'll have rings, like Saturn.",
         reactions: { "🪐": ["ada", "ben", "dara"] },
       },
     ],
@@ -154,11 +154,11 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
     members: ["ada", "ben"],
     readBy: ["ada"],
     lines: [
-      { by: "ben", text: "Did you see that n2 died while we talked?" },
+      { by: "ben", text: "Did you see that n2 died while we were talking?" },
       { by: "ada", text: "No. Did it?", answers: 1 },
       {
         by: "ben",
-        text: "Twice. I pulled the plug to see whether you would notice 😇",
+        text: "Twice. I pulled the plug to see if you'd notice 😇",
         reactions: { "😂": ["ada"] },
       },
     ],
@@ -169,6 +169,6 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
     topic: "",
     members: ["ada", "cleo"],
     readBy: [],
-    lines: [{ by: "cleo", text: "Are you coming by the bakery on the way? We are out of flour." }],
+    lines: [{ by: "cleo", text: "Could you stop by the bakery on your way? We're out of flour." }],
   },
 ];

@@ -89,6 +89,6 @@ export async function ensureRoom(
   const known = rooms.find((room) => room.name === name);
   const visibility = RoomVisibility[`ROOM_VISIBILITY_${kind === "public" ? "PUBLIC" : "PRIVATE"}`];
   const room = known ?? (await client.call("createRoom", { name, topic, visibility })).room;
-  if (room === undefined) throw new Error("the room could not be made");
+  if (room === undefined) throw new Error("couldn't create the room");
   return room.id;
 }

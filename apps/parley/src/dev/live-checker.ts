@@ -9,7 +9,7 @@ import { clientOf, type DevCluster, ensureRoom } from "./demo.ts";
 import { Ledger } from "./ledger.ts";
 
 const USERNAME = "live-checker";
-const TOPIC = "Written by the chaos panel, to count what is lost";
+const TOPIC = "The chaos panel posts here to check for lost messages";
 const PAUSE_MS = 100;
 const SENDS_MAX = 6_000;
 const WAITING_MAX = 1_000;
@@ -74,7 +74,7 @@ export class LiveChecker {
     const endMs = performance.now() + CATCH_UP_MS_MAX;
     while (this.#ledger.owed > 0 && performance.now() < endMs) await delay(CATCH_UP_POLL_MS);
     if (this.#ledger.owed > 0) {
-      this.#problem = `stopped before the reader had seen ${this.#ledger.owed} of what was acknowledged; they are not counted`;
+      this.#problem = `stopped before reading back ${this.#ledger.owed} acknowledged messages; they aren't counted`;
     }
     await this.close();
   }
@@ -107,7 +107,7 @@ export class LiveChecker {
     if (account?.owner !== true) return client;
     // The first account owns the instance, and that should be a person.
     await client.call("deleteAccount", { password: fields.password });
-    throw new Error("make an account of your own first: the first one owns this instance");
+    throw new Error("create your own account first: the first one owns this instance");
   }
 
   #write(writer: ParleyClient, roomId: number): void {
@@ -139,7 +139,8 @@ export class LiveChecker {
       for await (const item of subscription) {
         if (item.kind === "resync") {
           this.#ledger.readerBegins();
-          this.#problem = "the reader had to begin anew; what it did not see before is not counted";
+          this.#problem =
+            "the reader had to start over; messages it hadn't seen yet aren't counted";
           continue;
         }
         const change = item.event.event;

@@ -43,10 +43,10 @@ export function summaryLines(config: ClusterConfig, folder: string, panel: strin
   const where = shownPath(folder);
   const survive =
     tolerated === 0
-      ? "One node: nothing may die. Try --nodes 3."
+      ? "A single node can't survive a failure. Try --nodes 3."
       : witnesses > 0 && tolerated < dataNodes
-        ? `Any ${tolerated} of the ${dataNodes} data nodes may die, also at once; the witnesses help the one that is left, and the chat goes on.`
-        : `Any ${tolerated} of the ${count} nodes may die, the leader too; the chat goes on.`;
+        ? `Any ${tolerated} of the ${dataNodes} data nodes can fail, even at once. The witnesses keep the chat running.`
+        : `Any ${tolerated} of the ${count} nodes can fail, even the leader, and the chat keeps running.`;
   const isDefault = where === DEV_FOLDER;
   const serving = config.nodes.filter(({ isWitness }) => !isWitness);
   const servers = serving.map((node) => node.address).join(",");
@@ -64,10 +64,10 @@ export function summaryLines(config: ClusterConfig, folder: string, panel: strin
     `  Data, logs and addresses (cluster.json): ${where}/`,
     "",
     pc.bold("Next"),
-    `  browser   ${isWebAppBuilt() ? page : "the page is not built yet: `npm start` builds it, and starts the nodes"}`,
+    `  browser   ${isWebAppBuilt() ? page : "the web app isn't built: run `node scripts/build-web.mjs`, then restart"}`,
     `  terminal  ${pc.cyan(chat)}   in other terminals, as many as you like`,
-    `  look      ${pc.cyan(status)}`,
-    `  break it  ${pc.cyan(panel)}   a page to kill, pause, cut off and restart nodes, with a checker that counts`,
+    `  status    ${pc.cyan(status)}`,
+    `  break it  ${pc.cyan(panel)}   kill, pause or cut off nodes, and check that nothing is lost`,
     `            ${pc.cyan(kill)}${isInteractive ? "   or with the keys below" : ""}`,
     `  ${survive}`,
     ...(isInteractive ? ["", ...helpLines(count)] : []),

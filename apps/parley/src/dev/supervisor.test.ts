@@ -55,7 +55,7 @@ describe("parley dev", () => {
       // A second one on the same data is refused, and harms nothing.
       const second = run.parley(["dev", "--data", run.folder]);
       expect(await second.ended).toBe(2);
-      expect(second.output()).toMatch(/already runs on .* \(pid \d+\)/);
+      expect(second.output()).toMatch(/already running in .* \(pid \d+\)/);
 
       const pids = run.pids();
       await run.control("pause", 2);

@@ -38,13 +38,13 @@ export async function runDev(flags: DevFlags): Promise<void> {
   let supervisor: Supervisor | undefined;
   const control = new ControlServer(controlPath(folder), async (request) => {
     if (supervisor !== undefined) return await supervisor.handle(request);
-    return { ok: false, error: "the cluster is still being prepared" };
+    return { ok: false, error: "the cluster is still starting" };
   });
   // The socket also locks the folder.
   if (!(await control.listen())) {
     const pid = readClusterFile(folder)?.supervisor_pid;
     throw new UsageError(
-      `A dev cluster already runs on ${folder}${pid ? ` (pid ${pid})` : ""}. Stop it first, or use another folder with --data.`,
+      `A dev cluster is already running in ${folder}${pid ? ` (pid ${pid})` : ""}. Stop it first, or use another folder with --data.`,
     );
   }
   try {
@@ -57,13 +57,13 @@ export async function runDev(flags: DevFlags): Promise<void> {
   } finally {
     control.close();
   }
-  note("all nodes have stopped; the data stays for the next run");
+  note("all nodes have stopped; your data is kept for the next run");
 }
 
 function exitText(how: string, expected: boolean): string {
   if (expected && how === "exit 0") return "stopped";
   if (how === "SIGKILL") return "killed (kill -9)";
-  return expected ? `stopped (${how})` : `ended by itself (${how})`;
+  return expected ? `stopped (${how})` : `exited unexpectedly (${how})`;
 }
 
 function stateOf({ pid, state, cut }: NodeProcess) {
@@ -71,14 +71,14 @@ function stateOf({ pid, state, cut }: NodeProcess) {
 }
 
 async function writeDemo(cluster: DevCluster): Promise<void> {
-  note("writing the demonstration …");
+  note("adding demo content …");
   try {
     const { DEMO_PASSWORD, fillDemo } = await import("./demo.ts");
     await fillDemo(cluster);
     note(`sign in as ${Object.keys(PEOPLE).join(", ")} with "${DEMO_PASSWORD}"`);
   } catch (cause) {
-    const hint = "--demo wants a folder of its own: --data DIR";
-    note(pc.yellow(`the demonstration could not be written: ${reasonOf(cause)} (${hint})`));
+    const hint = "--demo needs its own folder: --data DIR";
+    note(pc.yellow(`couldn't add demo content: ${reasonOf(cause)} (${hint})`));
   }
 }
 
@@ -123,7 +123,7 @@ class Supervisor {
     const ready = await this.#awaitLeader();
     if (this.#isStopping) return;
     if (ready === undefined) {
-      note(pc.red("no node is left; what they said last stands above"));
+      note(pc.red("all nodes have exited; see their output above"));
       return await this.#stop(ExitCode.failure);
     }
     const { nodes } = this.#config;
@@ -189,7 +189,7 @@ class Supervisor {
     if (this.#isStopping) return;
     this.#report(node, pc.red(how));
     if (!this.#flags.supervise) return;
-    noteNode(node.id, pc.dim("starting it again"));
+    noteNode(node.id, pc.dim("restarting"));
     setTimeout(() => {
       if (this.#isStopping) return;
       node.start();
@@ -202,13 +202,13 @@ class Supervisor {
     const nodes = this.#nodes;
     const inTouch = nodes.filter(({ state, cut }) => state === "running" && cut === "none").length;
     const isAnyCut = nodes.some(({ cut }) => cut !== "none");
-    const count = `${inTouch} of ${nodes.length} nodes ${isAnyCut ? "are in touch" : "run"}`;
+    const count = `${inTouch} of ${nodes.length} nodes ${isAnyCut ? "connected" : "running"}`;
     if (what !== undefined) noteNode(node.id, `${what} ${pc.dim(`· ${count}`)}`);
     const hasMajority = inTouch > nodes.length / 2;
     if (hasMajority === this.#hadMajority) return;
     this.#hadMajority = hasMajority;
-    const regained = `a majority runs again (${count}): what waits will be delivered`;
-    const lost = `no majority (${count}): chats can read, and what they send waits until a node is back (r restarts one, c heals it)`;
+    const regained = `majority restored (${count}): queued messages will be delivered`;
+    const lost = `no majority (${count}): the chat is read-only, and messages are queued until a node is back (r restarts one, c heals it)`;
     note(hasMajority ? pc.green(regained) : pc.yellow(lost));
   }
 
@@ -226,7 +226,7 @@ class Supervisor {
     const node = this.#nodes.find(({ id }) => id === request.node);
     if (node === undefined) {
       const ids = this.#nodes.map(({ id }) => id).join(", ");
-      return { ok: false, error: `name one of the nodes ${ids}` };
+      return { ok: false, error: `choose one of the nodes ${ids}` };
     }
     const refusal = await this.#act(node, request.cmd);
     if (refusal !== undefined) return { ok: false, error: refusal };
@@ -254,7 +254,7 @@ class Supervisor {
       case "isolate":
         return cut("all", pc.yellow("cut off from the other nodes and from clients"));
       case "heal":
-        return node.cut === "none" ? isNot("cut off") : cut("none", "in touch again");
+        return node.cut === "none" ? isNot("cut off") : cut("none", "reconnected");
     }
   }
 
@@ -270,7 +270,7 @@ class Supervisor {
         if (id > this.#nodes.length) return;
         chosen = this.#nodes[id - 1];
         const keys = "k kill -9, p pause / resume, c cut off / heal, r restart";
-        note(`n${id} is chosen (${chosen?.state}): ${keys}`);
+        note(`n${id} selected (${chosen?.state}): ${keys}`);
       },
       kill: () => act("kill"),
       togglePause: () => act(chosen?.state === "paused" ? "resume" : "pause"),
@@ -279,7 +279,7 @@ class Supervisor {
       status: async () => {
         const status = await this.#status();
         const { statusLines } = await import("../cli/status-table.ts");
-        if (status === undefined) note(pc.red("no node answers"));
+        if (status === undefined) note(pc.red("can't reach any node"));
         else printLines(["", statusLines(status), ""]);
       },
       help: () => printLines(helpLines(this.#nodes.length)),

@@ -23,7 +23,7 @@ const lines = (before: Message | undefined, after: Message) =>
 
 it("a reaction says who gave it; of very many, or of strangers, how many there are", () => {
   expect(lines(message(1), message(2, thumbs(2, 3, 1)))).toEqual(["cat, you reacted 👍 to #3"]);
-  expect(lines(message(1, thumbs(1, 2)), message(2))).toEqual(["bob took 👍 back from #3"]);
+  expect(lines(message(1, thumbs(1, 2)), message(2))).toEqual(["bob removed 👍 from #3"]);
   expect(lines(message(1), message(2, thumbs(1, 9)))).toEqual(["#3 👍 1"]);
   expect(lines(message(1, thumbs(50, 2)), message(2, thumbs(51, 2)))).toEqual(["#3 👍 51"]);
 });

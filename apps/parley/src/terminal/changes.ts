@@ -57,5 +57,5 @@ function reactionLine(
   const people = printable(who.join(", "));
   return isMore
     ? `${people} reacted ${sign} to #${after.seq}`
-    : `${people} took ${sign} back from #${after.seq}`;
+    : `${people} removed ${sign} from #${after.seq}`;
 }

@@ -111,7 +111,7 @@ it("P6: without a majority a change is refused soon, and not made later", SLOW, 
   talk.type("/dm gus");
   talk.type("between us");
   talk.type("/unsent");
-  await says(talk, /\[@gus\] between us {2}waits/);
+  await says(talk, /\[@gus\] between us {2}waiting/);
   for (const node of [2, 3]) await run.control("restart", node);
   await says(talk, /#2 fay: between us/);
   talk.type("/join lobby");

@@ -147,7 +147,7 @@ export class Chat {
     this.#lines = this.#lines.then(() => this.quit());
     if (this.#hasBegun) return;
     this.#giveUpTimer ??= setTimeout(() => {
-      this.warn(`No server answers at ${this.signIn.servers.join(", ")}.`);
+      this.warn(`Can't reach a server at ${this.signIn.servers.join(", ")}.`);
       this.#ended.resolve("unreachable");
     }, GIVE_UP_MS);
   }

@@ -174,13 +174,13 @@ it("an emoji is given, its givers are named, and it is taken back", async () => 
   chat.enter("/react 1");
   await shows(/🍰 2 {2}bob, ann/);
   chat.enter("/react 1 🍰");
-  await shows(/^-- you took 🍰 back from #1$/);
+  await shows(/^-- you removed 🍰 from #1$/);
   chat.enter("/react 1");
   await shows(/🍰 1 {2}bob$/);
   await ann.call("react", { roomId: lobby, seq: 1, emoji: "word", add: true });
   await shows(/^-- you reacted word to #1$/);
   chat.enter("/react 1 word");
-  await shows(/^-- you took word back from #1$/);
+  await shows(/^-- you removed word from #1$/);
 });
 
 it("what becomes of a message is said as what it is", async () => {
@@ -255,7 +255,7 @@ it("how far others have read is shown, until one turns it off", async () => {
   chat.enter("/seen");
   await shows(/#1 {2}bob/);
   chat.enter("/receipts off");
-  await shows(/nobody sees how far you have read/);
+  await shows(/read receipts are off/);
   chat.enter("/seen");
   await shows(/no read receipts/);
 });
@@ -333,7 +333,7 @@ it("an owner renames a room, gives roles by name, and deletes it when its name i
   expect((await found())?.visibility).toBe(RoomVisibility.ROOM_VISIBILITY_PUBLIC);
   chat.enter("/delete-room study");
   await shows(/to confirm, type \/delete-room studio one/);
-  expect(lines.some((line) => line.includes("is gone"))).toBe(false);
+  expect(lines.some((line) => line.includes("was deleted"))).toBe(false);
   chat.enter("/delete-room studio one");
   await shows(/studio one was deleted/);
   await expect(bob.call("history", { roomId })).rejects.toMatchObject({ reason: "ROOM_NOT_FOUND" });

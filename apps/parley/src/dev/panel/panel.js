@@ -59,18 +59,18 @@ function draw({ leader, term, nodes: all, checker }) {
   const cutOff = running.length - inTouch;
   const majority =
     inTouch > all.length / 2
-      ? "a majority: the chat goes on"
-      : "no majority: the chat is read-only, and what is sent waits";
+      ? "a majority: the chat is working"
+      : "no majority: the chat is read-only, and new messages are queued";
   $("summary").textContent =
-    `${running.length} of ${all.length} nodes run${cutOff > 0 ? `, ${cutOff} of them cut off` : ""}, ${majority}. ` +
-    (leader === 0 ? "Nobody leads." : `Node ${leader} leads, term ${term}.`);
+    `${running.length} of ${all.length} nodes running${cutOff > 0 ? `, ${cutOff} of them cut off` : ""}, ${majority}. ` +
+    (leader === 0 ? "No leader." : `Node ${leader} is the leader, term ${term}.`);
   for (const node of all) {
     const { id, state, cut_off: cut } = node;
     const { item, role, buttons } = cardOf(id);
     item.dataset.leads = id === leader;
     item.dataset.state = state === "running" && cut !== "none" ? "cut-off" : state;
     role.textContent =
-      state !== "running" ? state : (CUTS[cut] ?? (id === leader ? "leads" : "follows"));
+      state !== "running" ? state : (CUTS[cut] ?? (id === leader ? "leader" : "follower"));
     BUTTONS.forEach((of, at) => {
       const [cmd, label, isPossible] = of(node);
       const button = buttons[at];

@@ -96,7 +96,7 @@ async function showReactions(chat: Chat, seq: number, reactions: Reaction[]): Pr
 }
 
 function unsentState({ failure, withdrawal }: OutboxItem, refusal?: ParleyError): string {
-  const waits = refusal === undefined ? "waits" : `waits: ${refusal.message}`;
+  const waits = refusal === undefined ? "waiting" : `waiting: ${refusal.message}`;
   if (withdrawal === undefined) return failure === undefined ? waits : pc.red(failure.message);
   if (failure === undefined) return "will be deleted after delivery";
   return pc.red(`can't be deleted: ${failure.message}`);

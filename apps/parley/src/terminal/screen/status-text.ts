@@ -35,5 +35,5 @@ export function plainStatusText(input: StatusInput): string {
   const connected = state.phase === "online" && state.hasQuorum;
   if (connected) return `connected to n${state.nodeId}, ${leader}`;
   if (state.phase !== "online") return state.nodeId === 0 ? "connecting" : "reconnecting";
-  return `read-only on n${state.nodeId}: no majority of the nodes answers`;
+  return `read-only on n${state.nodeId}: too many servers are down`;
 }
