@@ -56,7 +56,8 @@ function silence(command: Command): void {
 function outliveReaders(): void {
   process.stderr.on("error", () => {});
   process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
-    if (code === "EPIPE") return;
+    // The output may be a socket, which is reset if its reader leaves something unread.
+    if (code === "EPIPE" || code === "ECONNRESET") return;
     process.stderr.write(`parley: can't write the output: ${message}\n`);
     process.exitCode = ExitCode.failure;
   });
