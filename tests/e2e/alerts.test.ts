@@ -93,6 +93,8 @@ const CASES: readonly Case[] = [
     async cause() {
       await three.servers[3].stop();
       await send(1_100);
+      // The leader keeps its log for a follower that was alive a moment ago.
+      await until(() => compactedIndex(1) > 500 && compactedIndex(2) > 500, "short logs");
       await three.start(3);
     },
     mend: () => until(() => three.servers[3].says("was installed"), "the copy"),
@@ -116,6 +118,11 @@ const CASES: readonly Case[] = [
 
 function certsOf(id: Id): string {
   return join(three.dir, `certs-${id}`);
+}
+
+function compactedIndex(id: Id): number {
+  const line = three.servers[id].output.findLast((one) => one.includes("the log was compacted"));
+  return line === undefined ? 0 : JSON.parse(line).to;
 }
 
 function signal(ids: readonly Id[], name: NodeJS.Signals): void {

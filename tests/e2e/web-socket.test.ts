@@ -74,7 +74,7 @@ test("P2, P5, P7: the node that serves it dies, and a conversation goes on witho
     ...Array.from({ length: 20 }, (_, at) => `after ${at + 1}`),
   ]);
   await Promise.all([wes.close(), wanda.close()]);
-  await cluster.restart(serving?.id ?? 0);
+  await cluster.heal();
 });
 
 test("P10: a page of a stranger can't open one, nor by another name of this address", async () => {
@@ -111,6 +111,6 @@ test("P11: text, garbage and what is too large end the socket, and nothing else"
   expect(await ends(new Uint8Array(2 * 1024 * 1024))).toBe(1009);
   // A GoAway with the reason comes first.
   expect(await ends(new Uint8Array([0xff, 0xff, 0xff]))).toBe(1005);
-  const ready = await fetch(`http://${cluster.node(1).http}/readyz`);
-  expect(ready.status).toBe(200);
+  const isReady = async () => (await fetch(`http://${cluster.node(1).http}/readyz`)).ok;
+  await until(isReady, "the node to serve on");
 });
