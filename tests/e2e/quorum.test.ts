@@ -39,6 +39,8 @@ describe("without a majority", () => {
     const running = cluster;
     const { client, roomId } = await owner(running.addresses);
     await client.send(roomId, "before");
+    // The majority that acknowledged it need not include the survivor.
+    await sameStateEverywhere(running);
     const survivor = 1;
     for (const id of [2, 3]) running.kill(id);
     for (const id of [2, 3]) await running.waitDead(id);

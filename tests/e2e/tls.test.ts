@@ -117,7 +117,9 @@ describe("a cluster with certificates", () => {
   });
 
   it("HTTP is HTTPS", async () => {
-    const { status, body } = await get(`https://${cluster.node(1).http}/readyz`);
+    const readyz = () => get(`https://${cluster.node(1).http}/readyz`);
+    await until(async () => (await readyz()).status === 200, "a restarted node to be ready");
+    const { status, body } = await readyz();
     expect([status, JSON.parse(body)]).toEqual([200, expect.objectContaining({ ready: true })]);
     await expect(fetch(`http://${cluster.node(1).http}/livez`)).rejects.toThrow();
   });
@@ -205,8 +207,9 @@ describe("a cluster with certificates", () => {
 
     // An unusable certificate is only logged.
     writePair(certs, "node-1", await lab.sign("node", "1", { validity: EXPIRED }), true);
-    await until(() => logOf(1).includes("those from before stay"), "the node to complain");
-    expect(logOf(1)).toMatch(/those from before stay: .*node-1\.crt: the certificate expired on/);
+    // The node may first complain of a half-written pair.
+    const complaint = /those from before stay: .*node-1\.crt: the certificate expired on/;
+    await until(() => complaint.test(logOf(1)), "the node to complain");
     expect(await shownAt(grpc)).toBe(issued.certificate);
     expect(cluster.node(1).pid).toBe(pid);
     writePair(certs, "node-1", issued, true);

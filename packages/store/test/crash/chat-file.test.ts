@@ -25,7 +25,7 @@ import { type Child, startChild } from "./child.ts";
 import { seededRandom } from "./log-model.ts";
 
 const ENTRIES = chatEntries(600);
-const seed = Math.trunc(Math.random() * 2 ** 31);
+const seed = TestRunner.matchesTags(["slow"]) ? Math.trunc(Math.random() * 2 ** 31) : 1;
 const random = seededRandom(seed);
 
 let directory: ScratchDirectory;

@@ -15,11 +15,11 @@ const store = new SqliteChatStore({ dbPath, owner, logger: silentLogger() });
 let { appliedIndex } = (await store.open(undefined)).accessCache;
 let seen = appliedIndex;
 writeSync(1, `open ${appliedIndex}\n`);
-while (appliedIndex < ENTRIES.length) {
+for (let batches = 1; appliedIndex < ENTRIES.length; batches++) {
   const entries = ENTRIES.slice(appliedIndex, appliedIndex + Number(batch));
   ({ appliedIndex } = await store.apply({ entries, confState: undefined }));
   if (appliedIndex % 7 === 0) await store.checkpoint();
-  if (appliedIndex % 2 === 0) {
+  if (batches % 2 === 0) {
     seen = (await store.read({ kind: "credentials", usernameKey: "nobody" })).revision;
   }
   writeSync(1, `applied ${appliedIndex} seen ${seen} durable ${store.durableApplied}\n`);

@@ -38,6 +38,10 @@ test(`P1: ${ROUNDS} rounds of kill -9 while copies are made, sent, installed, an
     ]);
     child = running;
     await running.waitFor((line) => line.startsWith("open "));
+    // Otherwise every kill might come before the first install.
+    if (round === ROUNDS - 1 && installed === 0) {
+      await running.waitFor((line) => line.startsWith("installed "));
+    }
     // Somewhere after so many more lines, in whatever it does then.
     const lines = 1 + Math.floor(Math.random() * 6);
     await running.waitFor((_, all) => all.length > lines);

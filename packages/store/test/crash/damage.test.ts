@@ -1,5 +1,5 @@
 // P1, P9: torn and damaged files are detected and named. Only the original is ever served.
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, TestRunner, test } from "vitest";
 import { LogEngine } from "../../src/log/sqlite/engine.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
 import {
@@ -13,7 +13,7 @@ import {
 } from "./image.ts";
 import { EMPTY_MODEL, type ModelLog, modelAfter, seededRandom, toLogWrite } from "./log-model.ts";
 
-const seed = Math.trunc(Math.random() * 2 ** 31);
+const seed = TestRunner.matchesTags(["slow"]) ? Math.trunc(Math.random() * 2 ** 31) : 1;
 const random = seededRandom(seed);
 
 let directory: ScratchDirectory;
