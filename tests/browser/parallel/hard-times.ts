@@ -51,7 +51,9 @@ async function isWhole(person: Person, written: readonly string[]): Promise<void
   const { token } = JSON.parse(signIn ?? "{}") as { readonly token: string };
   const roomId = Number(/\/r\/(\d+)/.exec(page.url())?.[1]);
   const node = new DirectNode(stage.cluster.node(2).grpc, token);
-  const stored = (await node.wholeHistory(roomId)).map(({ body }) => body);
+  const read = async () => (await node.wholeHistory(roomId)).map(({ body }) => body);
+  await until(async () => (await read()).length >= written.length, "node 2 to catch up");
+  const stored = await read();
   node.close();
   expect(stored).toEqual(written);
   const shown = await bodies(page);

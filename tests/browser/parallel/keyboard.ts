@@ -74,7 +74,8 @@ describe.skipIf(CHROMIUM === undefined)(
       await tabTo(page, "Password");
       await keyboard.type("a long password");
       await keyboard.press("Enter");
-      await page.getByRole("navigation").waitFor();
+      // The first room takes the focus when it opens.
+      await until(async () => (await focused(page)).startsWith("Message #"), "the first room");
       await tabTo(page, "New room");
       await keyboard.press("Enter");
       await page.getByRole("dialog", { name: "New room" }).waitFor();

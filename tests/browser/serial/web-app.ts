@@ -1,6 +1,7 @@
 import type { Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
+import { sameStateEverywhere } from "../../harness/oracle.ts";
 import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
 import { haveOwner, OWNER, sdkPerson } from "../sdk-person.ts";
 import { composer, editor, say } from "../steps/composer.ts";
@@ -73,6 +74,8 @@ describe.skipIf(CHROMIUM === undefined)(
       ]);
       await say(bea.page, "before");
       await carl.page.getByText("before", { exact: true }).waitFor();
+      // The worker can't be installed once its node is dead.
+      await bea.page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
       const serving = await servingNode(bea.page);
       expect(serving).toBeGreaterThan(0);
       const text = "typed while the server dies, letter by letter, and then sent";
@@ -87,7 +90,6 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(bea.modals).toEqual([]);
       expect(await bea.page.locator(".message.unsent").count()).toBe(0);
       // The node that served the page is dead: a reload still shows it, and goes on with another.
-      await bea.page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
       await bea.page.reload();
       await bea.page.getByText(text, { exact: true }).waitFor();
       await say(bea.page, "after the reload");
@@ -148,6 +150,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await composer(two).waitFor();
       await say(one, "zero");
       await delivered(one, "zero");
+      await sameStateEverywhere(stage.cluster);
       stage.cluster.kill(2);
       stage.cluster.kill(3);
       await one.locator('.pill:not([data-kind="online"])').waitFor();

@@ -14,6 +14,7 @@ import { SessionSockets } from "./session-socket.ts";
 import type { WebApp } from "./web-app.ts";
 
 const PROBES = ["/livez", "/readyz", "/metrics"];
+const reply = (status: number, body: RegExp) => [status, expect.stringMatching(body)];
 const MEMBER = "one.example.org";
 
 interface Running {
@@ -90,8 +91,8 @@ test.each(PROBES)("%s answers whoever looks after the node, whatever they send",
     { host: "alias", connection: "Upgrade, HTTP2-Settings", upgrade: "h2c" },
     { host: "" },
   ];
-  for (const headers of all) expect(await ask(running, path, headers)).toMatchObject([200, /./]);
-  expect(await ask(running, `http://alias:8401${path}?verbose`)).toMatchObject([200, /./]);
+  for (const headers of all) expect(await ask(running, path, headers)).toEqual(reply(200, /./));
+  expect(await ask(running, `http://alias:8401${path}?verbose`)).toEqual(reply(200, /./));
 });
 
 test("the page is for whoever asks by a member's name, and others are told what to do", async () => {
@@ -124,17 +125,17 @@ test("people who come through a proxy are told apart: one who guesses makes none
 test("metrics can be for some addresses alone; others learn whether the node is ready", async () => {
   const running = await serve({ metricsFor: new Networks(["10.0.0.0/8"]) });
   const from = (address: string) => ({ "x-forwarded-for": address });
-  expect(await ask(running, "/metrics", from("10.0.0.9"))).toMatchObject([200, /parley_up/]);
-  expect(await ask(running, "/metrics", from("203.0.113.9"))).toMatchObject([403, /metrics_for/]);
-  expect(await ask(running, "/readyz", from("10.0.0.9"))).toMatchObject([200, /revision/]);
+  expect(await ask(running, "/metrics", from("10.0.0.9"))).toEqual(reply(200, /parley_up/));
+  expect(await ask(running, "/metrics", from("203.0.113.9"))).toEqual(reply(403, /metrics_for/));
+  expect(await ask(running, "/readyz", from("10.0.0.9"))).toEqual(reply(200, /revision/));
   expect(await ask(running, "/readyz", from("203.0.113.9"))).toEqual([200, '{"ready":true}\n']);
 });
 
 test("beyond the limit of connections browsers are sent away, and probes are answered", async () => {
   const running = await serve({ connectionsMax: 3 });
   for (let at = 0; at < 3; at += 1) expect(await dial(running, { host: MEMBER })).toBe(101);
-  for (const path of PROBES) expect(await ask(running, path)).toMatchObject([200, /./]);
-  expect(await ask(running, "/", { host: MEMBER })).toMatchObject([503, /full/]);
+  for (const path of PROBES) expect(await ask(running, path)).toEqual(reply(200, /./));
+  expect(await ask(running, "/", { host: MEMBER })).toEqual(reply(503, /full/));
   expect(await dial(running, { host: MEMBER })).toBe(503);
   expect(running.log).toEqual([expect.stringContaining("limits.connections_max")]);
 });

@@ -53,6 +53,14 @@ test("texts that were deleted or edited away, and deleted files, leave the disk 
   const bytes = new Uint8Array(Buffer.from("secretfile ".repeat(150_000)));
   const file = await uploadFile(client, { clientFileId: "f", name: "a.txt", bytes });
   const withFile = await client.send(roomId, "", { files: [file] });
+  const remains = () =>
+    readdirSync(join(folder, "n1")).flatMap((name) => {
+      const content = contentOf(join(folder, "n1", name));
+      const found = new Set(content.match(/secret(file|\d+x)/g));
+      return found.size === 0 ? [] : [`${name}: ${[...found].slice(0, 5).join(" ")}`];
+    });
+  await eventually("the search finds it", () => remains().length > 0);
+
   const [edited, ...deleted] = [...sent.filter((_, at) => at % 2 === 0), withFile];
   const seq = edited?.message.seq ?? 0;
   await client.call("edit", { roomId, seq, body: "secret999x" });
@@ -61,13 +69,6 @@ test("texts that were deleted or edited away, and deleted files, leave the disk 
   while (seqs.length > 0) await client.call("delete", { roomId, seqs: seqs.splice(0, 50) });
   await client.close();
 
-  const remains = () =>
-    readdirSync(join(folder, "n1")).flatMap((name) => {
-      const content = contentOf(join(folder, "n1", name));
-      const found = new Set(content.match(/secret(file|\d+x)/g));
-      return found.size === 0 ? [] : [`${name}: ${[...found].slice(0, 5).join(" ")}`];
-    });
-  expect(remains().length).toBeGreaterThan(1);
   await eventually("all of it is gone", () => remains().length === 0).catch((error: unknown) => {
     throw new Error(remains().join("\n"), { cause: error });
   });

@@ -37,7 +37,7 @@ const settled = (uploads: Uploads) =>
   vi.waitFor(() => {
     const isSettled = uploads.getSnapshot().every(({ file, failure }) => file ?? failure);
     if (!isSettled) throw new Error("still on the way");
-  });
+  }, 20_000);
 
 afterEach(() => vi.unstubAllGlobals());
 

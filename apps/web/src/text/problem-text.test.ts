@@ -30,7 +30,9 @@ test("it waits for the texts, and the next one for nothing", async () => {
   await vi.advanceTimersByTimeAsync(900);
   expect(said).toEqual([]);
   resolve();
-  await vi.waitFor(() => expect(said).toEqual([englishProblems.banned]));
+  // Polling would advance the fake clock past the second.
+  vi.useRealTimers();
+  await expect.poll(() => said).toEqual([englishProblems.banned]);
   say();
   expect(said).toHaveLength(2);
 });

@@ -309,7 +309,7 @@ describe("witnesses", () => {
         return false;
       }
     }, "sends to be taken again");
-    expect((await writer.history(leader)).length).toBe(sent + 1);
+    await expect.poll(() => writer.history(leader)).toHaveLength(sent + 1);
   });
 
   test("P8, P9: a witness that joins late gets a snapshot that stops at the floor, and is as good as the others", {
