@@ -14,6 +14,7 @@ import "./parallel/locales.ts";
 import "./parallel/messages.ts";
 import "./parallel/names.ts";
 import "./parallel/notifications.ts";
+import "./parallel/people.ts";
 import "./parallel/reading.ts";
 import "./parallel/search.ts";
 import "./parallel/shell.ts";

@@ -39,7 +39,10 @@ describe.skipIf(CHROMIUM === undefined)(
         return Number((text ?? "").replace(/\D/g, ""));
       };
       await until(async () => (await count("acknowledged")) > 5, "the checker to write");
-      const leader = await page.locator("li", { hasText: "leader" }).locator("strong").textContent();
+      const leader = await page
+        .locator("li", { hasText: "leader" })
+        .locator("strong")
+        .textContent();
       await page.getByRole("button", { name: `Kill -9 ${leader}` }).click();
       await page.locator('li[data-state="dead"]', { hasText: leader ?? "" }).waitFor();
       await until(async () => {

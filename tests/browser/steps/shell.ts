@@ -90,6 +90,12 @@ export async function openAccount(page: Page, tab?: string): Promise<void> {
   if (tab !== undefined) await openTab(page, tab);
 }
 
+/** The account settings must be open. Whatever the file holds, it claims to be a PNG. */
+export function choosePicture(page: Page, buffer: Buffer): Promise<void> {
+  const file = { name: "me.png", mimeType: "image/png", buffer };
+  return page.locator(".own-picture input").setInputFiles(file);
+}
+
 export function openCluster(page: Page): Promise<void> {
   return page.locator(".pill").click();
 }

@@ -16,12 +16,14 @@ import {
   type Room,
   RoomReaders,
   roomOf,
+  SavedMessages,
   Typists,
   tabPeers,
   webSocketTransport,
 } from "@parley/client/browser";
 import { t } from "../text/t.ts";
 import { arrivedStore } from "./arrived.ts";
+import { Avatars } from "./avatars.ts";
 import { Blocked } from "./blocked.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
 import { NodesOfPage } from "./nodes-of-page.ts";
@@ -72,6 +74,8 @@ export class Chat {
   readonly readers: RoomReaders;
   readonly presences: Presences;
   readonly people: People;
+  readonly avatars: Avatars;
+  readonly saved: SavedMessages;
   readonly subjects = new Subjects();
   readonly #cache: IndexedDbCache;
   readonly #timelines = new Map<number, Timeline>();
@@ -104,6 +108,8 @@ export class Chat {
     this.readers = new RoomReaders(client, sync);
     this.presences = new Presences(client);
     this.people = new People(client);
+    this.avatars = new Avatars(client);
+    this.saved = new SavedMessages(client, sync);
     const nodes = new NodesOfPage(client, () => {
       const hasUnsent = kept.problem !== undefined && this.outbox.getSnapshot().length > 0;
       return hasUnsent || this.hasUnkept;
@@ -289,6 +295,8 @@ export class Chat {
     this.cluster.close();
     this.reads.close();
     this.blocked.close();
+    this.avatars.close();
+    this.saved.close();
     this.typists.close();
     this.readers.close();
     this.presences.close();

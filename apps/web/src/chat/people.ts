@@ -50,6 +50,7 @@ export class People extends Store {
   reset(): void {
     this.#told.clear();
     this.#others.clear();
+    this.notify();
     this.load();
   }
 
@@ -68,15 +69,19 @@ export class People extends Store {
     return this.#told.get(message?.authorId ?? 0)?.username ?? message?.author ?? "";
   }
 
+  /** The newest that is known. `loaded` is the caller's own copy. */
+  accountOf(id: number, loaded?: Account): Account | undefined {
+    return this.#told.get(id) ?? loaded ?? this.#byId.get(id) ?? this.#others.get(id);
+  }
+
   /** The display name, or empty if unset or unknown. */
   nameOf(accountId: number): string {
-    const known = this.#told.get(accountId) ?? this.#byId.get(accountId);
-    return (known ?? this.#others.get(accountId))?.displayName ?? "";
+    return this.accountOf(accountId)?.displayName ?? "";
   }
 
   /** Like `nameOf`, but asks a server if needed. Never rejects. */
   async lookUp(accountId: number): Promise<string> {
-    if (!this.#lookups.has(accountId) && this.nameOf(accountId) === "") {
+    if (!this.#lookups.has(accountId) && this.accountOf(accountId) === undefined) {
       this.#lookups.set(accountId, this.#fetch(accountId));
     }
     await this.#lookups.get(accountId);

@@ -262,12 +262,7 @@ function keysOfOthers(kind: string, scope: string): readonly string[] {
   return keptKeys(kind).filter((key) => !`${key}:`.startsWith(`${kind}${scope}:`));
 }
 
-export function roomNamesKey(scope: string): string {
-  return `parley:room-names:${scope}`;
-}
-
 export function forgetKept(scope: string): void {
-  write(roomNamesKey(scope), undefined);
   for (const key of keptKeys(`${DRAFT}${scope}:`)) write(key, undefined);
 }
 

@@ -50,7 +50,7 @@ const RIGHT_TO_LEFT =
   /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
 /** Unicode isolates keep a right-to-left value from reordering the text around it. */
-function isolated(value: string | number): string | number {
+export function isolated(value: string | number): string | number {
   return typeof value === "string" && RIGHT_TO_LEFT.test(value) ? `\u2068${value}\u2069` : value;
 }
 

@@ -69,6 +69,13 @@ export const messages = {
 
   "thread.over": "The original message was deleted, so this thread is closed.",
 
+  "saved.title": "Saved messages",
+  "saved.mark": "Saved",
+  "saved.add": "Save for later",
+  "saved.remove": "Remove from saved",
+  "saved.empty":
+    "Nothing saved yet. Choose “Save for later” in a message's menu. Only you see this list.",
+
   "pins.title": "Pinned in {room}",
   "pins.empty": "No pinned messages yet.",
 } as const;

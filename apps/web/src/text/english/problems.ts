@@ -19,6 +19,7 @@ export const englishProblems = {
   message: "You can't send an empty message.",
   emoji: "That's not a valid emoji.",
   emptyFile: "This file is empty.",
+  statusEnd: "Choose an end in the future, at most a year from now.",
   clock: "Your device's clock is more than a day ahead. Fix it and try again.",
   search: "Enter up to {limit} words or filters.",
   searchQuote: "Add a closing quotation mark.",
@@ -31,6 +32,7 @@ export const englishProblems = {
 
   tooLarge: "That's too large.",
   tooLong: "That's too long. The limit is {limit} bytes.",
+  longName: "That's too long. The limit is {limit} bytes, and an emoji takes 4 or more.",
   largeFile: "Files can be up to {mebibytes} MiB.",
   manyFiles: "You can attach up to {limit} files at a time.",
 
@@ -44,6 +46,8 @@ export const englishProblems = {
   rooms: "Each person can be in up to {limit} rooms. Leave one to join another.",
   members: "This room has reached its limit of {limit} members.",
   invites: "You've reached the limit of {limit} invite links. Revoke one first.",
+  saved: "You can save up to {limit} messages. Remove one first.",
+  groups: "{named} is in too many group conversations. Create a room instead.",
   blocks: "You can block up to {limit} people. Unblock someone first.",
   outbox: "Too many messages are waiting to send. Try again later.",
 

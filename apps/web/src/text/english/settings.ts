@@ -44,4 +44,16 @@ export const settings = {
   "settings.confirmDelete": "Permanently delete your account?",
   "settings.general": "General",
   "settings.security": "Security",
+
+  "picture.upload": "Upload picture",
+  "picture.remove": "Remove picture",
+  "picture.confirm": "Remove {name}'s picture?",
+  "picture.removed": "Picture removed.",
+  "picture.crop": "Crop your picture",
+  "picture.drag": "Drag to reposition",
+  "picture.keys": "Picture. Arrow keys move it, plus and minus zoom.",
+  "picture.zoom": "Zoom",
+  "picture.heic": "HEIC photos aren't supported. Export it as a JPEG and try again.",
+  "picture.tooLarge": "This picture is too large. Choose one under 70 megapixels and 100 MB.",
+  "picture.unreadable": "Can't read this file as a picture. Choose a JPEG, PNG, WebP or GIF.",
 } as const;

@@ -3,12 +3,14 @@ import {
   LIMITS,
   type Message,
   mayNotWrite,
+  PEOPLE_SINCE,
   type Reader,
   type Room,
   type RoomList,
 } from "@parley/client/browser";
 import {
   createContext,
+  useCallback,
   useContext,
   useEffect,
   useMemo,
@@ -17,7 +19,7 @@ import {
 } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { DAY_MS, dayLeftMs } from "./format.ts";
-import { useStore } from "./hooks.ts";
+import { useRenderAfter, useStore } from "./hooks.ts";
 
 export const ChatContext = createContext<Chat | undefined>(undefined);
 
@@ -48,6 +50,24 @@ export function useAuthor(message: Message | undefined): string {
   return useSyncExternalStore(people.subscribe, () => people.authorOf(message));
 }
 
+export function useAccount(accountId: number, loaded?: Account): Account | undefined {
+  const { people } = useChat();
+  return useSyncExternalStore(people.subscribe, () => people.accountOf(accountId, loaded));
+}
+
+export function useIsSaved({ id }: Message): boolean {
+  const { saved } = useChat();
+  return useSyncExternalStore(saved.subscribe, () => saved.getSnapshot().has(id));
+}
+
+/** Whether the servers have pictures, status and saved messages. Assumed until one answers. */
+export function useIsUpgraded(): boolean {
+  const { client } = useChat();
+  const subscribe = useCallback((listener: () => void) => client.onState(listener), [client]);
+  const isUpgraded = () => client.cluster === undefined || client.stateVersion >= PEOPLE_SINCE;
+  return useSyncExternalStore(subscribe, isUpgraded);
+}
+
 /** Read receipts, which only small rooms have. */
 export function useReaders({ id, memberCount }: Room): readonly Reader[] {
   const { readers } = useChat();
@@ -60,15 +80,8 @@ export function useReaders({ id, memberCount }: Room): readonly Reader[] {
 export function useMayNotWrite(room: Room): boolean {
   const chat = useChat();
   const nowMs = serverNowMs(chat);
-  const [, look] = useState(0);
   const isForbidden = mayNotWrite(room, nowMs);
-  const leftMs =
-    isForbidden && room.writeForbiddenUntilMs > 0 ? room.writeForbiddenUntilMs - nowMs : 0;
-  useEffect(() => {
-    if (leftMs <= 0) return;
-    const timer = setTimeout(() => look((n) => n + 1), Math.min(leftMs + 50, DAY_MS));
-    return () => clearTimeout(timer);
-  });
+  useRenderAfter(isForbidden ? room.writeForbiddenUntilMs - nowMs : 0);
   return isForbidden;
 }
 

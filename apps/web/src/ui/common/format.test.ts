@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { dayKey, dayLeftMs, dayName, plainName, tooLongText } from "./format.ts";
+import {dayKey, dayLeftMs, dayName, plainName, plainName, tooLongText } from "./format.ts";
 
 const HOUR_MS = 60 * 60 * 1000;
 
@@ -24,4 +24,10 @@ test("a name loses what can't be seen or turns what follows, and keeps its pictu
   expect(plainName("a\u200bn\u202en\u200d")).toBe("ann");
   expect(plainName("\u2067\u200f")).toBe("(no name)");
   expect(plainName("👩‍👩‍👧 family")).toBe("👩‍👩‍👧 family");
+});
+
+test("names keep the invisible characters that shape Persian and flags, and lose the others", () => {
+  const scotland = "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}";
+  for (const name of ["علی\u200cرضا", scotland, "👩\u200d🚀"]) expect(plainName(name)).toBe(name);
+  expect(plainName("a\u200cd\u200da\u202e\u{e0067}")).toBe("ada");
 });

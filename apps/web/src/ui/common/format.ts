@@ -6,7 +6,7 @@ import {
   unreadOf as unreadInAll,
 } from "@parley/client/browser";
 import { dateFormat } from "../../text/locale.ts";
-import { t } from "../../text/t.ts";
+import { isolated, t } from "../../text/t.ts";
 
 export const HOUR_MS = 60 * 60 * 1000;
 export const DAY_MS = 24 * HOUR_MS;
@@ -58,13 +58,24 @@ export function presenceText({ online, lastSeenMs }: Account, nowMs: number): st
   return t("presence.lastSeen", { when });
 }
 
-/** Invisible and direction-changing characters, except joiners within emoji. */
-const INVISIBLE =
-  /(?!\u200d)[\p{Cc}\p{Cf}\u2028\u2029]|(?<!\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d/gu;
+/** Invisible and direction-changing characters. The group keeps those that shape text or emoji. */
+const INVISIBLE = new RegExp(
+  String.raw`(🏴[\u{e0061}-\u{e007a}]{5}\u{e007f}` +
+    String.raw`|(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d` +
+    String.raw`|(?<=[\p{Lo}\p{M}])[\u200c\u200d](?=\p{Lo}))|[\p{Cc}\p{Cf}\u2028\u2029]`,
+  "gu",
+);
 
 export function plainName(name: string): string {
-  const visible = name.replace(INVISIBLE, "");
+  const visible = name.replace(INVISIBLE, "$1");
   return visible.trim() === "" ? t("name.none") : visible;
+}
+
+const graphemes = new Intl.Segmenter();
+
+/** A letter with its accents, or a whole emoji. */
+export function firstSign(text: string): string {
+  return graphemes.segment(text).containing(0)?.segment ?? "";
 }
 
 /** Much faster than `localeCompare`. */
@@ -74,6 +85,8 @@ export function isDirect(room: Room): boolean {
   return room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
 }
 
+/** A group's `peer` is only a stand-in for older clients. */
+export const peerOf = (room: Room) => (room.group ? undefined : room.peer);
 export const isRoomAdmin = (room: Room) => !isDirect(room) && room.role >= RoomRole.ROOM_ROLE_ADMIN;
 export const isRoomOwner = (room: Room) => room.role === RoomRole.ROOM_ROLE_OWNER;
 
@@ -88,6 +101,7 @@ export function personName(person: Pick<Account, "username" | "displayName">): s
 
 export function roomName(room: Room, ownAccountId: number): string {
   if (!isDirect(room)) return plainName(room.name);
+  if (room.group) return room.group.others.map(personName).map(isolated).join(", ");
   return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);
 }
 

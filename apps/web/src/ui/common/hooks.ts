@@ -23,6 +23,31 @@ export function useIsPhone(): boolean {
   return useSyncExternalStore(onResize, () => matchMedia("(width<=640px)").matches);
 }
 
+export function useIsOnScreen() {
+  const ref = useRef<HTMLSpanElement>(null);
+  const [isOnScreen, setOnScreen] = useState(false);
+  useEffect(() => {
+    if (ref.current === null) return;
+    const observer = new IntersectionObserver((all) => setOnScreen(!!all.at(-1)?.isIntersecting));
+    observer.observe(ref.current);
+    return () => observer.disconnect();
+  }, []);
+  return { ref, isOnScreen };
+}
+
+/** Timers stand still while a device sleeps, so long waits are split. */
+const WAIT_MS_MAX = 60_000;
+
+/** Does nothing unless `leftMs` is positive. */
+export function useRenderAfter(leftMs: number): void {
+  const [, look] = useState(0);
+  useEffect(() => {
+    if (leftMs <= 0) return;
+    const timer = setTimeout(() => look((n) => n + 1), Math.min(leftMs + 50, WAIT_MS_MAX));
+    return () => clearTimeout(timer);
+  });
+}
+
 /** Events of the document bubble to the window. */
 type PageEvents = WindowEventMap & DocumentEventMap;
 

@@ -2,6 +2,7 @@
 import { type ComponentProps, type KeyboardEvent, type ReactNode, useId, useState } from "react";
 import { arrowStep, isComposing } from "./keyboard.ts";
 
+/** At -1, no option is highlighted. */
 export function useListbox<Item>(items: readonly Item[], initial = 0) {
   const id = useId();
   const [wanted, setAt] = useState(initial);
@@ -11,13 +12,13 @@ export function useListbox<Item>(items: readonly Item[], initial = 0) {
   const onArrow = (event: KeyboardEvent): boolean => {
     if (arrowStep(event) === 0 || items.length === 0) return false;
     event.preventDefault();
-    const next = (at + arrowStep(event) + items.length) % items.length;
+    const next = (Math.max(-1, at + arrowStep(event)) + items.length) % items.length;
     setAt(next);
     document.getElementById(`${id}-${next}`)?.scrollIntoView({ block: "nearest" });
     return true;
   };
   const aria = { "aria-controls": id, "aria-activedescendant": active ? `${id}-${at}` : undefined };
-  return { id, items, at, active, aria, onArrow, reset: () => setAt(0) };
+  return { id, items, at, active, aria, onArrow, reset: (to = 0) => setAt(to) };
 }
 
 interface ListboxProps<Item> {

@@ -39,7 +39,8 @@ export function Modal({ title, onClose, children, role, className = "" }: ModalP
       aria-labelledby={titleId}
       role={role}
       onKeyDown={(event) => event.key === "Escape" && isComposing(event) && event.preventDefault()}
-      onCancel={onClose}
+      // File pickers and inner dialogs send this event too.
+      onCancel={(event) => event.target === ref.current && onClose()}
       onClick={(event) => event.target === ref.current && onClose()}
     >
       <div className="inside">

@@ -1,8 +1,10 @@
 import type { ComponentProps, MouseEvent } from "react";
+import { useAccount } from "../common/chat-context.ts";
 import { isSameName, plainName } from "../common/format.ts";
 import { lazyPart } from "../common/lazy.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { useName } from "../people/names.tsx";
+import { StatusMark } from "../people/status.tsx";
 
 const Card = lazyPart(async () => (await import("../people/person-dialog.tsx")).PersonDialog);
 
@@ -29,9 +31,11 @@ export function PersonLink({ accountId, username, children, ...rest }: PersonPro
 export function Author(props: PersonProps) {
   const username = plainName(props.username);
   const name = useName(props.accountId, username);
+  const account = useAccount(props.accountId);
   return (
     <>
       <PersonLink className="author" {...props} />
+      <StatusMark account={account} />
       {!isSameName(username, name.split(" ")[0] ?? "") && name !== username && (
         <small>
           <bdi>@{username}</bdi>

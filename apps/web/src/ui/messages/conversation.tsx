@@ -9,7 +9,6 @@ import { useWriting, type Writing } from "../composer/writing.ts";
 import { useMessageActs } from "./message-acts.ts";
 import { type ListProps, MessageList } from "./message-list.tsx";
 import type { Place } from "./place.ts";
-import { useRoomNames } from "./references.tsx";
 import { stillSelected } from "./selection.ts";
 import { TypingLine } from "./typing-line.tsx";
 
@@ -31,7 +30,6 @@ export function Conversation({ field, isClosed, ...place }: ConversationProps) {
     run,
   );
   const [notice, setNotice] = useState("");
-  useRoomNames();
   const seqs = selection && stillSelected(selection, view.messages);
   return (
     <>

@@ -5,14 +5,15 @@ import { draftOf, saveDraft } from "../../chat/saved.ts";
 import { downloadFile } from "../../chat/transfers.ts";
 import { t } from "../../text/t.ts";
 import { useAuthor, useChat, useRooms } from "../common/chat-context.ts";
-import { roomName } from "../common/format.ts";
+import { peerOf, roomName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, Status } from "../common/parts.tsx";
 import { goTo } from "../common/route.ts";
 import { wordsOf } from "../markdown/markdown.tsx";
-import { useName } from "../people/names.tsx";
+import { Handle, useName } from "../people/names.tsx";
+import { StatusMark } from "../people/status.tsx";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import { matches } from "../search/quick-switcher.tsx";
 
@@ -69,6 +70,8 @@ export function ForwardDialog({
           <>
             <RoomMark room={room} />
             <bdi>{roomName(room, chat.accountId)}</bdi>
+            <Handle account={peerOf(room)} />
+            <StatusMark account={peerOf(room)} />
           </>
         )}
       </Listbox>

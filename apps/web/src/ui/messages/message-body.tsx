@@ -1,8 +1,9 @@
 import type { Message } from "@parley/client/browser";
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
-import { useAuthor, useBlocked, useChat } from "../common/chat-context.ts";
+import { useAuthor, useBlocked, useChat, useIsSaved } from "../common/chat-context.ts";
 import { fullTime } from "../common/format.ts";
+import { Icon } from "../common/icon.tsx";
 import { QuietButton } from "../common/parts.tsx";
 import { linkTo } from "../common/route.ts";
 import { Attachments } from "../files/attachments.tsx";
@@ -14,6 +15,7 @@ import { withReferences } from "./references.tsx";
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
   const { body, deleted, pinned } = message;
   const [isShown, setIsShown] = useState(false);
+  const isSaved = useIsSaved(message);
   const prose = useCallback((text: string) => withReferences(text, message), [message]);
   return (
     <div className="body" dir="auto">
@@ -33,6 +35,12 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
         </>
       )}
       {pinned && !deleted && <small className="pinned">{t("message.pinned")}</small>}
+      {isSaved && !deleted && (
+        <small className="saved">
+          <Icon name="bookmark" />
+          {t("saved.mark")}
+        </small>
+      )}
       {message.version > 0 && !deleted && (
         <small className="edited" title={fullTime(message.editedAtMs)}>
           {t("message.edited")}

@@ -1,7 +1,7 @@
 import type { Message } from "@parley/client/browser";
 import { useSyncExternalStore } from "react";
 import { type PlainKey, t } from "../../text/t.ts";
-import { useChat } from "../common/chat-context.ts";
+import { useChat, useIsSaved, useIsUpgraded } from "../common/chat-context.ts";
 import { confirm } from "../common/confirm.tsx";
 import { isCopied } from "../common/copy-button.tsx";
 import type { Run } from "../common/hooks.ts";
@@ -45,6 +45,8 @@ function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupPr
   const { client, accountId } = useChat();
   const open = useOpenDialog();
   const { roomId, seq, threadRootSeq: thread, body, pinned } = message;
+  const isSaved = useIsSaved(message);
+  const isUpgraded = useIsUpgraded();
   const path = pathOf({ roomId, seq, thread });
   const [isSheet, mayRemove] = [kind === "sheet", acts.mayRemove(message)];
   const item = (icon: IconName, key: PlainKey, onSelect: () => unknown) => ({
@@ -57,6 +59,7 @@ function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupPr
   const forward = () =>
     open(({ onClose }) => <ForwardDialog message={message} path={path} onClose={onClose} />);
   const pin = () => run(() => client.call("pin", { roomId, seq, pinned: !pinned }));
+  const save = () => run(() => client.call("saveMessage", { roomId, seq, saved: !isSaved }));
   const markUnread = () => run(() => client.call("setRoomPreference", { roomId, markedSeq: seq }));
   const remove = async () =>
     (await confirm({
@@ -72,6 +75,7 @@ function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupPr
     body !== "" && item("copy", "message.copyText", () => copy(body)),
     item("link", "message.copyLink", () => copy(location.origin + path)),
     item("forward", "message.forward", forward),
+    isUpgraded && item("bookmark", isSaved ? "saved.remove" : "saved.add", save),
     acts.mayPin && item("pin", pinned ? "message.unpin" : "message.pin", pin),
     acts.isInRoom && item("unread", "message.markUnread", markUnread),
     acts.isInRoom && mayRemove && item("select", "message.select", () => acts.select(message)),

@@ -1,11 +1,10 @@
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
-import { plainName, roomName } from "../common/format.ts";
+import { roomName } from "../common/format.ts";
 import { useLoaded } from "../common/hooks.ts";
 import { Modal, type RoomDialogProps } from "../common/modal.tsx";
 import { Alert } from "../common/parts.tsx";
-import { goToMessage } from "../common/route.ts";
-import { wordsOf } from "../markdown/markdown.tsx";
+import { ExcerptButton } from "./excerpt.tsx";
 
 export function PinsDialog({ room, onClose }: RoomDialogProps) {
   const chat = useChat();
@@ -19,18 +18,7 @@ export function PinsDialog({ room, onClose }: RoomDialogProps) {
       <ul className="picks">
         {pins?.map((message) => (
           <li key={message.seq}>
-            <button
-              type="button"
-              onClick={() => {
-                onClose();
-                goToMessage(message);
-              }}
-            >
-              <bdi className="author">
-                {plainName(chat.people.nameOf(message.authorId) || message.author)}
-              </bdi>
-              <bdi>{wordsOf(message)}</bdi>
-            </button>
+            <ExcerptButton message={message} onClose={onClose} />
           </li>
         ))}
       </ul>

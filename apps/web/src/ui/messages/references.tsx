@@ -5,23 +5,23 @@ import {
   Fragment,
   type MouseEvent,
   type ReactNode,
-  useEffect,
   useSyncExternalStore,
 } from "react";
 import type { Chat } from "../../chat/chat.ts";
-import { useChat } from "../common/chat-context.ts";
+import { useChat, useHealth } from "../common/chat-context.ts";
 import { plainName } from "../common/format.ts";
 import { useLoaded, useStore } from "../common/hooks.ts";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { linkTo } from "../common/route.ts";
 import { publicRooms } from "../rooms/public-rooms.ts";
 import { PersonLink } from "./author.tsx";
-import { foldName, RoomNames } from "./room-names.ts";
+import { findRoom, foldName } from "./room-names.ts";
 
 /** Neither counts inside a word. For @, this is the servers' rule. */
 const START = /(?<![\p{L}\p{M}\p{N}._-])(?=@)|(?<![\p{LC}\p{N}&/#])(?=#[^\s#])/u;
 const USERNAME = /^@[\p{L}\p{M}\p{N}._-]{1,128}/u;
 const REFERENCES_MAX = 200;
+const DIRECTORY_PAUSE_MS = 5_000;
 const FRESH_MS = 60_000;
 
 export function withReferences(text: string, message: Message): ReactNode {
@@ -33,17 +33,12 @@ export function withReferences(text: string, message: Message): ReactNode {
   });
 }
 
-const known = new WeakMap<Chat, { names: RoomNames; answers: Map<string, Promise<unknown>> }>();
-
-function knownTo(chat: Chat) {
-  const state = known.get(chat) ?? { names: new RoomNames(chat.scope), answers: new Map() };
-  known.set(chat, state);
-  return state;
-}
+const known = new WeakMap<Chat, Map<string, Promise<unknown>>>();
 
 /** Rows come and go while scrolling, so they share their requests. */
 function shared<Answer>(chat: Chat, key: string, ask: () => Promise<Answer>): Promise<Answer> {
-  const { answers } = knownTo(chat);
+  const answers = known.get(chat) ?? new Map();
+  known.set(chat, answers);
   if (!answers.has(key)) {
     answers.set(key, ask());
     setTimeout(() => answers.delete(key), FRESH_MS);
@@ -51,19 +46,30 @@ function shared<Answer>(chat: Chat, key: string, ask: () => Promise<Answer>): Pr
   return answers.get(key);
 }
 
-/** Notes the rooms' names before anyone changes them. */
-export function useRoomNames(): void {
-  const chat = useChat();
-  useEffect(() => {
-    const seen = new WeakSet<Room>();
-    const learn = () => {
-      const changed = chat.sync.rooms.getSnapshot().rooms.filter((room) => !seen.has(room));
-      for (const room of changed) seen.add(room);
-      knownTo(chat).names.learn(changed);
-    };
-    learn();
-    return chat.sync.rooms.subscribe(learn);
-  }, [chat]);
+interface Directory {
+  /** When it is fetched, by `performance.now()`. */
+  readonly atMs: number;
+  readonly rooms: Promise<readonly Room[]>;
+  /** What the client had seen by then. */
+  revision: number;
+}
+
+const directories = new WeakMap<Chat, Directory>();
+
+/** The public rooms as of `revision` or later, because a message may announce a new one. */
+function directory(chat: Chat, revision: number): Promise<readonly Room[]> {
+  const nowMs = performance.now();
+  const last = directories.get(chat);
+  if (last && last.revision >= revision && nowMs < last.atMs + FRESH_MS) return last.rooms;
+  const atMs = Math.max(nowMs, last ? last.atMs + DIRECTORY_PAUSE_MS : 0);
+  const rooms = new Promise((resolve) => setTimeout(resolve, atMs - nowMs)).then(() => {
+    next.revision = chat.client.state.revision;
+    return publicRooms(chat.client);
+  });
+  const next: Directory = { atMs, rooms, revision: Number.POSITIVE_INFINITY };
+  directories.set(chat, next);
+  rooms.catch(() => directories.delete(chat));
+  return rooms;
 }
 
 interface ReferenceProps {
@@ -110,19 +116,12 @@ function Mention({ text, message }: ReferenceProps) {
 function RoomLink({ text, message }: ReferenceProps) {
   const chat = useChat();
   const open = useOpenDialog();
-  const { names } = knownTo(chat);
   const own = useStore(chat.sync.rooms).rooms;
-  // Where the name ends is not known yet. Asking by its initial keeps the requests few.
-  const [initial] = foldName(text.slice(1, 9));
-  const ask = async () => {
-    const rooms = await publicRooms(chat.client, `${initial}*`);
-    names.learn(rooms);
-    return rooms;
-  };
-  const { value: others = [] } = useLoaded(() => shared(chat, `#${initial}`, ask), initial);
-  const found = names.find(text.slice(1), [...own, ...others], message.sentAtMs);
+  const key = useHealth().kind + message.version;
+  const { value: others = [] } = useLoaded(() => directory(chat, message.revision), key);
+  const found = findRoom(text.slice(1), [own, others], message.sentAtMs);
   if (found === undefined) return text;
-  const { room, end } = found;
+  const room = own.find(({ id }) => id === found.room.id) ?? found.room;
   const onClick = (event: MouseEvent) => {
     event.preventDefault();
     open("directory", room.name);
@@ -132,7 +131,7 @@ function RoomLink({ text, message }: ReferenceProps) {
       <a className="room-link" {...linkTo(room.id)} {...(!own.includes(room) && { onClick })}>
         #<bdi>{plainName(room.name)}</bdi>
       </a>
-      {text.slice(1 + end)}
+      {text.slice(1 + found.end)}
     </>
   );
 }

@@ -1,55 +1,38 @@
-// Finds the room that `#name` means. Servers keep no former names, so the browser remembers them.
+// Finds the room that `#name` means, by its current or a former name.
 import type { Room } from "@parley/client/browser";
-import { keptValue, roomNamesKey, write } from "../../chat/saved.ts";
 
-const NAMES_MAX = 5_000;
 const NAME_CHARACTERS_MAX = 128;
 const WORD_END = /(?<=\S)(?![\p{M}\p{N}\p{LC}_]|-[\p{L}\p{N}])/gu;
 
 export const foldName = (name: string) => name.normalize("NFKC").toUpperCase().toLowerCase();
+const keyOf = (name: string) => foldName(name).replaceAll(" ", "-");
 
-/** Only hashes are stored, so a private room's name does not stay behind. */
-function hashOf(name: string): number {
-  const signs = [...foldName(name).replaceAll(" ", "-")];
-  return signs.reduce(
-    (hash, sign) => (hash * 8_191 + (sign.codePointAt(0) ?? 0)) % (2 ** 39 - 7),
-    0,
-  );
+type Index = Map<string, { readonly room: Room; readonly untilMs: number }[]>;
+const indexes = new WeakMap<readonly Room[], Index>();
+
+function indexOf(rooms: readonly Room[]): Index {
+  const index: Index = indexes.get(rooms) ?? new Map();
+  if (indexes.has(rooms)) return index;
+  for (const room of rooms.filter(({ name }) => name !== "")) {
+    const current = { name: room.name, untilMs: Number.MAX_VALUE };
+    for (const { name, untilMs } of [...(room.former?.names ?? []), current]) {
+      const key = keyOf(name);
+      index.set(key, [...(index.get(key) ?? []), { room, untilMs }]);
+    }
+  }
+  indexes.set(rooms, index);
+  return index;
 }
 
-export class RoomNames {
-  readonly #key: string;
-  /** The rooms that have had each name, the latest last. */
-  readonly #ids = new Map<number, number[]>();
-
-  constructor(scope: string) {
-    this.#key = roomNamesKey(scope);
-    const kept = keptValue(this.#key);
-    for (const entry of Array.isArray(kept) ? kept : []) {
-      if (Array.isArray(entry?.[1])) this.#ids.set(entry[0], entry[1]);
-    }
+/** The longest name that `text` begins with. A reused name means the room that had it at `atMs`. */
+export function findRoom(text: string, lists: readonly (readonly Room[])[], atMs: number) {
+  const ends = [...text.slice(0, NAME_CHARACTERS_MAX).matchAll(WORD_END)];
+  for (const { index: end } of ends.reverse()) {
+    const named = lists.flatMap((rooms) => indexOf(rooms).get(keyOf(text.slice(0, end))) ?? []);
+    named.sort((one, other) => one.untilMs - other.untilMs);
+    const then = named.find(({ room, untilMs }) => room.createdAtMs <= atMs && atMs <= untilMs);
+    const room = (then ?? named.at(-1))?.room;
+    if (room !== undefined) return { room, end };
   }
-
-  learn(rooms: readonly Room[]): void {
-    let isChanged = false;
-    for (const { id, name } of rooms) {
-      const ids = this.#ids.get(hashOf(name)) ?? [];
-      if (name === "" || ids.at(-1) === id) continue;
-      this.#ids.set(hashOf(name), [...ids.filter((one) => one !== id), id]);
-      isChanged = true;
-    }
-    if (isChanged) write(this.#key, JSON.stringify([...this.#ids].slice(-NAMES_MAX)));
-  }
-
-  /** The longest name that `text` begins with. A room that existed at `atMs` wins a reused name. */
-  find(text: string, rooms: readonly Room[], atMs: number) {
-    const ends = [...text.slice(0, NAME_CHARACTERS_MAX).matchAll(WORD_END)];
-    for (const { index: end } of ends.reverse()) {
-      const ids = this.#ids.get(hashOf(text.slice(0, end))) ?? [];
-      const named = ids.flatMap((id) => rooms.find((room) => room.id === id) ?? []);
-      const room = named.findLast(({ createdAtMs }) => createdAtMs <= atMs) ?? named[0];
-      if (room !== undefined) return { room, end };
-    }
-    return undefined;
-  }
+  return undefined;
 }

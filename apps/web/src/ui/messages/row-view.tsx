@@ -2,7 +2,7 @@ import { followedThread, type Message, type Room } from "@parley/client/browser"
 import { useMemo, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
 import { useChat, useReaders, useServerNowMs } from "../common/chat-context.ts";
-import { dayName, isDirect, plainName } from "../common/format.ts";
+import { dayName, peerOf, plainName } from "../common/format.ts";
 import { linkTo } from "../common/route.ts";
 import type { ListProps } from "./message-list.tsx";
 import { MessageRow } from "./message-row.tsx";
@@ -68,8 +68,8 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
 /** Unlike messages, receipts are not announced when they move. */
 function Seen({ names, room }: { readonly names: readonly string[]; readonly room: Room }) {
   return (
-    <p className="seen" aria-live="off" title={isDirect(room) ? undefined : names.join(", ")}>
-      <bdi>{seenText(names, isDirect(room))}</bdi>
+    <p className="seen" aria-live="off" title={peerOf(room) ? undefined : names.join(", ")}>
+      <bdi>{seenText(names, peerOf(room) !== undefined)}</bdi>
     </p>
   );
 }

@@ -52,15 +52,15 @@ export function useRoster() {
 }
 
 /** These are only suggestions, so errors find no one. An exact username comes first. */
-export function usePeopleNamed(typed: string) {
+export function usePeopleNamed(typed: string, extra = 0) {
   const { client } = useChat();
   const extend = useRoster();
   const text = typed.trim().replace(/^@/, "");
   const { value = [], whenFound } = useWhileTyping(text, async (signal) => {
     if (text === "") return [];
-    const request = { pattern: `${plainPattern(text)}*`, pageSize: FOUND_MAX };
+    const request = { pattern: `${plainPattern(text)}*`, pageSize: FOUND_MAX + extra };
     const { accounts } = await client.call("listAccounts", request, { signal, ...DEADLINE });
-    return (await extend(accounts, text)).slice(0, FOUND_MAX);
+    return (await extend(accounts, text)).slice(0, FOUND_MAX + extra);
   });
   const isExact = ({ username }: Account) => Number(username.toLowerCase() === text.toLowerCase());
   // `value` may still be the answer to an earlier text.

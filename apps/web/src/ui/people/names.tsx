@@ -1,17 +1,17 @@
 import type { Account } from "@parley/client/browser";
-import { useEffect, useSyncExternalStore } from "react";
-import { useChat, useHealth } from "../common/chat-context.ts";
+import { useEffect } from "react";
+import { useAccount, useChat, useHealth } from "../common/chat-context.ts";
 import { isSameName, personName, plainName } from "../common/format.ts";
 
 /** Anyone's display name. The username stands in until it is known. */
 export function useName(accountId: number, username: string): string {
   const { people } = useChat();
   const isOnline = useHealth().kind === "online";
-  const displayName = useSyncExternalStore(people.subscribe, () => people.nameOf(accountId));
+  const account = useAccount(accountId);
   useEffect(() => {
-    if (isOnline && displayName === "") void people.lookUp(accountId);
-  }, [people, accountId, isOnline, displayName]);
-  return personName({ username, displayName });
+    if (isOnline && account === undefined) void people.lookUp(accountId);
+  }, [people, accountId, isOnline, account]);
+  return personName({ username, displayName: account?.displayName ?? "" });
 }
 
 /** Anyone can take any display name, so the username follows one that does not start with it. */

@@ -1,12 +1,14 @@
 import { t } from "../../text/t.ts";
-import { useBlocked, useChat, useShown } from "../common/chat-context.ts";
-import { plainName } from "../common/format.ts";
+import { serverNowMs, useAccount, useBlocked, useChat, useShown } from "../common/chat-context.ts";
+import { confirm } from "../common/confirm.tsx";
+import { momentName, plainName } from "../common/format.ts";
 import { useAction, useLoaded } from "../common/hooks.ts";
 import type { Closable } from "../common/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../common/parts.tsx";
 import { Popover } from "../common/popover.tsx";
 import { enterRoom } from "../common/route.ts";
 import { Person } from "./person.tsx";
+import { statusText, useStatus } from "./status.tsx";
 
 interface PersonDialogProps extends Closable {
   readonly accountId: number;
@@ -15,15 +17,21 @@ interface PersonDialogProps extends Closable {
 }
 
 export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogProps) {
-  const { client, accountId: ownId } = useChat();
+  const chat = useChat();
+  const { client, accountId: ownId } = chat;
   const isBlocked = useBlocked().has(accountId);
   const { run, problem } = useAction();
   const loaded = useLoaded(() => client.call("getAccount", { accountId }), accountId);
   const account = loaded.value?.account;
+  const live = useAccount(accountId, account);
+  const status = useStatus(live);
   const username = account?.username ?? "";
   useShown([accountId]);
   const message = () => run(() => enterRoom(client.call("openDirect", { username }), onClose));
   const block = () => run(() => client.call("block", { username, blocked: !isBlocked }));
+  const removePicture = async () =>
+    (await confirm({ title: t("picture.confirm", { name }), action: t("picture.remove") })) &&
+    run(() => client.call("setAvatar", { accountId }).then(loaded.reload));
   return (
     <Popover
       label={plainName(name)}
@@ -36,6 +44,14 @@ export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogP
       <div className="who">
         {account ? <Person account={account} /> : <bdi>{plainName(name)}</bdi>}
       </div>
+      {status && (
+        <p className="status">
+          <bdi>{statusText(status)}</bdi>
+          <small>
+            {t("status.until", { when: momentName(status.untilMs, serverNowMs(chat)) })}
+          </small>
+        </p>
+      )}
       {account?.deleted === false && (
         <p className="row-buttons">
           <PrimaryButton label={t("directory.write")} onClick={message} />
@@ -43,6 +59,9 @@ export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogP
             <Button label={t(isBlocked ? "members.unblock" : "members.block")} onClick={block} />
           )}
         </p>
+      )}
+      {client.account?.owner && live?.avatarVersion !== undefined && (
+        <Button className="quiet danger" label={t("picture.remove")} onClick={removePicture} />
       )}
     </Popover>
   );

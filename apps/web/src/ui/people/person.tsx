@@ -1,7 +1,8 @@
 import type { Account } from "@parley/client/browser";
-import { serverNowMs, useChat, usePresent } from "../common/chat-context.ts";
+import { serverNowMs, useAccount, useChat, usePresent } from "../common/chat-context.ts";
 import { personName, plainName, presenceText } from "../common/format.ts";
 import { Face } from "./avatar.tsx";
+import { StatusMark } from "./status.tsx";
 
 interface PersonProps {
   readonly account: Account;
@@ -9,15 +10,18 @@ interface PersonProps {
   readonly also?: readonly string[];
 }
 
-export function Person({ account, also = [] }: PersonProps) {
+export function Person({ account: loaded, also = [] }: PersonProps) {
   const chat = useChat();
-  const present = usePresent(account) ?? account;
+  const account = useAccount(loaded.id, loaded) ?? loaded;
+  const present = usePresent(loaded) ?? loaded;
   const said = [...also, presenceText(present, serverNowMs(chat))].filter((text) => text !== "");
   return (
     <>
       <Face account={present} />
       <span className="person">
-        <bdi>{personName(account)}</bdi>{" "}
+        <b>
+          <bdi>{personName(account)}</bdi> <StatusMark account={account} />
+        </b>
         <small>
           <bdi>@{plainName(account.username)}</bdi>
           {said.map((text) => `, ${text}`)}

@@ -5,7 +5,7 @@ export const GENERAL = "general";
 
 /** Public rooms, the best for a newcomer first: #general if it is used, then by activity. */
 export async function livelyRooms(client: ParleyClient): Promise<readonly Room[]> {
-  const rooms = await publicRooms(client, "");
+  const rooms = await publicRooms(client);
   const isHome = (room: Room) => Number(room.name === GENERAL && room.lastSeq > 0);
   // People count for more than messages, so that a bot's log does not win.
   const life = (room: Room) => room.memberCount * Math.log1p(Math.min(room.lastSeq, 100));

@@ -23,7 +23,7 @@ export function Members({ room, run: runAction }: RoomPartProps) {
   const more = t("members.more", { shown: members.length, all: room.memberCount });
   return (
     <>
-      <InviteForm room={room} run={run} />
+      {room.group ? <small>{t("group.fixed")}</small> : <InviteForm room={room} run={run} />}
       <Alert text={loaded.problem} />
       <ul className="people">
         {members.map((one) => (

@@ -1,12 +1,12 @@
 import { t } from "../../text/t.ts";
 import { serverNowMs, useChat, usePresent } from "../common/chat-context.ts";
-import { isDirect, plainName, presenceText, roomName } from "../common/format.ts";
+import { isDirect, peerOf, plainName, presenceText, roomName } from "../common/format.ts";
 import { Icon, IconButton } from "../common/icon.tsx";
 import { Menu } from "../common/menu.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { goTo } from "../common/route.ts";
-import { Face } from "../people/avatar.tsx";
 import { Handle } from "../people/names.tsx";
+import { StatusMark, useStatus } from "../people/status.tsx";
 import { preferenceItems } from "./preference-items.ts";
 import { RoomMark } from "./room-mark.tsx";
 import type { PanelTab, RoomPartProps } from "./room-panel.tsx";
@@ -55,12 +55,12 @@ export function RoomHeader({
         className="for-keyboards"
         onClick={() => open("shortcuts")}
       />
-      {!isDirect(room) && (
+      {!peerOf(room) && (
         <button
           type="button"
           className="icon-button members"
           aria-label={t("room.members", { count: memberCount })}
-          title={t("room.membersHint")}
+          title={t(room.group ? "panel.members" : "room.membersHint")}
           onClick={() => onPanel("members")}
         >
           <Icon name="people" /> {memberCount}
@@ -81,18 +81,22 @@ export function RoomHeader({
 
 function Title({ room }: Pick<RoomPartProps, "room">) {
   const chat = useChat();
-  const peer = usePresent(room.peer);
+  const peer = usePresent(peerOf(room));
+  const status = useStatus(peer);
   const presence = peer && peer.id !== chat.accountId ? presenceText(peer, serverNowMs(chat)) : "";
   const topic = room.topic === "" ? undefined : plainName(room.topic);
   return (
     <>
-      {peer && <Face account={peer} />}
+      {isDirect(room) && <RoomMark room={room} />}
       <h1>
-        {!peer && <RoomMark room={room} />}
+        {!isDirect(room) && <RoomMark room={room} />}
         <bdi>{roomName(room, chat.accountId)}</bdi>
         <Handle account={peer} />
       </h1>
+      <StatusMark account={peer} />
       <p className="topic" title={topic}>
+        {status?.text && <bdi>{plainName(status.text)}</bdi>}
+        {status?.text && presence && " · "}
         <bdi>{isDirect(room) ? presence : topic}</bdi>
       </p>
     </>

@@ -34,7 +34,7 @@ export function RoomPanel({ room, tab, onClose }: RoomDialogProps & { readonly t
     if (event.key !== "Escape" || event.defaultPrevented) return;
     if (!isComposing(event) && !isDialogOpen()) onClose();
   });
-  const title = t("panel.title", { room: plainName(room.name) });
+  const title = room.group ? t("group.title") : t("panel.title", { room: plainName(room.name) });
   const mayLink = isRoomAdmin(room) || room.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   const part = { room, run: action.run };
   return (
@@ -48,7 +48,7 @@ export function RoomPanel({ room, tab, onClose }: RoomDialogProps & { readonly t
         tabs={[
           [t("panel.members"), <Members key="members" {...part} />],
           mayLink && [t("links.title"), <InviteLinks key="links" {...part} />],
-          [t("panel.settings"), <RoomSettings key="settings" {...part} />],
+          !room.group && [t("panel.settings"), <RoomSettings key="settings" {...part} />],
         ]}
       />
       <Outcome {...action} />

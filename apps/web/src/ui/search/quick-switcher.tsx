@@ -2,7 +2,7 @@ import type { Account, Room } from "@parley/client/browser";
 import { type ReactNode, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat, useRooms } from "../common/chat-context.ts";
-import { compareNames, roomName, talkName, unreadOf } from "../common/format.ts";
+import { compareNames, peerOf, roomName, talkName, unreadOf } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
@@ -12,11 +12,12 @@ import { enterRoom, goTo } from "../common/route.ts";
 import { Face } from "../people/avatar.tsx";
 import { folded, usePeopleNamed } from "../people/find-people.ts";
 import { Handle } from "../people/names.tsx";
+import { StatusMark } from "../people/status.tsx";
 import { RoomMark } from "../rooms/room-mark.tsx";
 
 const SHOWN_MAX = 12;
 
-/** Ranks name prefixes, then word prefixes, then other matches. Unread rooms win ties. */
+/** Ranks name prefixes, then word prefixes, then the rest. Groups lose ties; unread rooms win. */
 export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
   const wanted = folded(text);
   const ranked = rooms.flatMap((room) => {
@@ -29,6 +30,7 @@ export function matches(rooms: readonly Room[], text: string, ownId: number): re
   ranked.sort(
     (one, other) =>
       one.rank - other.rank ||
+      Number(!!one.room.group) - Number(!!other.room.group) ||
       Number(other.isUnread) - Number(one.isUnread) ||
       one.name.length - other.name.length ||
       compareNames(one.name, other.name),
@@ -81,12 +83,13 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
 function Match({ one }: { readonly one: Room | Account }) {
   const { accountId } = useChat();
   const isPerson = "username" in one;
-  const person = isPerson ? one : one.peer;
+  const person = isPerson ? one : peerOf(one);
   return (
     <>
-      {isPerson || person ? <Face account={person} /> : <RoomMark room={one} />}
+      {isPerson ? <Face account={one} /> : <RoomMark room={one} />}
       <bdi>{isPerson ? talkName(one, accountId) : roomName(one, accountId)}</bdi>
       <Handle account={person} />
+      <StatusMark account={person} />
       {!isPerson && unreadOf(one) > 0 && <span className="badge">{unreadOf(one)}</span>}
     </>
   );

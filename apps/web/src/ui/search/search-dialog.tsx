@@ -2,8 +2,8 @@ import { type Room, type SearchHit, type SnippetPart, snippetOf } from "@parley/
 import { memo, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { type PlainKey, t } from "../../text/t.ts";
-import { serverNowMs, useChat, useRooms } from "../common/chat-context.ts";
-import { clockTime, dayName, isDirect, roomName } from "../common/format.ts";
+import { useChat } from "../common/chat-context.ts";
+import { isDirect, roomName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { Modal } from "../common/modal.tsx";
@@ -11,7 +11,7 @@ import { QuietButton, Status } from "../common/parts.tsx";
 import { goToMessage } from "../common/route.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
 import { lineOf } from "../markdown/markdown.tsx";
-import { useName } from "../people/names.tsx";
+import { Excerpt } from "../messages/excerpt.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { searchLocalDays } from "./local-days.ts";
 
@@ -53,11 +53,10 @@ function useSearch(query: string) {
 const lastSearches = new WeakMap<Chat, { readonly text: string; readonly at: number }>();
 
 /** With a `room`, the field starts with a filter for it. */
-export function SearchDialog({ room, onClose }: DialogProps) {
+export function SearchDialog({ room, text: typed, onClose }: DialogProps) {
   const chat = useChat();
-  const { rooms } = useRooms();
   const filter = filterOf(room, chat.accountId);
-  const last = lastSearches.get(chat);
+  const last = typed ? { text: filter + typed, at: 0 } : lastSearches.get(chat);
   const start = last?.text.startsWith(filter) ? last : { text: filter, at: 0 };
   const [text, setText] = useState(start.text);
   const { found, whenFound, loadMore, isBusy, why } = useSearch(text.trim());
@@ -107,7 +106,7 @@ export function SearchDialog({ room, onClose }: DialogProps) {
         </div>
       )}
       <Listbox list={list} className="picks hits" label={t("search.found")} onPick={open}>
-        {(hit) => <Hit hit={hit} room={rooms.find(({ id }) => id === hit.message?.roomId)} />}
+        {(hit) => <Hit hit={hit} />}
       </Listbox>
       {found?.pageToken && (
         <QuietButton
@@ -138,36 +137,15 @@ function Filters({ onAdd }: { readonly onAdd: (filter: string) => void }) {
   );
 }
 
-interface HitProps {
-  readonly hit: SearchHit;
-  readonly room: Room | undefined;
-}
-
-const Hit = memo(function Hit({ hit, room }: HitProps) {
-  const chat = useChat();
-  const { message } = hit;
-  const author = useName(message?.authorId ?? 0, message?.author ?? "");
-  if (message === undefined) return null;
-  const where =
-    room === undefined
-      ? t("search.elsewhere")
-      : `${isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`;
-  const day = dayName(message.sentAtMs, serverNowMs(chat));
+const Hit = memo(function Hit({ hit }: { readonly hit: SearchHit }) {
+  if (hit.message === undefined) return null;
   return (
-    <>
-      <small>
-        <bdi>{where}</bdi> · {day}, {clockTime(message.sentAtMs)}
-      </small>
-      <span>
-        <bdi className="author">{author}</bdi>{" "}
-        <bdi>
-          {wordsOfHit(hit).map(({ text, isMatch }, at) =>
-            // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
-            isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
-          )}
-        </bdi>
-      </span>
-    </>
+    <Excerpt message={hit.message}>
+      {wordsOfHit(hit).map(({ text, isMatch }, at) =>
+        // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
+        isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
+      )}
+    </Excerpt>
   );
 });
 

@@ -1,5 +1,5 @@
 import { t } from "../../text/t.ts";
-import { useChat, useHealth } from "../common/chat-context.ts";
+import { useChat, useHealth, useIsUpgraded } from "../common/chat-context.ts";
 import { type Run, useAction } from "../common/hooks.ts";
 import { Modal } from "../common/modal.tsx";
 import { Outcome } from "../common/parts.tsx";
@@ -8,6 +8,7 @@ import { NotifyChoice, QuietChoice } from "../notifications/notify-settings.tsx"
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { ChangePassword, DeleteAccount, DisplayName, FileUsage, Sessions } from "./account.tsx";
 import { PasswordReset, Registration } from "./administration.tsx";
+import { OwnPicture } from "./own-picture.tsx";
 import { BlockedPeople, Receipts, Theme, TypingChoice } from "./preferences.tsx";
 
 export interface SettingProps {
@@ -19,9 +20,11 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
   // The account is known only once connected.
   useHealth();
   const { run, status, problem } = useAction();
+  const isUpgraded = useIsUpgraded();
   const general = (
     <>
       <section>
+        {isUpgraded && <OwnPicture run={run} />}
         <DisplayName run={run} />
         <Theme />
         <FileUsage />

@@ -1,10 +1,11 @@
 // A room's newest message, in the list on a phone. Only rows on the screen ask for it.
 import { type Message, roomOf } from "@parley/client/browser";
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useState } from "react";
 import { dateFormat } from "../../text/locale.ts";
 import { t } from "../../text/t.ts";
 import { useBlocked, useChat, useHealth, useServerNowMs } from "../common/chat-context.ts";
 import { clockTime, dayKey } from "../common/format.ts";
+import { useIsOnScreen } from "../common/hooks.ts";
 import { wordsOf } from "../markdown/markdown.tsx";
 import { useName } from "../people/names.tsx";
 
@@ -12,14 +13,8 @@ const REFRESH_MS = 500;
 const shortDay = dateFormat({ day: "numeric", month: "short" });
 
 export function LastWords({ roomId, peerId }: { roomId: number; peerId: number | undefined }) {
-  const ref = useRef<HTMLSpanElement>(null);
-  const [isSeen, setSeen] = useState(false);
-  useEffect(() => {
-    const observer = new IntersectionObserver((all) => setSeen(!!all.at(-1)?.isIntersecting));
-    if (ref.current) observer.observe(ref.current);
-    return () => observer.disconnect();
-  }, []);
-  const message = useNewest(roomId, isSeen);
+  const { ref, isOnScreen } = useIsOnScreen();
+  const message = useNewest(roomId, isOnScreen);
   return (
     <span ref={ref} className="last-words">
       {message && <Words message={message} isNamed={message.authorId !== peerId} />}

@@ -3,15 +3,15 @@ import type { Account, Room } from "@parley/client/browser";
 import { type MouseEvent, memo, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat, usePresent } from "../common/chat-context.ts";
-import { isDirect, mentionsOf, roomName, waitingIn } from "../common/format.ts";
+import { mentionsOf, peerOf, roomName, waitingIn } from "../common/format.ts";
 import type { Run } from "../common/hooks.ts";
 import { Icon, IconButton } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
 import { MenuPopup } from "../common/menu.tsx";
 import { linkTo } from "../common/route.ts";
 import { useHasDraft } from "../composer/drafts.ts";
-import { Face } from "../people/avatar.tsx";
 import { Handle } from "../people/names.tsx";
+import { StatusMark } from "../people/status.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
 
@@ -35,6 +35,7 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
     event.preventDefault();
     setAnchor(event.currentTarget.firstElementChild);
   };
+  const peer = peerOf(room);
   const isMarked = room.markedSeq > 0;
   return (
     // biome-ignore lint/a11y/useSemanticElements: see the list
@@ -44,14 +45,8 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
         aria-current={isOpen ? "page" : undefined}
         className={waitingIn(room) > 0 || isMarked ? "room unread" : "room"}
       >
-        {isDirect(room) ? (
-          <PeerName peer={room.peer} name={name} />
-        ) : (
-          <>
-            <RoomMark room={room} />
-            <bdi className="name">{name}</bdi>
-          </>
-        )}
+        <RoomMark room={room} />
+        {peer ? <PeerName peer={peer} name={name} /> : <bdi className="name">{name}</bdi>}
         {room.muted && (
           <span className="muted" title={t("sidebar.muted")}>
             <Icon name="bellOff" />
@@ -65,7 +60,7 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
           </span>
         )}
         <Badge room={room} />
-        {isPhone && room.lastSeq > 0 && <LastWords roomId={room.id} peerId={room.peer?.id} />}
+        {isPhone && room.lastSeq > 0 && <LastWords roomId={room.id} peerId={peer?.id} />}
       </a>
       <IconButton
         icon="star"
@@ -103,15 +98,15 @@ function Badge({ room }: { readonly room: Room }) {
 }
 
 /** Separate, so that only direct messages subscribe to presence. */
-function PeerName({ peer, name }: { readonly peer: Account | undefined; readonly name: string }) {
+function PeerName({ peer, name }: { readonly peer: Account; readonly name: string }) {
   const present = usePresent(peer);
   return (
     <>
-      <Face account={present} />
       <bdi className="name">
         {name}
         <Handle account={peer} />
       </bdi>
+      <StatusMark account={peer} />
       {present?.online && <span className="sr-only"> {t("presence.online")}</span>}
     </>
   );

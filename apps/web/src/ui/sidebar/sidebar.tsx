@@ -6,14 +6,22 @@ import { draftedRooms } from "../../chat/saved.ts";
 import { keyNames } from "../../text/keys.ts";
 import { t } from "../../text/t.ts";
 import { HealthPill } from "../cluster/health-pill.tsx";
-import { useChat, useRooms, useShown } from "../common/chat-context.ts";
-import { compareNames, isDirect, momentName, roomName, unreadOf } from "../common/format.ts";
+import { useAccount, useChat, useIsUpgraded, useRooms, useShown } from "../common/chat-context.ts";
+import {
+  compareNames,
+  isDirect,
+  momentName,
+  peerOf,
+  roomName,
+  unreadOf,
+} from "../common/format.ts";
 import { type Run, useAction, useIsPhone, useStore } from "../common/hooks.ts";
-import { Icon, IconButton } from "../common/icon.tsx";
-import { useOpenDialog } from "../common/open-dialog.ts";
-import { Alert, QuietButton } from "../common/parts.tsx";
+import { Icon, IconButton, type IconName } from "../common/icon.tsx";
+import { type Dialog, useOpenDialog } from "../common/open-dialog.ts";
+import { Alert, Button, QuietButton } from "../common/parts.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
+import { statusText, useStatus } from "../people/status.tsx";
 import { RoomLink } from "./room-link.tsx";
 
 /** Computes each name once, because there may be thousands of rooms. */
@@ -35,7 +43,7 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
     lastSeq > 0 || id === openRoomId || draftedRooms.has(chat.scope, id);
   const direct = sorted.filter((room) => isDirect(room) && !room.starred && isInUse(room));
   const others = sorted.filter((room) => !isDirect(room) && !room.starred);
-  useShown(rooms.flatMap(({ peer }) => peer?.id ?? []));
+  useShown(rooms.flatMap((room) => peerOf(room)?.id ?? []));
   const hasUnread = rooms.some((room) => unreadOf(room) > 0 || room.markedSeq > 0);
   const common = { openRoomId, run, isPhone: useIsPhone() };
   return (
@@ -43,17 +51,7 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
       <p className="brand">
         <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
       </p>
-      <header>
-        <button type="button" className="switch field" onClick={() => open("switcher")}>
-          <Icon name="forward" /> <span>{t("sidebar.jump")}</span> <kbd>{keyNames("Ctrl K")}</kbd>
-        </button>
-        <button type="button" className="switch" onClick={() => open("directory")}>
-          <Icon name="browse" /> <span>{t("sidebar.find")}</span>
-        </button>
-        <button type="button" className="switch" onClick={() => open("search")}>
-          <Icon name="search" /> <span>{t("sidebar.search")}</span>
-        </button>
-      </header>
+      <Places />
       <div className="lists">
         <Section title={t("sidebar.starred")} rooms={starred} {...common} />
         <Section title={t("sidebar.rooms")} rooms={others} {...common}>
@@ -66,7 +64,9 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
           )}
           <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open("new-room")} />
         </Section>
-        <Section title={t("sidebar.direct")} rooms={direct} {...common} />
+        <Section title={t("sidebar.direct")} rooms={direct} {...common}>
+          <IconButton icon="plus" label={t("group.new")} onClick={() => open("new-message")} />
+        </Section>
       </div>
       <footer>
         <Alert text={problem} onDismiss={dismiss} />
@@ -78,14 +78,45 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
   );
 });
 
+function Places() {
+  const open = useOpenDialog();
+  const isUpgraded = useIsUpgraded();
+  const place = (dialog: Dialog, icon: IconName, label: string) => (
+    <button type="button" className="switch" onClick={() => open(dialog)}>
+      <Icon name={icon} /> <span>{label}</span>
+    </button>
+  );
+  return (
+    <header>
+      <button type="button" className="switch field" onClick={() => open("switcher")}>
+        <Icon name="forward" /> <span>{t("sidebar.jump")}</span> <kbd>{keyNames("Ctrl K")}</kbd>
+      </button>
+      {place("directory", "browse", t("sidebar.find"))}
+      {place("search", "search", t("sidebar.search"))}
+      {isUpgraded && place("saved", "bookmark", t("saved.mark"))}
+    </header>
+  );
+}
+
 function Me() {
   const open = useOpenDialog();
   const { accountId, signIn } = useChat();
   const name = useName(accountId, signIn.username);
+  const status = useStatus(useAccount(accountId));
+  const isUpgraded = useIsUpgraded();
   return (
     <div className="me">
       <Avatar id={accountId} name={name} />
-      <bdi>{name}</bdi>
+      <div>
+        <bdi>{name}</bdi>
+        {isUpgraded && (
+          <Button
+            label={status ? statusText(status) : t("status.set")}
+            title={t("status.set")}
+            onClick={() => open("status")}
+          />
+        )}
+      </div>
       <IconButton
         icon="settings"
         label={t("sidebar.account")}

@@ -1,0 +1,45 @@
+// A message outside its room: found, pinned or saved.
+import type { Message } from "@parley/client/browser";
+import type { PropsWithChildren } from "react";
+import { t } from "../../text/t.ts";
+import { serverNowMs, useChat } from "../common/chat-context.ts";
+import { clockTime, dayName, isDirect, roomName } from "../common/format.ts";
+import { useStore } from "../common/hooks.ts";
+import type { Closable } from "../common/modal.tsx";
+import { goToMessage } from "../common/route.ts";
+import { wordsOf } from "../markdown/markdown.tsx";
+import { Avatar } from "../people/avatar.tsx";
+import { useName } from "../people/names.tsx";
+
+export function Excerpt({ message, children }: PropsWithChildren<{ readonly message: Message }>) {
+  const chat = useChat();
+  const { authorId, roomId, sentAtMs } = message;
+  const author = useName(authorId, message.author);
+  const room = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
+  const where = room
+    ? `${room.group ? "" : isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`
+    : t("search.elsewhere");
+  return (
+    <span className="excerpt">
+      <Avatar id={authorId} name={author} />
+      <small>
+        <bdi>{where}</bdi> · {dayName(sentAtMs, serverNowMs(chat))}, {clockTime(sentAtMs)}
+      </small>
+      <span>
+        <bdi className="author">{author}</bdi> <bdi>{children}</bdi>
+      </span>
+    </span>
+  );
+}
+
+export function ExcerptButton({ message, onClose }: Closable & { readonly message: Message }) {
+  const open = () => {
+    onClose();
+    goToMessage(message);
+  };
+  return (
+    <button type="button" className="pick" onClick={open}>
+      <Excerpt message={message}>{wordsOf(message)}</Excerpt>
+    </button>
+  );
+}
