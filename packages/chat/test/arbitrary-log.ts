@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { raiseStateVersionCommand, rulesOf, stampCommand, versionOf } from "../src/commands.ts";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
+import { STORIES } from "./stories.ts";
 import { HOUR_MS, START_MS, TTL_MS, tokenHash, uuid } from "./world.ts";
 
 /** Ids are log indices, so small numbers name what the log has made. */
@@ -370,14 +371,18 @@ const garbage = fc.oneof(
   fc.constant(new Uint8Array(0)),
 );
 
+const story = fc
+  .tuple(fc.constantFrom(...STORIES), fc.integer({ min: 1, max: 1_000 }))
+  .map(([tell, n]) => tell(`story ${n}`).map(([who, op], at) => made(who, 100 * n + at, op)));
+
 /** A log's commands, the prologue first. */
 export const arbitraryLog: fc.Arbitrary<Uint8Array[]> = fc
-  .array(fc.oneof({ weight: 12, arbitrary: command }, { weight: 1, arbitrary: garbage }), {
+  .array(fc.oneof({ weight: 24, arbitrary: command }, { weight: 2, arbitrary: garbage }, story), {
     minLength: 20,
     maxLength: 120,
     size: "max",
   })
-  .map((commands) => [...prologue(), ...commands]);
+  .map((commands) => [...prologue(), ...commands.flat()]);
 
 /** Sizes of batches that a log is cut into, repeated as needed. */
 export const arbitraryCuts: fc.Arbitrary<number[]> = fc.array(fc.integer({ min: 1, max: 17 }), {

@@ -113,6 +113,8 @@ const IN_TABLES: Readonly<Record<string, string>> = {
 };
 const LOGS_AT_ONCE = 120;
 const SEEDS_MAX = 10;
+/** Once could be luck, which the next change to the generator would end. */
+const TIMES_MIN = 5;
 
 test("the random logs reach every kind of outcome (or the properties above say little)", {
   tags: "slow",
@@ -153,7 +155,7 @@ test("the random logs reach every kind of outcome (or the properties above say l
   ];
   const seen = new Map<string, number>();
   const add = (kind: string) => seen.set(kind, (seen.get(kind) ?? 0) + 1);
-  const missing = () => kinds.filter((kind) => !seen.has(kind));
+  const missing = () => kinds.filter((kind) => (seen.get(kind) ?? 0) < TIMES_MIN);
   for (let seed = 1; missing().length > 0 && seed <= SEEDS_MAX; seed += 1) {
     for (const commands of fc.sample(arbitraryLog, { numRuns: LOGS_AT_ONCE, seed })) {
       const { db, machine } = fresh();
