@@ -64,6 +64,7 @@ export {
   roomOf,
   statusOf,
   unreadOf,
+  withAccount,
 } from "./views/chat-cache.ts";
 export {
   ChatSync,
