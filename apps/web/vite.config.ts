@@ -31,6 +31,18 @@ function listOfFiles(): Plugin {
   };
 }
 
+const OF_WORKER = /service-worker\.ts$|\?sw$/;
+
+/** The worker gets its own copy of what it imports: it can't run the page's chunks. */
+function standaloneWorker(): Plugin {
+  return {
+    name: "parley-standalone-worker",
+    enforce: "pre",
+    resolveId: (source, importer = "") =>
+      OF_WORKER.test(importer) ? `${join(importer, "..", source)}?sw` : null,
+  };
+}
+
 /** Compresses at build time, so that nodes need not do it per request. */
 function packedFiles(): Plugin {
   return {
@@ -100,7 +112,14 @@ function isNeededFirst(id: string, modules: Modules, seen = new Set<string>()): 
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: "warn",
-  plugins: [withoutServerCodecs(), react(), trimmedFont(), listOfFiles(), packedFiles()],
+  plugins: [
+    withoutServerCodecs(),
+    standaloneWorker(),
+    react(),
+    trimmedFont(),
+    listOfFiles(),
+    packedFiles(),
+  ],
   build: {
     target: "es2023",
     // The content security policy forbids data: URLs and inline scripts.
@@ -119,7 +138,7 @@ export default defineConfig({
             {
               debugName: "shared",
               name: (id, modules) => (isNeededFirst(id, modules) ? "shared" : null),
-              test: (id) => !id.endsWith("service-worker.ts"),
+              test: (id) => !OF_WORKER.test(id),
             },
             // A group takes its imports along, unless an earlier one has them.
             { name: "sign-in-page", test: /\/(?:sign-in|password)-page\.tsx$/ },

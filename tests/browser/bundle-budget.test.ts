@@ -18,4 +18,5 @@ test("the page's script is at most 180 KB, compressed, and the build lists all o
   const names = readdirSync(`${DIST}assets`).filter((name) => !name.endsWith(".gz"));
   for (const name of names) expect(worker).toContain(`/assets/${name}`);
   expect(worker).not.toContain("__PARLEY_BUILD__");
+  expect(worker, "the worker is one file").not.toMatch(/\bimport\b/);
 });

@@ -1,6 +1,8 @@
 // Caches the page and its assets, so that a reload works when the node that served it is dead. It
-// also handles clicks on notifications. Chat traffic uses WebSockets and bypasses it.
-export {};
+// also shows pushes and handles clicks on them. Chat traffic uses WebSockets and bypasses it.
+import { inTurn, NOTIFIED_CACHE } from "./chat/notified.ts";
+import { notifications as texts } from "./text/english/notifications.ts";
+import { lineOf } from "./ui/markdown/blocks.ts";
 
 declare const self: ServiceWorkerGlobalScope;
 
@@ -8,6 +10,16 @@ interface Build {
   readonly version: string;
   /** Paths of the hashed files. */
   readonly files: readonly string[];
+}
+
+/** What servers push. `room` is empty in a conversation, and `text` if the user hides it. */
+interface Pushed {
+  readonly roomId: number;
+  readonly seq: number;
+  readonly threadRootSeq: number;
+  readonly author: string;
+  readonly room: string;
+  readonly text: string;
 }
 
 const build = JSON.parse("__PARLEY_BUILD__") as Build;
@@ -35,7 +47,8 @@ self.addEventListener("install", (event) => {
 self.addEventListener("activate", (event) => {
   event.waitUntil(
     (async () => {
-      const old = (await caches.keys()).filter((name) => name !== CACHE && name !== NODES_CACHE);
+      const current = [CACHE, NODES_CACHE, NOTIFIED_CACHE];
+      const old = (await caches.keys()).filter((name) => !current.includes(name));
       await Promise.all(old.map((name) => caches.delete(name)));
       await self.clients.claim();
     })(),
@@ -49,6 +62,13 @@ self.addEventListener("message", (event) => {
   event.waitUntil(
     caches.open(NODES_CACHE).then((cache) => cache.put(NODES_KEY, Response.json(data.nodes))),
   );
+});
+
+self.addEventListener("push", (event) => {
+  if (event.data === null) return;
+  const pushed: Pushed = event.data.json();
+  const tag = `${pushed.roomId}:${pushed.seq}`;
+  event.waitUntil(inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst)));
 });
 
 /** Opens the message in the most recently focused tab, or in a new one. */
@@ -79,6 +99,39 @@ self.addEventListener("fetch", (event) => {
     event.respondWith(file(request));
   }
 });
+
+/**
+ * Browsers revoke a subscription whose pushes show nothing. So a repeat silently replaces its
+ * notification, or closes at once if that was dismissed.
+ */
+async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<void> {
+  const { registration, clients } = self;
+  const { roomId, seq, threadRootSeq, text } = pushed;
+  const isFocused = (await clients.matchAll({ type: "window" })).some(({ focused }) => focused);
+  const isNews = isFirst && !isFocused;
+  // Safari makes no exception for a focused page, and does not replace by tag.
+  const isSafari = /AppleWebKit(?!.*Chrome)/.test(navigator.userAgent);
+  if (isFocused && !isSafari) return;
+  const [earlier] = await registration.getNotifications({ tag });
+  if (isSafari) earlier?.close();
+  await registration.showNotification(titleOf(pushed), {
+    body: lineOf(text) || texts["notification.hidden"],
+    tag,
+    icon: "/icon.png",
+    silent: !isNews,
+    data: { path: `/r/${roomId}/${seq}${threadRootSeq ? `?thread=${threadRootSeq}` : ""}` },
+  });
+  if (isNews || earlier !== undefined) return;
+  for (const shown of await registration.getNotifications({ tag })) shown.close();
+}
+
+function titleOf(pushed: Pushed): string {
+  if (pushed.room === "") return pushed.author;
+  // Isolates keep a right-to-left name from reordering the title.
+  return texts["notification.title"].replace(/\{(\w+)\}/g, (_, slot: "author" | "room") =>
+    /[\u0590-\uffff]/.test(pushed[slot]) ? `\u2068${pushed[slot]}\u2069` : pushed[slot],
+  );
+}
 
 async function file(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);

@@ -14,6 +14,8 @@ type CachedRoom = ChangeOf<"room">;
 type CachedMember = ChangeOf<"member">;
 
 export class AccessCache {
+  /** The sessions with a push subscription. */
+  readonly pushSessions = new Set<number>();
   readonly #accounts = new Map<number, CachedAccount>();
   readonly #accountIdByKey = new Map<string, number>();
   readonly #sessions = new Map<number, ChangeOf<"session">>();
@@ -59,6 +61,7 @@ export class AccessCache {
     this.#sessions.clear();
     this.#sessionIdByToken.clear();
     this.#sessionsByAccount.clear();
+    this.pushSessions.clear();
     this.#rooms.clear();
     this.#members.clear();
     this.#roomsByAccount.clear();
@@ -88,6 +91,10 @@ export class AccessCache {
         return;
       case "session-ended":
         this.#endSession(change.sessionId);
+        return;
+      case "push":
+        if (change.isOn) this.pushSessions.add(change.sessionId);
+        else this.pushSessions.delete(change.sessionId);
         return;
       case "room":
         this.#rooms.set(change.roomId, change);

@@ -3,6 +3,7 @@
 export { AccessCache } from "./access-cache.ts";
 export * from "./builders.ts";
 export { checkCommand, commandOf, raiseStateVersionCommand, stampCommand } from "./commands.ts";
+export type { DuePush, DuePushes } from "./features/push-due.ts";
 export { InvariantViolation, ProgramTooOldError } from "./invariant.ts";
 export type { ChatDatabase } from "./state/database.ts";
 export { type ChatTime, timeAfter } from "./state/time.ts";

@@ -1,5 +1,6 @@
 // What goes into the chat state and what comes out: plain data, so that it crosses threads.
 import type { AccountStatus, RoomRole, RoomVisibility, Error as WireError } from "@parley/protocol";
+import type { DuePushes } from "./features/push-due.ts";
 import type { ChatTime } from "./state/time.ts";
 
 /** Who asks, by the bearer token. `sessionId` 0 = through no session. */
@@ -73,6 +74,7 @@ export type AccessChange =
       readonly tokenHash: string;
       readonly expiresAtMs: number;
     }
+  | { readonly kind: "push"; readonly sessionId: number; readonly isOn: boolean }
   | { readonly kind: "session-ended"; readonly sessionId: number }
   | {
       readonly kind: "room";
@@ -171,6 +173,16 @@ export type ChatQuery =
       /** SHA-256 of the secret of the invite that is asked about, hexadecimal; empty = none. */
       readonly inviteHash: string;
     }
+  /** One page of the pushes due for messages in a range of revisions. */
+  | {
+      readonly kind: "push";
+      readonly afterRevision: number;
+      readonly upToRevision: number;
+      /** Messages from before this date are skipped. */
+      readonly sinceMs: number;
+      /** 0 = for all sessions. */
+      readonly sessionId: number;
+    }
   /** Recomputes the state hash from the tables, whole. */
   | { readonly kind: "recompute-hash" };
 
@@ -194,6 +206,7 @@ export type ChatAnswer =
       /** The pages so far are complete up to here; `revision` on the last page. */
       readonly upToRevision: number;
     }
+  | ({ readonly kind: "push"; readonly revision: number } & DuePushes)
   | { readonly kind: "count"; readonly revision: number; readonly count: number }
   | {
       readonly kind: "hash";

@@ -5,6 +5,7 @@ export {
   type AccountStatus,
   type Attachment,
   type ClusterView,
+  Consistency,
   type Event,
   type FollowedThread,
   type Invite,

@@ -160,6 +160,7 @@ export class ChatReader {
           passwordHash: "",
           credentialsRevision: 0,
         };
+      case "push":
       case "unread":
       case "registration":
         throw new TypeError("told to break");

@@ -4,8 +4,9 @@ import { until } from "../../harness/dev-cluster.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkReturns } from "../sdk-person.ts";
-import { composer, say } from "../steps/composer.ts";
-import { delivered } from "../steps/messages.ts";
+import { composer, editor, say } from "../steps/composer.ts";
+import { actOn, delivered } from "../steps/messages.ts";
+import { choose } from "../with-files.ts";
 
 /** Database names and local storage values. */
 const kept = (page: Page) =>
@@ -40,6 +41,23 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(lasse.modals).toEqual([]);
       expect(lasse.complaints).toEqual([]);
       await stage.dismiss(lasse);
+    });
+
+    test("warns of unsent files and unsaved edits", { tags: "slow" }, async ({ expect }) => {
+      const odile = await stage.member("odile", { room: "larder door" });
+      const { page } = odile;
+      await say(page, "tpyo");
+      await delivered(page, "tpyo");
+      await choose(page, { name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("plan") });
+      await expect.poll(() => kept(page)).toContain("plan.txt");
+      await actOn(page.locator(".message", { hasText: "tpyo" }), "Edit");
+      await editor(page).fill("typo");
+      await page.getByRole("button", { name: "Sign out" }).click();
+      await page.getByText("1 unsent file will be discarded: plan.txt").waitFor();
+      expect(await page.getByLabel("Unsent messages").inputValue()).toBe("typo");
+      await page.getByRole("button", { name: "Discard and sign out" }).click();
+      await page.getByLabel("Username").waitFor();
+      await stage.dismiss(odile);
     });
 
     test("elsewhere takes what was read from here as well; what was not sent stays", {

@@ -25,6 +25,7 @@ import { decode, type Path, Source, withPlainSigns } from "./source.ts";
 const FILE_BYTES_MAX = 1024 * 1024;
 /** Longer than a restart takes. */
 const AUTOPILOT_DEAD_SECONDS = 60;
+const PUSH_TIMEOUT_SECONDS = 10;
 
 export interface ServerNode extends ConfiguredNode {
   /** As others reach it. */
@@ -38,6 +39,14 @@ export interface ServerNode extends ConfiguredNode {
   readonly priority: number;
   /** Absolute. */
   readonly dbPath: string;
+}
+
+export interface PushConfig {
+  /** Where push services can reach the operator. */
+  readonly contact: string;
+  /** Private networks that push addresses may lead into. */
+  readonly allowed: Networks;
+  readonly timeoutMs: number;
 }
 
 export interface ClusterConfig {
@@ -59,6 +68,8 @@ export interface ClusterConfig {
   readonly metricsFor: Networks | undefined;
   /** Its paths are absolute, and its times in seconds. */
   readonly backup: BackupConfig | undefined;
+  /** Undefined: turned off. */
+  readonly push: PushConfig | undefined;
   readonly logLevel: LogLevel;
   readonly warnings: readonly string[];
 }
@@ -109,6 +120,16 @@ function backupIn(folder: string, backup: BackupConfig): BackupConfig {
     ...backup,
     to: to.startsWith("s3://") ? to : pathIn(folder, to),
     credentials_file: file && pathIn(folder, file),
+  };
+}
+
+function pushOf({ push = {}, nodes: [node], join: [member = ""] = [] }: ConfigFile) {
+  if (push.enabled === false) return undefined;
+  const site = URL.parse(node?.public_url ?? `https://${node ? formatAddress(node) : member}`);
+  return {
+    contact: push.contact ?? `https://${site?.hostname ?? "localhost"}`,
+    allowed: new Networks(push.allow_networks ?? []),
+    timeoutMs: 1_000 * (push.timeout ?? PUSH_TIMEOUT_SECONDS),
   };
 }
 
@@ -229,6 +250,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     proxies: new Networks([...LOOPBACK, ...(parsed.http?.trusted_proxies ?? [])]),
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
     backup: parsed.backup && backupIn(dirname(file), parsed.backup),
+    push: pushOf(parsed),
     logLevel: parsed.log?.level ?? "info",
     warnings,
   };

@@ -129,6 +129,12 @@ const backup = section({
 });
 export type BackupConfig = v.InferOutput<typeof backup>;
 
+const contact = written(
+  (value) =>
+    /^(mailto:\S{3,200}|https:\/\/\S{1,200})$/.exec(typeof value === "string" ? value : "")?.[0],
+  "an address such as mailto:admin@example.org or https://example.org",
+);
+
 const entries = {
   /** Members of the cluster that this server joins; then `nodes` lists itself or is left out. */
   join: v.optional(
@@ -184,6 +190,12 @@ const entries = {
   /** With this section, a spare learner takes the place of a voter that has been dead for long. */
   autopilot: optionalSection({ dead_after_seconds: seconds(1, 86_400), min_voters: whole(1, 64) }),
   backup: v.optional(backup),
+  push: optionalSection({
+    enabled: yesOrNo,
+    contact,
+    allow_networks: networks,
+    timeout: seconds(1, 300),
+  }),
   log: optionalSection({ level: oneOf(...LOG_LEVELS) }),
 };
 

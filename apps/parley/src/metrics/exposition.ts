@@ -1,6 +1,7 @@
 // The node's numbers in Prometheus's format. No label names an account or a room (P11).
 import type { NodeMetrics } from "@parley/chat/server";
 import { Counter, collectDefaultMetrics, Gauge, type Metric, Registry } from "prom-client";
+import type { PushCounts } from "../push/push.ts";
 import { VERSION } from "../version.ts";
 import { diskUse } from "./disk-use.ts";
 
@@ -12,6 +13,7 @@ export interface MetricsSources {
   readonly httpConnections: () => number;
   /** Undefined without TLS. */
   readonly certificateExpiresAtMs: () => number | undefined;
+  readonly pushes?: () => PushCounts | undefined;
   /** Undefined without a schedule. */
   readonly backups?: () => { readonly ageMs: number; readonly intervalMs: number } | undefined;
 }
@@ -61,9 +63,11 @@ const HELP = {
   backup_age_seconds:
     "Since the cluster's last scheduled backup; before the first, since the start",
   backup_interval_seconds: "Time between scheduled backups; absent without a schedule",
+  pushes_total: "Attempts to send a push notification, by result",
   build_info: "1, with the versions as labels",
 };
-const LABELS = ["member", "queue", "reason", "file", "version", "node"] as const;
+const LABELS = ["member", "queue", "reason", "result", "file", "version", "node"] as const;
+const LABELLED_COUNTERS = ["refusals_total", "pushes_total"];
 
 type Name = keyof typeof HELP;
 type Labels = Partial<Record<(typeof LABELS)[number], string>>;
@@ -126,7 +130,7 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     // Members and reasons come and go. An unknown value is absent: no index or term was ever 0.
     for (const [name, metric] of metrics) {
       metric.reset();
-      if (name.endsWith("_total") && name !== "refusals_total") metric.inc(0);
+      if (name.endsWith("_total") && !LABELLED_COUNTERS.includes(name)) metric.inc(0);
     }
     const [node, expiresAtMs] = [sources.node(), sources.certificateExpiresAtMs()];
     if (node !== undefined) sampleNode(sample, node);
@@ -138,6 +142,9 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     const backups = sources.backups?.();
     sample("backup_age_seconds", backups && seconds(backups.ageMs));
     sample("backup_interval_seconds", backups && seconds(backups.intervalMs));
+    for (const [result, count] of Object.entries(sources.pushes?.() ?? {})) {
+      sample("pushes_total", count, { result });
+    }
     sample("build_info", 1, { version: VERSION, node: process.versions.node });
     return await registry.metrics();
   };

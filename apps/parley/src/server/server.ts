@@ -36,6 +36,7 @@ import { writePrivately } from "../platform/files.ts";
 import { createLogger, type ProcessLogger } from "../platform/logger.ts";
 import { createPasswordHasher } from "../platform/password.ts";
 import { sha256, systemRandom } from "../platform/random.ts";
+import { WebPush } from "../push/push.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import { connectionsWithinLimit } from "./fd-limit.ts";
 import { announceSetup, isProxied, reachesBeyondLoopback, setupTokenFor } from "./first-owner.ts";
@@ -115,6 +116,7 @@ export class ParleyServer {
   #phase: "starting" | "serving" | "stopping" = "starting";
   #isHealthy = false;
   #backups: BackupSchedule | undefined;
+  #push: WebPush | undefined;
   /** Empty until a joining server learns its address. */
   #listenHost: string;
 
@@ -134,6 +136,7 @@ export class ParleyServer {
       connections: () => this.#grpc.connectionCount,
       httpConnections: () => this.#http.connectionCount,
       backups: () => this.#backups,
+      pushes: () => this.#push?.counts,
       certificateExpiresAtMs: () => tls?.material.expiresAtMs,
     });
     this.#listenHost = self.listenHost;
@@ -166,6 +169,12 @@ export class ParleyServer {
   #createNode(transport: PeerTransport, { onSync }: Metrics): Node {
     const { config, self, logger, isFirstStart, onFatal } = this.#options;
     const logStore = logStoreAt(self.dbPath, onSync);
+    const store = self.isWitness
+      ? new WitnessStore(logStore)
+      : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore, logger });
+    if (config.push && !self.isWitness) {
+      this.#push = new WebPush({ config: config.push, nodeId: self.id, store, logger });
+    }
     const isOpen = () => !isLoopback(this.#listenHost) || isProxied(self);
     return new Node(
       {
@@ -191,9 +200,8 @@ export class ParleyServer {
         clock: systemClock,
         random: systemRandom,
         logStore,
-        chatStore: self.isWitness
-          ? new WitnessStore(logStore)
-          : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore, logger }),
+        chatStore: store,
+        push: this.#push,
         transport,
         hasher: createPasswordHasher(),
         sha256,
@@ -247,6 +255,7 @@ export class ParleyServer {
     if (backups && config.backup && source) {
       this.#backups = new backups.BackupSchedule(config.backup, source, logger, self.isWitness);
     }
+    this.#push?.start(this.#node);
     announceSetup(this.#node, this.#setupToken, this.#options);
     logger.info({ event: "serving", witness: self.isWitness }, "serving");
   }
@@ -256,6 +265,7 @@ export class ParleyServer {
     if (this.#phase === "stopping") return;
     this.#phase = "stopping";
     this.#grpc.health.set(false);
+    this.#push?.stop();
     this.#options.logger.info({ event: "stopping" }, "stopping");
     try {
       await Promise.all([this.#backups?.stop(graceMs), this.#node.stop({ graceMs })]);

@@ -1,7 +1,7 @@
 // A draft's uploaded files outlive the page, like its text. Each page stores them under an id whose
 // Web Lock it holds. Another page adopts them once that lock is free.
 import { LIMITS, newSecret, type OutboxFile } from "@parley/client/browser";
-import { draftKey, keptKeys, keptValue, write } from "./saved.ts";
+import { draftKey, keptKeys, keptValue, roomsOfDrafts, write } from "./saved.ts";
 
 export interface ArrivedFile extends OutboxFile {
   /** When the upload began. Servers drop unsent files a day later. */
@@ -79,6 +79,14 @@ export function arrivedStore(
       write(`${prefix}${page.id}`, files.length === 0 ? undefined : JSON.stringify(files));
     },
   };
+}
+
+/** Of all drafts, in all tabs. */
+export function keptFiles(scope: string): readonly ArrivedFile[] {
+  return roomsOfDrafts(scope)
+    .flatMap((roomId) => keptKeys(`${draftKey(scope, roomId, 0)}:`))
+    .filter((key) => key.includes(":files:"))
+    .flatMap((key) => freshFiles(keptValue(key)));
 }
 
 function freshFiles(kept: unknown): readonly ArrivedFile[] {

@@ -22,7 +22,7 @@ import {
   webSocketTransport,
 } from "@parley/client/browser";
 import { t } from "../text/t.ts";
-import { arrivedStore } from "./arrived.ts";
+import { arrivedStore, keptFiles } from "./arrived.ts";
 import { Avatars } from "./avatars.ts";
 import { Blocked } from "./blocked.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
@@ -187,10 +187,17 @@ export class Chat {
     return uploads;
   }
 
+  /** The names of all drafts' files, including those from before a reload. */
+  get draftedFiles(): readonly string[] {
+    const uploads = [...this.#uploads.values()].flatMap((one) => one.getSnapshot());
+    const underWay = uploads.filter(({ file }) => file === undefined);
+    return [...keptFiles(this.scope), ...underWay].map(({ name }) => name);
+  }
+
   /** Whether closing the page would lose an upload or an edit. */
   get hasUnkept(): boolean {
     const uploads = [...this.#uploads.values()];
-    return this.subjects.isChanging || uploads.some(({ isUnderWay }) => isUnderWay);
+    return this.subjects.edits.length > 0 || uploads.some(({ isUnderWay }) => isUnderWay);
   }
 
   /** Starts from the cache and connects in the background. Rejects only without an outbox. */

@@ -1,7 +1,7 @@
 import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type NotifiedChat, notifyOf } from "./notifications.ts";
-import { keepQuiet } from "./notify-choice.ts";
+import { chooseHiddenText, keepQuiet } from "./notify-choice.ts";
 import { ANSWER_MS } from "./tab-agreement.ts";
 
 const ME = 1;
@@ -78,6 +78,9 @@ beforeEach(() => {
       constructor(title: string, options: NotificationOptions) {
         shown.push({ by: "page", title, options });
       }
+      close() {
+        shown.pop();
+      }
     },
   );
 });
@@ -122,6 +125,21 @@ test("without a worker the page shows it; where it may not either, nothing break
   );
   await comes({ seq: 8 });
   expect(warn).toHaveBeenCalledOnce();
+});
+
+test("signing out closes what the page has shown", async () => {
+  setUp("all", "none");
+  await comes({});
+  expect(shown).toHaveLength(1);
+  stop();
+  expect(shown).toEqual([]);
+});
+
+test("hidden text stays out of the page's own notifications too", async () => {
+  setUp("all", "active");
+  chooseHiddenText(true);
+  await comes({});
+  expect(shown).toMatchObject([{ options: { body: "New message" } }]);
 });
 
 const everybody = { mentions: [ME] };

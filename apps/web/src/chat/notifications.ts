@@ -9,7 +9,8 @@ import {
 } from "@parley/client/browser";
 import { t } from "../text/t.ts";
 import type { Chat } from "./chat.ts";
-import { canNotify, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
+import { inTurn } from "./notified.ts";
+import { canNotify, hidesText, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { TabAgreement } from "./tab-agreement.ts";
 
 export type NotifiedChat = Pick<Chat, "accountId" | "scope" | "blocked" | "people"> & {
@@ -47,8 +48,10 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
     const path = pathIn(data);
     if (path !== undefined) open(path);
   };
+  const stopping = new AbortController();
+  const { signal } = stopping;
   const worker = navigator.serviceWorker;
-  worker?.addEventListener("message", onWord);
+  worker?.addEventListener("message", onWord, { signal });
   const stop = chat.sync.onEvents((events) => {
     const choice = notifyChoice();
     if (choice === "none" || !canNotify() || Notification.permission !== "granted") return;
@@ -64,14 +67,16 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
         const author = (await chat.people.lookUp(message.authorId)) || message.author;
         const isDirect = room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
         const title = isDirect ? author : t("notification.title", { author, room: room.name });
-        await show({ title, body: wordsOf(message), key, path: pathOf(message) }, open);
+        const body = hidesText() ? t("notification.hidden") : wordsOf(message);
+        const news = { title, body, key, path: pathOf(message) };
+        await inTurn(key, (isFirst) => isFirst && !signal.aborted && show(news, open, signal));
       });
     }
   });
   return () => {
     stop();
     agreement.close();
-    worker?.removeEventListener("message", onWord);
+    stopping.abort();
   };
 }
 
@@ -84,7 +89,11 @@ function roomToNotify(chat: NotifiedChat, choice: Notify, message: Message): Roo
   return chat.blocked.getSnapshot().has(message.authorId) ? undefined : room;
 }
 
-async function show({ title, body, key, path }: News, open: (path: string) => void): Promise<void> {
+async function show(
+  { title, body, key, path }: News,
+  open: (path: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
   // Notifications can't show SVG icons.
   const options = { body, tag: key, icon: "/icon.png", data: { path } };
   try {
@@ -94,6 +103,9 @@ async function show({ title, body, key, path }: News, open: (path: string) => vo
       return;
     }
     const notification = new Notification(title, options);
+    const close = () => notification.close();
+    signal.addEventListener("abort", close);
+    notification.onclose = () => signal.removeEventListener("abort", close);
     notification.onclick = () => {
       window.focus();
       open(path);

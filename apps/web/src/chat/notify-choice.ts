@@ -1,4 +1,4 @@
-// This browser's notification level and "do not disturb" setting.
+// This browser's notification settings.
 import type { Notify, Observable } from "@parley/client/browser";
 import { keptValue, read, write } from "./saved.ts";
 import { Store } from "./store.ts";
@@ -13,12 +13,17 @@ export const QUIET_ALWAYS = Number.MAX_SAFE_INTEGER;
 const NOTIFY_KEY = "parley:notify";
 const OFFERED_KEY = "parley:notify-offered";
 const QUIET_KEY = "parley:quiet-until";
+const PUSH_KEY = "parley:push";
+const HIDE_KEY = "parley:notify-hide-text";
 const HOUR_MS = 60 * 60 * 1000;
 const MORNING_HOUR = 8;
 /** Before this hour, "tomorrow morning" means later today. */
 const NIGHT_ENDS_HOUR = 5;
 /** Very long timers overflow and fire at once. */
 const TIMER_MS_MAX = 24 * HOUR_MS;
+
+/** Fires when this tab changes a setting. */
+export const notifySettings = new Store();
 
 /** On plain http:// beyond loopback the browser would refuse. */
 export function canNotify(): boolean {
@@ -30,10 +35,31 @@ export function notifyChoice(): Notify {
   return NOTIFY.find((one) => one === saved) ?? "mentions";
 }
 
-/** Whether notifications are wanted, but neither the browser nor the page has asked yet. */
-export function shouldOffer(): boolean {
-  const isOpen = canNotify() && Notification.permission === "default";
-  return isOpen && notifyChoice() !== "none" && read(OFFERED_KEY) === undefined;
+/** Whether to notify with the page closed. Undefined until the user has chosen. */
+export function pushChoice(): boolean | undefined {
+  const saved = read(PUSH_KEY);
+  return saved === undefined ? undefined : saved === "on";
+}
+
+export function choosePush(isOn: boolean): void {
+  write(PUSH_KEY, isOn ? "on" : "off");
+  notifySettings.notify();
+}
+
+export function hidesText(): boolean {
+  return read(HIDE_KEY) !== undefined;
+}
+
+export function chooseHiddenText(isHidden: boolean): void {
+  write(HIDE_KEY, isHidden ? "1" : undefined);
+  notifySettings.notify();
+}
+
+/** Whether notifications are wanted, but the user hasn't been asked for permission or push. */
+export function shouldOffer(canPush = false): boolean {
+  if (!canNotify() || notifyChoice() === "none" || read(OFFERED_KEY) !== undefined) return false;
+  if (Notification.permission === "granted") return canPush && pushChoice() === undefined;
+  return Notification.permission === "default";
 }
 
 export function stopOffering(): void {
@@ -46,6 +72,7 @@ export async function chooseNotify(choice: Notify): Promise<Notify> {
     choice === "none" || (canNotify() && (await Notification.requestPermission()) === "granted");
   const chosen = isAllowed ? choice : "none";
   write(NOTIFY_KEY, chosen);
+  notifySettings.notify();
   return chosen;
 }
 
@@ -58,12 +85,10 @@ export function quietEndMs(choice: Quiet, nowMs: number): number {
   return new Date(now.getFullYear(), now.getMonth(), day, MORNING_HOUR).getTime();
 }
 
-const changes = new Store();
-
 /** Applies to all tabs. Undefined turns it off. */
 export function keepQuiet(choice: Quiet | undefined): void {
   write(QUIET_KEY, choice === undefined ? undefined : String(quietEndMs(choice, Date.now())));
-  changes.notify();
+  notifySettings.notify();
 }
 
 /** When "do not disturb" ends, or 0 if it is off. */
@@ -83,7 +108,7 @@ export const quietUntil: Observable<number> = {
     const onStorage = ({ key }: StorageEvent) => {
       if (key === QUIET_KEY || key === null) changed();
     };
-    const stop = changes.subscribe(changed);
+    const stop = notifySettings.subscribe(changed);
     window.addEventListener("storage", onStorage);
     changed();
     return () => {

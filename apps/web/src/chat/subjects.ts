@@ -39,8 +39,8 @@ export class Subjects {
     this.#edits.delete(roomId);
   }
 
-  /** Whether closing the page would lose an edit. */
-  get isChanging(): boolean {
-    return [...this.#edits.values()].some(({ size }) => size > 0);
+  /** The texts of all unsaved edits. */
+  get edits(): readonly string[] {
+    return [...this.#edits.values()].flatMap((room) => [...room.values()].map(({ body }) => body));
   }
 }

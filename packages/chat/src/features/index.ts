@@ -13,6 +13,7 @@ export * from "./muting.ts";
 export * from "./passwords.ts";
 export * from "./pins.ts";
 export * from "./preferences.ts";
+export * from "./push.ts";
 export * from "./reactions.ts";
 export * from "./registration.ts";
 export * from "./rooms.ts";

@@ -22,6 +22,7 @@ import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
 import { checkLine, LINES, validateDevice } from "../text.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
+import { dropPush } from "./push.ts";
 
 const TOKEN_BYTES = 32;
 const TOKEN_TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1000;
@@ -186,6 +187,7 @@ export function openSession(
 }
 
 export function closeSession(context: ApplyContext, session: SessionRow): void {
+  dropPush(context, session.id);
   context.state.removeSession(session);
   context.changes.push({ kind: "session-ended", sessionId: session.id });
 }

@@ -121,6 +121,10 @@ const ELSEWHERE = [
   elsewhere("openGroup",          "ok       ok",      () => ({ usernames: ["nina", "paul"] })),
   elsewhere("setStatus",          "ok       ok",      () => ({ emoji: "🌴", durationMs: 1_000 })),
   elsewhere("setAvatar",          "ok       ok",      () => ({})),
+  elsewhere("getPush",            "ok       ok",      () => ({})),
+  elsewhere("setPush",            "ok       ok",      () => ({})),
+  // Push is turned off in the village.
+  elsewhere("createPushKey",      "denied   denied",  () => ({})),
   elsewhere("block",              "ok       ok",      () => ({ username: "nina", blocked: true })),
   elsewhere("upload",             "ok       ok",      () => FILE),
   elsewhere("revokeSession",      "session  session", () => ({ sessionId: 2 })),

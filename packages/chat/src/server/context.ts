@@ -7,6 +7,7 @@ import type {
   Clock,
   Logger,
   PasswordHasher,
+  PushPort,
   Random,
   Sha256,
 } from "./ports.ts";
@@ -18,6 +19,7 @@ export interface ServiceParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly hasher: PasswordHasher;
+  readonly push?: PushPort | undefined;
   readonly sha256: Sha256;
   readonly logger: Logger;
   readonly tuning: NodeTuning;

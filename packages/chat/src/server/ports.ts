@@ -14,6 +14,15 @@ export type * from "@parley/cluster/ports";
 export interface NodePorts extends Omit<ClusterPorts, "machine" | "store"> {
   readonly chatStore: ChatStore;
   readonly hasher: PasswordHasher;
+  /** Undefined: push is turned off. */
+  readonly push?: PushPort | undefined;
+}
+
+export interface PushPort {
+  /** A P-256 key pair. */
+  newKeys(): { readonly publicKey: Uint8Array; readonly privateKey: Uint8Array };
+  /** Why this node would not push to the URL. */
+  refusal(endpoint: string): Promise<string | undefined>;
 }
 
 /** Password hashing (argon2id in the server). Both may take tens of milliseconds. */

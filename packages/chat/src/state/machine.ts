@@ -5,6 +5,7 @@ import { ParleyError } from "@parley/protocol";
 import { accountDeactivated, accountGone, sessionEnded } from "../checks.ts";
 import { type CheckedCommand, checkBounds, decodeCommand, rulesOf } from "../commands.ts";
 import { moveMutes } from "../features/muting.ts";
+import { pushChanges } from "../features/push.ts";
 import { moveStatuses } from "../features/status.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
 import { type AnyCommandRules, encodeResponse, type RetryKey } from "../operation.ts";
@@ -147,7 +148,8 @@ export class ChatMachine {
   accessSnapshot(): AccessSnapshot {
     this.#assertUsable();
     const { appliedIndex, appliedTerm } = this;
-    return { appliedIndex, appliedTerm, changes: [...this.#state.accessChanges()] };
+    const changes = [...this.#state.accessChanges(), ...pushChanges(this.#db)];
+    return { appliedIndex, appliedTerm, changes };
   }
 
   /** The state hash at `atIndex` (0 = the applied index), if it is still kept. */

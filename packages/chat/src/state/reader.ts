@@ -2,6 +2,7 @@
 import { type Codec, GetRegistrationResponse, ParleyError, UnreadResponse } from "@parley/protocol";
 import { accountGone, sessionEnded } from "../checks.ts";
 import { ENTRIES } from "../commands.ts";
+import { duePushes } from "../features/push-due.ts";
 import { registrationOf } from "../features/registration.ts";
 import { unreadOf } from "../features/unread.ts";
 import { encodeResponse } from "../operation.ts";
@@ -61,6 +62,8 @@ function answer(context: ReadContext, query: ChatQuery): ChatAnswer {
       return catchUpPage(context, query);
     case "catch-up-count":
       return catchUpCount(context, query);
+    case "push":
+      return { kind: "push", revision, ...duePushes(context, query) };
     case "recompute-hash":
       return { kind: "hash", revision, hash: recomputeStateHash(db), keptHash: stateHashOf(meta) };
   }

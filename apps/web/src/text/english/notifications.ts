@@ -1,5 +1,6 @@
 export const notifications = {
   "notification.title": "{author} in #{room}",
+  "notification.hidden": "New message",
 
   "settings.notify": "Notify me about",
   "settings.notifyNone": "Nothing",
@@ -18,4 +19,19 @@ export const notifications = {
   "notify.allow": "Turn on notifications",
   "notify.decline": "No thanks",
   "notify.needed": "Your browser needs permission.",
+  "notify.showText": "Show message text in notifications",
+
+  "push.offer": "Get notified about mentions and direct messages, even when Parley is closed?",
+  "push.switch": "Notify me when Parley is closed",
+  "push.hint": "Sent encrypted through your browser's push service.",
+  "push.install":
+    "To get notifications, tap Share, then Add to Home Screen, and open Parley there.",
+  "push.unavailable": "Not available on this server.",
+  "push.unsaved": "Can't reach the servers. Changes will apply when they're back.",
+  "push.failing":
+    "The last notification couldn't be delivered. If this continues, tell your admin.",
+  "push.blocked":
+    "Your browser couldn't turn on push. You'll only be notified while Parley is open.",
+  "push.refused": "Your browser's push address is private or invalid. Ask your admin to allow it.",
+  "push.dismiss": "Dismiss",
 } as const;

@@ -30,6 +30,10 @@ export const signIn = {
     one: "{count} unsent message will be lost:",
     other: "{count} unsent messages will be lost:",
   },
+  "signOut.lostFiles": {
+    one: "{count} unsent file will be discarded: {names}",
+    other: "{count} unsent files will be discarded: {names}",
+  },
   "signOut.texts": "Unsent messages",
   "signOut.loseThem": "Discard and sign out",
   "signOut.leave": "Sign out",

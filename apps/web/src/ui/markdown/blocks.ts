@@ -157,3 +157,15 @@ export function isCodeOpen(text: string): boolean {
   }
   return fence?.[0] === "`";
 }
+
+/** The text on one line, without formatting. */
+export function lineOf(text: string): string {
+  return (parse(text).map(textOf).join("").trim() || text.trim()).replace(/\s+/g, " ");
+}
+
+function textOf(node: Syntax): string {
+  if (typeof node === "string") return node;
+  const text = node.children.map(textOf).join("");
+  if (node.kind === "li" && node.value !== undefined) return `${node.value}. ${text}`;
+  return ["p", "pre", "th", "td"].includes(node.kind) ? `${text} ` : text;
+}

@@ -4,7 +4,7 @@ import { createElement, Fragment, memo, type ReactNode } from "react";
 import { t } from "../../text/t.ts";
 import { plainName } from "../common/format.ts";
 import { linkTo, parse as parseRoute } from "../common/route.ts";
-import { parse } from "./blocks.ts";
+import { lineOf, parse } from "./blocks.ts";
 import { CodeBlock } from "./code-block.tsx";
 import type { Syntax } from "./inline.ts";
 
@@ -67,18 +67,6 @@ function Link({ url, children }: { url: string; children: ReactNode }) {
       {children}
     </a>
   );
-}
-
-/** The text on one line, without formatting. */
-export function lineOf(text: string): string {
-  return (parse(text).map(textOf).join("").trim() || text.trim()).replace(/\s+/g, " ");
-}
-
-function textOf(node: Syntax): string {
-  if (typeof node === "string") return node;
-  const text = node.children.map(textOf).join("");
-  if (node.kind === "li" && node.value !== undefined) return `${node.value}. ${text}`;
-  return ["p", "pre", "th", "td"].includes(node.kind) ? `${text} ` : text;
 }
 
 export function excerptOf(text: string): string {

@@ -1,32 +1,55 @@
 import { useEffect, useState } from "react";
-import { chooseNotify, notifyChoice, shouldOffer, stopOffering } from "../../chat/notify-choice.ts";
+import {
+  chooseNotify,
+  choosePush,
+  notifyChoice,
+  shouldOffer,
+  stopOffering,
+} from "../../chat/notify-choice.ts";
+import { pushStatus } from "../../chat/push.ts";
 import { t } from "../../text/t.ts";
 import { useChat, useRooms } from "../common/chat-context.ts";
 import { isDirect, mentionsOf, unreadOf } from "../common/format.ts";
+import { useStore } from "../common/hooks.ts";
 import { Icon } from "../common/icon.tsx";
 import { PrimaryButton, QuietButton } from "../common/parts.tsx";
+import { PUSH_PROBLEMS } from "./push-settings.tsx";
 
 /** Offers notifications once there is a reason: the user has written, or was written to. */
 export function NotifyPrompt() {
   const { client } = useChat();
   const [isShown, setShown] = useState(false);
+  const [isAccepted, setAccepted] = useState(false);
+  const push = useStore(pushStatus);
+  const canPush = push === "ready";
   const isAddressed = useRooms().rooms.some(
     (room) => (isDirect(room) ? unreadOf(room) : mentionsOf(room)) > 0,
   );
   useEffect(() => {
-    if (isAddressed) setShown(shouldOffer());
-    return client.onOutbox(({ kind }) => kind === "committed" && setShown(shouldOffer()));
-  }, [client, isAddressed]);
+    if (isAddressed) setShown(shouldOffer(canPush));
+    return client.onOutbox(({ kind }) => kind === "committed" && setShown(shouldOffer(canPush)));
+  }, [client, isAddressed, canPush]);
+  if (isAccepted && (push === "blocked" || push === "refused")) {
+    return (
+      <div className="banner notify-prompt">
+        <Icon name="bell" />
+        <span role="alert">{PUSH_PROBLEMS[push]}</span>
+        <QuietButton label={t("push.dismiss")} onClick={() => setAccepted(false)} />
+      </div>
+    );
+  }
   if (!isShown) return null;
   const answer = (isWanted: boolean) => () => {
     stopOffering();
     setShown(false);
+    setAccepted(isWanted);
+    if (canPush) choosePush(isWanted);
     if (isWanted) void chooseNotify(notifyChoice());
   };
   return (
     <div className="banner notify-prompt">
       <Icon name="bell" />
-      <span role="status">{t("notify.offer")}</span>
+      <span role="status">{t(canPush ? "push.offer" : "notify.offer")}</span>
       <PrimaryButton label={t("notify.allow")} onClick={answer(true)} />
       <QuietButton label={t("notify.decline")} onClick={answer(false)} />
     </div>

@@ -14,6 +14,7 @@ import { Choice } from "../common/form.tsx";
 import { momentName } from "../common/format.ts";
 import { useStore } from "../common/hooks.ts";
 import { Alert, Button } from "../common/parts.tsx";
+import { PushSettings } from "./push-settings.tsx";
 
 const LEVELS = [
   ["none", t("settings.notifyNone")],
@@ -24,7 +25,9 @@ const LEVELS = [
 export function NotifyChoice() {
   const [choice, setChoice] = useState(notifyChoice);
   const [isRefused, setRefused] = useState<boolean>();
-  if (!canNotify()) return null;
+  // Safari on iOS has `standalone`, and notifies only once the page is installed.
+  const needsInstall = globalThis.isSecureContext && Reflect.get(navigator, "standalone") === false;
+  if (!canNotify()) return needsInstall ? <p className="notice">{t("push.install")}</p> : null;
   const choose = async (wanted: Notify) => {
     const granted = await chooseNotify(wanted);
     setChoice(granted);
@@ -39,6 +42,7 @@ export function NotifyChoice() {
           <Button label={t("notify.allow")} onClick={() => choose(choice)} />
         </div>
       )}
+      {choice !== "none" && Notification.permission === "granted" && <PushSettings />}
       {isRefused && <Alert text={t("settings.notifyRefused")} />}
     </>
   );

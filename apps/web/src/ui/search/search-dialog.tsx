@@ -10,7 +10,7 @@ import { Modal } from "../common/modal.tsx";
 import { QuietButton, Status } from "../common/parts.tsx";
 import { goToMessage } from "../common/route.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
-import { lineOf } from "../markdown/markdown.tsx";
+import { lineOf } from "../markdown/blocks.ts";
 import { Excerpt } from "../messages/excerpt.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { searchLocalDays } from "./local-days.ts";

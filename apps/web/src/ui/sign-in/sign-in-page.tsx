@@ -1,5 +1,6 @@
 import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
-import { useState } from "react";
+import { useEffect, useState } from "react";
+import { forgetNotifications } from "../../chat/notified.ts";
 import { keeping, type SavedSignIn } from "../../chat/saved.ts";
 import { t } from "../../text/t.ts";
 import { Field, PasswordField, type Submit } from "../common/form.tsx";
@@ -19,6 +20,8 @@ interface SignInPageProps {
 
 export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps) {
   const { client, isOffline } = useVisitor();
+  // Every way of losing a session ends on this page.
+  useEffect(() => void forgetNotifications().catch(() => {}), []);
   const ask = async () => client?.call("getRegistration", { inviteSecret: invite });
   const { value: registration, reload } = useLoaded(ask, client);
   const { run, isBusy, problem, dismiss } = useAction();

@@ -1,4 +1,4 @@
-// Signing out wipes what the browser keeps; unsent texts would be lost, so they are shown first.
+// Signing out wipes what the browser keeps, so unsent texts and files are shown first.
 import { useState } from "react";
 import { draftsOf } from "../../chat/saved.ts";
 import { rich, t } from "../../text/t.ts";
@@ -8,11 +8,19 @@ import { Alert, PrimaryButton } from "../common/parts.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { TextsToCopy } from "../shell/texts-to-copy.tsx";
 
+const NAMES_MAX = 5;
+
 export function SignOut({ onClose, onSignOut }: DialogProps) {
   const chat = useChat();
   const waiting = useOutbox().filter(({ withdrawal }) => withdrawal === undefined);
   const [drafts] = useState(() => draftsOf(chat.scope));
-  const unsent = [...waiting.map(({ body }) => body), ...drafts];
+  const unsent = [...waiting.map(({ body }) => body), ...drafts, ...chat.subjects.edits].filter(
+    Boolean,
+  );
+  const attached = waiting.flatMap(({ files = [] }) => files.map(({ name }) => name));
+  const files = [...attached, ...chat.draftedFiles];
+  const names = files.slice(0, NAMES_MAX).join(", ") + (files.length > NAMES_MAX ? ", …" : "");
+  const isLoss = unsent.length + files.length > 0;
   return (
     <Modal title={t("signOut.title")} onClose={onClose}>
       <p>{rich("signOut.what", { name: <bdi>{chat.signIn.username}</bdi> })}</p>
@@ -22,9 +30,10 @@ export function SignOut({ onClose, onSignOut }: DialogProps) {
           <TextsToCopy texts={unsent} label={t("signOut.texts")} />
         </>
       )}
+      {files.length > 0 && <Alert text={t("signOut.lostFiles", { count: files.length, names })} />}
       <PrimaryButton
-        className={unsent.length > 0 ? "primary danger" : "primary"}
-        label={t(unsent.length > 0 ? "signOut.loseThem" : "signOut.leave")}
+        className={isLoss ? "primary danger" : "primary"}
+        label={t(isLoss ? "signOut.loseThem" : "signOut.leave")}
         onClick={onSignOut}
       />
     </Modal>

@@ -1,0 +1,27 @@
+// Nothing here opens a connection or asks a name server.
+import { expect, test } from "vitest";
+import { Networks } from "../config/networks.ts";
+import { endpointRefusal, isPublic } from "./guard.ts";
+
+test("only global unicast addresses are public, also inside IPv6", () => {
+  const closed = `0.0.0.0 10.1.2.3 100.64.0.1 127.0.0.2 169.254.1.1 172.31.0.1 192.168.0.1
+    198.18.0.1 224.0.0.1 255.255.255.255 :: ::1 ::7f00:1 ::ffff:10.0.0.1 fd00::1 fe80::1 fec0::1
+    ff02::1 64:ff9b::a00:1 64:ff9b:1::1 2002:a00:1::1 2001::1`.split(/\s+/);
+  expect(closed.filter(isPublic)).toEqual([]);
+  const open = ["172.32.0.1", "2a00::1", "::ffff:172.32.0.1", "64:ff9b::ac20:1"];
+  expect(open.filter(isPublic)).toEqual(open);
+});
+
+test.each(["127.0.0.1", "0x7f.1", "2130706433", "[::ffff:127.0.0.1]", "LOCALHOST.", "a.localhost"])(
+  "%s is refused unless the operator allows it",
+  async (host) => {
+    const refusal = (network: string) =>
+      endpointRefusal(`https://${host}/`, new Networks([network]));
+    expect(await refusal("10.0.0.0/8")).toContain("private network");
+    expect(await refusal("127.0.0.1")).toBeUndefined();
+  },
+);
+
+test.each(["https://[", "https://ann:secret@127.0.0.1/"])("%s is no push address", async (url) => {
+  expect(await endpointRefusal(url, new Networks([]))).toContain("valid URL");
+});

@@ -1,0 +1,33 @@
+// Remembers which messages have notified. Tabs and the service worker share the list.
+export const NOTIFIED_CACHE = "parley-notified";
+const KEY = "/notified";
+const TAGS_MAX = 500;
+
+/** Runs `show` while no tab or worker does. `isFirst` is true once per tag. */
+export async function inTurn(tag: string, show: (isFirst: boolean) => unknown): Promise<void> {
+  let hasRun = false;
+  const run = async () => {
+    hasRun = true;
+    // If storage fails, a repeat is better than silence.
+    await show(await claim(tag).catch(() => true));
+  };
+  await navigator.locks?.request(NOTIFIED_CACHE, run).catch(console.warn);
+  if (!hasRun) await run();
+}
+
+async function claim(tag: string): Promise<boolean> {
+  const cache = await caches.open(NOTIFIED_CACHE);
+  const tags: string[] = (await (await cache.match(KEY))?.json()) ?? [];
+  if (tags.includes(tag)) return false;
+  await cache.put(KEY, new Response(JSON.stringify([...tags, tag].slice(-TAGS_MAX))));
+  return true;
+}
+
+/** Closes notifications and ends pushes after a sign-out, even one that no server heard of. */
+export async function forgetNotifications(): Promise<void> {
+  const registration = await navigator.serviceWorker?.getRegistration();
+  if (registration === undefined) return;
+  for (const shown of await registration.getNotifications()) shown.close();
+  const subscription = await registration.pushManager?.getSubscription();
+  await Promise.all([subscription?.unsubscribe(), caches.delete(NOTIFIED_CACHE)]);
+}

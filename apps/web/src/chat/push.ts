@@ -1,0 +1,132 @@
+// Keeps this browser's push subscription, and the servers' copy of it, in line with the settings.
+import { Consistency, type ParleyClient, ParleyError, PEOPLE_SINCE } from "@parley/client/browser";
+import {
+  canNotify,
+  choosePush,
+  hidesText,
+  notifyChoice,
+  pushChoice,
+  quietUntil,
+} from "./notify-choice.ts";
+import { Store } from "./store.ts";
+
+export type PushState =
+  /** The browser has no push, or no server has answered yet. */
+  | "unknown"
+  /** The servers are too old, or have push turned off. */
+  | "unavailable"
+  | "ready"
+  | "unsaved"
+  | "failing"
+  /** The browser could not subscribe. */
+  | "blocked"
+  /** The servers refused the subscription's address. */
+  | "refused";
+
+/** A browser that can't reach its push service may never answer. */
+const SUBSCRIBE_MS_MAX = 30_000;
+const RETRY_MS = 30_000;
+
+class PushStatus extends Store {
+  #state: PushState = "unknown";
+  readonly getSnapshot = (): PushState => this.#state;
+
+  set(state: PushState): void {
+    this.#state = state;
+    this.notify();
+  }
+}
+export const pushStatus = new PushStatus();
+
+/** Returns how to stop it. */
+export function keepPushing(client: ParleyClient): () => void {
+  if (!canNotify() || !("PushManager" in globalThis) || !navigator.serviceWorker) return () => {};
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  let isQueued = false;
+  let retry: ReturnType<typeof setTimeout> | undefined;
+  const update = async () => {
+    if (isQueued) return;
+    isQueued = true;
+    try {
+      const { pushManager } = await navigator.serviceWorker.ready;
+      // Tabs share the subscription, so they take turns.
+      await navigator.locks.request("parley:push", { signal }, async () => {
+        isQueued = false;
+        pushStatus.set(await reconcile(client, pushManager));
+      });
+    } catch {
+      if (signal.aborted) return;
+      if (pushChoice()) pushStatus.set("unsaved");
+      clearTimeout(retry);
+      retry = setTimeout(update, RETRY_MS);
+    }
+  };
+  let connection = "";
+  const stopState = client.onState(({ phase, hasQuorum }) => {
+    const before = connection;
+    connection = [phase, hasQuorum, client.stateVersion].join();
+    if (connection !== before && hasQuorum) void update();
+  });
+  // It fires at once, and then for every notification setting.
+  const stopSettings = quietUntil.subscribe(update);
+  document.addEventListener("visibilitychange", () => pushChoice() && update(), { signal });
+  return () => {
+    stopping.abort();
+    clearTimeout(retry);
+    stopState();
+    stopSettings();
+    pushStatus.set("unknown");
+  };
+}
+
+async function reconcile(client: ParleyClient, browser: PushManager): Promise<PushState> {
+  const level = notifyChoice();
+  const isWanted = pushChoice() && level !== "none" && Notification.permission === "granted";
+  let own = pushChoice() === undefined ? null : await browser.getSubscription();
+  // Turning off works without the servers.
+  if (!isWanted) await own?.unsubscribe();
+  if (client.account === undefined) return "unknown";
+  if (client.stateVersion < PEOPLE_SINCE) return "unavailable";
+  // Another tab may have subscribed through another node a moment ago.
+  const fresh = own === null ? {} : { consistency: Consistency.CONSISTENCY_LINEARIZABLE };
+  const known = await client.call("getPush", fresh);
+  const { available, subscription: saved } = known;
+  if (!isWanted || !available) {
+    if (saved !== undefined) await client.call("setPush", {});
+    if (!available) return "unavailable";
+    return pushStatus.getSnapshot() === "refused" ? "refused" : "ready";
+  }
+  if (own === null || own.endpoint !== saved?.endpoint) {
+    // One that the servers don't know has expired, or belongs to an earlier sign-in.
+    await own?.unsubscribe();
+    const { publicKey } = known.publicKey.length ? known : await client.call("createPushKey", {});
+    own = await subscribe(browser, publicKey);
+    if (own === null) return "blocked";
+  }
+  const settings = {
+    endpoint: own.endpoint,
+    allMessages: level === "all",
+    hideText: hidesText(),
+    quietUntilMs: quietUntil.getSnapshot(),
+  };
+  if (saved && Object.entries(settings).every(([key, now]) => Reflect.get(saved, key) === now)) {
+    return known.failing ? "failing" : "ready";
+  }
+  const key = (name: PushEncryptionKeyName) => new Uint8Array(own.getKey(name) ?? []);
+  const subscription = { ...settings, p256dh: key("p256dh"), auth: key("auth") };
+  try {
+    await client.call("setPush", { subscription });
+    return "ready";
+  } catch (cause) {
+    if (ParleyError.from(cause).reason !== "INVALID_ARGUMENT") throw cause;
+    choosePush(false);
+    return "refused";
+  }
+}
+
+function subscribe(browser: PushManager, key: Uint8Array): Promise<PushSubscription | null> {
+  const options = { userVisibleOnly: true, applicationServerKey: new Uint8Array(key) };
+  const timeout = new Promise<null>((resolve) => setTimeout(resolve, SUBSCRIBE_MS_MAX, null));
+  return Promise.race([browser.subscribe(options).catch(() => null), timeout]);
+}

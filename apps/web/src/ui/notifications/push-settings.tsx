@@ -1,0 +1,48 @@
+import { useSyncExternalStore } from "react";
+import {
+  chooseHiddenText,
+  choosePush,
+  hidesText,
+  notifySettings,
+  pushChoice,
+} from "../../chat/notify-choice.ts";
+import { type PushState, pushStatus } from "../../chat/push.ts";
+import { t } from "../../text/t.ts";
+import { Switch } from "../common/form.tsx";
+import { useStore } from "../common/hooks.ts";
+import { Alert } from "../common/parts.tsx";
+
+export const PUSH_PROBLEMS: Partial<Record<PushState, string>> = {
+  unsaved: t("push.unsaved"),
+  failing: t("push.failing"),
+  blocked: t("push.blocked"),
+  refused: t("push.refused"),
+};
+
+export function PushSettings() {
+  const state = useStore(pushStatus);
+  const isOn = useSyncExternalStore(notifySettings.subscribe, pushChoice) === true;
+  const isHidden = useSyncExternalStore(notifySettings.subscribe, hidesText);
+  const isUnavailable = state === "unavailable";
+  return (
+    <>
+      {(isOn || state !== "unknown") && (
+        <>
+          <Switch
+            label={t("push.switch")}
+            checked={isOn && !isUnavailable}
+            disabled={isUnavailable}
+            onChange={({ target }) => choosePush(target.checked)}
+          />
+          <small>{t(isUnavailable ? "push.unavailable" : "push.hint")}</small>
+          {PUSH_PROBLEMS[state] && <Alert text={PUSH_PROBLEMS[state]} />}
+        </>
+      )}
+      <Switch
+        label={t("notify.showText")}
+        checked={!isHidden}
+        onChange={({ target }) => chooseHiddenText(!target.checked)}
+      />
+    </>
+  );
+}

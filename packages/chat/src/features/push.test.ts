@@ -1,0 +1,155 @@
+// Who gets a push for what, and how long a subscription lasts.
+import { messageOf, PushSubscription } from "@parley/protocol";
+import { expect, test } from "vitest";
+import { TTL_MS, World } from "../../test/world.ts";
+import { joinRoomCommand } from "../builders.ts";
+import { commandOf } from "../commands.ts";
+import type { CommandName, CommandOf, Draft } from "../operation.ts";
+import { type Actor, NOBODY, type QueryOf } from "../types.ts";
+
+const bytes = (length: number, value = 1) => new Uint8Array(length).fill(value);
+const ADDRESS = { endpoint: "https://push.invalid/1", p256dh: bytes(65), auth: bytes(16) };
+
+/** Anna writes, and Bob is subscribed. */
+function pair(settings: Partial<PushSubscription> = {}) {
+  const world = new World();
+  const [anna, bob] = [world.register("anna"), world.register("bob")];
+  const roomId = world.room(anna, "general");
+  world.ok(joinRoomCommand({ roomId, requestId: world.id() }, bob));
+  world.upgrade();
+  const run = <N extends CommandName>(actor: Actor, name: N, draft: Draft<CommandOf<N>>) => {
+    world.ok(commandOf(name, draft, actor, world.id()));
+    return world.revision;
+  };
+  const subscribe = (more: Partial<PushSubscription>, actor: Actor = bob) => {
+    const subscription = messageOf(PushSubscription, { ...ADDRESS, ...more });
+    run(actor, "setPush", { sessionId: actor.sessionId, subscription });
+  };
+  const say = (body: string, threadRootSeq = 0) =>
+    world.send(anna, roomId, body, { threadRootSeq });
+  const due = (more: Partial<QueryOf<"push">> = {}) => {
+    const all = { afterRevision: 0, upToRevision: world.revision, sinceMs: 0, sessionId: 0 };
+    const answer = world.read({ kind: "push", ...all, ...more });
+    if (answer.kind !== "push") throw new Error(answer.kind);
+    return answer;
+  };
+  const texts = () => due().pushes.map(({ payload }) => JSON.parse(payload).text);
+  run(bob, "createPushKey", { publicKey: bytes(65), privateKey: bytes(32) });
+  say("@bob before subscribing");
+  subscribe(settings);
+  return { world, anna, bob, roomId, run, subscribe, say, due, texts };
+}
+
+test("mentions, direct messages and group messages are pushed by default", () => {
+  const { world, anna, bob, run, say, texts } = pair();
+  for (const body of ["chatter", "@bob hi", "@room hi"]) say(body);
+  world.send(anna, run(anna, "openDirect", { accountId: bob.accountId }), "direct");
+  const accountIds = [anna, bob, world.register("cleo")].map(({ accountId }) => accountId);
+  const group = run(anna, "openGroup", { accountIds });
+  world.send(anna, group, "group");
+  world.send(bob, group, "my own");
+  expect(texts()).toEqual(["@bob hi", "@room hi", "direct", "group"]);
+  run(bob, "block", { accountId: anna.accountId, blocked: true });
+  world.send(anna, group, "blocked");
+  say("@bob blocked");
+  expect(texts()).toEqual([]);
+});
+
+test("a muted room needs a mention, and unmuting pushes nothing old", () => {
+  const { bob, roomId, run, say, texts } = pair({ allMessages: true });
+  run(bob, "setRoomPreference", { roomId, muted: true });
+  for (const body of ["muted", "@bob hi"]) say(body);
+  expect(texts()).toEqual(["@bob hi"]);
+  run(bob, "setRoomPreference", { roomId, muted: false });
+  say("chatter");
+  expect(texts()).toEqual(["chatter"]);
+});
+
+test("a thread needs following or a mention", () => {
+  const { bob, roomId, run, say, texts } = pair({ allMessages: true });
+  say("not followed", 1);
+  run(bob, "followThread", { roomId, seq: 1, follow: true });
+  say("followed", 1);
+  say("@bob look", say("root").seq);
+  expect(texts()).toEqual(["followed", "root", "@bob look"]);
+});
+
+test("nothing is pushed that is read, deleted, old, or in a room that was left", () => {
+  const { world, anna, bob, roomId, run, say, due, texts } = pair({ allMessages: true });
+  run(bob, "markRead", { roomId, seq: say("read").seq, threadRootSeq: 0 });
+  run(anna, "delete", { roomId, seqs: [say("deleted").seq] });
+  say("news");
+  expect(texts()).toEqual(["news"]);
+  expect(due({ sinceMs: world.nowMs + 1 }).pushes).toEqual([]);
+  run(bob, "leaveRoom", { roomId });
+  expect(texts()).toEqual([]);
+});
+
+test("do not disturb ends by itself", () => {
+  const { world, subscribe, say, texts } = pair();
+  subscribe({ quietUntilMs: world.nowMs + 1_000 });
+  say("@bob night");
+  world.nowMs += 1_000;
+  say("@bob morning");
+  expect(texts()).toEqual(["@bob morning"]);
+});
+
+test("a long text is cut between characters, and a hidden one stays on the server", () => {
+  const { roomId, subscribe, say, due, texts } = pair();
+  say(`@bob ${"😀".repeat(1_000)}`);
+  expect(texts()).toEqual([`@bob ${"😀".repeat(147)}…`]);
+  subscribe({ hideText: true });
+  const { seq } = say("@bob a secret");
+  expect(due().pushes.map(({ payload }) => JSON.parse(payload))).toEqual([
+    { roomId, seq, threadRootSeq: 0, author: "anna", room: "general", text: "" },
+  ]);
+});
+
+test("a recorded push is not due again, and a late result spares a renewed subscription", () => {
+  const { world, bob, run, subscribe, say, texts } = pair({ allMessages: true });
+  const { sessionId } = bob;
+  const record = (messageId: number, gone: boolean) =>
+    run(NOBODY, "recordPushes", { results: [{ sessionId, messageId, failed: gone, gone }] });
+  const [one, two] = [say("one"), say("two")];
+  record(one.id, false);
+  expect(texts()).toEqual(["two"]);
+  subscribe({});
+  record(two.id, true);
+  world.reopen();
+  expect([...world.accessCache.pushSessions]).toEqual([sessionId]);
+  record(say("three").id, true);
+  expect(world.accessCache.pushSessions.size).toBe(0);
+  expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
+});
+
+test("an address moves to its newest session, and ends with a sign-out or deactivation", () => {
+  const { world, anna, bob, run, subscribe } = pair();
+  const { pushSessions } = world.accessCache;
+  const again = world.login(bob);
+  subscribe({}, again);
+  expect([...pushSessions]).toEqual([again.sessionId]);
+  run(bob, "endSession", { sessionId: again.sessionId });
+  expect(pushSessions.size).toBe(0);
+  subscribe({});
+  run(anna, "setAccountActive", { accountId: bob.accountId, active: false });
+  expect(pushSessions.size).toBe(0);
+});
+
+test("an expired session gets nothing", () => {
+  const { world, anna, roomId, texts } = pair();
+  for (let day = 0; day < 30; day += 1) {
+    world.nowMs += TTL_MS / 30;
+    world.send(world.login(anna), roomId, "@bob hi");
+    expect(texts()).toHaveLength(day < 29 ? day + 1 : 0);
+  }
+});
+
+test("the first key stays, and malformed subscriptions are refused", () => {
+  const { anna, run, subscribe, due } = pair();
+  run(anna, "createPushKey", { publicKey: bytes(65, 2), privateKey: bytes(32, 2) });
+  expect(due().keys.publicKey).toEqual(bytes(65));
+  for (const endpoint of ["", "http://push.invalid", `https://${"a".repeat(2_048)}`]) {
+    expect(() => subscribe({ endpoint })).toThrow("https:// URL");
+  }
+  expect(() => subscribe({ auth: bytes(15) })).toThrow("16 bytes");
+});
