@@ -10,8 +10,10 @@ import { chromium } from "playwright-core";
 import { say } from "../tests/browser/steps/composer.ts";
 import { actOn, delivered } from "../tests/browser/steps/messages.ts";
 import {
+  choosePicture,
   createRoom,
   joinRoom,
+  openAccount,
   openCluster,
   servingNode,
   signUp,
@@ -49,11 +51,56 @@ const svg = readFileSync(join(root, "apps/web/public/icon.svg"), "utf8").replace
 await drawing.setContent(`<body style="margin:0;display:grid">${svg}`);
 await drawing.screenshot({ path: join(root, "apps/web/public/icon.png") });
 
+/** Drawn people. `behind` and `fringe` are the hair's outlines, on a 100 × 100 grid. */
+const PEOPLE = {
+  ada: {
+    name: "Ada Okafor",
+    colours: ["#f6c667", "#1d6650", "#96603f", "#2a1c18"],
+    behind: "M50 8a32 30 0 1 0 .1 0",
+    fringe: "M29 44q4-22 21-22t21 22q-8-12-21-12t-21 12",
+  },
+  ben: {
+    name: "Ben Lindqvist",
+    colours: ["#a9d3ea", "#34466e", "#f3c9a8", "#a5562b"],
+    behind: "M29 46q-2 34 21 34t21-34",
+    fringe: "M29 48q-6-28 18-30q30-4 24 30l-6-14q-16 4-29-1z",
+  },
+  cleo: {
+    name: "Cleo Tanaka",
+    colours: ["#f2b5b0", "#7a4a8c", "#ecc19c", "#23202b"],
+    behind: "M23 74q-6-58 27-58t27 58z",
+    fringe: "M28 41q2-20 22-20t22 20z",
+  },
+};
+
+async function portrait({ colours: [ground, shirt, skin, hair], behind, fringe }) {
+  await drawing.setContent(`<body style="margin:0;display:grid;background:${ground}">
+    <svg viewBox="5 5 90 90">
+      <ellipse cx="50" cy="102" rx="36" ry="26" fill="${shirt}"/>
+      <rect x="42" y="60" width="16" height="24" rx="8" fill="${skin}"/>
+      <path d="${behind}" fill="${hair}"/>
+      <ellipse cx="50" cy="49" rx="20" ry="23" fill="${skin}"/>
+      <path d="${fringe}" fill="${hair}"/>
+      <path d="M42 48v2m16-2v2M43 60q7 6 14 0" fill="none" stroke="#2a1c18" stroke-width="3"
+        stroke-linecap="round"/>
+    </svg>`);
+  return await drawing.screenshot();
+}
+
+const click = (page, name) => page.getByRole("button", { name, exact: true }).click();
+
 async function arrive(name, id, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1180, height: 720 }, ...options });
   const page = await context.newPage();
   await page.goto(origin(id));
   await signUp(page, name);
+  await openAccount(page);
+  await page.getByLabel("Display name").fill(PEOPLE[name].name);
+  await click(page, "Change");
+  await choosePicture(page, await portrait(PEOPLE[name]));
+  await click(page, "Save");
+  await page.locator(".crop").waitFor({ state: "detached" });
+  await click(page, "Close");
   return page;
 }
 
@@ -67,6 +114,19 @@ try {
   for (const name of others) await createRoom(ben, name, "");
   for (const name of others) await joinRoom(ada, name);
   for (const page of [ben, cleo]) await joinRoom(page, "observatory");
+  await click(ben, "Set a status");
+  await ben.getByRole("button", { name: "Working remotely" }).click();
+  await click(ben, "Save");
+  for (const names of [["Ben"], ["Ben", "Cleo"]]) {
+    await click(ada, "New conversation");
+    for (const name of names) {
+      await ada.getByRole("combobox").fill(name);
+      await ada.getByRole("option", { name }).click();
+    }
+    await click(ada, "Start conversation");
+    await ada.getByRole("heading", { name: names.at(-1) }).waitFor();
+    await say(ada, "Need a lift tonight?");
+  }
   await ada.getByRole("link", { name: "observatory" }).click();
   for (const [name, text] of [
     ["kitchen", "Soup today. Enough for six."],
@@ -78,10 +138,10 @@ try {
     await ben.getByRole("heading", { name }).waitFor();
     if (text !== "") await say(ben, text);
   }
-  await say(ada, "Clear sky from **22:40** on. Who brings the camera?");
+  await say(ada, "Clear sky from **22:40** on. Who's bringing the camera?");
   await say(
     ben,
-    "I do. The mount needs these settings, as last time:\n\n```\nra  = 14h 03m\ndec = +54° 21'\n```",
+    "I am. Same mount settings as last time:\n\n```\nra  = 14h 03m\ndec = +54° 21'\n```",
   );
   await ben.getByText("last time").waitFor();
   await say(cleo, "I can be there at ten. Tea for everybody :)");
@@ -93,7 +153,7 @@ try {
   await cleo.getByText("spare battery").waitFor();
   await ada.getByText("spare battery").waitFor();
   await ada.mouse.move(600, 5);
-  await ada.locator(".composer textarea").fill("Then the plan is:");
+  await ada.locator(".composer textarea").fill("So here's the plan:");
   await ada.waitForTimeout(1_500);
   // What she looks at is read a moment later.
   await ada.locator(".room[aria-current] .badge").waitFor({ state: "detached" });
@@ -107,7 +167,7 @@ try {
   const serving = await servingNode(ada);
   const mine = nodes().find(({ id }) => id === serving);
   process.kill(mine.pid, "SIGKILL");
-  await say(ada, "Somebody just killed my server. Did you notice? I did not.");
+  await say(ada, "Somebody just killed my server. Did you notice? I didn't.");
   await ben.getByText("Somebody just killed").waitFor();
   await delivered(ada, "Somebody");
   await ada.waitForTimeout(1_500);
@@ -119,7 +179,7 @@ try {
   const alive = nodes().filter(({ id, pid }) => pid !== null && id !== mine.id);
   for (const { pid } of alive.slice(0, 2)) process.kill(pid, "SIGKILL");
   await ada.locator('.pill[data-kind="read-only"]').waitFor();
-  await say(ada, "And this one waits, until a majority is back.");
+  await say(ada, "And this one waits until a majority is back.");
   await ada.waitForTimeout(500);
   await shot(ada, "failover");
   const link = /http:\/\/127\.0\.0\.1:\d+\/[\w-]{20,}\//.exec(output)[0];

@@ -78,7 +78,7 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
     await expect.poll(() => looks(page.locator(".message .avatar img"))).toBe("256 red");
     await button(page, "Remove picture").click();
     await expect.poll(() => page.locator(".avatar img").count()).toBe(0);
-    expect(await page.locator(".message .avatar").innerText()).toBe("P");
+    expect(await page.locator(".message .avatar").textContent()).toBe("P");
     expect(pia.complaints).toEqual([]);
     await stage.dismiss(pia);
   });
@@ -329,7 +329,7 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
   );
 
   test(
-    "a new browser links a former name to the room that had it, and a new room at once",
+    "a new browser links a reused name to the room that had it at the time",
     SLOW,
     async ({ expect }) => {
       const client = await sdkPerson(stage.cluster, "renamer");

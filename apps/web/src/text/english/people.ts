@@ -28,7 +28,6 @@ export const people = {
     other: "You can add {count} more people.",
   },
   "group.full": "Groups hold {most} people, including you. For more, create a room.",
-  "group.remove": "Remove {name}",
   "group.title": "Group conversation",
   "group.fixed": "To add or remove people, start a new conversation.",
 } as const;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import {dayKey, dayLeftMs, dayName, plainName, plainName, tooLongText } from "./format.ts";
+import { dayKey, dayLeftMs, dayName, plainName, tooLongText } from "./format.ts";
 
 const HOUR_MS = 60 * 60 * 1000;
 

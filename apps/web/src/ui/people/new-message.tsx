@@ -99,13 +99,9 @@ function Chosen({ people, onChange }: ChosenProps) {
   return (
     <div className="row-buttons chips">
       {people.map((one, at) => (
-        <button
-          key={one.id}
-          type="button"
-          aria-label={t("group.remove", { name: personName(one) })}
-          onClick={() => onChange(people.toSpliced(at, 1))}
-        >
-          <Face account={one} /> <bdi>{personName(one)}</bdi> <Icon name="close" />
+        <button key={one.id} type="button" onClick={() => onChange(people.toSpliced(at, 1))}>
+          <span className="sr-only">{t("members.remove")}</span> <Face account={one} />{" "}
+          <bdi>{personName(one)}</bdi> <Icon name="close" />
         </button>
       ))}
     </div>

@@ -1,6 +1,7 @@
 // Turns a photo into a small square. Its metadata, such as the place, stays on the device.
+
+import { pictureOf, whyNotShown } from "../../chat/pictures.ts";
 import type { PlainKey } from "../../text/t.ts";
-import { retryImport } from "../common/retry-import.ts";
 
 export const ZOOM_MAX = 5;
 const FILE_BYTES_MAX = 100_000_000;
@@ -26,7 +27,6 @@ export const sideOf = (photo: ImageBitmap, zoom: number) =>
 /** The upright photo, or why it can't be used. The header is checked before anything is decoded. */
 export async function readPhoto(file: Blob): Promise<ImageBitmap | PlainKey> {
   if (file.size > FILE_BYTES_MAX) return REFUSALS.tooLarge;
-  const { pictureOf, whyNotShown } = await retryImport(() => import("../../chat/pictures.ts"));
   try {
     const bytes = new Uint8Array(await file.arrayBuffer());
     const type = pictureOf(bytes)?.mediaType;
