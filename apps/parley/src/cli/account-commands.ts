@@ -1,5 +1,5 @@
 // Accounts, sign-ins and passwords.
-import { newSecret, passwordPath, passwordSecretIn } from "@parley/client";
+import { newSecret, type ParleyClient, passwordPath, passwordSecretIn } from "@parley/client";
 import { type Account, LIMITS, type LoginSession, RegistrationMode } from "@parley/protocol";
 import { pc } from "../platform/colours.ts";
 import { fromOne, UNIT_MS, wholeNumber } from "./arguments.ts";
@@ -8,12 +8,20 @@ import {
   newPassword,
   passwordFor,
   saveSignIn,
+  serverTime,
   usernameFor,
   withAccount,
   withGuest,
 } from "./connection.ts";
 import { argument, type Commands, flag, group, option, YES } from "./entry.ts";
-import { accountText, lastSeen, printable, shortTime, staleRemark, unreadText } from "./format.ts";
+import {
+  accountText,
+  lastSeen,
+  personStatus,
+  shortTime,
+  staleRemark,
+  unreadText,
+} from "./format.ts";
 import { inviteSecretOf, linkLine } from "./invite-commands.ts";
 import { ACCOUNT, asGuest, limitOption, SAFER, signedIn, unconnected } from "./kinds.ts";
 import { ownerCommands } from "./owner-commands.ts";
@@ -121,22 +129,16 @@ export const commands: Commands = {
       pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
       limit: limitOption(10_000, 200),
     },
-    async run({ pattern, limit }, { call, print }) {
-      const accounts: Account[] = [];
-      let [nextPageToken, staleMs] = ["", 0];
-      do {
-        const pageSize = Math.min(200, limit - accounts.length);
-        const reply = await call("listAccounts", { pattern, pageSize, pageToken: nextPageToken });
-        accounts.push(...reply.accounts);
-        ({ nextPageToken, staleMs } = reply);
-      } while (nextPageToken !== "" && accounts.length < limit);
-      const table = formatTable(accounts, [
+    async run({ pattern, limit }, { client, deadlineMs, print }) {
+      const reply = await listAccounts(client, pattern, limit, deadlineMs);
+      const table = formatTable(reply.accounts, [
         ["account", accountText],
-        ["", (account) => (account.deactivated ? pc.yellow("deactivated") : lastSeen(account))],
+        ["", lastSeen],
         ["", ({ owner }) => (owner ? pc.dim("owner") : "")],
+        ["", (account) => personStatus(account, serverTime(client))],
       ]);
-      const more = nextPageToken !== "" && pc.dim("Raise --limit to see more.");
-      print({ accounts, nextPageToken, staleMs }, staleRemark(staleMs), table.slice(1), more);
+      const more = reply.nextPageToken !== "" && pc.dim("Raise --limit to see more.");
+      print(reply, staleRemark(reply.staleMs), table.slice(1), more);
     },
   }),
 
@@ -157,18 +159,6 @@ export const commands: Commands = {
         print(await call("revokeSession", { sessionId }), `Session ${sessionId} signed out.`);
       },
     }),
-  }),
-
-  "display-name": signedIn({
-    help: "show or change your display name",
-    takes: { displayName: argument("[name]", "new value").or("") },
-    async run({ displayName }, { call, print }) {
-      const reply =
-        displayName === ""
-          ? await call("getAccount")
-          : await call("updateProfile", { displayName });
-      print(reply, `Others see you as ${printable(reply.account?.displayName ?? "")}.`);
-    },
   }),
 
   passwd: signedIn({
@@ -253,6 +243,23 @@ export const commands: Commands = {
     },
   }),
 };
+
+export async function listAccounts(
+  client: ParleyClient,
+  pattern: string,
+  limit: number,
+  deadlineMs?: number,
+) {
+  const accounts: Account[] = [];
+  let [nextPageToken, staleMs] = ["", 0];
+  do {
+    const page = { pageSize: Math.min(200, limit - accounts.length), pageToken: nextPageToken };
+    const reply = await client.call("listAccounts", { pattern, ...page }, { deadlineMs });
+    accounts.push(...reply.accounts);
+    ({ nextPageToken, staleMs } = reply);
+  } while (nextPageToken !== "" && accounts.length < limit);
+  return { accounts, nextPageToken, staleMs };
+}
 
 function blocking(blocked: boolean, help: string) {
   return signedIn({

@@ -27,6 +27,15 @@ export function durationMs(text: string, maxMs: number): number | undefined {
   return ms > 0 && ms <= maxMs ? ms : undefined;
 }
 
+export function duration(maxMs: number) {
+  return (text: string): number => {
+    const ms = durationMs(text, maxMs);
+    if (ms !== undefined) return ms;
+    const max = `${Math.floor(maxMs / UNIT_MS.d)}d`;
+    throw new InvalidArgumentError(`Expected a duration like 90m, 2h or 7d, up to ${max}.`);
+  };
+}
+
 /** host:port,host:port… */
 export function addressList(text: string): readonly string[] {
   const addresses = text

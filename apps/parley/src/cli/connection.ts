@@ -48,6 +48,17 @@ export function deviceName(): string {
   return Buffer.byteLength(name) <= LIMITS.deviceBytesMax ? name : "terminal";
 }
 
+/** Statuses and mutes end by the servers' clock. */
+export function serverTime(client: ParleyClient): number {
+  return Date.now() + client.state.clockOffsetMs;
+}
+
+/** An old server's own refusal doesn't say what to do. */
+export function explainOldServer(cause: unknown): never {
+  if (!(cause instanceof ParleyError) || cause.reason !== "UNKNOWN_OPERATION") throw cause;
+  throw new ParleyError(cause.reason, "This isn't available until the servers are upgraded.");
+}
+
 function unreachable(servers: readonly string[], state: ClientState): ParleyError {
   // The first address's problem, without the address, which is listed anyway.
   const problem = state.problem.split(",", 1)[0]?.replace(/^\S+:\d+: /, "") ?? "";
@@ -146,7 +157,7 @@ export async function withGuest<T>(
   await client.start();
   try {
     await waitOnline(connected);
-    return await action(connected, servers);
+    return await action(connected, servers).catch(explainOldServer);
   } finally {
     await client.close();
   }

@@ -11,22 +11,25 @@ import { messageOf } from "./rooms.ts";
 /** Files with the same name are numbered up to this. */
 const NAMESAKES_MAX = 1_000;
 
+export function unreadable(path: string) {
+  return (cause: unknown): never => {
+    throw new ParleyError("INVALID_ARGUMENT", `${path} can't be read (${codeOf(cause)})`);
+  };
+}
+
 /** Rejects as `uploadFile` does, or with INVALID_ARGUMENT if the file can't be read. */
 export async function uploadPath(
   client: ParleyClient,
   path: string,
   options?: TransferOptions,
 ): Promise<OutboxFile> {
-  const unreadable = (cause: unknown): never => {
-    throw new ParleyError("INVALID_ARGUMENT", `${path} can't be read (${codeOf(cause)})`);
-  };
   // Check the size first, so that a huge file is never read into memory.
-  const { size } = await stat(path).catch(unreadable);
+  const { size } = await stat(path).catch(unreadable(path));
   if (size > LIMITS.fileBytesMax) {
     const mebibytes = LIMITS.fileBytesMax / 1024 / 1024;
     throw new ParleyError("TOO_LARGE", `${path} is larger than ${mebibytes} MiB`);
   }
-  const bytes = new Uint8Array(await readFile(path).catch(unreadable));
+  const bytes = new Uint8Array(await readFile(path).catch(unreadable(path)));
   return uploadFile(client, { clientFileId: randomUUID(), name: path, bytes }, options);
 }
 
@@ -39,7 +42,8 @@ export async function filesOf(
 ): Promise<readonly Attachment[]> {
   const message = await messageOf(client, roomId, seq, deadlineMs);
   if (message !== undefined && message.attachments.length > 0) return message.attachments;
-  throw new ParleyError("FILE_NOT_FOUND", `Message ${seq} has no files.`);
+  const hint = "To add it to your saved messages, use `bookmark`.";
+  throw new ParleyError("FILE_NOT_FOUND", `Message ${seq} has no files. ${hint}`);
 }
 
 /** Resolves with the path. Never overwrites: a second file becomes "name (1).txt". */

@@ -1,6 +1,6 @@
 // How messages, times and people look on a terminal.
 import { stripVTControlCharacters } from "node:util";
-import { snippetOf } from "@parley/client";
+import { snippetOf, statusOf } from "@parley/client";
 import type { Account, Message, Reaction, SearchHit, UnreadResponse } from "@parley/protocol";
 import { pc } from "../platform/colours.ts";
 import { truncate } from "../terminal/width.ts";
@@ -170,9 +170,23 @@ export function accountText(account: Account): string {
 }
 
 export function lastSeen(account: Account): string {
+  if (account.deactivated) return pc.yellow("deactivated");
   if (account.online) return pc.green("online");
   if (account.lastSeenMs === 0) return pc.dim("never seen");
   return pc.dim(`last seen ${shortTime(account.lastSeenMs)}`);
+}
+
+/** "🌴 On holiday (until 14:03)", or "" without a current status. */
+export function personStatus(account: Account | undefined, nowMs: number): string {
+  const status = statusOf(account, nowMs);
+  if (status === undefined) return "";
+  const until = pc.dim(`(until ${shortTime(status.untilMs, nowMs)})`);
+  return `${printable(`${status.emoji} ${status.text}`.trim())} ${until}`;
+}
+
+export function personLine(account: Account, nowMs: number, ...notes: readonly string[]): string {
+  const parts = [accountText(account), lastSeen(account), ...notes, personStatus(account, nowMs)];
+  return parts.filter((part) => part !== "").join("  ");
 }
 
 /** A warning above data that may be old. */

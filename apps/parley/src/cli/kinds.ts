@@ -45,7 +45,7 @@ const ACCOUNT_OPTIONS = {
   password: option("--password <password>", `password (or set PARLEY_PASSWORD); ${SAFER}`),
 };
 
-export const ROOM = argument("<room>", "room name or id, or @username");
+export const ROOM = argument("<room>", "room name or id, @username, or @ann,bob for a group");
 export const ACCOUNT = argument("<account>", "username");
 export const MESSAGE = argument("<message>", "message number", messageNumber);
 

@@ -23,6 +23,7 @@ import { inRoom, limitOption, MESSAGE, signedIn } from "./kinds.ts";
 import { listRooms, messageOf, roomTitle } from "./rooms.ts";
 import { textOf } from "./send-commands.ts";
 
+const TOKEN = option("--token <token>", "next_page_token of the previous page");
 const PAGE = {
   limit: limitOption(LIMITS.historyPageMax, LIMITS.historyPageDefault),
   beforeSeq: option("--before <n>", "only messages before this one", fromOne),
@@ -90,7 +91,7 @@ export const commands: Commands = {
         'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (UTC) has:link|mention|reaction|pin',
       ),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
-      pageToken: option("--token <token>", "next_page_token of the previous page"),
+      pageToken: TOKEN,
     },
     async run({ words, pageSize, pageToken, json }, { client, deadlineMs, print }) {
       const request = { query: words.join(" "), pageSize, pageToken };
@@ -160,6 +161,33 @@ export const commands: Commands = {
     async run(_, { call, print, roomId }) {
       const reply = await call("listPins", { roomId });
       print(reply, staleRemark(reply.staleMs), linesOf(reply.messages));
+    },
+  }),
+
+  bookmark: inRoom({
+    help: "add a message to your saved messages",
+    takes: { seq: MESSAGE, remove: flag("--remove", "remove it instead") },
+    async run({ seq, remove }, { call, print, roomId }) {
+      const reply = await call("saveMessage", { roomId, seq, saved: !remove });
+      print(reply, `#${seq} is ${remove ? "no longer " : ""}saved.`);
+    },
+  }),
+
+  saved: signedIn({
+    help: "list your saved messages, latest first",
+    takes: { pageSize: limitOption(LIMITS.savedPageMax, LIMITS.savedPageMax), pageToken: TOKEN },
+    async run({ pageSize, pageToken = "", json }, { client, deadlineMs, call, print }) {
+      const reply = await call("listSaved", { pageSize, pageToken });
+      const titles = titlesOf(json ? [] : (await listRooms(client, { deadlineMs })).rooms);
+      print(
+        reply,
+        staleRemark(reply.staleMs),
+        reply.messages.map(
+          (one) => `[${printable(titles.get(one.roomId) ?? "?")}] ${messageLine(one)}`,
+        ),
+        reply.messages.length === 0 && process.stdout.isTTY === true && "No saved messages.",
+        reply.nextPageToken !== "" && `More with --token ${reply.nextPageToken}`,
+      );
     },
   }),
 

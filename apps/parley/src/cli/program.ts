@@ -12,6 +12,7 @@ const FILES = [
   () => import("./backup-commands.ts"),
   () => import("./recover-command.ts"),
   () => import("./account-commands.ts"),
+  () => import("./profile-commands.ts"),
   () => import("./room-commands.ts"),
   () => import("./governing-commands.ts"),
   () => import("./invite-commands.ts"),

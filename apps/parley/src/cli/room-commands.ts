@@ -1,15 +1,17 @@
 // Rooms and their members.
-import { bannedFrom, mayNotWrite } from "@parley/client";
+import { bannedFrom, mayNotWrite, type ParleyClient } from "@parley/client";
 import { LIMITS, type Room, type RoomMember, RoomVisibility } from "@parley/protocol";
-import { InvalidArgumentError } from "commander";
 import { pc } from "../platform/colours.ts";
-import { durationMs } from "./arguments.ts";
+import { duration } from "./arguments.ts";
+import { serverTime } from "./connection.ts";
 import { argument, type Commands, flag, option } from "./entry.ts";
-import { accountText, lastSeen, printable, shortTime, staleRemark } from "./format.ts";
+import { personLine, printable, shortTime, staleRemark } from "./format.ts";
 import { ROLE_NAMES, roleOf, VISIBILITIES } from "./governing-commands.ts";
 import { ACCOUNT, inRoom, SAFER, signedIn } from "./kinds.ts";
-import { joinByReference, listRooms, roomTitle } from "./rooms.ts";
+import { joinByReference, listRooms, roomTitle, roomTopic } from "./rooms.ts";
 import { formatTable } from "./table.ts";
+
+const muteTime = duration(LIMITS.muteMsMax);
 
 export const commands: Commands = {
   rooms: signedIn({
@@ -130,7 +132,7 @@ export const commands: Commands = {
       const reply = banned
         ? { members: await bannedFrom(client, roomId, { deadlineMs }) }
         : await call("listMembers", { roomId, pageSize: 200 });
-      print(reply, reply.members.length === 0 ? "Nobody." : reply.members.map(memberLine));
+      print(reply, reply.members.length === 0 ? "Nobody." : memberLines(client, reply.members));
     },
   }),
 };
@@ -145,13 +147,8 @@ function preference(name: "starred" | "muted", isOn: boolean, help: string) {
   });
 }
 
-function muteTime(text: string): number {
-  const ms = durationMs(text, LIMITS.muteMsMax);
-  if (ms === undefined) throw new InvalidArgumentError("Expected a duration like 90m, 2h or 7d.");
-  return ms;
-}
-
-function kindText({ visibility }: Room): string {
+function kindText({ visibility, group }: Room): string {
+  if (group !== undefined) return "group";
   if (visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT) return "direct";
   return visibility === VISIBILITIES.private ? "private" : "public";
 }
@@ -166,7 +163,7 @@ export function roomLines(rooms: readonly Room[], unreadIn: (roomId: number) => 
     ["members", ({ memberCount }) => memberCount, "right"],
     ["messages", ({ lastSeq }) => lastSeq, "right"],
     ["unread", ({ id }) => (unreadIn(id) > 0 ? pc.bold(pc.yellow(unreadIn(id))) : ""), "right"],
-    ["topic", ({ topic }) => printable(topic)],
+    ["topic", (room) => printable(roomTopic(room))],
   ]);
 }
 
@@ -189,10 +186,12 @@ export function mutedText(member: { readonly writeForbiddenUntilMs: number }): s
   return untilMs === 0 ? "muted" : `muted until ${shortTime(untilMs)}`;
 }
 
-export function memberLine(member: RoomMember): string {
-  if (member.account === undefined) return "?";
-  const role = ROLE_NAMES.find((name) => name !== "member" && roleOf(name) === member.role) ?? "";
-  const muted = mayNotWrite(member, Date.now()) ? pc.dim(mutedText(member)) : "";
-  const parts = [accountText(member.account), lastSeen(member.account), pc.dim(role), muted];
-  return parts.filter((part) => part !== "").join("  ");
+export function memberLines(client: ParleyClient, members: readonly RoomMember[]): string[] {
+  const nowMs = serverTime(client);
+  return members.map((member) => {
+    if (member.account === undefined) return "?";
+    const role = ROLE_NAMES.find((name) => name !== "member" && roleOf(name) === member.role);
+    const muted = mayNotWrite(member, nowMs) ? pc.dim(mutedText(member)) : "";
+    return personLine(member.account, nowMs, role ? pc.dim(role) : "", muted);
+  });
 }

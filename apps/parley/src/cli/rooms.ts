@@ -1,13 +1,25 @@
 // How people name rooms on the command line and in the chat.
-import { type CallOptions, inviteSecretIn, type ParleyClient } from "@parley/client";
+import { type CallOptions, inviteSecretIn, othersIn, type ParleyClient } from "@parley/client";
 import { type Message, ParleyError, type Room, RoomVisibility } from "@parley/protocol";
-import type { Connected } from "./connection.ts";
+
+type Caller = { readonly client: ParleyClient; readonly deadlineMs?: number };
 
 const PAGES_MAX = 20;
 
 export function roomTitle(room: Room): string {
   if (room.visibility !== RoomVisibility.ROOM_VISIBILITY_DIRECT) return room.name;
-  return `@${room.peer?.username ?? "?"}`;
+  const usernames = othersIn(room).map(({ username }) => username);
+  return `@${usernames.join(",") || "?"}`;
+}
+
+/** A conversation has no topic. It shows its people's names, if they add to the title. */
+export function roomTopic(room: Room): string {
+  const people = othersIn(room);
+  if (people.every((one) => one.displayName === one.username && !one.deactivated))
+    return room.topic;
+  return people
+    .map((one) => one.displayName + (one.deactivated ? " (deactivated)" : ""))
+    .join(", ");
 }
 
 /** One's own rooms, or the public ones that one is not in. */
@@ -28,20 +40,31 @@ export async function listRooms(
   return { rooms, staleMs };
 }
 
-function sameName(left: string, right: string): boolean {
-  return left.normalize("NFKC").toLowerCase() === right.normalize("NFKC").toLowerCase();
+function folded(name: string): string {
+  return name.normalize("NFKC").toLowerCase();
 }
 
-/** The room that `reference` (a number, a name, `#name`, `@username`) means among `rooms`. */
+function usernamesIn(people: string): string[] {
+  return people.split(",").map((name) => name.replace(/^@/, ""));
+}
+
+/** The conversation with `people` (`ann` or `@ann,bob`, in any order). Never a named room. */
+export function findDirect(rooms: readonly Room[], people: string): Room | undefined {
+  const keyOf = (names: string) => usernamesIn(folded(names)).sort().join();
+  return rooms.find((room) => room.peer && keyOf(roomTitle(room)) === keyOf(people));
+}
+
+/** The room that `reference` (a number, a name, `#name`, `@people`) means among `rooms`. */
 export function findRoom(rooms: readonly Room[], reference: string): Room | undefined {
   const bare = reference.replace(/^#/, "");
-  const byTitle = rooms.find((room) => sameName(roomTitle(room), bare));
+  const direct = reference.startsWith("@") ? findDirect(rooms, reference) : undefined;
+  const byTitle = direct ?? rooms.find((room) => folded(roomTitle(room)) === folded(bare));
   if (byTitle !== undefined || reference.startsWith("@")) return byTitle;
   return /^\d+$/.test(bare) ? rooms.find((room) => room.id === Number(bare)) : undefined;
 }
 
 /** A room that the account is in. Rejects with ROOM_NOT_FOUND and what to do. */
-export async function ownRoom({ client, deadlineMs }: Connected, reference: string): Promise<Room> {
+export async function ownRoom({ client, deadlineMs }: Caller, reference: string): Promise<Room> {
   const { rooms } = await listRooms(client, { deadlineMs });
   const room = findRoom(rooms, reference);
   if (room !== undefined) return room;
@@ -51,21 +74,36 @@ export async function ownRoom({ client, deadlineMs }: Connected, reference: stri
   );
 }
 
-/** Creates the conversation if need be. */
+/** Where a message goes: one of the account's rooms, or `@people`. */
+export function destination(caller: Caller, to: string): Promise<Room> {
+  return to.startsWith("@")
+    ? openDirect(caller.client, to, caller.deadlineMs)
+    : ownRoom(caller, to);
+}
+
+/** Creates the conversation if need be. Several people make a group. */
 export async function openDirect(
   client: ParleyClient,
-  username: string,
+  people: string,
   deadlineMs?: number,
 ): Promise<Room> {
-  const bare = username.replace(/^@/, "");
+  const usernames = usernamesIn(people);
+  const [username = "", ...others] = usernames;
+  if (others.length > 0 && usernames.some((name) => !/^\S+$/.test(name))) {
+    const message = "Separate usernames with commas and no spaces, like ann,bob.";
+    throw new ParleyError("INVALID_ARGUMENT", message);
+  }
   try {
-    const { room } = await client.call("openDirect", { username: bare }, { deadlineMs });
+    const { room } =
+      others.length > 0
+        ? await client.call("openGroup", { usernames }, { deadlineMs })
+        : await client.call("openDirect", { username }, { deadlineMs });
     if (room !== undefined) return room;
   } catch (cause) {
     if (!(cause instanceof ParleyError) || cause.reason !== "ACCOUNT_NOT_FOUND") throw cause;
     throw new ParleyError(
       "ACCOUNT_NOT_FOUND",
-      `There's no user "${bare}". \`accounts\` lists everyone.`,
+      `There's no user "${cause.named || username}". \`accounts\` lists everyone.`,
     );
   }
   throw new ParleyError("INTERNAL", "the server sent no room");

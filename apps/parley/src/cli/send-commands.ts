@@ -5,16 +5,18 @@ import { LIMITS, ParleyError, type Room, StatusCode } from "@parley/protocol";
 import { givenPath } from "../config/paths.ts";
 import { fromOne } from "./arguments.ts";
 import { type Connected, withAccount } from "./connection.ts";
-import { type Action, type Commands, flag, option, rest } from "./entry.ts";
+import { type Action, argument, type Commands, flag, option, rest } from "./entry.ts";
 import { uploadPath } from "./files.ts";
-import { ACCOUNT, ROOM, unconnected } from "./kinds.ts";
-import { openDirect, ownRoom, roomTitle } from "./rooms.ts";
+import { forwardOf } from "./forward.ts";
+import { inRoom, MESSAGE, ROOM, unconnected } from "./kinds.ts";
+import { destination, messageOf, openDirect, roomTitle } from "./rooms.ts";
 import { describeError, exitCodeOf } from "./run.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** Lines of standard input that are being sent at once. */
 const IN_FLIGHT_MAX = 256;
 const WORDS = rest("[text...]", "message text (- for standard input)");
+const ID = option("--id <id>", "client message id, which makes retries safe");
 
 export const commands: Commands = {
   send: unconnected({
@@ -24,7 +26,7 @@ export const commands: Commands = {
       words: WORDS,
       replyToSeq: option("--reply-to <n>", "reply to this message", fromOne),
       threadRootSeq: option("--thread <n>", "post in this message's thread", fromOne),
-      id: option("--id <id>", "client message id, which makes retries safe"),
+      id: ID,
       paths: option("--file <path>", "attach a file; repeat for up to 8", addPath),
       stdin: flag("--stdin", "send each line of standard input as a message"),
     },
@@ -43,10 +45,8 @@ export const commands: Commands = {
       }
       const body = stdin ? "" : await textOf(words);
       await withAccount(flags, async (connected) => {
-        const { client, deadlineMs } = connected;
-        const room = to.startsWith("@")
-          ? await openDirect(client, to, deadlineMs)
-          : await ownRoom(connected, to);
+        const { client } = connected;
+        const room = await destination(connected, to);
         let files: OutboxFile[] | undefined;
         for (const path of paths) files = [...(files ?? []), await uploadPath(client, path)];
         const options = { replyToSeq, threadRootSeq, clientMessageId: id, files };
@@ -57,8 +57,8 @@ export const commands: Commands = {
   }),
 
   dm: unconnected({
-    help: "send a direct message",
-    takes: { account: ACCOUNT, words: WORDS },
+    help: "send a direct message to a person or a group",
+    takes: { account: argument("<account>", "username, or several: ann,bob"), words: WORDS },
     async run({ account, words, ...flags }) {
       const body = await textOf(words);
       await withAccount(flags, async (connected) => {
@@ -66,6 +66,23 @@ export const commands: Commands = {
         if (words.length > 0) await sendOne(connected, room, body);
         else connected.print({ room }, `The conversation with ${account} is room ${room.id}.`);
       });
+    },
+  }),
+
+  forward: inRoom({
+    help: "forward a message and its files",
+    takes: {
+      seq: MESSAGE,
+      to: argument("<to>", "where to send it, in the same form as room"),
+      comment: rest("[text...]", "your comment (- for standard input)").map(textOf),
+      id: ID,
+    },
+    async run({ seq, to, comment, id }, connected) {
+      const { client, roomId, deadlineMs } = connected;
+      const room = await destination(connected, to);
+      const message = await messageOf(client, roomId, seq, deadlineMs);
+      const { body, files } = await forwardOf(client, message, comment);
+      await sendOne(connected, room, body, { files, clientMessageId: id });
     },
   }),
 };

@@ -13,7 +13,8 @@ import {
   Typists,
 } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
-import { LIMITS, type RequestOf } from "@parley/protocol";
+import { LIMITS, type Message, type RequestOf } from "@parley/protocol";
+import { explainOldServer } from "../cli/connection.ts";
 import { printable } from "../cli/format.ts";
 import { listRooms } from "../cli/rooms.ts";
 import { pc } from "../platform/colours.ts";
@@ -25,6 +26,7 @@ import { parseInput } from "./input.ts";
 import { notifyChoice } from "./kept.ts";
 import { OpenRoom } from "./open-room.ts";
 import { OutboxSlot } from "./outbox-slot.ts";
+import { People } from "./people.ts";
 import { RoomBook } from "./room-book.ts";
 import type { ChatScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
@@ -57,11 +59,14 @@ export class Chat {
   readonly client: ParleyClient;
   readonly book = new RoomBook();
   readonly open: OpenRoom;
+  readonly people = new People();
   readonly names = new TabNames(this);
   readonly waiting = new WaitingSends(this);
   notify = notifyChoice();
   /** Where a bare /search continues. */
   nextSearch: SearchFields | undefined;
+  /** Where `/saved more` continues. */
+  nextSaved = "";
   isHandling = false;
   readonly #options: ChatOptions;
   readonly #incoming = new Incoming(this);
@@ -95,6 +100,7 @@ export class Chat {
       client: this.client,
       book: this.book,
       print: (text) => this.print(text),
+      named: (message) => this.named(message),
       isBlocked: (accountId) => this.#incoming.isBlocked(accountId),
       onChange: () => {
         this.showStatus();
@@ -178,12 +184,19 @@ export class Chat {
     this.book.load((await listRooms(this.client, {})).rooms);
   }
 
+  /** The message with its author as people read it. Pipes get the bare username. */
+  named(message: Message): Message {
+    return this.#options.isPlain ? message : { ...message, author: this.people.authorOf(message) };
+  }
+
   /** Reports a message that the outbox refuses. `WaitingSends` reports later failures. */
-  send(text: string, options: SendOptions = {}, roomId = this.roomId): void {
-    this.client.enqueue(roomId, text, options).stored.catch((cause: unknown) => {
+  send(text: string, options: SendOptions = {}, roomId = this.roomId) {
+    const queued = this.client.enqueue(roomId, text, options);
+    queued.stored.catch((cause: unknown) => {
       const hint = this.#options.isPlain ? "" : "  (press ↑ to edit it)";
       this.warn(`Not sent: ${ParleyError.from(cause).message}`, hint);
     });
+    return queued;
   }
 
   print(...lines: readonly string[]): void {
@@ -222,6 +235,7 @@ export class Chat {
       this.client.subscribe({ maxCatchUpEvents: 10_000, onItem });
       await this.loadRooms();
       await this.#incoming.loadBlocked().catch(() => {});
+      if (!this.#options.isPlain) await this.people.load(this.client);
       await greet(this);
     } catch (cause) {
       const { reason, message } = ParleyError.from(cause);
@@ -282,7 +296,9 @@ export class Chat {
     }, WAITING_SHOWN_AFTER_MS);
     // A script may run any number of commands, and each race with `#leaving` would leak memory.
     const ends = isPlain ? [done] : [done, this.#leaving.promise];
-    await Promise.race(ends).finally(() => clearTimeout(slow));
+    await Promise.race(ends)
+      .catch(explainOldServer)
+      .finally(() => clearTimeout(slow));
   }
 
   /** Closes the room too: later lines may be meant for the room that the command was opening. */

@@ -43,6 +43,15 @@ describe("the Tab key", () => {
     expect(completions("a :thumbs", sources)).toEqual(["a :thumbsup:", "a :thumbsdown:"]);
     expect(completions("at 10:30", sources)).toEqual([]);
   });
+  it("knows the people of a group, and where to forward", () => {
+    expect(completions("/dm ann,", sources)).toEqual(["/dm ann,bob"]);
+    expect(completions("/dm @bob,@a", sources)).toEqual(["/dm @bob,ann"]);
+    expect(completions("/whois b", sources)).toEqual(["/whois bob"]);
+    expect(completions("/forward 3 @", sources)).toEqual(["/forward 3 @ann", "/forward 3 @bob"]);
+    const spaced = { ...sources, rooms: ["tea room"] };
+    expect(completions("/forward 3 t", spaced)).toEqual(['/forward 3 "tea room"']);
+    expect(completions('/forward 3 "tea room" t', spaced)).toEqual([]);
+  });
   it("knows files where one is attached", () => {
     const folder = `${mkdtempSync(join(tmpdir(), "parley-tab-"))}/`;
     try {

@@ -27,20 +27,27 @@ function argumentsOf(text: string, sources: CompletionSources): readonly string[
     return names.filter((one) => startsWith(one, text)).sort();
   }
   const typed = rest.join(" ");
-  const among = (names: readonly string[], beginning: string) =>
+  const among = (names: readonly string[], beginning: string, before = "") =>
     names
-      .filter((one) => startsWith(one, beginning))
+      .filter((one) => startsWith(one.replace(/^"/, ""), beginning.replace(/^"/, "")))
       .sort()
-      .map((one) => `${command} ${one}`);
+      .map((one) => `${command} ${before}${one}`);
   const name = command.slice(1).toLowerCase();
   if (name === "join") return among(sources.rooms, typed);
+  const [, seq, to] = /^(\S+ )("[^"]*|\S*)$/.exec(typed) ?? [];
+  if (name === "forward" && to !== undefined) {
+    const rooms = sources.rooms.map((room) => (room.includes(" ") ? `"${room}"` : room));
+    return among([...new Set([...rooms, ...sources.people.map((one) => `@${one}`)])], to, seq);
+  }
   // Only the first argument is a path or a username. Text follows it.
   if (name === "attach" && (rest.length === 1 || /^"[^"]*$/.test(typed))) {
     return sources.files(typed).map((path) => `${command} ${path}`);
   }
   const takesUser = CHAT_COMMANDS.find((one) => one.name === name)?.usage.includes("ACCOUNT");
   if (!takesUser || rest.length > 1) return undefined;
-  return among(sources.people, typed.replace(/^@/, ""));
+  const listed = typed.slice(0, name === "dm" ? typed.lastIndexOf(",") + 1 : 0);
+  const unlisted = sources.people.filter((one) => !listed.split(/[@,]/).includes(one));
+  return among(unlisted, typed.slice(listed.length).replace(/^@/, ""), listed);
 }
 
 /** Completes `@na` to a username, and `:ta` to an emoji or to the names that match. */

@@ -1,6 +1,7 @@
 // Emoji shortcodes such as `:tada:`.
 import { asTyped, isOffered, type NamedEmoji, namedEmoji } from "@parley/client";
 import { ParleyError } from "@parley/protocol";
+import { graphemes } from "./width.ts";
 
 /** Matches inline code, or a shortcode that is not part of a time or a word. */
 const CODE_OR_NAME = /`[^`]*`|(?<![\p{L}\p{N}:]):([\p{L}\p{N}_+-]{2,32}):/gu;
@@ -33,6 +34,13 @@ export async function emojiOf(text: string): Promise<string | undefined> {
     ({ emoji, names }) => names.includes(name) || plain(emoji) === plain(text),
   );
   return known?.emoji ?? (SIGN.test(text) ? asTyped(text) : undefined);
+}
+
+/** Splits off a leading emoji, as a status has one. */
+export function splitEmoji(line: string): { emoji: string; text: string } {
+  const [first = ""] = graphemes(line);
+  const emoji = SIGN.test(first) ? first : "";
+  return { emoji, text: line.slice(emoji.length).trim() };
 }
 
 export function noSuchEmoji(text: string): ParleyError {

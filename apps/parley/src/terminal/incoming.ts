@@ -1,6 +1,7 @@
 // Decides which events are shown, and how.
 import { followedThread, isToldOf, mentionsAccount, type SubscriptionItem } from "@parley/client";
 import { type Event, type Message, RoomRole } from "@parley/protocol";
+import { serverTime } from "../cli/connection.ts";
 import { clockTime, messageLine, printable } from "../cli/format.ts";
 import { mutedText } from "../cli/room-commands.ts";
 import { pc } from "../platform/colours.ts";
@@ -24,6 +25,7 @@ export class Incoming {
   take(item: SubscriptionItem): void {
     if (item.kind === "event") {
       this.#chat.book.apply(item.event, this.#chat.ownId);
+      this.#chat.people.apply(item.event);
       this.#show(item.event);
       this.#chat.showStatus();
     } else this.#resync().catch(() => {});
@@ -48,6 +50,7 @@ export class Incoming {
     const chat = this.#chat;
     chat.note("rooms reloaded");
     await chat.loadRooms();
+    await chat.people.load(chat.client);
     const room = chat.book.get(chat.open.id);
     if (room !== undefined && room.unreadCount > 0) await chat.open.open(room);
   }
@@ -113,7 +116,7 @@ export class Incoming {
     const isBlocked = this.isBlocked(authorId);
     chat.names.see(authorId, message.author);
     if (isBlocked && !isHere) return;
-    const nowMs = Date.now() + chat.client.state.clockOffsetMs;
+    const nowMs = serverTime(chat.client);
     const rings = !isBlocked && isToldOf(chat.notify, { message, room, accountId, nowMs });
     if (rings) chat.screen.ring(isHere);
 
@@ -132,7 +135,8 @@ export class Incoming {
       }
     }
 
-    const line = () => messageLine(message, isReply ? clockTime(message.sentAtMs) : undefined);
+    const line = () =>
+      messageLine(chat.named(message), isReply ? clockTime(message.sentAtMs) : undefined);
     if (isHere && isReply) chat.print(line() + suffix);
     else if (isHere) open.show(message, suffix);
     else if (!isOwn && (isForMe || !room?.muted)) {

@@ -35,6 +35,7 @@ function setUp() {
     client,
     book,
     print: (text) => void printed.push(stripVTControlCharacters(text)),
+    named: (message) => message,
     isBlocked: () => false,
     onChange: () => {},
   });

@@ -1,8 +1,16 @@
 // The open room: its history, which messages are shown, and the read marker.
-import { type ParleyClient, ParleyError } from "@parley/client";
+import { othersIn, type ParleyClient, ParleyError } from "@parley/client";
 import type { HistoryRequest, Message, Room } from "@parley/protocol";
-import { clockTime, dayName, formatAge, messageLine, printable } from "../cli/format.ts";
-import { messageOf, roomTitle } from "../cli/rooms.ts";
+import { serverTime } from "../cli/connection.ts";
+import {
+  clockTime,
+  dayName,
+  formatAge,
+  messageLine,
+  personStatus,
+  printable,
+} from "../cli/format.ts";
+import { messageOf, roomTitle, roomTopic } from "../cli/rooms.ts";
 import { pc } from "../platform/colours.ts";
 import { Quotes } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
@@ -22,6 +30,7 @@ export interface OpenRoomParts {
   readonly print: (text: string) => void;
   /** The open room or its read marker has changed. */
   readonly onChange: () => void;
+  readonly named: (message: Message) => Message;
   readonly isBlocked: (accountId: number) => boolean;
 }
 
@@ -71,7 +80,7 @@ export class OpenRoom {
   }
 
   get heading(): string {
-    const { topic } = this.require();
+    const topic = roomTopic(this.require());
     return topic === "" ? this.title : `${this.title}: ${printable(topic)}`;
   }
 
@@ -84,7 +93,7 @@ export class OpenRoom {
 
   /** Shows the newest messages, and from then on each as it comes. */
   async open(room: Room): Promise<void> {
-    const { book, print } = this.#parts;
+    const { book, client, print } = this.#parts;
     book.put({ ...room, ...book.get(room.id) });
     this.#room = room;
     this.#oldestShown = 0;
@@ -96,6 +105,10 @@ export class OpenRoom {
     this.quotes.reset(room.id);
     this.#parts.onChange();
     print(pc.bold(this.heading));
+    for (const person of othersIn(this.require())) {
+      const status = personStatus(person, serverTime(client));
+      if (status !== "") print(`-- ${printable(person.username)}'s status: ${status}`);
+    }
     await this.#showNewest().finally(() => this.#showEarly(early));
     this.#markReadSoon();
   }
@@ -144,7 +157,7 @@ export class OpenRoom {
     const quoted = this.quotes.of(message);
     const isBlocked = this.#parts.isBlocked(message.authorId) && !message.deleted;
     const shown = isBlocked ? { ...message, body: `(blocked; /show ${message.seq})` } : message;
-    const line = messageLine(shown, clockTime(message.sentAtMs), quoted);
+    const line = messageLine(this.#parts.named(shown), clockTime(message.sentAtMs), quoted);
     this.#parts.print(`${line}${suffix}`);
   }
 

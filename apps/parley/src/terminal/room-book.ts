@@ -1,5 +1,12 @@
 // The account's rooms, kept current by events.
-import { afterEvent, type CachedRoom, newCachedRoom, roomOf, unreadOf } from "@parley/client";
+import {
+  afterEvent,
+  type CachedRoom,
+  newCachedRoom,
+  roomOf,
+  unreadOf,
+  withAccount,
+} from "@parley/client";
 import type { Event, Room } from "@parley/protocol";
 import { printable } from "../cli/format.ts";
 import { findRoom, roomTitle } from "../cli/rooms.ts";
@@ -78,6 +85,9 @@ export class RoomBook {
   }
 
   apply(event: Event, ownId: number): void {
+    if (event.event?.$case === "accountChanged") {
+      for (const [id, row] of this.#rows) this.#rows.set(id, withAccount(row, event.event.value));
+    }
     const roomId = roomOf(event);
     const row = afterEvent(this.#rows.get(roomId), event, ownId);
     if (row === undefined) this.#rows.delete(roomId);

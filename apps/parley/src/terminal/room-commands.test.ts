@@ -360,3 +360,62 @@ it("others see the display name that one chooses; a sign-in that is forgotten el
   await shows(/session signed out/);
   await eventually("the end", () => elsewhere.token === "");
 });
+
+it("authors have their current display names, and deactivated people are marked", async () => {
+  const { ann, bob, lobby, chat, shows } = await annAndBob();
+  await bob.call("updateProfile", { displayName: "Bob Ross" });
+  await bob.send(lobby, "hello");
+  await shows(/#1 Bob Ross @bob: hello/);
+  await ann.call("setAccountActive", { username: "bob", active: false });
+  await eventually("bob is deactivated", () => chat.people.active.length === 1);
+  chat.enter("/show 1");
+  await shows(/#1 Bob Ross @bob \(deactivated\): hello/);
+  chat.enter("/who");
+  await shows(/bob \(Bob Ross\) {2}deactivated {2}owner/);
+});
+
+it("a status has an end, and others see it when they open a conversation", async () => {
+  const { bob, lobby, chat, shows } = await annAndBob();
+  chat.enter("/dm bob");
+  chat.enter("/my-status :pizza: Out for lunch for 2h");
+  await shows(/your status: 🍕 Out for lunch \(until/);
+  const status = (await bob.call("getAccount", { username: "ann" })).account?.status;
+  expect(status).toMatchObject({ emoji: "🍕", text: "Out for lunch" });
+  expect(((status?.untilMs ?? 0) - Date.now()) / 3_600_000).toBeCloseTo(2, 0);
+  chat.enter("/my-status gone for 999d");
+  await shows(/up to 365d/);
+  chat.enter("/my-status off");
+  await shows(/no status set/);
+  await bob.call("setStatus", { text: "Painting", durationMs: 600_000 });
+  await bob.send(lobby, "busy now");
+  await shows(/busy now/);
+  chat.enter("/dm bob");
+  await shows(/bob's status: Painting/);
+});
+
+it("a message is saved, and forwarded to a group that is found in any order", async () => {
+  const { bob, lobby, chat, shows } = await annAndBob();
+  await signUp("cleo");
+  await bob.send(lobby, "cake at four");
+  chat.enter("/bookmark 1");
+  chat.enter("/saved");
+  await shows(/^\[lobby\] .*#1 bob: cake at four/);
+  chat.enter("/bookmark 1 off");
+  chat.enter("/saved");
+  await shows(/no saved messages/);
+  chat.enter("/forward 1 @bob,cleo coming?");
+  await shows(/forwarded to @bob,cleo/);
+  chat.enter("/dm cleo,bob");
+  await shows(/#1 ann: .*Forwarded from bob.*> cake at four\s+coming\?/s);
+  chat.enter("/dm bob, cleo must not know");
+  await shows(/commas and no spaces/);
+});
+
+it("a direct message never goes to a room that is named like the person", async () => {
+  const { bob, attic, chat, shows } = await annAndBob();
+  await bob.call("updateRoom", { roomId: attic, name: "@bob" });
+  await eventually("the new name", () => chat.book.title(attic) === "@bob");
+  chat.enter("/dm bob just for you");
+  await shows(/#1 ann: just for you/);
+  expect((await bob.call("history", { roomId: attic })).messages).toEqual([]);
+});

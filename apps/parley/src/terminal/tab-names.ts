@@ -1,5 +1,5 @@
 // Collects the names for Tab completion.
-import type { NamedEmoji } from "@parley/client";
+import { type NamedEmoji, othersIn } from "@parley/client";
 import { printable } from "../cli/format.ts";
 import { listRooms, roomTitle } from "../cli/rooms.ts";
 import type { Chat } from "./chat.ts";
@@ -34,6 +34,7 @@ export class TabNames {
     this.#roomId = this.#chat.open.id;
     for (const { account } of this.#roomId === 0 ? [] : await this.#chat.members()) {
       if (account !== undefined) this.see(account.id, account.username);
+      this.#chat.people.add(account);
     }
   }
 
@@ -48,10 +49,17 @@ export class TabNames {
 
   complete(text: string): readonly string[] {
     const { rooms } = this.#chat.book;
-    const peers = rooms.flatMap(({ peer }) => (peer === undefined ? [] : [peer.username]));
+    const others = this.#chat.people.active.filter(({ id }) => id !== this.#chat.ownId);
+    // A command can name anyone. A mention is for people the user has met.
+    const known = text.startsWith("/")
+      ? others
+      : rooms.flatMap(othersIn).filter((one) => !one.deleted);
+    const joinable = this.#isJoining ? this.#joinable : [];
     return completions(text, {
-      rooms: [...new Set([...rooms.map(roomTitle), ...this.#joinable])].map(printable),
-      people: [...new Set([...peers, ...this.people.values()])].map(printable),
+      rooms: [...new Set([...rooms.map(roomTitle), ...joinable])].map(printable),
+      people: [...new Set([...known.map((one) => one.username), ...this.people.values()])].map(
+        printable,
+      ),
       emoji: this.#emoji,
       files: filesFrom,
     });

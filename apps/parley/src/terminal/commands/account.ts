@@ -1,11 +1,15 @@
 // Commands about accounts, the servers and this terminal.
 import { type Notify, newSecret, passwordPath } from "@parley/client";
 import { MODE_NAMES, modeOf, registrationText, sessionTable } from "../../cli/account-commands.ts";
+import { UNIT_MS } from "../../cli/arguments.ts";
 import { askAnyStatus } from "../../cli/cluster-client.ts";
-import { accountText, lastSeen, printable } from "../../cli/format.ts";
+import { serverTime } from "../../cli/connection.ts";
+import { accountText, personLine, personStatus, printable } from "../../cli/format.ts";
 import { linkLine } from "../../cli/invite-commands.ts";
+import { statusDuration } from "../../cli/profile-commands.ts";
 import { receiptsText } from "../../cli/room-commands.ts";
 import { statusLines } from "../../cli/status-table.ts";
+import { splitEmoji } from "../emoji.ts";
 import { NOTIFY, saveNotifyChoice } from "../kept.ts";
 import { command } from "./args.ts";
 
@@ -20,9 +24,33 @@ const NOTIFY_TEXTS: Readonly<Record<Notify, string>> = {
 export const ACCOUNT_COMMANDS = [
   command("/accounts [PATTERN]", "list people; * is a wildcard", async (chat, args) => {
     const page = await chat.client.call("listAccounts", { pattern: args.all, pageSize: 100 });
-    chat.list(page.accounts.map((one) => `${accountText(one)}  ${lastSeen(one)}`));
+    chat.list(
+      page.accounts.map((one) => personLine(one, serverTime(chat.client))),
+      "no one matches",
+    );
     if (page.nextPageToken !== "") chat.note("more people match; try a narrower pattern");
   }),
+  command("/whois ACCOUNT", "show someone's name and status", async (chat, { username }) => {
+    const { account } = await chat.client.call("getAccount", { username });
+    if (account !== undefined) chat.list([personLine(account, serverTime(chat.client))]);
+  }),
+  command(
+    "/my-status [TEXT [for TIME]|off]",
+    "set your status: :pizza: Lunch for 1h",
+    async (chat, args) => {
+      const time = /(?:^|\s)for (\d+[mhdwy])$/.exec(args.all);
+      const typed = time ? args.all.slice(0, time.index) || args.fail() : args.all;
+      const durationMs = time?.[1] ? statusDuration(time[1]) : UNIT_MS.d;
+      const { account } = typed
+        ? await chat.client.call(
+            "setStatus",
+            args.is("off") ? {} : { ...splitEmoji(typed), durationMs },
+          )
+        : await chat.client.call("getAccount");
+      const status = personStatus(account, serverTime(chat.client));
+      chat.note(status ? `your status: ${status}` : "no status set");
+    },
+  ),
   command("/name [NAME]", "show or change your display name", async (chat, args) => {
     const { account } = args.all
       ? await chat.client.call("updateProfile", { displayName: args.all })
@@ -80,10 +108,11 @@ export const ACCOUNT_COMMANDS = [
       chat.print(linkLine(chat.client, passwordPath(secret), chat.signIn.tls !== undefined));
     },
   ),
-  command("/status", "show the cluster's status", async (chat) => {
+  command("/status", "show the cluster's status", async (chat, args) => {
     const { state, token } = chat.client;
     const options = { timeoutMs: STATUS_TIMEOUT_MS, token, tls: chat.signIn.tls };
     chat.print(...statusLines(await askAnyStatus(state.nodes, options), { withHttp: false }));
+    if (args.all !== "") chat.note("to set your own status, use /my-status");
   }),
   command("/quit", "quit the chat", (chat) => chat.quit()),
 ];

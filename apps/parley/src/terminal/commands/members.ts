@@ -11,12 +11,12 @@ import {
   inviteTable,
   makeInvite,
 } from "../../cli/invite-commands.ts";
-import { memberLine } from "../../cli/room-commands.ts";
+import { memberLines } from "../../cli/room-commands.ts";
 import { command, splitFirst } from "./args.ts";
 
 export const MEMBER_COMMANDS = [
   command("/who", "list this room's members", async (chat) =>
-    chat.list((await chat.members()).map((member) => memberLine(member))),
+    chat.list(memberLines(chat.client, await chat.members())),
   ),
   command("/invite ACCOUNT", "add someone to this room", (chat, { username }) =>
     chat.inRoom("inviteMember", { username }),
@@ -41,7 +41,7 @@ export const MEMBER_COMMANDS = [
     chat.inRoom("removeMember", { username: args.username, ban: args.is("ban", args.rest) }),
   ),
   command("/banned", "list banned people; /invite lifts a ban (admins)", async (chat) => {
-    const lines = (await bannedFrom(chat.client, chat.roomId)).map((member) => memberLine(member));
+    const lines = memberLines(chat.client, await bannedFrom(chat.client, chat.roomId));
     chat.list(lines, "no one is banned");
   }),
   command(

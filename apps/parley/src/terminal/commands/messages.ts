@@ -3,8 +3,9 @@ import type { OutboxItem } from "@parley/client";
 import type { ParleyError, Reaction } from "@parley/protocol";
 import { filesOf, saveFile, uploadPath } from "../../cli/files.ts";
 import { messageLine, printable } from "../../cli/format.ts";
+import { forwardOf } from "../../cli/forward.ts";
 import { versionOf } from "../../cli/message-commands.ts";
-import { messageOf } from "../../cli/rooms.ts";
+import { destination, messageOf, roomTitle } from "../../cli/rooms.ts";
 import { pc } from "../../platform/colours.ts";
 import type { Chat } from "../chat.ts";
 import { emojiOf, noSuchEmoji } from "../emoji.ts";
@@ -14,6 +15,14 @@ export const MESSAGE_COMMANDS = [
   command("/reply N TEXT", "reply to message N", (chat, args) =>
     chat.send(args.rest || args.fail(), { replyToSeq: args.seq }),
   ),
+  command("/forward N ROOM [TEXT]", "forward message N to a room or @name", async (chat, args) => {
+    const [to, comment] = splitQuoted(args.rest || args.fail());
+    const message = await messageOf(chat.client, chat.roomId, args.seq);
+    const room = await destination(chat, to);
+    const { body, files } = await forwardOf(chat.client, message, comment);
+    const confirm = () => chat.note(`forwarded to ${printable(roomTitle(room))}`);
+    chat.send(body, { files }, room.id).committed.then(confirm, () => {});
+  }),
   command("/attach FILE [TEXT]", "send a file; quote names with spaces", async (chat, args) => {
     const [path, text] = splitQuoted(args.all || args.fail());
     const { roomId } = chat;
@@ -31,7 +40,8 @@ export const MESSAGE_COMMANDS = [
       const threadRootSeq = args.seq;
       if (args.rest !== "") return chat.send(args.rest, { threadRootSeq });
       const { root, messages, followed } = await chat.inRoom("thread", { threadRootSeq });
-      for (const message of [root, ...messages]) if (message) chat.print(messageLine(message));
+      for (const message of [root, ...messages])
+        if (message) chat.print(messageLine(chat.named(message)));
       const seq = messages.at(-1)?.seq ?? 0;
       if (followed === undefined) chat.note(`type /follow ${threadRootSeq} to get new replies`);
       else if (seq > followed.readSeq) await chat.inRoom("markRead", { threadRootSeq, seq });

@@ -16,6 +16,7 @@ import { command } from "./args.ts";
 const HISTORY_DEFAULT = 20;
 const HISTORY_MAX = 200;
 const SEARCH_PAGE = 10;
+const SAVED_PAGE = 20;
 
 export const READING_COMMANDS = [
   command("/history [N|new]", "show older messages, or older unread ones", ({ open }, args) => {
@@ -33,19 +34,37 @@ export const READING_COMMANDS = [
       // The newest hit comes last, next to the input.
       for (const hit of hits.toReversed()) {
         const room = chat.book.get(hit.message?.roomId ?? 0);
-        chat.print(searchLine(hit, room === undefined ? "" : roomTitle(room)));
+        const message = hit.message && chat.named(hit.message);
+        chat.print(searchLine({ ...hit, message }, room === undefined ? "" : roomTitle(room)));
       }
       if (nextPageToken !== "") chat.note("type /search for older results");
     },
   ),
   command("/show N", "show message N, even if you blocked its author", async (chat, { seq }) => {
     const message = await messageOf(chat.client, chat.roomId, seq);
-    if (message !== undefined) chat.print(messageLine(message));
+    if (message !== undefined) chat.print(messageLine(chat.named(message)));
   }),
   command("/pins", "list pinned messages", async (chat) => {
     const { messages } = await chat.inRoom("listPins");
     if (messages.length === 0) chat.note("no pinned messages");
-    for (const message of messages) chat.print(messageLine(message));
+    for (const message of messages) chat.print(messageLine(chat.named(message)));
+  }),
+  command("/bookmark N [off]", "save message N for later, or remove it", async (chat, args) => {
+    const saved = args.choice(["on", "off"], args.rest) !== "off";
+    await chat.inRoom("saveMessage", { seq: args.seq, saved });
+    chat.note(`#${args.seq} is ${saved ? "saved; see /saved" : "no longer saved"}`);
+  }),
+  command("/saved [more]", "list your saved messages", async (chat, args) => {
+    const isMore = args.choice(["more"]) !== undefined;
+    if (isMore && chat.nextSaved === "") return chat.note("no more; /saved shows the latest");
+    const page = { pageSize: SAVED_PAGE, pageToken: isMore ? chat.nextSaved : "" };
+    const { messages, nextPageToken } = await chat.client.call("listSaved", page);
+    chat.nextSaved = nextPageToken;
+    if (messages.length === 0) chat.note("no saved messages; add one with /bookmark N");
+    for (const one of messages.toReversed()) {
+      chat.print(pc.dim(`[${chat.book.title(one.roomId)}] `) + messageLine(chat.named(one)));
+    }
+    if (nextPageToken !== "") chat.note("type /saved more for older ones");
   }),
   command("/unread [N]", "list unread rooms, or mark unread from message N", async (chat, args) => {
     if (args.all === "") return showUnread(chat);

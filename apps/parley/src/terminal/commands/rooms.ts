@@ -2,7 +2,7 @@
 import { type Room, RoomHistory, RoomVisibility } from "@parley/protocol";
 import { printable } from "../../cli/format.ts";
 import { roomLines } from "../../cli/room-commands.ts";
-import { joinByReference, listRooms, openDirect } from "../../cli/rooms.ts";
+import { findDirect, joinByReference, listRooms, openDirect } from "../../cli/rooms.ts";
 import type { Chat } from "../chat.ts";
 import { command } from "./args.ts";
 
@@ -26,10 +26,14 @@ export const ROOM_COMMANDS = [
     const request = { name, visibility: visibilityOf(name !== args.all) };
     return switchTo(chat, async () => (await chat.client.call("createRoom", request)).room);
   }),
-  command("/dm ACCOUNT [TEXT]", "send a direct message", async (chat, { username, rest }) => {
-    await switchToDirect(chat, username);
-    if (rest !== "") chat.send(rest);
-  }),
+  command(
+    "/dm ACCOUNT [TEXT]",
+    "message a person, or a group: /dm ann,bob",
+    async (chat, { username, rest }) => {
+      await switchToDirect(chat, username);
+      if (rest !== "") chat.send(rest);
+    },
+  ),
   command("/star [off]", "keep this room at the top of your list", (chat, args) =>
     prefer(chat, { starred: !args.is("off", args.first) }),
   ),
@@ -96,7 +100,8 @@ async function switchTo(chat: Chat, find: () => Promise<Room | undefined>): Prom
 }
 
 function switchToDirect(chat: Chat, name: string): Promise<void> {
-  return switchTo(chat, async () => chat.book.find(`@${name}`) ?? openDirect(chat.client, name));
+  const known = findDirect(chat.book.rooms, name);
+  return switchTo(chat, async () => known ?? openDirect(chat.client, name));
 }
 
 async function prefer(chat: Chat, wanted: Partial<Pick<Room, "starred" | "muted">>): Promise<void> {

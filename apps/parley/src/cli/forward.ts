@@ -1,0 +1,31 @@
+// A forward is an ordinary message that quotes another, in the same form as the web app's.
+import { randomUUID } from "node:crypto";
+import type { OutboxFile, ParleyClient } from "@parley/client";
+import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
+import { LIMITS, type Message, ParleyError } from "@parley/protocol";
+
+/** Files are copied, since the new readers may have no access to the original room. */
+export async function forwardOf(
+  client: ParleyClient,
+  message: Message | undefined,
+  comment: string,
+) {
+  if (message === undefined || message.deleted) {
+    throw new ParleyError("MESSAGE_NOT_FOUND", "That message doesn't exist or was deleted.");
+  }
+  const { author, roomId, seq, threadRootSeq } = message;
+  const path = `/r/${roomId}/${seq}${threadRootSeq > 0 ? `?thread=${threadRootSeq}` : ""}`;
+  const quote = `[Forwarded from ${author}](${path})\n\n${message.body}`.trim();
+  const body = `${quote.replace(/^/gm, "> ")}\n${comment}`.trim();
+  if (Buffer.byteLength(body) > LIMITS.bodyBytesMax) {
+    throw new ParleyError("TOO_LARGE", "That message is too long to forward.");
+  }
+  const files: OutboxFile[] = [];
+  for (const file of message.attachments) {
+    const bytes = await downloadFile(client, file);
+    const preview = file.previewSize > 0 ? await downloadPreview(client, file) : undefined;
+    const copy = { clientFileId: randomUUID(), name: file.name, bytes, preview };
+    files.push(await uploadFile(client, copy));
+  }
+  return { body, files };
+}

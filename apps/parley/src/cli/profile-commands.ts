@@ -1,0 +1,93 @@
+// What others see of a person: display name, status and picture.
+import { createReadStream } from "node:fs";
+import { buffer } from "node:stream/consumers";
+import { LIMITS, ParleyError } from "@parley/protocol";
+import { givenPath } from "../config/paths.ts";
+import { splitEmoji, withEmoji } from "../terminal/emoji.ts";
+import { duration, UNIT_MS } from "./arguments.ts";
+import { serverTime } from "./connection.ts";
+import { argument, type Commands, flag, option, rest } from "./entry.ts";
+import { unreadable } from "./files.ts";
+import { personLine, personStatus, printable } from "./format.ts";
+import { ACCOUNT, signedIn } from "./kinds.ts";
+import { UsageError } from "./usage-error.ts";
+
+export const statusDuration = duration(LIMITS.statusMsMax);
+const { avatarBytesMax, avatarSidePixelsMax: side } = LIMITS;
+
+export const commands: Commands = {
+  whois: signedIn({
+    help: "show someone's name and status",
+    takes: { account: ACCOUNT },
+    async run({ account }, { client, call, print }) {
+      const reply = await call("getAccount", { username: account.replace(/^@(?=.)/, "") });
+      print(reply, reply.account !== undefined && personLine(reply.account, serverTime(client)));
+    },
+  }),
+
+  "display-name": signedIn({
+    help: "show or change your display name",
+    takes: { displayName: argument("[name]", "new value").or("") },
+    async run({ displayName }, { call, print }) {
+      const reply =
+        displayName === ""
+          ? await call("getAccount")
+          : await call("updateProfile", { displayName });
+      print(reply, `Others see you as ${printable(reply.account?.displayName ?? "")}.`);
+    },
+  }),
+
+  "my-status": signedIn({
+    help: "show, set or clear your status",
+    takes: {
+      words: rest("[text...]", "new status, e.g. :palm_tree: On holiday"),
+      forMs: option("--for <time>", "e.g. 90m, 2h or 7d (default: 1d)", statusDuration),
+      clear: flag("--clear", "clear your status"),
+    },
+    check({ words, forMs, clear }) {
+      if (clear && words.length > 0) throw new UsageError("Give a status or --clear, not both.");
+      if (forMs && words.length === 0) throw new UsageError("--for needs a status to set.");
+    },
+    async run({ words, forMs = UNIT_MS.d, clear }, { client, call, print }) {
+      const status = { ...splitEmoji(await withEmoji(words.join(" "))), durationMs: forMs };
+      const isChange = clear || words.length > 0;
+      const reply = isChange ? await call("setStatus", status) : await call("getAccount");
+      print(reply, personStatus(reply.account, serverTime(client)) || "No status set.");
+    },
+  }),
+
+  picture: signedIn({
+    help: "set or remove your profile picture",
+    takes: {
+      file: argument(
+        "[file]",
+        `PNG, JPEG or WebP, up to ${side} × ${side} pixels and ${avatarBytesMax / 1024} KiB`,
+        givenPath,
+      ),
+      remove: flag("--remove", "remove your picture"),
+    },
+    check({ file, remove }) {
+      if (remove === (file !== undefined)) throw new UsageError("Give either a file or --remove.");
+    },
+    async run({ file }, { call, print }) {
+      const request = file === undefined ? {} : { data: await readPicture(file) };
+      const reply = await call("setAvatar", request).catch(adviseResizing);
+      print(reply, file === undefined ? "Picture removed." : "Picture updated.");
+    },
+  }),
+};
+
+/** Stops one byte past the limit, which is enough for the server to refuse it. */
+async function readPicture(path: string): Promise<Uint8Array> {
+  const stream = createReadStream(path, { end: avatarBytesMax });
+  const bytes = await buffer(stream).catch(unreadable(path));
+  // Sending no bytes would remove the current picture.
+  if (bytes.length === 0) throw new ParleyError("INVALID_ARGUMENT", `${path} is empty.`);
+  return bytes;
+}
+
+function adviseResizing(cause: unknown): never {
+  const { reason, message } = ParleyError.from(cause);
+  if (reason !== "TOO_LARGE") throw cause;
+  throw new ParleyError(reason, `${message} Resize it, or let the web app do that for you.`);
+}
