@@ -84,9 +84,11 @@ describe("the command", { tags: "slow", timeout: 300_000 }, () => {
     expect((await json("saved")).messages).toMatchObject([{ body: "note 1" }]);
   });
 
-  it("forwards once, with files that outlast the original", async () => {
+  it("P2: sends and forwards once, with files that outlast the original", async () => {
     writeFileSync(join(server.dir, "plan.txt"), "Bring cake.");
-    const { message } = await json("send @bob the plan --file plan.txt");
+    const send = "send @bob the plan --file plan.txt --id plan";
+    const { message } = await json(send);
+    expect((await json(send)).message.id).toBe(message.id);
     for (const _ of ["first try", "retry"]) await output("forward @bob 1 @cleo FYI --id once");
     await output("delete @bob 1");
     const body = `> [Forwarded from ann](/r/${message.room_id}/1)\n> \n> the plan\nFYI`;

@@ -59,7 +59,7 @@ const MODULE_SPY = `data:text/javascript,${encodeURIComponent(`
   });
 `)}`;
 
-it.each([{ args: ["--version"] }, { args: ["dev", "--nodes", "many"] }])(
+it.each([{ args: ["--version"] }, { args: ["dev", "--help"] }])(
   "$args is answered without the client and the server's packages",
   async ({ args }) => {
     // From the sources: a bundle hides how many modules it holds.

@@ -1,9 +1,14 @@
 // Uploading and saving attachments.
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join, parse } from "node:path";
 import { type Attachment, fileNameOf, type OutboxFile, type ParleyClient } from "@parley/client";
-import { downloadFile, type TransferOptions, uploadFile } from "@parley/client/files";
+import {
+  downloadFile,
+  type FileToUpload,
+  type TransferOptions,
+  uploadFile,
+} from "@parley/client/files";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { codeOf } from "../platform/errors.ts";
 import { messageOf } from "./rooms.ts";
@@ -17,11 +22,21 @@ export function unreadable(path: string) {
   };
 }
 
+/** The same `key` and file give the same id. A retried message must name the same files (P2). */
+export function uploadOnce(
+  client: ParleyClient,
+  key: string,
+  file: Omit<FileToUpload, "clientFileId">,
+) {
+  const hash = createHash("sha256").update(key + fileNameOf(file.name));
+  return uploadFile(client, { ...file, clientFileId: hash.update(file.bytes).digest("base64url") });
+}
+
 /** Rejects as `uploadFile` does, or with INVALID_ARGUMENT if the file can't be read. */
 export async function uploadPath(
   client: ParleyClient,
   path: string,
-  options?: TransferOptions,
+  key: string = randomUUID(),
 ): Promise<OutboxFile> {
   // Check the size first, so that a huge file is never read into memory.
   const { size } = await stat(path).catch(unreadable(path));
@@ -30,7 +45,7 @@ export async function uploadPath(
     throw new ParleyError("TOO_LARGE", `${path} is larger than ${mebibytes} MiB`);
   }
   const bytes = new Uint8Array(await readFile(path).catch(unreadable(path)));
-  return uploadFile(client, { clientFileId: randomUUID(), name: path, bytes }, options);
+  return uploadOnce(client, key, { name: path, bytes });
 }
 
 /** Rejects with FILE_NOT_FOUND where the message has none, or there is no such message. */

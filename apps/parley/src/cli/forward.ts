@@ -1,14 +1,16 @@
 // A forward is an ordinary message that quotes another, in the same form as the web app's.
 import { randomUUID } from "node:crypto";
 import type { OutboxFile, ParleyClient } from "@parley/client";
-import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
+import { downloadFile, downloadPreview } from "@parley/client/files";
 import { LIMITS, type Message, ParleyError } from "@parley/protocol";
+import { uploadOnce } from "./files.ts";
 
 /** Files are copied, since the new readers may have no access to the original room. */
 export async function forwardOf(
   client: ParleyClient,
   message: Message | undefined,
   comment: string,
+  clientMessageId: string = randomUUID(),
 ) {
   if (message === undefined || message.deleted) {
     throw new ParleyError("MESSAGE_NOT_FOUND", "That message doesn't exist or was deleted.");
@@ -24,8 +26,8 @@ export async function forwardOf(
   for (const file of message.attachments) {
     const bytes = await downloadFile(client, file);
     const preview = file.previewSize > 0 ? await downloadPreview(client, file) : undefined;
-    const copy = { clientFileId: randomUUID(), name: file.name, bytes, preview };
-    files.push(await uploadFile(client, copy));
+    const key = `${clientMessageId}/${files.length}`;
+    files.push(await uploadOnce(client, key, { name: file.name, bytes, preview }));
   }
-  return { body, files };
+  return { body, files, clientMessageId };
 }

@@ -1,4 +1,5 @@
 // Sending messages.
+import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import type { OutboxFile, ParleyClient, SendOptions } from "@parley/client";
 import { LIMITS, ParleyError, type Room, StatusCode } from "@parley/protocol";
@@ -47,9 +48,12 @@ export const commands: Commands = {
       await withAccount(flags, async (connected) => {
         const { client } = connected;
         const room = await destination(connected, to);
-        let files: OutboxFile[] | undefined;
-        for (const path of paths) files = [...(files ?? []), await uploadPath(client, path)];
-        const options = { replyToSeq, threadRootSeq, clientMessageId: id, files };
+        const clientMessageId = id ?? (paths.length > 0 ? randomUUID() : undefined);
+        const files: OutboxFile[] = [];
+        for (const path of paths) {
+          files.push(await uploadPath(client, path, `${clientMessageId}/${files.length}`));
+        }
+        const options = { replyToSeq, threadRootSeq, clientMessageId, files };
         const send = (text: string) => sendOne(connected, room, text, options);
         await (stdin ? sendLines(client, send, flags.json) : send(body));
       });
@@ -81,8 +85,8 @@ export const commands: Commands = {
       const { client, roomId, deadlineMs } = connected;
       const room = await destination(connected, to);
       const message = await messageOf(client, roomId, seq, deadlineMs);
-      const { body, files } = await forwardOf(client, message, comment);
-      await sendOne(connected, room, body, { files, clientMessageId: id });
+      const { body, ...options } = await forwardOf(client, message, comment, id);
+      await sendOne(connected, room, body, options);
     },
   }),
 };

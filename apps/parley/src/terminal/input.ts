@@ -25,11 +25,12 @@ export const CHAT_COMMANDS: readonly Command[] = [
 
 /** What a newcomer needs. It fits on a small terminal. */
 const BASICS = "help rooms join create dm who invite history search reply react quit".split(" ");
+/** The few longer usages stick out, so that most lines fit in 80 columns. */
+const USAGE_COLUMNS = 22;
 
 export function helpLines(isAll: boolean): readonly string[] {
   const shown = CHAT_COMMANDS.filter(({ name }) => isAll || BASICS.includes(name));
-  const width = Math.max(...shown.map(({ usage }) => usage.length));
-  return shown.map(({ usage, text }) => `  ${pc.cyan(usage.padEnd(width))}  ${text}`);
+  return shown.map(({ usage, text }) => `  ${pc.cyan(usage.padEnd(USAGE_COLUMNS))}  ${text}`);
 }
 
 export type Input =

@@ -25,7 +25,7 @@ export const READING_COMMANDS = [
   }),
   command(
     "/search WORDS",
-    "search; filters: from:@name in:#room before: after: has:link",
+    "filters: from:@name in:#room before: after: has:link",
     async (chat, args) => {
       const page = args.all === "" ? (chat.nextSearch ?? args.fail()) : { query: args.all };
       const { hits, nextPageToken } = await chat.client.search({ ...page, pageSize: SEARCH_PAGE });
