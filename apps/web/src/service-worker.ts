@@ -19,6 +19,7 @@ interface Pushed {
   readonly threadRootSeq: number;
   readonly author: string;
   readonly room: string;
+  readonly isGroup: boolean;
   readonly text: string;
 }
 
@@ -126,9 +127,10 @@ async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<
 }
 
 function titleOf(pushed: Pushed): string {
-  if (pushed.room === "") return pushed.author;
+  if (pushed.room === "" && !pushed.isGroup) return pushed.author;
+  const pattern = texts[pushed.isGroup ? "notification.group" : "notification.title"];
   // Isolates keep a right-to-left name from reordering the title.
-  return texts["notification.title"].replace(/\{(\w+)\}/g, (_, slot: "author" | "room") =>
+  return pattern.replace(/\{(\w+)\}/g, (_, slot: "author" | "room") =>
     /[\u0590-\uffff]/.test(pushed[slot]) ? `\u2068${pushed[slot]}\u2069` : pushed[slot],
   );
 }

@@ -60,7 +60,7 @@ async function workerOf({ context, page }: Person, origin: string) {
   };
   const each = (code: string) =>
     worker.evaluate(`registration.getNotifications().then((all) => all.map((one) => ${code}))`);
-  return { deliver, each, shown: () => each('one.title + ": " + one.body') };
+  return { worker, deliver, each, shown: () => each('one.title + ": " + one.body') };
 }
 
 /** Zoe has written in #porch, and accepted the offer that followed. */
@@ -97,7 +97,8 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
   () => {
     test("a mention notifies once with the page closed, and leads to the message", async (context) => {
       const { expect } = context;
-      const { page, service, roomId, saved, write, deliver, shown, each } = await scene(context);
+      const { page, service, roomId, saved, write, deliver, shown, each, worker } =
+        await scene(context);
       await expect.poll(saved).toBeDefined();
       const serverKey = await page.evaluate(() => localStorage.serverKey);
       await page.goto("about:blank");
@@ -106,12 +107,15 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       const push = await service.arrival("@zoe **lunch**?");
       expect(service.received.map(({ signer }) => signer?.join())).toEqual([serverKey]);
       await deliver(push);
-      await expect
-        .poll(() => each("[one.silent, one.data.path]"))
-        .toEqual([[false, `/r/${roomId}/3`]]);
+      await expect.poll(() => each("one.silent")).toEqual([false]);
       await deliver(push);
       await expect.poll(shown).toEqual(["Yan Li in #porch: @zoe lunch?"]);
-      await each("one.close()");
+      // Only a real click may open a window.
+      await each(`(
+        clients.openWindow = async (path) => { self.opened = path; },
+        dispatchEvent(new NotificationEvent("notificationclick", { notification: one }))
+      )`);
+      await expect.poll(() => worker.evaluate("self.opened")).toBe(`/r/${roomId}/3`);
       await expect.poll(shown).toEqual([]);
       await deliver(push);
       await expect.poll(shown).toEqual([]);

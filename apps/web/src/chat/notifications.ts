@@ -13,6 +13,8 @@ import { inTurn } from "./notified.ts";
 import { canNotify, hidesText, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { TabAgreement } from "./tab-agreement.ts";
 
+export { keepPushing } from "./push.ts";
+
 export type NotifiedChat = Pick<Chat, "accountId" | "scope" | "blocked" | "people"> & {
   readonly client: { readonly state: { readonly clockOffsetMs: number } };
   readonly sync: Pick<Chat["sync"], "onEvents" | "rooms">;
@@ -66,7 +68,8 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
         if (!isMine) return;
         const author = (await chat.people.lookUp(message.authorId)) || message.author;
         const isDirect = room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
-        const title = isDirect ? author : t("notification.title", { author, room: room.name });
+        const who = room.group ? t("notification.group", { author }) : author;
+        const title = isDirect ? who : t("notification.title", { author, room: room.name });
         const body = hidesText() ? t("notification.hidden") : wordsOf(message);
         const news = { title, body, key, path: pathOf(message) };
         await inTurn(key, (isFirst) => isFirst && !signal.aborted && show(news, open, signal));

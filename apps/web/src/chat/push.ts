@@ -63,9 +63,9 @@ export function keepPushing(client: ParleyClient): () => void {
     }
   };
   let connection = "";
-  const stopState = client.onState(({ phase, hasQuorum }) => {
+  const stopState = client.onState(({ phase, hasQuorum, account }) => {
     const before = connection;
-    connection = [phase, hasQuorum, client.stateVersion].join();
+    connection = [phase, hasQuorum, account?.id, client.stateVersion].join();
     if (connection !== before && hasQuorum) void update();
   });
   // It fires at once, and then for every notification setting.

@@ -1,6 +1,6 @@
 // Finds the pushes that are due. It reads stored messages, so a send does no work for it.
 import type { Message } from "@parley/protocol";
-import { blockedIds, isDirect } from "../state/access.ts";
+import { blockedIds, isDirect, isGroup } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
 import { messagesWhere } from "../state/queries.ts";
 import { MEMBERS, type MemberRow, type RoomRow, SESSIONS } from "../state/tables.ts";
@@ -104,6 +104,7 @@ function payloadOf(context: ReadContext, { to, room }: Subscriber, message: Mess
     threadRootSeq,
     author: context.account(message.authorId)?.displayName || message.author,
     room: isDirect(room) ? "" : room.name,
+    isGroup: isGroup(room),
     text: start === text ? text : `${start}…`,
   });
 }

@@ -41,7 +41,7 @@ function pair(settings: Partial<PushSubscription> = {}) {
 }
 
 test("mentions, direct messages and group messages are pushed by default", () => {
-  const { world, anna, bob, run, say, texts } = pair();
+  const { world, anna, bob, run, say, due, texts } = pair();
   for (const body of ["chatter", "@bob hi", "@room hi"]) say(body);
   world.send(anna, run(anna, "openDirect", { accountId: bob.accountId }), "direct");
   const accountIds = [anna, bob, world.register("cleo")].map(({ accountId }) => accountId);
@@ -49,6 +49,7 @@ test("mentions, direct messages and group messages are pushed by default", () =>
   world.send(anna, group, "group");
   world.send(bob, group, "my own");
   expect(texts()).toEqual(["@bob hi", "@room hi", "direct", "group"]);
+  expect(due().pushes.at(-1)?.payload).toContain('"isGroup":true');
   run(bob, "block", { accountId: anna.accountId, blocked: true });
   world.send(anna, group, "blocked");
   say("@bob blocked");
@@ -101,7 +102,7 @@ test("a long text is cut between characters, and a hidden one stays on the serve
   subscribe({ hideText: true });
   const { seq } = say("@bob a secret");
   expect(due().pushes.map(({ payload }) => JSON.parse(payload))).toEqual([
-    { roomId, seq, threadRootSeq: 0, author: "anna", room: "general", text: "" },
+    { roomId, seq, threadRootSeq: 0, author: "anna", room: "general", isGroup: false, text: "" },
   ]);
 });
 

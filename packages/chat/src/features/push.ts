@@ -54,6 +54,7 @@ export const getPush = read("getPush", {
 
 export const createPushKey = write("createPushKey", {
   since: PEOPLE_SINCE,
+  isRateLimited: true,
   prepare: (_request, server) => portOf(server).newKeys(),
   check: ({ publicKey, privateKey }) =>
     ensure(publicKey.length === 65 && privateKey.length === 32, "A push key is a P-256 key pair."),

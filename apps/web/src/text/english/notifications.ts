@@ -1,5 +1,6 @@
 export const notifications = {
   "notification.title": "{author} in #{room}",
+  "notification.group": "{author} in a group",
   "notification.hidden": "New message",
 
   "settings.notify": "Notify me about",

@@ -27,7 +27,7 @@ export function PushSettings() {
   return (
     <>
       {(isOn || state !== "unknown") && (
-        <>
+        <div>
           <Switch
             label={t("push.switch")}
             checked={isOn && !isUnavailable}
@@ -35,9 +35,9 @@ export function PushSettings() {
             onChange={({ target }) => choosePush(target.checked)}
           />
           <small>{t(isUnavailable ? "push.unavailable" : "push.hint")}</small>
-          {PUSH_PROBLEMS[state] && <Alert text={PUSH_PROBLEMS[state]} />}
-        </>
+        </div>
       )}
+      {PUSH_PROBLEMS[state] && <Alert text={PUSH_PROBLEMS[state]} />}
       <Switch
         label={t("notify.showText")}
         checked={!isHidden}

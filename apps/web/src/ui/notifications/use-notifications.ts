@@ -11,8 +11,7 @@ export function useNotifications(): void {
   const chat = useChat();
   const { value: part } = useLoaded(() => retryImport(() => import("../../chat/notifications.ts")));
   useEffect(() => part?.notifyOf(chat, OPTIONS), [chat, part]);
-  const { value: push } = useLoaded(() => retryImport(() => import("../../chat/push.ts")));
-  useEffect(() => push?.keepPushing(chat.client), [chat, push]);
+  useEffect(() => part?.keepPushing(chat.client), [chat, part]);
 }
 
 const OPTIONS: NotifyOptions = {
