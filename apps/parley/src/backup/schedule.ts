@@ -159,7 +159,7 @@ export class BackupSchedule {
     if (newest === undefined) return place;
     this.#learn([newest.madeAtMs]);
     if (newest.madeAtMs > this.#report.lastAtMs) {
-      const message = `${place.locate(newest.name)} is dated in the future. Check the servers' clocks; backups go on.`;
+      const message = `${place.locate(newest.name)} is dated in the future. Check the servers' clocks; backups continue.`;
       this.#logger.warn({ event: "backup" }, message);
     }
     return place;

@@ -9,7 +9,7 @@ function parse(node: string) {
 
 test("an http_port that no browser opens is refused, and others are named", () => {
   for (const port of [22, 6000, 6667, 10080]) {
-    const message = new RegExp(`:2:\\d+: browsers refuse to open port ${port}: .*7000–9999`);
+    const message = new RegExp(`:2:\\d+: browsers refuse to open port ${port}: .*7000 to 9999`);
     expect(() => parse(`port: 7400, http_port: ${port}`)).toThrow(message);
   }
   for (const port of [80, 443, 6001, 8400]) {

@@ -13,7 +13,7 @@ const BLOCKED_PORTS: ReadonlySet<number> = new Set([
 ]);
 
 const blocked = (port: number) =>
-  `browsers refuse to open port ${port}: choose an http_port of 7000–9999`;
+  `browsers refuse to open port ${port}: choose an http_port from 7000 to 9999`;
 
 export function checkHttpPorts(source: Source, { nodes }: ConfigFile): void {
   nodes.forEach(({ port, http_port = 0, public_url, role }, at) => {
@@ -32,5 +32,5 @@ export function browserProblem(httpAddress: string): string | undefined {
   if (url === null) return undefined;
   if (BLOCKED_PORTS.has(Number(url.port))) return blocked(Number(url.port));
   if (!url.hostname.startsWith("[")) return undefined;
-  return `pages of other nodes can't connect to ${url.host}, since their policy can name no IPv6 address: give each node's name as its host`;
+  return `pages of other nodes can't connect to ${url.host}, because a content security policy can't list IPv6 addresses: use host names`;
 }

@@ -55,8 +55,8 @@ function checkWitnesses(source: Source, nodes: readonly ServerNode[]): void {
   if (witnesses === 0 || witnesses < dataNodes) return;
   source.problemAt(
     ["nodes", nodes.findIndex(({ isWitness }) => isWitness), "role"],
-    `${witnesses} witnesses and ${dataNodes} other nodes: witnesses keep no messages, so there must be fewer of them ` +
-      "than of other nodes (three nodes and two witnesses are a good choice)",
+    `${witnesses} witnesses and ${dataNodes} other nodes: witnesses keep no messages, so there must be fewer witnesses ` +
+      "than other nodes (three nodes and two witnesses are a good choice)",
   );
 }
 
@@ -78,7 +78,7 @@ function checkPublicUrls(source: Source, file: ConfigFile): void {
   const scheme = (url = "") => new URL(url).protocol;
   for (const { id, public_url, at } of served) {
     if (public_url === undefined) {
-      const message = `node ${id} has no public_url, and node ${first.id} has one; give one to all nodes, or to none`;
+      const message = `node ${id} has no public_url, and node ${first.id} has one; set it on all nodes or none`;
       source.problemAt(["nodes", at], message);
     } else if (scheme(public_url) !== scheme(first.public_url)) {
       const message = `${public_url} and ${first.public_url} mix http and https; all public URLs need the same scheme`;
@@ -95,8 +95,8 @@ export function checkReach(source: Source, nodes: readonly ServerNode[]): void {
     if (isLoopback(host)) return;
     source.problemAt(
       ["nodes", at, key],
-      `${host} can be reached from other machines, and there are no certificates to encrypt and authenticate the connections with; ` +
-        `make them with \`parley certs\` (they are looked for in ${CERTS_FOLDER}/ beside this file), use 127.0.0.1, ` +
+      `${host} can be reached from other machines, but there are no TLS certificates; ` +
+        `create them with \`parley certs\` (Parley looks in ${CERTS_FOLDER}/ beside this file), use 127.0.0.1, ` +
         "or accept plain text with `insecure: true` in this file or `--insecure` on the command line",
     );
   });

@@ -98,7 +98,7 @@ describe("a mistake in a configuration is told with its line and what to do", ()
     [
       "a public URL for some",
       "nodes:\n  - {id: 1, host: 127.0.0.1, port: 1, db_path: a, public_url: 'https://a'}\n  - {id: 2, host: 127.0.0.1, port: 2, db_path: b}",
-      /:3:5: node 2 has no public_url, and node 1 has one; give one to all nodes, or to none/,
+      /:3:5: node 2 has no public_url, and node 1 has one; set it on all nodes or none/,
     ],
     [
       "public URLs of two schemes",
@@ -110,7 +110,7 @@ describe("a mistake in a configuration is told with its line and what to do", ()
     [
       "an unknown setting",
       `${THREE}colour: red`,
-      /:5:1: "colour" is not a setting of the file; remove it or correct its name/,
+      /:5:1: "colour" is not a setting of the file; remove it or check the spelling/,
     ],
     [
       "an unknown setting of a node",
@@ -120,7 +120,7 @@ describe("a mistake in a configuration is told with its line and what to do", ()
     [
       "a port out of range",
       "nodes:\n  - id: 1\n    host: 127.0.0.1\n    port: 70000\n    db_path: a",
-      /:4:11: nodes\[0\]\.port: 70000 is not a whole number of 1–65535/,
+      /:4:11: nodes\[0\]\.port: 70000 is not a whole number from 1 to 65535/,
     ],
     [
       "a port as text",
@@ -130,7 +130,7 @@ describe("a mistake in a configuration is told with its line and what to do", ()
     [
       "an id below 1",
       "nodes: [{id: 0, host: h, port: 1, db_path: a}]",
-      /:1:14: nodes\[0\]\.id: 0 is not a whole number of 1–1000000/,
+      /:1:14: nodes\[0\]\.id: 0 is not a whole number from 1 to 1000000/,
     ],
     [
       "a repeated id",

@@ -86,7 +86,7 @@ function report(source: Source, issue: v.BaseIssue<unknown>): void {
   const owner = nameOf(path.slice(0, -1));
   const key = String(path.at(-1));
   if (issue.type === "never") {
-    const message = `"${key}" is not a setting of ${owner}; remove it or correct its name`;
+    const message = `"${key}" is not a setting of ${owner}; remove it or check the spelling`;
     source.problemAtKey(path.slice(0, -1), key, message);
   } else if (issue.path?.at(-1)?.origin === "key") {
     source.problemAt(path, `${owner} has no "${key}"; add it`);

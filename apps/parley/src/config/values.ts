@@ -46,7 +46,7 @@ function numberIn(value: unknown, min: number, max: number, unitsOf?: Units): nu
 }
 
 export function whole(min: number, max: number) {
-  return written((value) => numberIn(value, min, max), `a whole number of ${min}–${max}`);
+  return written((value) => numberIn(value, min, max), `a whole number from ${min} to ${max}`);
 }
 
 /** kB, MB … are powers of 1000; KiB, MiB …, and K, M … alone, of 1024. */
@@ -57,7 +57,7 @@ function bytesOf(unit: string): number {
 }
 
 export function bytes(min: number, max: number) {
-  const expected = `a size of ${min}–${max} bytes, such as 64MiB or 1GB`;
+  const expected = `a size from ${min} to ${max} bytes, such as 64MiB or 1GB`;
   return written((value) => numberIn(value, min, max, bytesOf), expected);
 }
 
@@ -74,12 +74,12 @@ function msOf(unit: string): number {
 }
 
 export function milliseconds(min: number, max: number) {
-  const expected = `a time of ${min}–${max} ms, such as 500 or 2s`;
+  const expected = `a duration from ${min} to ${max} ms, such as 500 or 2s`;
   return written((value) => numberIn(value, min, max, msOf), expected);
 }
 
 export function seconds(min: number, max: number) {
-  const expected = `a time of ${min}–${max} seconds, such as 90 or 2min`;
+  const expected = `a duration from ${min} to ${max} seconds, such as 90 or 2min`;
   return written((value) => numberIn(value, min, max, (unit) => msOf(unit) / 1_000), expected);
 }
 

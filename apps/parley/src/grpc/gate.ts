@@ -145,7 +145,7 @@ export class Gate {
   #warnOfLimit(): void {
     const { connectionsMax } = this.#options;
     const message =
-      "no more gRPC connections (limits.connections_max, or the limit of open files): clients are sent to other nodes";
+      "too many gRPC connections (limits.connections_max, or the open file limit): clients are sent to other nodes";
     this.#warnings.warn("full", { connectionsMax }, message);
   }
 
@@ -224,7 +224,7 @@ export class Gate {
     }
     const certificate = callerCertificate(socket, tls.material.own.cluster);
     if (certificate.kind === "refused") {
-      const message = `a certificate does not count: ${certificate.why}`;
+      const message = `rejected a certificate: ${certificate.why}`;
       this.#warnings.warn("certificate", { remote: socket.remoteAddress }, message);
     }
     this.#track(peer, { ...connection, socket, certificate });

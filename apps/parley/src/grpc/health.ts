@@ -30,7 +30,7 @@ export class Health {
     server.addService(HealthService, {
       check: (call: CheckCall, callback: sendUnaryData<HealthCheckResponse>) => {
         if (SERVICES.has(call.request.service)) callback(null, this.#response(call.request));
-        else callback({ code: status.NOT_FOUND, details: "no such service is served here" });
+        else callback({ code: status.NOT_FOUND, details: "unknown service" });
       },
       watch: (call: WatchCall) => this.#watch(call),
     });

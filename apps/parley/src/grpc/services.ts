@@ -111,7 +111,7 @@ function ready(parts: ServiceParts): NodeServices {
 
 function chatFor(call: UnaryCall | ResponseStream, parts: ServiceParts): ChatService {
   if (!parts.gate.turnsAway(call.getPeer())) return ready(parts).chat;
-  const message = "This node has as many connections as it may. Try another one.";
+  const message = "This node has too many connections. Try another one.";
   throw new ParleyError("OVERLOADED", message, { retryAfterMs: FULL_RETRY_MS });
 }
 
@@ -120,7 +120,7 @@ function checkSize(bytes: Uint8Array): void {
   if (bytes.length <= LIMITS.clientFrameBytesMax) return;
   throw new ParleyError(
     "TOO_LARGE",
-    `a request of ${bytes.length} bytes; at most ${LIMITS.clientFrameBytesMax} are taken`,
+    `the request is ${bytes.length} bytes; the limit is ${LIMITS.clientFrameBytesMax}`,
   );
 }
 

@@ -46,7 +46,7 @@ const SERVER_OPTIONS = {
 } as const;
 
 const NO_WEB_SOCKET =
-  "the request is for no WebSocket; a proxy has to pass on that it is (nginx: proxy_http_version 1.1; " +
+  "not a WebSocket request; a proxy must forward the upgrade headers (nginx: proxy_http_version 1.1; " +
   "proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;)";
 
 function answer(response: ServerResponse, code: number, body: object): void {
@@ -145,7 +145,7 @@ export class HttpServer {
   #warnOfLimit(): void {
     const { connectionsMax } = this.#parts;
     const message =
-      "no more HTTP connections (limits.connections_max, or the limit of open files): browsers are sent to other nodes";
+      "too many HTTP connections (limits.connections_max, or the open file limit): browsers are sent to other nodes";
     this.#warnings.warn("full", { connectionsMax }, message);
   }
 
@@ -171,10 +171,10 @@ export class HttpServer {
       answer(response, ready ? 200 : 503, seesDetails() ? { ready, ...detail } : { ready });
     } else if (path === "/metrics") {
       if (seesDetails()) void this.#answerMetrics(response);
-      else answer(response, 403, { error: "http.metrics_for does not name your address" });
+      else answer(response, 403, { error: "your address is not in http.metrics_for" });
     } else if (this.#surplus.has(request.socket)) {
       response.setHeader("retry-after", "5");
-      answer(response, 503, { error: "this node is full; try again soon, or another node" });
+      answer(response, 503, { error: "this node is full; try again soon or use another node" });
     } else this.#answerBrowser(request, response, path);
   }
 
@@ -203,7 +203,7 @@ export class HttpServer {
       const error = "the web app is not built on this machine: `npm start` builds it";
       answer(response, 404, { error });
     } else {
-      const error = "nothing here; there are /livez, /readyz, /metrics and the WebSocket /session";
+      const error = "not found; try /livez, /readyz, /metrics or the WebSocket /session";
       answer(response, 404, { error });
     }
   }

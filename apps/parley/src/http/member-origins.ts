@@ -24,8 +24,8 @@ export class MemberOrigins {
     const isKnown = ["http", "https"].some((scheme) => known.has(originOf(`${scheme}://${host}`)));
     if (isKnown) return undefined;
     return (
-      `no member of this cluster is called "${host}": ask for host:http_port of the configuration; a proxy has to pass on the name that it was ` +
-      "asked for (nginx: proxy_set_header Host $http_host;), and public_url has to say that name"
+      `no member of this cluster is called "${host}": use the configured host:http_port; a proxy must forward the original ` +
+      "Host header (nginx: proxy_set_header Host $http_host;), and public_url must match it"
     );
   }
 
@@ -34,7 +34,7 @@ export class MemberOrigins {
     const problem = this.hostProblem(host);
     // Only browsers send an origin, and other clients could fake one anyway.
     if (problem !== undefined || origin === undefined || this.#all().has(origin)) return problem;
-    return `the page comes from ${origin}, which is no member of this cluster`;
+    return `the page comes from ${origin}, which is not a member of this cluster`;
   }
 
   /** For the page's content security policy: each member, over HTTP and WebSocket. */

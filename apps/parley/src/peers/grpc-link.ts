@@ -44,7 +44,7 @@ export interface PeerSecurity {
 }
 
 export const NOT_OUR_USER =
-  "another user's program is there: run all nodes of this machine as one user, give them certificates (`parley certs`), or accept it with `insecure: true`";
+  "another user's program is on that port: run all nodes on this machine as one user, give them certificates (`parley certs`), or accept it with `insecure: true`";
 
 /** With TLS `nodeId` must answer, and nobody else. Without `security` anybody may. */
 export interface DialTarget extends DialledPeer {

@@ -87,7 +87,7 @@ export class PeerSocket implements OutgoingLink {
     });
     const keepalive = setInterval(() => {
       silentTurns += 1;
-      if (silentTurns > SILENT_TURNS_MAX) socket.destroy(new Error("the other end is silent"));
+      if (silentTurns > SILENT_TURNS_MAX) socket.destroy(new Error("the peer stopped responding"));
       else if (socket.writable && socket.writableLength === 0) socket.write(KEEPALIVE);
     }, KEEPALIVE_MS).unref();
     socket.on("data", (chunk: Buffer) => {
@@ -187,7 +187,7 @@ export class PeerDialler {
       else if (!isTaken) {
         socket.destroy();
         link = new GrpcLink(target, "peer", own);
-      } else if (socket.destroyed) own.onEnd("closed", "it takes no link now");
+      } else if (socket.destroyed) own.onEnd("closed", "it is not accepting peers right now");
       else {
         link = new PeerSocket(socket, own);
         own.onOpen();

@@ -108,7 +108,7 @@ describe("P10: between nodes with certificates", () => {
     const dialled = one.dial(two.address, 3);
     await eventually("the end", () => dialled.end !== undefined);
     expect([dialled.end, dialled.opened]).toEqual(["rejected", false]);
-    expect(one.lines.join("\n")).toMatch(/no link to node 3: its certificate is that of node 2/);
+    expect(one.lines.join("\n")).toMatch(/no link to node 3: its certificate belongs to node 2/);
   });
 
   it("a node of another authority is not spoken to, though its cluster has the same name", async () => {
@@ -124,7 +124,7 @@ describe("P10: between nodes with certificates", () => {
     const dialled = one.dial(two.address, 2);
     await eventually("the end", () => dialled.end !== undefined);
     expect(dialled.end).toBe("rejected");
-    expect(one.lines.join("\n")).toMatch(/does not answer in TLS/);
+    expect(one.lines.join("\n")).toMatch(/does not use TLS/);
     const down = one.dial("127.0.0.1:1", 2);
     await eventually("the end", () => down.end !== undefined);
     expect(down.end).toBe("refused");
@@ -165,7 +165,7 @@ describe("P10: the peers' service", () => {
   }
 
   const cases: readonly [string, () => Promise<Issued | undefined>, RegExp][] = [
-    ["no certificate", async () => undefined, /there was no certificate/],
+    ["no certificate", async () => undefined, /no certificate was presented/],
     [
       "a node of another authority",
       () => twin.sign("node", "1"),

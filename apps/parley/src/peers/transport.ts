@@ -31,8 +31,11 @@ type Callers = Pick<Gate, "certificateOf" | "isOwn">;
 /** The id in a node's certificate, or a refusal. */
 function certifiedId(certificate: CallerCertificate): number | ParleyError {
   const refuse = (why: string) =>
-    new ParleyError("CERTIFICATE_REFUSED", `this node takes peers of its own cluster only: ${why}`);
-  if (certificate.kind === "none") return refuse("there was no certificate");
+    new ParleyError(
+      "CERTIFICATE_REFUSED",
+      `this node only accepts peers from its own cluster: ${why}`,
+    );
+  if (certificate.kind === "none") return refuse("no certificate was presented");
   if (certificate.kind === "refused") return refuse(certificate.why);
   if (certificate.role === "node") return Number(certificate.name);
   return refuse(`the certificate names ${certificate.role} ${certificate.name}, not a node`);
@@ -109,7 +112,10 @@ export class PeerNetwork implements PeerTransport {
     if (accept === undefined || this.#incoming >= INCOMING_LINKS_MAX) {
       const reason = accept === undefined ? "NOT_READY" : "OVERLOADED";
       const options = { retryAfterMs: RETRY_AFTER_MS };
-      return failStream(call, new ParleyError(reason, "this node takes no link now", options));
+      return failStream(
+        call,
+        new ParleyError(reason, "this node is not accepting peers right now", options),
+      );
     }
     this.#incoming += 1;
     const outbox = new StreamOutbox(call);

@@ -26,7 +26,7 @@ it("control characters in a message, a name or a value are shown as escapes", ()
 it.for([
   [{}, "is elected leader"],
   [{ witness: true }, "leads as a witness until a data node is up to date"],
-  [{ quorum: false }, "is not in touch with a majority"],
+  [{ quorum: false }, "can't reach a majority"],
   [{ role: "follower", leader: 2 }, "follows n2"],
   [{ role: "follower", leader: 0 }, "has no leader"],
   [{ role: "candidate", leader: 0 }, "stands for election"],

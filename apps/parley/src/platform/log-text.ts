@@ -30,7 +30,7 @@ export function escapeControls(text: string): string {
 export function roleText({ role, leader, quorum, witness }: LogEvent): string {
   if (role === "candidate") return "stands for election";
   if (leader === 0) return "has no leader";
-  if (!quorum) return "is not in touch with a majority";
+  if (!quorum) return "can't reach a majority";
   if (role !== "leader") return `follows n${leader}`;
   return witness ? "leads as a witness until a data node is up to date" : "is elected leader";
 }

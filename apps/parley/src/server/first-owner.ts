@@ -54,7 +54,7 @@ export function announceSetup(
     isOver = node.awaitedSetupHash === undefined;
     if (isOver) forgetSetupToken(dbPath);
     if (isOver && isTold) {
-      say("the instance has an owner; the set-up token counts no longer");
+      say("the instance has an owner; the set-up token is no longer valid");
     } else if (!isOver && !isTold) {
       say(
         `nobody owns this instance yet; its first account needs the set-up token that node ${founderOf(nodes)} has printed`,

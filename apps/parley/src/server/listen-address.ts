@@ -34,7 +34,7 @@ export async function listenFor(what: string, server: GrpcServer | HttpServer, a
     const place = `${at.host}:${at.port}`;
     const advice =
       codeOf(cause) === "EADDRINUSE"
-        ? "stop what uses it, or choose another port"
+        ? "stop the program using it, or choose another port"
         : "check this node's host and ports";
     throw new ListenError(`cannot listen for ${what} on ${place} (${reasonOf(cause)}); ${advice}`);
   });

@@ -39,6 +39,6 @@ it("the set-up token stays the same until it is forgotten", () => {
 it("a file that holds no token, or cannot be read or made, is named", () => {
   writeFileSync(join(folder, "operator.token"), "short\n");
   expect(() => operatorToken(folder)).toThrow(SecretError);
-  expect(() => operatorToken(folder)).toThrow(/holds no token; remove it/);
+  expect(() => operatorToken(folder)).toThrow(/holds no token; delete it/);
   expect(() => operatorToken(join(folder, "missing"))).toThrow(/cannot be written/);
 });

@@ -27,7 +27,7 @@ export function readSecret(path: string): string | undefined {
     throw new SecretError(`${path} cannot be read (${reasonOf(cause)})`);
   }
   if (SHAPE.test(text)) return text;
-  throw new SecretError(`${path} holds no token; remove it, and the node makes a new one`);
+  throw new SecretError(`${path} holds no token; delete it and the node will create a new one`);
 }
 
 /** The secret at `path`, made now if there is none. */
@@ -49,7 +49,7 @@ export function secretAt(path: string): string {
     rmSync(scratch, { force: true });
   }
   const made = readSecret(path);
-  if (made === undefined) throw new SecretError(`${path} vanished while it was made`);
+  if (made === undefined) throw new SecretError(`${path} disappeared while being created`);
   return made;
 }
 

@@ -144,7 +144,7 @@ export class ParleyServer {
     const services = () => (this.#phase === "starting" ? undefined : this.#node.services);
     const connectionsMax = connectionsWithinLimit(config.connectionsMax);
     if (connectionsMax < config.connectionsMax) {
-      const message = `the limit of open files leaves room for ${connectionsMax} connections on each port`;
+      const message = `the open file limit allows ${connectionsMax} connections on each port`;
       logger.info({ connectionsMax }, message);
     }
     const shared = { proxies: config.proxies, connectionsMax, logger, tls };
@@ -231,13 +231,13 @@ export class ParleyServer {
     }
     const network = networkFileSystemOf(self.dbPath);
     if (network !== undefined) {
-      const message = `the data are on a network file system (${network}), where they can be damaged: keep them on a disk of this machine`;
+      const message = `the data is on a network file system (${network}), which can corrupt it: use a local disk`;
       logger.warn({ event: "network-disk", dbPath: self.dbPath }, message);
     }
     this.#tls?.watch();
     if (config.insecure && reachesBeyondLoopback(config)) {
       const message =
-        "insecure: whoever reaches these ports may read along, write, and pass for a node of this cluster";
+        "insecure: anyone who can reach these ports can read, write and impersonate a node";
       logger.warn({ event: "insecure" }, message);
     }
     // Loaded first, so that the libraries don't hold up a running node.
@@ -303,8 +303,8 @@ export class ParleyServer {
     const { host, port } = place;
     if (!isLoopback(host) && this.#tls === undefined && !config.insecure) {
       throw new ListenError(
-        `${host} can be reached from other machines, and there are no certificates to encrypt and authenticate the connections with; ` +
-          `make them with \`parley certs node ${self.id} --host ${host}\` (they are looked for in ${CERTS_FOLDER}/ beside the configuration, else in the ` +
+        `${host} can be reached from other machines, but there are no TLS certificates; ` +
+          `create them with \`parley certs node ${self.id} --host ${host}\` (Parley looks in ${CERTS_FOLDER}/ beside the configuration, then in the ` +
           "data folder), or accept plain text with `--insecure`",
       );
     }
@@ -333,7 +333,7 @@ export class ParleyServer {
   async #listenAddress(name: string): Promise<string> {
     const address = await listenAddress(name);
     if (address !== name) {
-      const message = `${name} leads to loopback on this machine, where others can't reach it: listening on all addresses; choose one with listen_host`;
+      const message = `${name} resolves to loopback on this machine, where others can't reach it: listening on all addresses; choose one with listen_host`;
       this.#options.logger.warn({ event: "listen", host: name, address }, message);
     }
     return address;

@@ -42,7 +42,7 @@ export function watchProcess(logger: ProcessLogger) {
     isStopping = true;
     logger.info({ event: "signal", why }, `asked to stop: ${why}`);
     setTimeout(() => {
-      logger.fatal({ event: "fatal" }, "the stop took too long; ended without finishing it");
+      logger.fatal({ event: "fatal" }, "shutdown took too long; exiting now");
       process.exit(ExitCode.failure);
     }, STOP_FORCED_MS);
     await server.stop(STOP_GRACE_MS).catch((error) => exitWith(logger, error));

@@ -19,7 +19,7 @@ export function verdictText(code: string, certificate: X509Certificate): string 
     case "CERT_SIGNATURE_FAILURE":
       return `the certificate was issued by "${issuerOf(certificate)}", which is not this cluster's authority`;
     case "INVALID_PURPOSE":
-      return "the certificate is not made for this use";
+      return "the certificate is not valid for this purpose";
     default:
       return `the certificate was not accepted (${code})`;
   }
@@ -37,10 +37,10 @@ export function callerCertificate(socket: TLSSocket, cluster: string): CallerCer
   if (late !== undefined) return { kind: "refused", why: `the certificate ${late}` };
   const name = certifiedNameOf(certificate);
   if (name === undefined) {
-    return { kind: "refused", why: "the certificate names nobody of a Parley cluster" };
+    return { kind: "refused", why: "it is not a Parley certificate" };
   }
   if (name.cluster !== cluster) {
-    const why = `the certificate is of cluster ${name.cluster}, and this is ${cluster}`;
+    const why = `the certificate is for cluster ${name.cluster}, and this is ${cluster}`;
     return { kind: "refused", why };
   }
   return { kind: "trusted", role: name.role, name: name.name };

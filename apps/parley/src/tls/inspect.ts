@@ -13,14 +13,14 @@ import type { NodeTls } from "./node-tls.ts";
 function nodeMismatch(certificate: X509Certificate, cluster: string, nodeId: number) {
   const name = certifiedNameOf(certificate);
   if (name?.role !== "node") {
-    const whose = name === undefined ? "no node of a Parley cluster" : describeName(name);
+    const whose = name === undefined ? "no Parley node" : describeName(name);
     return new Error(`its certificate names ${whose}`);
   }
   if (name.cluster !== cluster) {
-    return new Error(`its certificate is of cluster ${name.cluster}, and this is ${cluster}`);
+    return new Error(`its certificate is for cluster ${name.cluster}, and this is ${cluster}`);
   }
   if (nodeId === 0 || name.name === String(nodeId)) return undefined;
-  return new Error(`its certificate is that of node ${name.name}`);
+  return new Error(`its certificate belongs to node ${name.name}`);
 }
 
 /** Peers are known by the id in their certificate, which they keep when they move. */
@@ -63,10 +63,10 @@ export async function inspectNode(peer: DialledPeer, tls: NodeTls | undefined, t
   const options = tls && { secureContext: tls.dialContext, checkServerIdentity: () => undefined };
   const outcome = await handshake(peer.address, options ?? {}, timeoutMs);
   if (outcome === "unreachable") return undefined;
-  if (outcome === "no-tls") return tls && "it does not answer in TLS";
+  if (outcome === "no-tls") return tls && "it does not use TLS";
   if (tls === undefined) return "it speaks TLS, and this node has no certificates";
   const { certificate, errorCode } = outcome;
-  if (certificate === undefined) return "it shows no certificate";
+  if (certificate === undefined) return "it presented no certificate";
   if (errorCode !== undefined) return verdictText(errorCode, certificate);
   return nodeMismatch(certificate, tls.material.own.cluster, peer.nodeId)?.message;
 }

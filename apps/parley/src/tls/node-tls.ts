@@ -99,7 +99,7 @@ export class NodeTls {
       const { ca, cert, key, own } = material;
       if (own.cluster !== this.#material.own.cluster) {
         throw new CertificateError(
-          `${this.#files.cert}: it is of cluster ${own.cluster}, but this node belongs to ${this.#material.own.cluster}`,
+          `${this.#files.cert}: it is for cluster ${own.cluster}, but this node belongs to ${this.#material.own.cluster}`,
         );
       }
       this.#dialContext = createSecureContext({ ca, cert, key, minVersion: "TLSv1.2" });
@@ -107,7 +107,7 @@ export class NodeTls {
     } catch (cause) {
       this.#logger.error(
         { event: "certificates" },
-        `the certificates have changed but cannot be used, so those from before stay: ${reasonOf(cause)}`,
+        `the certificates have changed but cannot be used, so the old ones stay in use: ${reasonOf(cause)}`,
       );
       return;
     }
@@ -133,7 +133,7 @@ export class NodeTls {
     this.#warnedAtMs = now;
     this.#logger.warn(
       { event: "certificates" },
-      `the node's certificate expires on ${day(new Date(expiresAtMs))}; put a new one in its place (no restart is needed)`,
+      `the node's certificate expires on ${day(new Date(expiresAtMs))}; replace it (no restart needed)`,
     );
   }
 }

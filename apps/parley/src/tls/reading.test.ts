@@ -63,7 +63,7 @@ describe("P10: a node's certificate", () => {
   it("with another's key, without a key, and as garbage is refused", async () => {
     await lab.equip(folder, [3]);
     writeFileSync(files.key, (await lab.sign("node", "3")).key);
-    expect(problem()).toMatch(/is not the key of/);
+    expect(problem()).toMatch(/the key does not match/);
     writeFileSync(files.key, "nothing");
     expect(problem()).toMatch(/no usable private key/);
     writeFileSync(files.cert, "nothing");
@@ -122,7 +122,9 @@ describe("P10: changed files", () => {
     writeFileSync(files.cert, issued.certificate);
     await tls.look();
     expect([changes, tls.material.cert]).toEqual([0, first]);
-    expect(lines.at(-1)).toMatch(/cannot be used, so those from before stay: .*not the key of/);
+    expect(lines.at(-1)).toMatch(
+      /cannot be used, so the old ones stay in use: .*the key does not match/,
+    );
 
     writeFileSync(files.key, issued.key);
     await tls.look();
@@ -139,7 +141,7 @@ describe("P10: changed files", () => {
     await other.equip(folder, [3]);
     await tls.look();
     expect(tls.material.own.cluster).toBe("lab");
-    expect(lines.at(-1)).toMatch(/is of cluster elsewhere, but this node belongs to lab/);
+    expect(lines.at(-1)).toMatch(/is for cluster elsewhere, but this node belongs to lab/);
   });
 
   it("near their end are announced", async () => {

@@ -93,14 +93,16 @@ function hostWarning(certificate: X509Certificate, host: string): readonly strin
   if (host === "") return [];
   const names = isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
   if (names !== undefined) return [];
-  return [`the certificate does not name ${host}: clients that dial it there will refuse it`];
+  return [
+    `the certificate does not name ${host}: clients that connect to that host will reject it`,
+  ];
 }
 
 function keyWarning(file: string): readonly string[] {
   const { mode, uid } = statSync(file);
   // Kubernetes and Debian share a key of root's with a service through its group.
   if ((mode & (uid === process.geteuid?.() ? 0o077 : 0o037)) === 0) return [];
-  return [`${file} can be read by others than its owner: chmod 600 it`];
+  return [`${file} is readable by other users: chmod 600 it`];
 }
 
 export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: number): TlsMaterial {
@@ -113,7 +115,7 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   if (own === undefined) throw new CertificateError(`${files.cert}: there is no certificate in it`);
   const name = certifiedNameOf(own);
   if (name?.role !== "node" || name.name !== String(owner.nodeId)) {
-    const whose = name === undefined ? "nobody of a Parley cluster" : describeName(name);
+    const whose = name === undefined ? "no Parley node" : describeName(name);
     throw new CertificateError(
       `${files.cert}: it names ${whose}, but this is node ${owner.nodeId}; make one with \`parley certs node ${owner.nodeId}\``,
     );
@@ -134,7 +136,7 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   if (fits === undefined) {
     throw new CertificateError(`${files.key}: there is no usable private key in it`);
   }
-  if (!fits) throw new CertificateError(`${files.key}: it is not the key of ${files.cert}`);
+  if (!fits) throw new CertificateError(`${files.key}: the key does not match ${files.cert}`);
   const warnings = [...hostWarning(own, owner.host), ...keyWarning(files.key)];
   return { ca, cert, key, own: name, expiresAtMs: own.validToDate.getTime(), warnings };
 }
