@@ -26,6 +26,7 @@ import { P8SafeGrowth } from "./checkers/p8-safe-growth.ts";
 import { P9Wiped } from "./checkers/p9-wiped.ts";
 import { P11Bounded } from "./checkers/p11-bounded.ts";
 import { PasswordLinks } from "./checkers/password-links.ts";
+import { Personal } from "./checkers/personal.ts";
 import { ReadReceiptsChecker } from "./checkers/read-receipts.ts";
 import { RoomAccess } from "./checkers/room-access.ts";
 import { Search } from "./checkers/search.ts";
@@ -140,6 +141,7 @@ export class Checkers {
       new Muting(report, coverage),
       new PasswordLinks(report, coverage),
       new Blocking(report, coverage),
+      new Personal(report),
       new HiddenHistory(visibility, report, coverage),
       new RoomAccess(report, coverage),
       new Files(report, coverage, isSdk),

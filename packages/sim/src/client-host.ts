@@ -380,9 +380,10 @@ export class ClientHost {
   }
 
   /** Any read whose content is not looked at: its revision must not go back. */
-  async look<
-    N extends "listRooms" | "listAccounts" | "listMembers" | "getAccount" | "listPins" | "thread",
-  >(name: N, fields: Partial<RequestOf<N>>): Promise<CallResult<N> | undefined> {
+  async look<N extends CallName>(
+    name: N,
+    fields: Partial<RequestOf<N>>,
+  ): Promise<CallResult<N> | undefined> {
     const operation = this.#invoke({ kind: "unread", linearizable: false });
     const response = await this.#call(operation, name, fields);
     if (response === undefined) return undefined;
@@ -405,6 +406,12 @@ export class ClientHost {
   async pins(roomId: number): Promise<void> {
     const response = await this.look("listPins", { roomId });
     if (response !== undefined) this.#shown(roomId, response);
+  }
+
+  async saved(): Promise<readonly Message[]> {
+    const { messages = [], revision = 0 } = (await this.look("listSaved", {})) ?? {};
+    for (const message of messages) this.#shown(message.roomId, { revision, messages: [message] });
+    return messages;
   }
 
   async thread(roomId: number, threadRootSeq: number): Promise<CallResult<"thread"> | undefined> {

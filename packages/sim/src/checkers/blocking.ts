@@ -1,5 +1,5 @@
 // Blocking, modelled from the log. A blocked account cannot open, write or pin in the direct
-// conversation, or add the blocker to a room. Nobody else is refused as blocked.
+// conversation, or add the blocker to a room or a new group. Nobody else is refused as blocked.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import { type Command, OpenDirectResponse } from "@parley/protocol";
 import type { Coverage } from "../coverage.ts";
@@ -34,7 +34,7 @@ export class Blocking implements Checker {
     for (const { command, applied } of this.#first.of(batch, entries)) this.#look(command, applied);
   }
 
-  #look({ op, accountId, requestId }: Command, { index, outcome }: AppliedEntry): void {
+  #look({ op, accountId, requestId }: Command, { index, outcome, changes }: AppliedEntry): void {
     const isKept = this.#stateVersion >= SINCE_VERSION;
     const id = op?.$case === "send" ? op.value.clientMessageId : requestId;
     const isDone = outcome.kind === "ok" && this.#isNew(accountId, id);
@@ -60,6 +60,12 @@ export class Blocking implements Checker {
         if (outcome.kind !== "ok") return;
         const roomId = OpenDirectResponse.decode(outcome.response).room?.id ?? 0;
         this.#pairs.set(roomId, [accountId, op.value.accountId]);
+        return;
+      }
+      case "openGroup": {
+        const blocker = op.value.accountIds.find((id) => this.#blocked.has(`${id} ${accountId}`));
+        const isFounded = changes.some(({ kind }) => kind === "room");
+        this.#judge(index, accountId, blocker ?? 0, outcome, isFounded);
         return;
       }
       case "send":

@@ -101,6 +101,45 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 8,
   },
   {
+    name: "saved-not-caught-up",
+    what: "a device that was away never learns what was saved meanwhile",
+    edits: [
+      {
+        file: "packages/chat/src/features/saved.ts",
+        search: "{ savedRevision: revision }",
+        replacement: "{}",
+      },
+    ],
+    caughtBy: ["profiles, saved messages and groups"],
+    seedsMax: 8,
+  },
+  {
+    name: "saved-read-after-leaving",
+    what: "saved messages stay readable after leaving their room",
+    edits: [
+      {
+        file: "packages/chat/src/features/saved.ts",
+        search: "!member?.role || ",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["room access"],
+    seedsMax: 8,
+  },
+  {
+    name: "group-founded-twice",
+    what: "the same people get a new group each time",
+    edits: [
+      {
+        file: "packages/chat/src/features/direct.ts",
+        search: "if (room === undefined) {",
+        replacement: "{",
+      },
+    ],
+    caughtBy: ["profiles, saved messages and groups", "blocking"],
+    seedsMax: 8,
+  },
+  {
     name: "old-password-counts",
     what: "a changed password is not stored",
     edits: [

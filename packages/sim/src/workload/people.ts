@@ -49,7 +49,9 @@ const WEIGHTS = {
   "open-history": 2,
   "turn-public": 1,
   "open-direct": 2,
-  "update-profile": 1,
+  "open-group": 1,
+  save: 3,
+  "update-profile": 2,
   "set-receipts": 1,
   "set-registration": 2,
   "link-password": 3,
@@ -67,6 +69,8 @@ const MODES = [1, 1, 2, 3] as const;
 /** Enough for all uploads, or for nearly all. */
 const FILE_QUOTAS = [2 ** 33, 2 ** 23] as const;
 const EMOJI = ["👍", "🎉", "❤️"] as const;
+/** A WebP of one pixel. */
+const PICTURE = Buffer.from("UklGRhoAAABXRUJQVlA4TA0AAAAvAAAAEAcQERGIiP4HAA==", "base64");
 
 /** A username that the intruder tries to register. */
 export function strangerName(number: number): string {
@@ -189,6 +193,9 @@ export class People {
       case "open-direct":
         settle(this.#openDirect(client, rooms));
         break;
+      case "open-group":
+        settle(this.#openGroup(client, rooms));
+        break;
       case "block": {
         // Mostly unblock, or in the end nobody could talk.
         const blocked = client.random.chance(0.4);
@@ -196,7 +203,7 @@ export class People {
         break;
       }
       case "update-profile":
-        settle(client.write("updateProfile", { displayName: `${client.name} ${this.#words++}` }));
+        settle(this.#updateProfile(client));
         break;
       case "set-receipts":
         settle(client.write("setReadReceipts", { shown: random.chance(0.6) }));
@@ -269,6 +276,9 @@ export class People {
       case "pin":
         settle(this.#pin(client, roomId));
         break;
+      case "save":
+        settle(this.#save(client, roomId));
+        break;
       case "prefer": {
         const yes = client.random.chance(0.5);
         const markedSeq = yes ? client.random.between(1, 20) : 0;
@@ -313,7 +323,13 @@ export class People {
         );
         break;
       case "update-room":
-        settle(client.write("updateRoom", { roomId, topic: `topic ${this.#words++}` }));
+        settle(
+          client.write("updateRoom", {
+            roomId,
+            name: `room ${this.#words}`,
+            topic: `topic ${this.#words++}`,
+          }),
+        );
         break;
       case "open-history":
         settle(
@@ -439,6 +455,33 @@ export class People {
   async #openDirect(client: ClientHost, rooms: Set<number>): Promise<void> {
     const response = await client.write("openDirect", { username: this.#other(client).username });
     if (response?.room !== undefined) rooms.add(response.room.id);
+  }
+
+  async #openGroup(client: ClientHost, rooms: Set<number>): Promise<void> {
+    const usernames = [1, 2, 3].map(() => this.#other(client).username);
+    const response = await client.write("openGroup", { usernames });
+    if (response?.room !== undefined) rooms.add(response.room.id);
+  }
+
+  #updateProfile(client: ClientHost): Promise<unknown> {
+    const { random } = client;
+    const text = `${client.name} ${this.#words++}`;
+    return random.pick([
+      () => client.write("updateProfile", { displayName: text }),
+      () => client.write("setStatus", { text, durationMs: random.pick([1_000, 600_000]) }),
+      () => client.write("setStatus", {}),
+      () => client.write("setAvatar", { data: PICTURE }),
+      () => client.write("setAvatar", { accountId: random.pick(this.#clients).accountId }),
+    ])();
+  }
+
+  async #save(client: ClientHost, roomId: number): Promise<void> {
+    const [latest] = await client.saved();
+    const change =
+      latest !== undefined && client.random.chance(0.3)
+        ? { roomId: latest.roomId, seq: latest.seq }
+        : { roomId, seq: client.random.between(1, 8), saved: true };
+    await client.write("saveMessage", change);
   }
 
   async #invite(client: ClientHost, roomId: number, other: ClientHost): Promise<void> {
