@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { raiseStateVersionCommand, rulesOf, stampCommand, versionOf } from "../src/commands.ts";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import { STORIES } from "./stories.ts";
+import { STORIES, SUBSCRIPTION } from "./stories.ts";
 import { HOUR_MS, START_MS, TTL_MS, tokenHash, uuid } from "./world.ts";
 
 /** Ids are log indices, so small numbers name what the log has made. */
@@ -135,6 +135,33 @@ const op: fc.Arbitrary<Op> = fc.oneof(
   { weight: 2, arbitrary: op1("removeMember", { roomId, accountId, ban: fc.boolean() }) },
   op1("setRole", { roomId, accountId, role: fc.constantFrom(0, 1, 2, 3, -1) }),
   op1("openDirect", { accountId }),
+  op1("openGroup", {
+    accountIds: fc.oneof(fc.subarray([1, 2, 3, 4], { minLength: 3 }), fc.array(accountId)),
+  }),
+  op1("setAvatar", {
+    data: fc.uint8Array({ maxLength: 2 }),
+    accountId: fc.oneof(fc.constant(0), accountId),
+    mediaType: text("image/png"),
+  }),
+  op1("setStatus", {
+    emoji: text("", "🌴"),
+    text: text("", "away"),
+    durationMs: fc.constantFrom(0, 1, HOUR_MS, Number.MAX_SAFE_INTEGER),
+    requestId: fc.constant(""),
+  }),
+  op1("saveMessage", { roomId, seq, saved: fc.boolean(), requestId: fc.constant("") }),
+  op1("setPush", { sessionId: accountId, subscription: fc.constantFrom(undefined, SUBSCRIPTION) }),
+  op1("recordPushes", {
+    results: fc.array(
+      fc.record({
+        sessionId: accountId,
+        messageId: fc.nat(200),
+        failed: fc.boolean(),
+        gone: fc.boolean(),
+      }),
+      { maxLength: 3 },
+    ),
+  }),
   op1("block", { accountId, blocked: fc.boolean() }),
   {
     weight: 8,
@@ -377,7 +404,7 @@ const story = fc
 
 /** A log's commands, the prologue first. */
 export const arbitraryLog: fc.Arbitrary<Uint8Array[]> = fc
-  .array(fc.oneof({ weight: 24, arbitrary: command }, { weight: 2, arbitrary: garbage }, story), {
+  .array(fc.oneof({ weight: 14, arbitrary: command }, { weight: 1, arbitrary: garbage }, story), {
     minLength: 20,
     maxLength: 120,
     size: "max",

@@ -56,6 +56,7 @@ function catchUp(reader: ChatReader, accountId: number, after: number, bytesMax:
 
 interface SeenRoom {
   name: string;
+  former: unknown;
   topic: string;
   visibility: number;
   readSeq: number;
@@ -79,6 +80,8 @@ class Subscriber {
   readonly rooms = new Map<number, SeenRoom>();
   /** Whom the account has blocked. */
   blocked: readonly number[] = [];
+  saved: readonly number[] = [];
+  readonly profiles = new Map<number, unknown>();
   readonly #gone = new Set<number>();
 
   constructor(accountId: number) {
@@ -100,6 +103,7 @@ class Subscriber {
         this.rooms.set(room.id, {
           ...{
             name,
+            former: room.former,
             topic,
             visibility,
             starred,
@@ -117,8 +121,8 @@ class Subscriber {
         this.rooms.delete(it.value.roomId);
         return;
       case "roomChanged": {
-        const { id, name, topic, visibility } = it.value;
-        Object.assign(this.#room(id), { name, topic, visibility });
+        const { id, name, topic, visibility, former } = it.value;
+        Object.assign(this.#room(id), { name, topic, visibility, former });
         return;
       }
       case "membershipChanged": {
@@ -160,6 +164,9 @@ class Subscriber {
         else threads.delete(thread.threadRootSeq);
         return;
       }
+      case "saved":
+        this.saved = it.value.messageIds;
+        return;
       case "blocked":
         this.blocked = it.value.accountIds;
         return;
@@ -177,6 +184,7 @@ class Subscriber {
         return;
       }
       case "accountChanged":
+        this.profiles.set(it.value.id, [it.value.avatarVersion, it.value.status]);
         if (!it.value.deleted) return;
         this.#gone.add(it.value.id);
         for (const { messages } of this.rooms.values()) {
@@ -283,6 +291,8 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
         for (const event of events) subscriber.see(event);
         expect(subscriber.state()).toEqual(always[i]?.state());
         expect(subscriber.blocked).toEqual(always[i]?.blocked);
+        expect(subscriber.saved).toEqual(always[i]?.saved);
+        expect(subscriber.profiles).toEqual(always[i]?.profiles);
         const counted = reader.read({ kind: "unread", accountId });
         if (counted.kind !== "response") throw new Error("no counts");
         expect(UnreadResponse.decode(counted.response).rooms).toEqual(always[i]?.counts());

@@ -32,6 +32,7 @@ function mirrored(accessCache: AccessCache, ids: number): unknown {
     known.push(
       accessCache.account(id),
       accessCache.session(id),
+      accessCache.pushSessions.has(id),
       accessCache.room(id),
       [...accessCache.roomsOf(id)].sort((x, y) => x - y),
       [...accessCache.roomMembers(id)]
@@ -109,6 +110,12 @@ const IN_TABLES: Readonly<Record<string, string>> = {
   "live replies unread": `${UNREAD} AND m.deleted = 0`,
   "deleted replies unread": `${UNREAD} AND m.deleted = 1`,
   files: "SELECT 1 FROM files WHERE message_id > 0",
+  avatars: "SELECT 1 FROM avatars",
+  statuses: "SELECT 1 FROM accounts WHERE status_until_ms > 0",
+  "saved messages": "SELECT 1 FROM saved",
+  groups: "SELECT 1 FROM rooms WHERE group_key <> ''",
+  "former names": "SELECT 1 FROM rooms WHERE former_names <> ''",
+  "push subscriptions": "SELECT 1 FROM push_subscriptions",
   previews: "SELECT 1 FROM files WHERE preview IS NOT NULL",
 };
 const LOGS_AT_ONCE = 120;

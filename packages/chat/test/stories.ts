@@ -1,6 +1,12 @@
 // Runs of commands that build on each other, which chance alone would hardly ever draw.
 // They use the accounts, rooms and messages of the prologue in arbitrary-log.ts.
-import { messageOf, SendCommand, UploadCommand } from "@parley/protocol";
+import {
+  messageOf,
+  PushSubscription,
+  SendCommand,
+  UpdateRoomCommand,
+  UploadCommand,
+} from "@parley/protocol";
 import type { CommandName, CommandOf, Op } from "../src/operation.ts";
 
 type Step = readonly [accountId: number, op: Op];
@@ -14,6 +20,15 @@ function says(accountId: number, roomId: number, id: string, more?: Partial<Send
   return by(accountId, "send", messageOf(SendCommand, fields));
 }
 
+function renames(accountId: number, roomId: number, name: string): Step {
+  return by(accountId, "updateRoom", messageOf(UpdateRoomCommand, { roomId, name, nameKey: name }));
+}
+
+export const SUBSCRIPTION = messageOf(PushSubscription, {
+  endpoint: "https://push.example/1",
+  p256dh: new Uint8Array(65),
+  auth: new Uint8Array(16),
+});
 const data = Uint8Array.of(1, 2, 3, 4);
 const FILE = { name: "a.png", size: 4, sha256: new Uint8Array(32), data, preview: data };
 
@@ -33,4 +48,20 @@ export const STORIES: readonly ((id: string) => Step[])[] = [
     by(4, "delete", { roomId: 6, seqs: [4] }),
   ],
   () => [by(2, "createRoom", { name: "Room 0", nameKey: "room 0", visibility: 1, topic: "" })],
+  (id) => [
+    renames(1, 7, id),
+    by(1, "inviteMember", { roomId: 7, accountId: 4 }),
+    renames(1, 7, "attic"),
+    renames(1, 5, id),
+  ],
+  () => [1, 2].map((seq) => by(2, "saveMessage", { roomId: 5, seq, saved: true, requestId: "" })),
+  () => [
+    by(2, "setAvatar", { data, accountId: 0, mediaType: "image/png" }),
+    by(2, "setStatus", { emoji: "🌴", text: "", durationMs: 500, requestId: "" }),
+    by(3, "openGroup", { accountIds: [2, 3, 4] }),
+  ],
+  () => [
+    by(2, "createPushKey", { publicKey: new Uint8Array(65), privateKey: new Uint8Array(32) }),
+    by(2, "setPush", { sessionId: 2, subscription: SUBSCRIPTION }),
+  ],
 ];

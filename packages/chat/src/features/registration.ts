@@ -211,8 +211,8 @@ export function registrationOf(
 ): Partial<GetRegistrationResponse> {
   const row = findInvite(context, inviteHash);
   const invite = row && isInviteValid(context, row) ? inviteView(context, row) : undefined;
-  // Strangers may learn who invites them, but not when that person was last here.
-  if (invite?.maker) invite.maker.lastSeenMs = 0;
+  // Strangers may learn who invites them, but not that person's status or last visit.
+  if (invite?.maker) invite.maker = { ...invite.maker, lastSeenMs: 0, status: undefined };
   return { mode: context.meta.registration as RegistrationMode, invite };
 }
 

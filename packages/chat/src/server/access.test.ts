@@ -134,6 +134,7 @@ const ELSEWHERE = [
   elsewhere("createAccount",      "denied   ok",      () => ({ username: "newcomer", secret })),
   elsewhere("setAccountActive",   "denied   ok",      () => ({ username: "nina", active: false })),
   elsewhere("transferOwnership",  "denied   ok",      () => ({ username: "nina" })),
+  elsewhere("setAvatar",          "denied   ok",      () => ({ accountId: 3 })),
   elsewhere("setFileQuota",       "denied   ok",      () => ({ bytes: 2 ** 30 })),
   elsewhere("setRegistration",    "denied   ok",      () => ({ mode: CLOSED })),
   elsewhere("changePassword",     "ok       ok",      (_, me) => ({ password: `${me}-password`, newPassword: password })),

@@ -19,6 +19,7 @@ import {
   type TestClient,
   World,
 } from "../../test/support/server-world.ts";
+import { png } from "../../test/support/team.ts";
 import { makeRequestId } from "../request-id.ts";
 
 /** Does one operation as somebody, by whichever way; the same script runs over both. */
@@ -152,6 +153,13 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("ann", "listBlocked", {});
   await say("bob", "openDirect", { username: "ann" });
   await say("ann", "block", { username: "bob", blocked: false });
+  await say("bob", "openGroup", { usernames: ["eve", "carol"] });
+  await say("bob", "setStatus", { text: "Away", durationMs: 60_000 });
+  const { account } = await say("bob", "setAvatar", { data: png(9) });
+  await say("ann", "getAvatar", { accountId: account?.id ?? 0 });
+  await say("bob", "saveMessage", { roomId, seq: 1, saved: true });
+  await say("bob", "listSaved", {});
+  for (const name of ["createPushKey", "setPush", "getPush"] as const) await say("bob", name, {});
   await say("bob", "leaveRoom", { roomId });
   await say("ann", "listRooms", {});
   await say("ann", "deleteRoom", { roomId: secret.room?.id ?? 0 });
@@ -228,6 +236,8 @@ test("the answers of the script are what they should be", async () => {
   expect(failures.sort()).toEqual(
     [
       "register REGISTRATION_CLOSED",
+      // This node has push turned off.
+      "createPushKey PERMISSION_DENIED",
       "openDirect BLOCKED",
       "createPasswordLink PERMISSION_DENIED",
       "usePasswordLink PASSWORD_LINK_NOT_FOUND",

@@ -8,9 +8,13 @@ import {
   HistoryRequest,
   HistoryResponse,
   messageOf,
+  OPERATIONS,
   type OperationName,
+  PEOPLE_SINCE,
   RegisterRequest,
   RegisterResponse,
+  type RequestOf,
+  type ResponseOf,
   RoomVisibility,
   SendRequest,
   SendResponse,
@@ -18,6 +22,8 @@ import {
 } from "@parley/protocol";
 import { MemoryChatDisk } from "@parley/store/memory";
 import { afterEach, describe, expect, test } from "vitest";
+import { encodeRequest } from "../support/server-world.ts";
+import { png } from "../support/team.ts";
 import { LocalCluster, OPERATOR_TOKEN } from "./local-cluster.ts";
 
 let cluster: LocalCluster;
@@ -232,6 +238,44 @@ describe("copies of the chat file", () => {
     const after = await send(next, token, roomId, "after");
     said.push("after");
     expect(await bodies(away, token, roomId, after)).toEqual(said.slice(-200));
+    expect(cluster.fatal).toEqual([]);
+  });
+
+  test("pictures, statuses, saved messages, groups and former names come with a copy", {
+    tags: "slow",
+  }, async () => {
+    await boot();
+    const isUpgraded = (id: number) =>
+      (cluster.nodes.get(id)?.replica?.view().stateVersion ?? 0) >= PEOPLE_SINCE;
+    await until("the state is upgraded", () => [1, 2, 3].every(isUpgraded));
+    const { token, roomId, away, leader } = await leaveBehind();
+    const ask = async <N extends OperationName>(
+      id: number,
+      name: N,
+      fields: Partial<RequestOf<N>>,
+    ) =>
+      OPERATIONS[name].response.decode(
+        await call(id, name, encodeRequest(name, fields), token),
+      ) as ResponseOf<N>;
+    const usernames = ["bob", "cy"];
+    for (const username of usernames)
+      await ask(leader, "register", { username, password: "correct horse" });
+    const { room } = await ask(leader, "openGroup", { usernames });
+    await ask(leader, "setAvatar", { data: png(9) });
+    const { account } = await ask(leader, "setStatus", { text: "Away", durationMs: 60_000 });
+    await ask(leader, "saveMessage", { roomId, seq: 1, saved: true });
+    await ask(leader, "updateRoom", { roomId, name: "hall" });
+    for (let at = 0; at < 100; at += 1) await send(leader, token, roomId, `later ${at}`);
+    await cluster.start(away);
+    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await caughtUp(away);
+    expect((await ask(away, "openGroup", { usernames })).room?.id).toBe(room?.id);
+    expect((await ask(away, "getAvatar", { accountId: account?.id ?? 0 })).data).toHaveLength(64);
+    expect((await ask(away, "getAccount", {})).account?.status?.text).toBe("Away");
+    expect((await ask(away, "listSaved", {})).messages).toMatchObject([{ body: "before" }]);
+    expect((await ask(away, "listRooms", {})).rooms[0]?.former?.names).toMatchObject([
+      { name: "lobby" },
+    ]);
     expect(cluster.fatal).toEqual([]);
   });
 

@@ -141,6 +141,7 @@ export class SingleLog implements Replica {
       hasQuorum: this.hasQuorum,
       staleMs: this.staleMs(),
       members: [],
+      stateVersion: this.accessCache.stateVersion,
     };
   }
 

@@ -145,6 +145,14 @@ function withThread(room: Room, thread: FollowedThread, following: boolean): Roo
   return { ...room, threads: following ? [...others, thread] : others };
 }
 
+function withSettings(room: Room, changed: Room): Room {
+  const { name, former, topic, visibility, deleted, historyOpen, historyOpenedRevision } = changed;
+  // Members share the event, so it lacks this account's history floor.
+  const hiddenUpToSeq = historyOpenedRevision > room.historyOpenedRevision ? 0 : room.hiddenUpToSeq;
+  const history = { historyOpen, historyOpenedRevision, hiddenUpToSeq };
+  return { ...room, name, former, topic, visibility, deleted, ...history };
+}
+
 /** The room's row after an event; undefined = the room is not in the account's list. */
 export function afterEvent(
   row: CachedRoom | undefined,
@@ -195,19 +203,8 @@ export function afterEvent(
     }
     case "roomRemoved":
       return undefined;
-    case "roomChanged": {
-      const { name, topic, visibility, deleted, historyOpen, historyOpenedRevision } = change.value;
-      // The event is the same for everyone, so it lacks this account's history floor.
-      const isOpened = historyOpenedRevision > room.historyOpenedRevision;
-      const hiddenUpToSeq = isOpened ? 0 : room.hiddenUpToSeq;
-      const past = {
-        historyOpen,
-        historyOpenedRevision,
-        hiddenUpToSeq,
-        former: change.value.former,
-      };
-      return { ...row, revision, room: { ...room, name, topic, visibility, deleted, ...past } };
-    }
+    case "roomChanged":
+      return { ...row, revision, room: withSettings(room, change.value) };
     case "membershipChanged": {
       const { account, role, memberCount } = change.value;
       const own = account?.id === accountId ? role : room.role;

@@ -4,6 +4,7 @@ import { type Event, type Message, messageOf, Room } from "@parley/protocol";
 import { drain as settle, VirtualClock } from "@parley/sim";
 import { IDBFactory } from "fake-indexeddb";
 import fc from "fast-check";
+import { openDB } from "idb";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   ChatSync,
@@ -11,7 +12,11 @@ import {
   IndexedDbCache,
   IndexedDbOutbox,
   leftovers,
+  othersIn,
   outboxName,
+  PEOPLE_SINCE,
+  SavedMessages,
+  statusOf,
 } from "../../src/browser/index.ts";
 import type { ChatCacheStore } from "../../src/index.ts";
 import { type ClientWorld, newWorld, watch } from "../client-world.ts";
@@ -614,4 +619,59 @@ test("P5: whatever fails in between, the rows are exactly those of the cursor", 
     }),
     { numRuns: 60 },
   );
+});
+
+const BEN = { ...ALICE, id: 8, username: "ben" };
+const CY = { ...ALICE, id: 9, username: "cy" };
+const former = { names: [{ name: "before", untilMs: 5 }] };
+
+test("a group's people and a room's former names follow the events, also in the cache", async () => {
+  const page = await openPage(chatOf(20, [room(1, { group: { others: [BEN, CY] } }), room(2)]));
+  const away = { ...CY, status: { emoji: "🌴", text: "", untilMs: 100 } };
+  const renamed = event(22, { $case: "roomChanged", value: room(2, { former }) });
+  await send(page, [event(21, { $case: "accountChanged", value: away }), renamed], 22);
+  const { rooms } = page.sync.rooms.getSnapshot();
+  expect(rooms.map(othersIn)).toEqual([[BEN, away], []]);
+  expect(rooms[1]?.former).toEqual(former);
+  expect((await kept()).rooms.map((row) => row.room)).toEqual(rooms);
+  expect([statusOf(away, 99), statusOf(away, 100)]).toEqual([away.status, undefined]);
+});
+
+test("a cache that an older page wrote to is completed once, and keeps its messages", async () => {
+  const first = await openPage(chatOf(20, [room(1)]));
+  await send(first, [posted(21, 1)], 21);
+  const older = await openDB(`parley-cache:cluster:${ALICE.id}`);
+  await older.put("cursor", 22, "cursor");
+  older.close();
+  await send(first, [posted(23, 2)], 23);
+  const added = { group: { others: [BEN, CY] }, former };
+  const second = await openPage(chatOf(23, [room(1, added)]));
+  expect(second.sync.rooms.getSnapshot().rooms).toMatchObject([added]);
+  await send(second, [posted(24, 3)], 24);
+  expect((await kept()).messages).toHaveLength(3);
+  const third = await openPage(chatOf(24, [room(1)]));
+  expect(third.sync.rooms.getSnapshot().rooms).toMatchObject([added]);
+});
+
+test("saved ids are read once the cluster has them, and a late answer undoes no event", async () => {
+  const page = await openPage(chatOf(20, [room(1)]));
+  const answers: ((messageIds: number[], revision: number) => void)[] = [];
+  page.node(1).onRequest = (session, request) => {
+    answers.push((messageIds, revision) => {
+      const value = { messageIds, revision, messages: [], nextPageToken: "", staleMs: 0 };
+      session.reply(request, { $case: "listSaved", value });
+    });
+  };
+  const [early, late] = [1, 2].map(() => new SavedMessages(page.client, page.sync));
+  await pass(page, 10);
+  expect(answers).toHaveLength(0);
+  page.serving().session.send({ cluster: { ...page.cluster.view(), stateVersion: PEOPLE_SINCE } });
+  await pass(page, 10);
+  answers[0]?.([5], 20);
+  await pass(page, 10);
+  expect(early?.getSnapshot()).toEqual(new Set([5]));
+  await send(page, [event(21, { $case: "saved", value: { messageIds: [6, 5] } })], 21);
+  answers[1]?.([5], 20);
+  await pass(page, 10);
+  for (const saved of [early, late]) expect(saved?.getSnapshot()).toEqual(new Set([6, 5]));
 });

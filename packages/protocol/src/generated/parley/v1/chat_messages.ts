@@ -473,7 +473,7 @@ export interface GetRegistrationResponse {
   setupTokenNeeded: boolean;
   revision: number;
   staleMs: number;
-  /** The requested invite, without its maker's last-seen time. Absent if it is not valid. */
+  /** The requested invite, without its maker's status and last-seen time. Absent if it is not valid. */
   invite: Invite | undefined;
 }
 
