@@ -5,12 +5,7 @@ import type { Page } from "playwright-core";
 import { CHROMIUM, launchChromium, Person } from "../../tests/browser/chromium.ts";
 import { composer, say } from "../../tests/browser/steps/composer.ts";
 import { delivered } from "../../tests/browser/steps/messages.ts";
-import {
-  actOnMember,
-  confirming,
-  openMembers,
-  servingNode,
-} from "../../tests/browser/steps/shell.ts";
+import { actOnMember, openMembers, servingNode } from "../../tests/browser/steps/shell.ts";
 import { DevCluster, until } from "../../tests/harness/dev-cluster.ts";
 import { largeChat } from "./large-chat.ts";
 import { seenBy, Times, watch } from "./times.ts";
@@ -165,8 +160,11 @@ try {
     await composer(tab).waitFor();
     await openMembers(ann.page, 2);
     await ann.page.getByText("@bob").waitFor();
+    await actOnMember(ann.page, "bob", "Remove");
+    const confirm = ann.page.getByRole("alertdialog").locator(".danger");
+    await confirm.hover();
     const before = performance.now();
-    await confirming(ann.page, () => actOnMember(ann.page, "bob", "Remove"));
+    await confirm.click();
     await Promise.all([bob.page, tab].map((page) => page.getByText("removed you from").waitFor()));
     times.note("a click removes somebody → gone from two tabs", 1_000, performance.now() - before);
     await ann.page.keyboard.press("Escape");

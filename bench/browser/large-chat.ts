@@ -116,6 +116,9 @@ async function comeBack(page: Page, home: string, times: Times, unread: number):
 async function search(page: Page, at: number, times: Times): Promise<void> {
   await page.keyboard.press("Control+Shift+F");
   await page.getByRole("dialog").waitFor();
+  // The dialog remembers the last search, whose hits must not count.
+  await page.getByRole("dialog").getByRole("combobox").fill("");
+  await page.locator("dialog mark").first().waitFor({ state: "detached" });
   // In quotes nothing is found before the last key.
   const words = `"${at % 2 === 0 ? RARE : "news"}"`;
   await page.keyboard.type(words.slice(0, -1));
