@@ -105,6 +105,34 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     }
   });
 
+  test("a key costs under 10 ms of processor time, in a full room and a long draft", async () => {
+    const client = await sdkPerson(stage.cluster, "tycho");
+    const roomId = await stage.enter(client, "typing pool");
+    await Promise.all(
+      Array.from({ length: 100 }, (_, at) => client.send(roomId, `**${at}** done`)),
+    );
+    const tycho = await stage.browserOf(client, { room: "typing pool" });
+    const { page } = tycho;
+    await page.getByRole("button", { name: "Bold" }).waitFor();
+    const sentence = "Pack my box with five dozen liquor jugs. ";
+    await composer(page).fill(sentence.repeat(20));
+    const devtools = await tycho.context.newCDPSession(page);
+    await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
+    const busyMs = async () => {
+      const { metrics } = await devtools.send("Performance.getMetrics");
+      return 1_000 * Number(metrics.find(({ name }) => name === "TaskDuration")?.value);
+    };
+    const keyMs = async () => {
+      const before = await busyMs();
+      // The delay gives each key a frame of its own.
+      await page.keyboard.type(sentence, { delay: 20 });
+      return ((await busyMs()) - before) / sentence.length;
+    };
+    // The first rounds include compiling.
+    await expect.poll(keyMs).toBeLessThan(10);
+    await Promise.all([tycho.context.close(), client.close()]);
+  });
+
   test("a thousand rooms: sidebar, switcher and directory stay quick", async () => {
     const client = await sdkPerson(stage.cluster, "stan");
     await createRooms(

@@ -23,5 +23,6 @@ import "./parallel/signing-out.ts";
 import "./parallel/strangers.ts";
 import "./parallel/threads.ts";
 import "./parallel/typing.ts";
+import "./parallel/unusual-input.ts";
 import "./parallel/went-wrong.ts";
 import "./parallel/writing.ts";

@@ -2,9 +2,9 @@ import type { Locator, Page } from "playwright-core";
 import { describe, type TestContext, test } from "vitest";
 import { CHROMIUM, hasNoViolations, isReadable, PATIENCE_MS, Person, PHONE } from "../chromium.ts";
 import { stage } from "../parallel.ts";
-import { sdkPerson } from "../sdk-person.ts";
+import { createRooms, sdkPerson } from "../sdk-person.ts";
 import { composer, editor, say } from "../steps/composer.ts";
-import { delivered } from "../steps/messages.ts";
+import { actOn, delivered } from "../steps/messages.ts";
 import { choose } from "../with-files.ts";
 
 const SUITE = { timeout: 300_000, concurrent: true };
@@ -61,6 +61,19 @@ async function picture(page: Page, colour: string): Promise<Buffer> {
 async function inputMethodKeys(field: Locator): Promise<void> {
   for (const key of ["Enter", "Escape"])
     await field.dispatchEvent("keydown", { key, keyCode: 229 });
+}
+
+/** Attaches a file that can't be read until the returned function is called, as on a slow drive. */
+async function chooseSlow(page: Page, name: string): Promise<() => Promise<void>> {
+  const gate = await page.evaluateHandle(() => {
+    const opened = Promise.withResolvers<void>();
+    File.prototype.arrayBuffer = function () {
+      return opened.promise.then(() => Blob.prototype.arrayBuffer.call(this));
+    };
+    return opened;
+  });
+  await choose(page, { name, mimeType: "text/plain", buffer: Buffer.from(name) });
+  return () => gate.evaluate(({ resolve }) => resolve());
 }
 
 describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
@@ -177,6 +190,52 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     expect(files.flat()).toEqual(names);
   });
 
+  test("sends a message once when its upload finishes, whichever room is open by then", {
+    tags: "slow",
+  }, async (context) => {
+    const { client, page, field, holds, history, sent, expect } = await writer("oddny", context);
+    await createRooms(client, ["oddny-shed"]);
+    const link = (name: string) => page.getByRole("navigation").getByRole("link", { name });
+    const visit = async (name: string) => {
+      await link(name).click();
+      await page.getByRole("heading", { name }).waitFor();
+    };
+    const notice = page.getByText("will be sent when the upload finishes");
+    const sendAndLeave = async (text: string) => {
+      const finish = await chooseSlow(page, `${text}.txt`);
+      await field.pressSequentially(`${text}\n`);
+      await notice.waitFor();
+      await visit("oddny-shed");
+      return finish;
+    };
+    await say(page, "plans?");
+    await actOn(page.locator(".message"), "Reply");
+    let finish = await sendAndLeave("away");
+    await field.fill("away too");
+    await finish();
+    const away = { body: "away", replyToSeq: 1, attachments: [{ name: "away.txt" }] };
+    await expect.poll(history, PATIENT).toMatchObject([{}, away]);
+    await link("oddny-desk Draft").waitFor({ state: "detached" });
+    await holds("away too");
+    await visit("oddny-desk");
+    await holds("");
+
+    finish = await sendAndLeave("back");
+    await visit("oddny-desk");
+    await notice.waitFor();
+    await finish();
+    await holds("");
+
+    // Typing calls it off.
+    finish = await sendAndLeave("wait");
+    await visit("oddny-desk");
+    await field.fill("changed");
+    await finish();
+    await page.locator(".uploads progress").waitFor({ state: "detached" });
+    await say(page, "last");
+    await expect.poll(sent, PATIENT).toEqual(["plans?", "away", "back", "last"]);
+  });
+
   test("runs commands, and posts an unknown one only on request", {
     tags: "slow",
   }, async (context) => {
@@ -222,6 +281,63 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     expect(await sent()).toEqual(["/hlep me", "/help", "/etc/hosts"]);
   });
 
+  test("has commands for status, profiles, saved messages and groups", {
+    tags: "slow",
+  }, async (context) => {
+    const { client, roomId, page, field, press, expect } = await writer("petra", context);
+    for (const displayName of ["Quirin", "Rosalba"]) {
+      const other = await sdkPerson(stage.cluster, displayName.toLowerCase());
+      await other.call("updateProfile", { displayName });
+      await other.close();
+    }
+    const status = async () => {
+      const now = (await client.call("getAccount")).account?.status;
+      return now && [now.emoji, now.text, Math.round((now.untilMs - Date.now()) / 3_600_000)];
+    };
+    for (const [typed, expected] of [
+      [":palm_tree: Away for 7d", ["🌴", "Away", 168]],
+      ["off", undefined],
+      ["🇩🇪", ["🇩🇪", "", 24]],
+      ["Out for lunch for 120m", ["", "Out for lunch", 2]],
+    ] as const) {
+      await say(page, `/my-status ${typed}`);
+      await expect.poll(status, PATIENT).toEqual(expected);
+    }
+    const { seq } = (await client.send(roomId, "worth keeping")).message;
+    await client.call("saveMessage", { roomId, seq, saved: true });
+    await delivered(page, "worth keeping");
+    for (const [line, hasText] of [
+      ["/whois petra", "Out for lunch"],
+      ["/my-status", "Set a status"],
+      ["/status Busy", "Set a status"],
+      ["/saved", "worth keeping"],
+      ["/help", "/whois"],
+    ] as const) {
+      await say(page, line);
+      await page.getByRole("dialog").filter({ hasText }).waitFor();
+      await page.keyboard.press("Escape");
+      await page.locator(".composer textarea:focus").waitFor();
+    }
+    for (const [line, hasText] of [
+      ["/my-status Gone for 99999d", /year|365/],
+      ["/dm quirin, rosalba must not read this", "Usage"],
+      ["/dm quirin,no-such-one hello", "no-such-one"],
+    ] as const) {
+      await field.fill(line);
+      await field.press("Enter");
+      await page.getByRole("alert").filter({ hasText }).waitFor();
+      expect(await field.inputValue()).toBe(line);
+    }
+    await field.fill("/dm @quirin,@rosal");
+    await page.getByRole("option", { name: "Rosalba" }).click();
+    await page.keyboard.type("hello, both");
+    await press("Enter", "");
+    await delivered(page, "hello, both");
+    expect(await field.getAttribute("placeholder")).toBe("Message Quirin, Rosalba");
+    await say(page, "/leave");
+    await page.getByText("you can /mute it").waitFor();
+  });
+
   test("keeps an edit through a refusal, and a change or deletion elsewhere", {
     tags: "slow",
   }, async (context) => {
@@ -252,12 +368,24 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
   test("works by touch on a phone", { tags: "slow" }, async (context) => {
     const desk = await writer("nele", context);
     const storageState = await desk.page.context().storageState();
-    const options = { storageState, viewport: PHONE, hasTouch: true, isMobile: true };
+    const options = {
+      storageState,
+      viewport: { ...PHONE, width: 320 },
+      hasTouch: true,
+      isMobile: true,
+    };
     const phone = await stage.browser.newContext({ ...options, serviceWorkers: "block" });
     context.onTestFinished(() => phone.close());
     const { page } = await Person.in(phone, "nele", desk.page.url());
     const tap = (name: string) => page.getByRole("button", { name, exact: true }).tap();
     await tap("Formatting");
+    const spare = await composer(page).evaluate((field: HTMLTextAreaElement) => {
+      const { font, paddingLeft } = getComputedStyle(field);
+      const pen = document.createElement("canvas").getContext("2d") as CanvasRenderingContext2D;
+      const { width } = Object.assign(pen, { font }).measureText(field.placeholder);
+      return field.clientWidth - 2 * Number.parseFloat(paddingLeft) - width;
+    });
+    desk.expect(spare, "room beside the placeholder").toBeGreaterThan(0);
     await tap("Bulleted list");
     await page.keyboard.type("milk\n@ne");
     await page.getByRole("option", { name: "nele" }).tap();

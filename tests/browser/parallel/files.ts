@@ -105,6 +105,7 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
       const photo = await painted(flo.page, 1_600, 1_000);
       expect(photo.length).toBeGreaterThan(1024 * 1024);
       await chooseLarge(flo.page, stage.cluster, "photo.png", photo);
+      await flo.page.locator(".uploads", { hasText: /photo\.png \d(\.\d)? MB/ }).waitFor();
       await composer(flo.page).fill("from the hill");
       await until(
         async () => (await flo.page.locator(".uploads progress").count()) === 0,

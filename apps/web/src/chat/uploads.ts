@@ -32,10 +32,17 @@ export interface Upload {
 
 type Post = (files: OutboxFile[]) => Record<"stored" | "committed", Promise<unknown>>;
 
+interface PendingSend {
+  readonly text: string;
+  readonly send: (files: OutboxFile[]) => void;
+}
+
 export const DRAFT_FILES_MAX = 100;
 const BATCH = LIMITS.filesPerMessageMax;
 
 export class Uploads extends Store {
+  /** A message that was waiting for `next` when its composer closed. */
+  pending: PendingSend | undefined;
   readonly #client: ParleyClient;
   readonly #store: ArrivedStore;
   readonly #running = new Map<string, AbortController>();
@@ -122,6 +129,7 @@ export class Uploads extends Store {
   }
 
   drop(): void {
+    this.pending = undefined;
     this.#queueAll(false);
     // Removing the first ones would start the uploads behind them.
     for (const { id } of this.#uploads.toReversed()) this.remove(id);
@@ -198,6 +206,15 @@ export class Uploads extends Store {
     if (now.length !== before.length) this.#store.save(now);
     this.notify();
     this.#advance();
+    this.#sendPending();
+  }
+
+  #sendPending(): void {
+    const { pending, next } = this;
+    const files = next.flatMap(({ file }) => file ?? []);
+    if (files.length < next.length) return;
+    this.pending = undefined;
+    pending?.send(files);
   }
 }
 

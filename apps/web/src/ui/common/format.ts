@@ -142,5 +142,6 @@ export function tooLongText(text: string, most: number): string {
 }
 
 export function fileSize(bytes: number): string {
+  if (bytes >= 1e6) return t("files.sizeLarge", { size: Math.round(bytes / 1e5) / 10 });
   return t("files.size", { size: Math.ceil(bytes / 1000) });
 }

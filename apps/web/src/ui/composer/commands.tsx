@@ -3,18 +3,20 @@ import { inviteSecretIn, type Room, RoomVisibility } from "@parley/client/browse
 import type { Chat } from "../../chat/chat.ts";
 import { type PlainKey, t } from "../../text/t.ts";
 import { confirm } from "../common/confirm.tsx";
-import { personName, plainName } from "../common/format.ts";
+import { DAY_MS, firstSign, HOUR_MS, isDirect, personName, plainName } from "../common/format.ts";
 import { type Closable, Modal } from "../common/modal.tsx";
 import type { Dialog, OpenDialog } from "../common/open-dialog.ts";
 import { enterRoom, goTo } from "../common/route.ts";
 import { withEmoji } from "../emoji/with-emoji.ts";
 import { plainPattern } from "../people/find-people.ts";
+import { PersonDialog } from "../people/person-dialog.tsx";
 import type { Note } from "./draft.ts";
 
 interface Context {
   readonly chat: Chat;
   readonly room: Room;
   readonly open: OpenDialog;
+  readonly anchor: Element | undefined;
 }
 
 /** A string result is shown to the user. */
@@ -23,14 +25,19 @@ type Run = (context: Context, ...args: string[]) => unknown;
 /** The groups of the pattern are the arguments. */
 const SYNTAX = {
   none: [/^$/],
+  any: [/^(.*)$/],
   off: [/^(?:on|(off))?$/i, "args.off"],
   name: [/^#?(.+)$/, "args.name"],
   newRoom: [/^#?(.+?)( private)?$/i, "args.newRoom"],
   text: [/^(.*)$/, "args.text"],
   person: [/^@?(\S+)$/, "args.person"],
-  personText: [/^@?(\S+)\s*(.*)$/s, "args.personText"],
+  // "ann, bob is leaving" must not reach bob. Completion leaves a space before the comma.
+  peopleText: [/^([^\s,]+(?: ?,[^\s,]+)*)(?:\s+([^\s,].*))?$/s, "args.peopleText"],
+  status: [/^(.*?)(?: for (\d{1,8})([mhdwy]))?$/, "args.status"],
 } as const;
 
+const UNIT_MS = { m: 60_000, h: HOUR_MS, d: DAY_MS, w: 7 * DAY_MS, y: 365 * DAY_MS };
+const EMOJI = /\p{ExtPict}|\p{RI}|\u20e3/u;
 const LISTED_MAX = 30;
 const ECHOED_MAX = 40;
 
@@ -52,8 +59,12 @@ function prefers(flag: "muted" | "starred"): Run {
 
 export const COMMANDS = [
   command("help", "none", "command.help", opens(Help)),
-  command("dm", "personText", "command.dm", async ({ chat: { client } }, username, text) => {
-    const roomId = (await client.call("openDirect", { username })).room?.id ?? 0;
+  command("dm", "peopleText", "command.dm", async ({ chat: { client } }, names, text) => {
+    const usernames = names.match(/[^\s,@]+/g) ?? [];
+    const { room } = await (usernames.length > 1
+      ? client.call("openGroup", { usernames })
+      : client.call("openDirect", { username: usernames[0] ?? names }));
+    const roomId = room?.id ?? 0;
     if (text !== "") {
       const { stored, committed } = client.enqueue(roomId, await withEmoji(text));
       // The message's row shows the outcome.
@@ -68,6 +79,8 @@ export const COMMANDS = [
     return t("command.invited", { username });
   }),
   command("search", "text", "command.search", opens("search")),
+  command("saved", "none", "command.savedList", opens("saved")),
+  command("my-status", "status", "command.myStatus", setStatus),
   command("topic", "text", "command.topic", async ({ chat, room }, topic) => {
     if (topic === "") return room.topic || t("command.noTopic");
     const change = topic.toLowerCase() === "off" ? { clearTopic: true } : { topic };
@@ -76,6 +89,7 @@ export const COMMANDS = [
   }),
   command("mute", "off", "command.mute", prefers("muted")),
   command("leave", "none", "members.leave", async ({ chat, room }) => {
+    if (isDirect(room)) return t("command.cantLeave");
     const title = t("members.confirmLeave", { room: plainName(room.name) });
     if (!(await confirm({ title, action: t("members.leave") }))) return;
     await chat.client.call("leaveRoom", { roomId: room.id });
@@ -92,13 +106,22 @@ export const COMMANDS = [
     const names = chat.people.of(room.id).slice(0, LISTED_MAX).map(personName);
     return [...names, ...(room.memberCount > names.length ? ["…"] : [])].join(", ");
   }),
+  command("whois", "person", "command.whois", async ({ chat, open, anchor }, username) => {
+    const { account } = await chat.client.call("getAccount", { username });
+    if (account === undefined) return;
+    const card = { accountId: account.id, name: personName(account), anchor };
+    open(({ onClose }) => <PersonDialog {...card} onClose={onClose} />);
+  }),
   command("pins", "none", "command.pins", opens("pins")),
   command("rooms", "none", "command.rooms", opens("directory")),
   command("name", "name", "command.name", async ({ chat }, displayName) => {
     await chat.client.call("updateProfile", { displayName });
     return t("command.saved");
   }),
-  command("status", "none", "command.status", opens("cluster")),
+  // Other chats set a status this way.
+  command("status", "any", "command.status", ({ open }, text) =>
+    open(text ? "status" : "cluster", text),
+  ),
 ];
 
 /** Without an exact match, the directory shows similar rooms. */
@@ -111,6 +134,16 @@ async function join({ chat: { client, sync }, open }: Context, name: string): Pr
   const { rooms } = await client.call("listRooms", { pattern: plainPattern(name), public: true });
   const roomId = rooms.find(isNamed)?.id;
   return roomId ? enterRoom(client.call("joinRoom", { roomId })) : open("directory", name);
+}
+
+async function setStatus({ chat, open }: Context, typed: string, count: string, unit: string) {
+  if (typed === "") return open("status");
+  const words = await withEmoji(typed);
+  const emoji = EMOJI.test(firstSign(words)) ? firstSign(words) : "";
+  const durationMs = Number(count || 1) * (UNIT_MS[unit as keyof typeof UNIT_MS] ?? DAY_MS);
+  const status = { emoji, text: words.slice(emoji.length).trim(), durationMs };
+  await chat.client.call("setStatus", /^off$/i.test(typed) ? {} : status);
+  return t("command.saved");
 }
 
 export function usageOf({ name, args }: ReturnType<typeof command>): string {

@@ -2,6 +2,7 @@ import { type ChangeEvent, type SyntheticEvent, useEffect, useRef } from "react"
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { isDirect, roomName } from "../common/format.ts";
+import { useIsPhone } from "../common/hooks.ts";
 import { IconButton } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
 import { useDraft } from "./draft.ts";
@@ -31,6 +32,8 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
   }, [field]);
   const name = `${isDirect(room) ? "" : "#"}${roomName(room, chat.accountId)}`;
   const label = threadRootSeq > 0 ? t("composer.thread") : t("composer.label", { name });
+  // The buttons leave no room for a name, which the header shows anyway.
+  const short = useIsPhone() && t(threadRootSeq > 0 ? "composer.threadShort" : "composer.short");
   const onSubmit = (event: SyntheticEvent) => {
     event.preventDefault();
     void submit();
@@ -51,7 +54,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         hasCommands
         value={draft.text}
         aria-label={label}
-        placeholder={label}
+        placeholder={short || label}
         onChange={({ target }) => {
           draft.change(target.value);
           if (!isMuted && /^\s*[^\s/]/.test(target.value)) chat.typing(room.id);

@@ -24,9 +24,9 @@ export function useDraft({ room, threadRootSeq, field }: Writing) {
   /** A paste that is too long for the field. */
   const [aside, showAside] = useState(() => textAside(...place));
   const [note, setNote] = useState<Note>();
-  /** Send once the uploads finish. Typing calls that off. */
-  const [awaitsFiles, setAwaitsFiles] = useState(false);
   const uploads = chat.uploads(room.id, threadRootSeq);
+  /** Send once the uploads finish. Typing calls that off. */
+  const [awaitsFiles, setAwaitsFiles] = useState(uploads.pending?.text === text);
   const warn = (why: string) => setNote({ kind: "problem", text: why });
   const fail = (cause: unknown) => sayProblem(cause, warn);
   /** Still right after the user has left the room. */

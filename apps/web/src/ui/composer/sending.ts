@@ -1,6 +1,6 @@
 // Text leaves the field only once the outbox has stored it.
 import type { OutboxFile } from "@parley/client/browser";
-import { useEffect, useRef } from "react";
+import { useEffect, useEffectEvent, useLayoutEffect, useRef } from "react";
 import { flushSync } from "react-dom";
 import { persistIfSlow } from "../../chat/saved.ts";
 import { useChat, useMayNotWrite } from "../common/chat-context.ts";
@@ -43,7 +43,23 @@ export function useSubmit(writing: Writing, draft: Draft) {
     draft.setAwaitsFiles(false);
     void submit();
   }, [draft.awaitsFiles, isUploading]);
+  useHandOver(draft, sender.send);
   return { submit, isMuted, canSubmit: !isRefused && !isEmpty };
+}
+
+/** While the composer is closed, the uploads send the message that is waiting for them. */
+function useHandOver(draft: Draft, store: (files: OutboxFile[]) => Promise<void>): void {
+  const { text, uploads } = draft;
+  const onClose = useEffectEvent(() => {
+    // Another tab may have changed or sent the text since.
+    const send = (files: OutboxFile[]) =>
+      draft.current() === text && store(files).catch(draft.fail);
+    if (draft.awaitsFiles) uploads.pending = { text, send };
+  });
+  useLayoutEffect(() => {
+    uploads.pending = undefined;
+    return () => onClose();
+  }, [uploads]);
 }
 
 /** Fast typists press Enter again while a message is being stored. Each Enter ends a message. */
@@ -74,7 +90,8 @@ function useSender({ room, threadRootSeq, replying, acts }: Writing, draft: Draf
   };
   const run = async (typed: string) => {
     const { runCommand } = await import("./commands.tsx");
-    const outcome = await runCommand(typed, { chat, room, open });
+    const anchor = field.current ?? undefined;
+    const outcome = await runCommand(typed, { chat, room, open, anchor });
     if (outcome.kind === "done") remove(typed);
     draft.setNote(outcome);
     // What follows may have been meant for another room.

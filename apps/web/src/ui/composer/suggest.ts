@@ -7,7 +7,7 @@ const SHOWN_MAX = 8;
 const LOOKED_AT = 140;
 /** A name may have a second word. */
 const NAME =
-  /(?<=^|[\s(、。，])[@#](?:[\p{L}\p{M}\p{N}_.'-]{1,64}(?: [\p{L}\p{M}\p{N}'-]{1,64})?)?$/u;
+  /(?<=^|[\s(,、。，])[@#](?:[\p{L}\p{M}\p{N}_.'-]{1,64}(?: [\p{L}\p{M}\p{N}'-]{1,64})?)?$/u;
 /** Letters that Unicode does not split into a base and an accent. */
 const PLAIN: Record<string, string> = { ß: "ss", ø: "o", ł: "l", đ: "d", ı: "i", æ: "ae", ς: "σ" };
 

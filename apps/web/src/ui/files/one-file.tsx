@@ -66,10 +66,7 @@ export function FileChip(props: PropsWithChildren<{ file: Pick<Attachment, "name
         <span>{stem}</span>
         {extension}
       </bdi>{" "}
-      <small>
-        {size < 1e6 ? fileSize(size) : t("files.sizeLarge", { size: Math.round(size / 1e5) / 10 })}
-      </small>{" "}
-      {props.children}
+      <small>{fileSize(size)}</small> {props.children}
     </span>
   );
 }

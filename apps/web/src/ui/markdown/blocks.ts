@@ -84,7 +84,8 @@ const quote: Rule = (lines, at, depth) => {
 
 const heading: Rule = (lines, at) => {
   const line = lines[at] ?? "";
-  if (!HEADING.test(line)) return;
+  // In a script it is a comment.
+  if (!HEADING.test(line) || lines[0]?.startsWith("#!")) return;
   const children = parseInline(line.replace(HEADING, ""));
   return [{ kind: "p", children: [{ kind: "strong", children }] }, at + 1];
 };

@@ -14,6 +14,7 @@ test.each([
   ["patterns", ["*.txt,*.md", "*.*", "*.test.*", "**/dist/**", "^a.*b.*$", "\\d+\\.\\[x\\]"]],
   ["names", ["__init__.py", "__main__", "a_b_c", "_x_.py", "git@example.org:a/b.git"]],
   ["code", ["f(*args, **kwargs)", "count(*), sum(*)", "/*x*/", '"*" or "*"', "a[0](b)", ">>> 1"]],
+  ["casts and scripts", ["void *p = (int*)q;", "(*a) + (b*)", "#!/bin/sh\n# Build it\nmake"]],
   ["faces", ["¯\\_(ツ)_/¯", "-_- oh -_-", ">_<", "*_*", "^_^ hi ^_^", "it`s Ann`s"]],
   ["line starts", ["1986. A summer", "007. Bond", "+ 1", ">5", "# of users", "* * * * * job"]],
   ["spacing", ["    four", "\tone\n\ttwo", "a  b\\\nc", "title\n===", "*one\ntwo*"]],

@@ -141,9 +141,10 @@ function close(match: RegExpExecArray, nodes: Syntax[], openers: Opener[]): stri
   return left;
 }
 
-/** Rules out ornaments, file patterns such as `*.test.*`, and stray marks on separate lines. */
+/** Rules out ornaments, `*.test.*`, `*p = (int*)`, and stray marks on separate lines. */
 function isPhrase(text: string, marks: string): boolean {
-  if (marks.length === 1 && text.includes("\n")) return false;
+  const endsInBrackets = text.lastIndexOf("(") > text.lastIndexOf(")");
+  if (marks.length === 1 && (endsInBrackets || text.includes("\n"))) return false;
   return /[\p{L}\p{N}\p{So}]/u.test(text) && !/^[./].*[./]$/.test(text);
 }
 
