@@ -50,7 +50,8 @@ self.addEventListener("activate", (event) => {
     (async () => {
       const current = [CACHE, NODES_CACHE, NOTIFIED_CACHE];
       const old = (await caches.keys()).filter((name) => !current.includes(name));
-      await Promise.all(old.map((name) => caches.delete(name)));
+      // Open tabs still load parts of the previous version, whose cache comes last.
+      await Promise.all(old.slice(0, -1).map((name) => caches.delete(name)));
       await self.clients.claim();
     })(),
   );
@@ -96,7 +97,7 @@ self.addEventListener("fetch", (event) => {
   if (request.method !== "GET" || url.origin !== self.location.origin) return;
   if (PAGES.test(url.pathname)) {
     if (request.mode === "navigate") event.respondWith(page(request));
-  } else if (build.files.includes(url.pathname) || SMALL_FILES.includes(url.pathname)) {
+  } else if (url.pathname.startsWith("/assets/") || SMALL_FILES.includes(url.pathname)) {
     event.respondWith(file(request));
   }
 });
@@ -137,7 +138,7 @@ function titleOf(pushed: Pushed): string {
 
 async function file(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);
-  return (await cache.match(request)) ?? fetch(request);
+  return (await cache.match(request)) ?? (await caches.match(request)) ?? fetch(request);
 }
 
 /** The cached page, with the current nodes in its policy. */

@@ -1,7 +1,8 @@
 // Nothing here opens a connection or asks a name server.
-import { expect, test } from "vitest";
+import { Resolver } from "node:dns/promises";
+import { expect, test, vi } from "vitest";
 import { Networks } from "../config/networks.ts";
-import { endpointRefusal, isPublic } from "./guard.ts";
+import { checkedAddresses, endpointRefusal, isPublic } from "./guard.ts";
 
 test("only global unicast addresses are public, also inside IPv6", () => {
   const closed = `0.0.0.0 10.1.2.3 100.64.0.1 127.0.0.2 169.254.1.1 172.31.0.1 192.168.0.1
@@ -21,6 +22,18 @@ test.each(["127.0.0.1", "0x7f.1", "2130706433", "[::ffff:127.0.0.1]", "LOCALHOST
     expect(await refusal("127.0.0.1")).toBeUndefined();
   },
 );
+
+test("a name is judged by all the addresses that it has at that moment", async () => {
+  const v4 = vi.spyOn(Resolver.prototype, "resolve4").mockResolvedValue(["172.32.0.1"]);
+  const v6 = vi.spyOn(Resolver.prototype, "resolve6").mockRejectedValue(new Error("ENODATA"));
+  const [url, none] = [new URL("https://push.invalid/"), new Networks([])];
+  expect(await checkedAddresses(url, none)).toEqual(["172.32.0.1"]);
+  v6.mockResolvedValueOnce(["fd00::1"]);
+  await expect(checkedAddresses(url, none)).rejects.toThrow("private network");
+  v4.mockRejectedValue(new Error("ETIMEOUT"));
+  await expect(checkedAddresses(url, none)).rejects.toThrow("ETIMEOUT");
+  expect(await endpointRefusal(url.href, none)).toBeUndefined();
+});
 
 test.each(["https://[", "https://ann:secret@127.0.0.1/"])("%s is no push address", async (url) => {
   expect(await endpointRefusal(url, new Networks([]))).toContain("valid URL");
