@@ -62,7 +62,7 @@ const PEOPLE = {
   ben: {
     name: "Ben Lindqvist",
     colours: ["#a9d3ea", "#34466e", "#f3c9a8", "#a5562b"],
-    behind: "M29 46q-2 34 21 34t21-34",
+    behind: "M28 54V36h44v18z",
     fringe: "M29 48q-6-28 18-30q30-4 24 30l-6-14q-16 4-29-1z",
   },
   cleo: {
@@ -76,9 +76,9 @@ const PEOPLE = {
 async function portrait({ colours: [ground, shirt, skin, hair], behind, fringe }) {
   await drawing.setContent(`<body style="margin:0;display:grid;background:${ground}">
     <svg viewBox="5 5 90 90">
+      <path d="${behind}" fill="${hair}"/>
       <ellipse cx="50" cy="102" rx="36" ry="26" fill="${shirt}"/>
       <rect x="42" y="60" width="16" height="24" rx="8" fill="${skin}"/>
-      <path d="${behind}" fill="${hair}"/>
       <ellipse cx="50" cy="49" rx="20" ry="23" fill="${skin}"/>
       <path d="${fringe}" fill="${hair}"/>
       <path d="M42 48v2m16-2v2M43 60q7 6 14 0" fill="none" stroke="#2a1c18" stroke-width="3"

@@ -128,6 +128,7 @@ export default defineConfig({
     // The emoji table is the largest chunk, and loads on demand.
     chunkSizeWarningLimit: 800,
     rolldownOptions: {
+      checks: { pluginTimings: false },
       input: ["index.html", "src/service-worker.ts"].map(
         (name) => `${import.meta.dirname}/${name}`,
       ),

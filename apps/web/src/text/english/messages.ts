@@ -17,7 +17,7 @@ export const messages = {
   "message.choose": "Select message from {author}, {when}",
   "message.deleted": "This message was deleted.",
   "message.blocked": "Blocked.",
-  "message.pinned": "📌 pinned",
+  "message.pinned": "Pinned",
   "message.edited": "(edited)",
   "message.actions": "Message actions",
   "message.reactions": "Reactions",

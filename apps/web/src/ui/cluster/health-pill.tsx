@@ -40,7 +40,9 @@ export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
       title={t("health.show")}
     >
       <span className="dot" aria-hidden="true" />
-      <span role="status">{isWell ? t("health.well") : healthText(health)}</span>
+      <span role="status" className={isWell ? "sr-only" : undefined}>
+        {isWell ? t("health.well") : healthText(health)}
+      </span>
     </button>
   );
 }

@@ -34,7 +34,12 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
           <Attachments files={message.attachments} />
         </>
       )}
-      {pinned && !deleted && <small className="pinned">{t("message.pinned")}</small>}
+      {pinned && !deleted && (
+        <small className="pinned">
+          <Icon name="pin" />
+          {t("message.pinned")}
+        </small>
+      )}
       {isSaved && !deleted && (
         <small className="saved">
           <Icon name="bookmark" />

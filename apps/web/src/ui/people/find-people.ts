@@ -51,7 +51,10 @@ export function useRoster() {
   };
 }
 
-/** These are only suggestions, so errors find no one. An exact username comes first. */
+/**
+ * These are only suggestions, so errors find no one. An exact username comes first. `extra` makes
+ * up for people whom the caller filters out.
+ */
 export function usePeopleNamed(typed: string, extra = 0) {
   const { client } = useChat();
   const extend = useRoster();

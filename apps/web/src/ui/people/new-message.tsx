@@ -1,9 +1,9 @@
 // Picks one person for a direct message, or several for a group.
-import { type Account, LIMITS } from "@parley/client/browser";
+import { type Account, LIMITS, othersIn } from "@parley/client/browser";
 import { useRef, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat, useRooms } from "../common/chat-context.ts";
-import { peerOf, personName } from "../common/format.ts";
+import { personName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Icon } from "../common/icon.tsx";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
@@ -20,7 +20,7 @@ const SUGGESTED_MAX = 6;
 function useCandidates(text: string, chosen: readonly Account[]) {
   const { people, accountId } = useChat();
   const named = usePeopleNamed(text, chosen.length);
-  const peers = useRooms().rooms.flatMap((room) => peerOf(room) ?? []);
+  const peers = useRooms().rooms.flatMap(othersIn);
   const near = new Map([...peers, ...people.of(useRoute().roomId)].map((one) => [one.id, one]));
   const isOffered = ({ id, deleted, deactivated }: Account) =>
     id !== accountId && !deleted && !deactivated && !chosen.some((one) => one.id === id);

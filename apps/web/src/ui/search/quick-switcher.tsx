@@ -63,6 +63,7 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
       <Combobox
         list={list}
         aria-label={t("switcher.field")}
+        placeholder={t("switcher.field")}
         value={text}
         onChange={(event) => {
           setText(event.target.value);

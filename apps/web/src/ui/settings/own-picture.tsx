@@ -28,13 +28,15 @@ export function OwnPicture({ run }: SettingProps) {
   };
   return (
     <>
-      <div className="row-buttons own-picture">
+      <div className="own-picture">
         <Avatar id={accountId} name={name} />
         <input ref={input} type="file" accept="image/*" hidden onChange={(e) => read(e.target)} />
-        <Button ref={upload} label={t("picture.upload")} onClick={() => input.current?.click()} />
-        {hasPicture && (
-          <Button className="quiet danger" label={t("picture.remove")} onClick={remove} />
-        )}
+        <div className="row-buttons">
+          <Button ref={upload} label={t("picture.upload")} onClick={() => input.current?.click()} />
+          {hasPicture && (
+            <Button className="quiet danger" label={t("picture.remove")} onClick={remove} />
+          )}
+        </div>
       </div>
       {typeof chosen === "string" && <Alert text={t(chosen)} />}
       {typeof chosen === "object" && (

@@ -46,7 +46,13 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
         className={waitingIn(room) > 0 || isMarked ? "room unread" : "room"}
       >
         <RoomMark room={room} />
-        {peer ? <PeerName peer={peer} name={name} /> : <bdi className="name">{name}</bdi>}
+        {peer ? (
+          <PeerName peer={peer} name={name} />
+        ) : (
+          <bdi className="name" title={room.group && name}>
+            {name}
+          </bdi>
+        )}
         {room.muted && (
           <span className="muted" title={t("sidebar.muted")}>
             <Icon name="bellOff" />

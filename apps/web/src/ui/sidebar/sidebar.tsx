@@ -113,6 +113,7 @@ function Me() {
           <Button
             label={status ? statusText(status) : t("status.set")}
             title={t("status.set")}
+            dir="auto"
             onClick={() => open("status")}
           />
         )}
