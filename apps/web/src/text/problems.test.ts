@@ -66,7 +66,7 @@ test("every subject has a text of its own, and every text is said", () => {
 test("limits, names and delays stand in the text", () => {
   expect(said(() => validatePassword("short"))).toBe("Use a password with at least 8 characters.");
   expect(said(() => validateRoomName("x".repeat(200)))).toBe(
-    "That's too long. The limit is 128 bytes.",
+    "That's too long. The limit is 128 bytes, and an emoji takes 4 or more.",
   );
   expect(said(() => validateUsername("a b"))).toBe(englishProblems.username);
   expect(said(() => validateUsername("\u0430nn"))).toBe(englishProblems.confusables);

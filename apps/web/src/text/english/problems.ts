@@ -19,6 +19,8 @@ export const englishProblems = {
   message: "You can't send an empty message.",
   emoji: "That's not a valid emoji.",
   emptyFile: "This file is empty.",
+  picture: "Choose a JPEG, PNG or WebP picture.",
+  group: "A group needs 3 to 10 people, including you.",
   statusEnd: "Choose an end in the future, at most a year from now.",
   clock: "Your device's clock is more than a day ahead. Fix it and try again.",
   search: "Enter up to {limit} words or filters.",
@@ -33,6 +35,7 @@ export const englishProblems = {
   tooLarge: "That's too large.",
   tooLong: "That's too long. The limit is {limit} bytes.",
   longName: "That's too long. The limit is {limit} bytes, and an emoji takes 4 or more.",
+  largePicture: "Pictures can be up to {limit} pixels a side.",
   largeFile: "Files can be up to {mebibytes} MiB.",
   manyFiles: "You can attach up to {limit} files at a time.",
 
