@@ -1,0 +1,267 @@
+// The last release's real page and servers, before, during and after an upgrade.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ParleyClient } from "@parley/client";
+import { grpcTransport } from "@parley/client/grpc";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { LoneServer, PASSWORD } from "../e2e/released/lone-server.ts";
+import {
+  HAS_RELEASE,
+  programWithPageBefore,
+  RELEASED_STATE_VERSION,
+} from "../harness/program-before.ts";
+import { statusOf } from "../harness/status.ts";
+import { CHROMIUM_ARGS, Person, WHOLE_CHROMIUM } from "./chromium.ts";
+import {
+  cachedBodies,
+  openRoom,
+  pageCaches,
+  settleIn,
+  versionOf,
+  workerReplaced,
+} from "./released/pages.ts";
+import { createRooms } from "./sdk-person.ts";
+import { composer, say } from "./steps/composer.ts";
+import { actOn, bodies, delivered } from "./steps/messages.ts";
+import { connected, openAccount, servingNode } from "./steps/shell.ts";
+import { choose, saved, sendFiles } from "./with-files.ts";
+
+const SUITE = { tags: "slow", timeout: 600_000 };
+const AVATAR = { x: 0, y: 0, width: 64, height: 64 };
+const NEW_FEATURES = /^Saved|Set a status|Upload picture|Save for later/;
+const NOT_YET = "after they're upgraded";
+
+let browser: Browser;
+
+async function newServer(): Promise<LoneServer> {
+  const server = await LoneServer.create();
+  onTestFinished(() => server[Symbol.asyncDispose]());
+  return server;
+}
+
+async function register(server: LoneServer, username: string): Promise<ParleyClient> {
+  const client = new ParleyClient({ servers: server.address, transport: grpcTransport() });
+  onTestFinished(() => client.close());
+  await client.start();
+  await client.register({ username, password: PASSWORD });
+  return client;
+}
+
+/** Ada has #lobby open in the page that `server` serves. Ben has written there, and to her. */
+async function smallTeam(server: LoneServer) {
+  const ada = await register(server, "ada");
+  const [ben, cleo] = await Promise.all([register(server, "ben"), register(server, "cleo")]);
+  const [roomId = 0] = await createRooms(ada, ["lobby"]);
+  await ben.call("joinRoom", { roomId });
+  const { room: direct } = await ben.call("openDirect", { username: "ada" });
+  const url = `${server.http}/r/${roomId}`;
+  const { page, context, complaints } = await Person.arrive(browser, "ada", url);
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state === "fail") console.log(await page.locator("body").textContent());
+    await context.close();
+    expect(complaints).toEqual([]);
+  });
+  await context.grantPermissions(["notifications"]);
+  await settleIn(page, "ada");
+  await ben.send(roomId, "welcome");
+  await ben.send(direct?.id ?? 0, "psst");
+  await expect.poll(() => cachedBodies(page)).toEqual(["welcome", "psst"]);
+  const history = async () => (await ben.call("history", { roomId })).messages;
+  return { ada, ben, cleo, roomId, url, page, history };
+}
+
+async function beforeTheUpgrade() {
+  const server = await newServer();
+  await server.start(programWithPageBefore());
+  const team = await smallTeam(server);
+  expect(await versionOf(team.page)).toBe("released");
+  const [oldCache = ""] = await pageCaches(team.page);
+  return { ...team, server, oldCache };
+}
+
+async function attach(page: Page, name: string): Promise<void> {
+  await choose(page, { name, mimeType: "text/plain", buffer: Buffer.from(name) });
+  await page.locator(".uploads li:not(:has(progress))", { hasText: name }).waitFor();
+}
+
+describe.runIf(HAS_RELEASE && WHOLE_CHROMIUM !== undefined)("the last release", SUITE, () => {
+  beforeAll(async () => {
+    programWithPageBefore();
+    // The headless shell has no notifications.
+    browser = await chromium.launch({ executablePath: WHOLE_CHROMIUM ?? "", args: CHROMIUM_ARGS });
+  }, SUITE.timeout);
+  afterAll(() => browser?.close());
+
+  test("leaves the new page its sign-in, outbox, drafts, cache and settings (P2, P3)", async () => {
+    const { server, oldCache, page, url, history } = await beforeTheUpgrade();
+    await openAccount(page);
+    await page.getByLabel("Colours").selectOption("dark");
+    await page.getByLabel("Others see when I am typing").uncheck();
+    await page.getByRole("dialog").getByLabel("tell me of").selectOption("all");
+    await expect
+      .poll(() => page.getByRole("dialog").getByLabel("tell me of").inputValue())
+      .toBe("all");
+    await page.getByRole("dialog").getByLabel("Do not disturb").selectOption("always");
+    await page.goto(`${url}?thread=1`);
+    const reply = page.locator(".thread-panel textarea");
+    await reply.fill("half a reply");
+    await openRoom(page, "ben");
+    await attach(page, "draft.txt");
+    await composer(page).fill("half a secret");
+    await openRoom(page, "lobby");
+    await attach(page, "waiting.txt");
+    await server.stop();
+    for (const text of ["first", "second"]) await say(page, text);
+    await composer(page).fill("half a thought");
+
+    // Neither page meets the new server yet, so all that shows comes from the browser.
+    await page.goto("about:blank");
+    await server.start();
+    await page.goto(`${server.http}/livez`);
+    await page.evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
+    await workerReplaced(page, oldCache);
+    await server.stop();
+    await page.goto(url);
+    expect(await versionOf(page)).toBe("current");
+    const texts = ["welcome", expect.stringMatching(/^first/), "second"];
+    await expect.poll(() => bodies(page)).toEqual(texts);
+    expect(await composer(page).inputValue()).toBe("half a thought");
+    await openRoom(page, "ben");
+    await expect.poll(() => bodies(page)).toEqual(["psst"]);
+    expect(await composer(page).inputValue()).toBe("half a secret");
+    await page.locator(".uploads", { hasText: "draft.txt" }).waitFor();
+
+    await server.start();
+    await sendFiles(page);
+    expect(String(await saved(page, "draft.txt"))).toBe("draft.txt");
+    await expect
+      .poll(history)
+      .toMatchObject([
+        { body: "welcome" },
+        { body: "first", author: "ada", attachments: [{ name: "waiting.txt" }] },
+        { body: "second" },
+      ]);
+    await page.goto(`${url}?thread=1`);
+    expect(await reply.inputValue()).toBe("half a reply");
+    await page.getByRole("navigation").getByText("Do not disturb").waitFor();
+    await openAccount(page);
+    expect(await page.getByLabel("Theme").textContent()).toContain("Dark");
+    expect(await page.getByLabel("Notify me about").textContent()).toContain("All messages");
+    expect(await page.getByLabel("Show when I'm typing").isChecked()).toBe(false);
+  });
+
+  test("has a page that works with a new server, until reloading brings the new page", async () => {
+    const { server, oldCache, page, ada, ben, cleo, roomId, history } = await beforeTheUpgrade();
+    await server.stop();
+    await say(page, "meanwhile");
+    await server.start();
+    await expect.poll(history).toMatchObject([{}, { body: "meanwhile" }]);
+    await page.getByRole("button", { name: "Sign out" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).click();
+    await settleIn(page, "ada");
+    await ben.call("setAvatar", { data: await page.screenshot({ clip: AVATAR }) });
+    await ben.call("setStatus", { emoji: "🌴", text: "On holiday", durationMs: 3_600_000 });
+    await ada.call("saveMessage", { roomId, seq: 1, saved: true });
+    await cleo.call("updateProfile", { displayName: "Cleopatra" });
+    const groupId = (await cleo.call("openGroup", { usernames: ["ada", "ben"] })).room?.id ?? 0;
+    await cleo.send(groupId, "us three");
+    await openRoom(page, /ben,cleo/);
+    await say(page, "count me in");
+    await expect
+      .poll(() => cleo.call("history", { roomId: groupId }))
+      .toMatchObject({ messages: [{}, { body: "count me in" }] });
+    await expect.poll(() => bodies(page)).toEqual(["us three", "count me in"]);
+    await openRoom(page, "lobby");
+    await ben.send(roomId, "new look");
+    await attach(page, "notes.txt");
+    await sendFiles(page);
+    expect(String(await saved(page, "notes.txt"))).toBe("notes.txt");
+    await page.keyboard.press("Control+Shift+F");
+    await page.getByRole("dialog").getByRole("combobox").fill("look");
+    await page.getByRole("option", { name: "new look" }).click();
+    await expect.poll(() => cachedBodies(page)).toContain("new look");
+    expect(await versionOf(page)).toBe("released");
+
+    // The old worker answers one more visit, and the browser then replaces it by itself.
+    await page.reload();
+    await workerReplaced(page, oldCache);
+    // The open page still needs its late parts, which the server no longer has.
+    await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
+    expect(String(await saved(page, "notes.txt"))).toBe("notes.txt");
+    await page.reload();
+    expect(await versionOf(page)).toBe("current");
+    // It has what the old page could not store.
+    const direct = page.getByRole("navigation").getByRole("link").filter({ hasText: "🌴" });
+    await direct.locator("img").waitFor();
+    await openRoom(page, /Cleopatra/);
+    await expect.poll(() => bodies(page)).toEqual(["us three", "count me in"]);
+    await say(page, "/saved");
+    await page.getByRole("dialog").getByText("welcome").waitFor();
+    await page.keyboard.press("Escape");
+    await openAccount(page);
+    await expect.poll(() => page.getByRole("button", { name: NEW_FEATURES }).count()).toBe(3);
+  });
+
+  test("has servers that work with the new page, which says what they can't do yet", async () => {
+    const servers = [await newServer(), await newServer(), await newServer()] as const;
+    const [upgraded] = servers;
+    const nodes = servers.map(({ address, dir }, at) => {
+      const [host, port] = address.split(":");
+      return { id: at + 1, host, port: Number(port), db_path: join(dir, "parley.db") };
+    });
+    const config = join(upgraded.dir, "three.yaml");
+    writeFileSync(config, JSON.stringify({ nodes }));
+    for (const [at, server] of servers.entries()) {
+      const program = server === upgraded ? undefined : programWithPageBefore();
+      server.run(["--id", String(at + 1), "--config", config], {}, program);
+    }
+    for (const { address } of servers) {
+      await expect
+        .poll(() => statusOf(address))
+        .toMatchObject({ stateVersion: RELEASED_STATE_VERSION });
+    }
+    const { page, ben, roomId } = await smallTeam(upgraded);
+    const tryEverything = async (word: string) => {
+      expect(await versionOf(page)).toBe("current");
+      await connected(page);
+      for (const line of ["/my-status Away", "/dm ben,cleo hello"]) {
+        await composer(page).fill(line);
+        await composer(page).press("Enter");
+        await page.getByRole("alert").getByText(NOT_YET).waitFor();
+        expect(await composer(page).inputValue()).toBe(line);
+      }
+      await say(page, "/saved");
+      await page
+        .getByRole("dialog")
+        .getByText(word === "old" ? NOT_YET : /Nothing saved|upgraded/)
+        .waitFor();
+      await page.keyboard.press("Escape");
+      await openAccount(page);
+      await page.getByLabel("Display name").fill(`Ada ${word}`);
+      await page.keyboard.press("Enter");
+      await page.getByText("Name updated.").waitFor();
+      await page.getByText("Not available on this server.").waitFor();
+      expect(await page.getByRole("button", { name: NEW_FEATURES }).count()).toBe(0);
+      expect(await page.getByRole("alert").allTextContents()).toEqual([]);
+      await page.keyboard.press("Escape");
+      await attach(page, `${word}.txt`);
+      await say(page, `${word} server`);
+      await delivered(page, `${word} server`);
+      expect(String(await saved(page, `${word}.txt`))).toBe(`${word}.txt`);
+      await ben.send(roomId, `${word} answer, @ada`);
+      const answer = page.locator(".message", { hasText: `${word} answer` });
+      await actOn(answer, "React with 👍");
+      await answer.getByRole("button", { name: "👍, 1" }).waitFor();
+      await answer.getByRole("button", { name: `@Ada ${word}` }).hover();
+      await answer.getByRole("button", { name: "More actions" }).click();
+      expect(await page.getByRole("menu").textContent()).not.toMatch(NEW_FEATURES);
+      await page.keyboard.press("Escape");
+    };
+    await tryEverything("new");
+    await upgraded.stop();
+    await page.reload();
+    expect(await servingNode(page)).not.toBe(1);
+    await tryEverything("old");
+  });
+});
