@@ -159,7 +159,7 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   };
   await look("a room");
   await inDialog("jump", () => atTheSide("sidebar.jump").click());
-  await inDialog("search", () => nav(page).locator(".switch").last().click());
+  await inDialog("search", () => nav(page).locator(".switch [data-icon=search]").click());
   await inDialog("new room", () => atTheSide("sidebar.newRoom").click());
   await inDialog("directory", () => atTheSide("sidebar.find").click());
   await inDialog("cluster", () => openCluster(page));
@@ -306,7 +306,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await isTold(englishProblems.wrongPassword);
     await page.getByLabel(said("signIn.password")).fill("a long password");
     await page.getByRole("button", { name: said("signIn.enter") }).click();
-    await nav(page).locator(".switch").last().click();
+    await nav(page).locator(".switch [data-icon=search]").click();
     await page.locator("dialog[open] input").fill("before:monday");
     await isTold(englishProblems.searchDay);
     expect(lars.complaints).toEqual([]);
