@@ -162,6 +162,8 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await inDialog("search", () => nav(page).locator(".switch [data-icon=search]").click());
   await inDialog("new room", () => atTheSide("sidebar.newRoom").click());
   await inDialog("directory", () => atTheSide("sidebar.find").click());
+  for (const key of ["saved.mark", "status.set", "group.new"] as const)
+    await inDialog(key, () => atTheSide(key).click());
   await inDialog("cluster", () => openCluster(page));
   await inDialog("account", async () => {
     await atTheSide("sidebar.account").click();

@@ -65,7 +65,7 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
   test("a picture is dragged into place, made small, shown on messages and removed", async ({
     expect,
   }) => {
-    const pia = await stage.member("pia", { room: "portraits" });
+    const pia = await stage.member("piamaria", { room: "portraits" });
     const { page } = pia;
     await say(page, "that's me");
     await openAccount(page);
@@ -176,7 +176,7 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
   );
 
   test("a status is set from a preset, stands beside the name and vanishes at its end", async () => {
-    const client = await sdkPerson(stage.cluster, "stan");
+    const client = await sdkPerson(stage.cluster, "stanislav");
     const stan = await stage.browserOf(client, { room: "whereabouts" });
     const { page } = stan;
     await say(page, "back soon");

@@ -68,7 +68,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     // The list may grow meanwhile.
     for (const request of requests) bytes += (await request.sizes()).responseBodySize;
     expect(bytes).toBeGreaterThan(100_000);
-    expect(bytes).toBeLessThan(300 * 1024);
+    expect(bytes).toBeLessThan(300_000);
     await context.close();
   });
 
