@@ -100,7 +100,7 @@ export function checkCommand(given: Uint8Array | Command): ParleyError | undefin
     if (typeof command === "number") {
       return new ParleyError(
         "NOT_YET_SUPPORTED",
-        "The server that leads runs an older version of Parley: this can be done once all servers have been upgraded.",
+        "The leader runs an older version of Parley. Try again once all servers have been upgraded.",
       );
     }
     checkBounds(command);

@@ -77,7 +77,7 @@ export function validateUsername(username: string): string {
   checkLine(LINES.username, foldName(shown));
   if (hasUnseen(shown) || !/^[\p{L}\p{M}\p{N}._-]+$/u.test(shown)) {
     throw invalid(
-      "A username consists of letters, digits, dots, underscores and hyphens.",
+      "A username can only contain letters, digits, dots, underscores and hyphens.",
       "username",
     );
   }
@@ -92,7 +92,7 @@ export function validateUsername(username: string): string {
 function checkLook({ what }: Line, shown: string): void {
   if (mixesConfusables(shown)) {
     const why = "mixes letters of alphabets that look alike";
-    throw invalid(`${what} ${why}: each word needs to be of one.`, "look_alikes");
+    throw invalid(`${what} ${why}: use only one in each word.`, "look_alikes");
   }
   if (stacksMarks(shown)) {
     throw invalid(`${what} has too many marks on one letter.`, "marks");
@@ -148,7 +148,7 @@ export function validateDevice(device: string): string {
 export function validateFileName(name: string): string {
   const shown = validateShown(LINES.fileName, name, 1);
   if (/[/\\]/.test(shown)) {
-    throw invalid("A file's name is no path.", "name");
+    throw invalid("A file name can't be a path.", "name");
   }
   return shown;
 }
@@ -157,7 +157,7 @@ export function validateFileName(name: string): string {
 export function validateBody(body: string): string {
   checkBody(body);
   if (!VISIBLE.test(body)) {
-    throw invalid("The message has nothing to see in it.", "message");
+    throw invalid("The message has no visible text.", "message");
   }
   return body;
 }
@@ -166,14 +166,14 @@ export function validateBody(body: string): string {
 export function validateEmoji(emoji: string): string {
   checkLine(LINES.emoji, emoji);
   if (/\s/u.test(emoji) || !VISIBLE.test(emoji)) {
-    throw invalid("An emoji is something to see, without spaces.", "emoji");
+    throw invalid("An emoji must be visible and can't contain spaces.", "emoji");
   }
   return emoji;
 }
 
 function tooLongPassword(): ParleyError {
   const { passwordBytesMax: limit } = LIMITS;
-  return tooLarge(`A password has at most ${limit} bytes.`, "password", limit);
+  return tooLarge(`A password can be at most ${limit} bytes.`, "password", limit);
 }
 
 /** Passwords are compared in NFKC, so that any keyboard can type them. */
@@ -188,7 +188,7 @@ export function validatePassword(password: string): string {
   if (utf8Length(typed) < LIMITS.passwordBytesMin) {
     throw new ParleyError(
       "INVALID_ARGUMENT",
-      `A password has at least ${LIMITS.passwordBytesMin} bytes.`,
+      `A password needs at least ${LIMITS.passwordBytesMin} bytes.`,
       { subject: "password", limit: LIMITS.passwordBytesMin },
     );
   }

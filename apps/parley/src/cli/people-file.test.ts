@@ -51,7 +51,7 @@ test("bad rows are reported by line, and the others are kept", () => {
   expect(people.map(({ username }) => username)).toEqual(["ann", "dee"]);
   expect(problems).toEqual([
     { line: 4, message: expect.stringContaining("already on line 2") },
-    { line: 5, message: expect.stringContaining("A username consists of") },
+    { line: 5, message: expect.stringContaining("A username can only contain") },
   ]);
 });
 

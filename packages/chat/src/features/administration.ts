@@ -93,7 +93,7 @@ export const transferOwnership = write("transferOwnership", {
     if (!actor.owner) throw denied("Only the instance's owner can hand it over.", "instance");
     const heir = accountOf(context, accountId);
     if (heir.deactivated) throw accountDeactivated(heir);
-    ensure(!heir.owner, "You own this instance already.");
+    ensure(!heir.owner, "You already own this instance.");
     ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
     dropInvitesTo(context, 0);
     // The former owner knows every link's secret, and could take over those accounts.

@@ -70,10 +70,10 @@ export const upload = write("upload", {
     checkLine(LINES.fileName, name);
     ensure(sha256.length === 32, "A file's SHA-256 has 32 bytes.");
     ensure(isId(size), "An empty file can't be sent.", "file");
-    if (size > max) throw tooLarge(`A file has at most ${max / 2 ** 20} MiB.`, "file", max);
+    if (size > max) throw tooLarge(`A file can be at most ${max / 2 ** 20} MiB.`, "file", max);
     if (data.length > fileChunkBytesMax)
       throw tooLarge(`At most ${fileChunkBytesMax} bytes at once.`);
-    ensure(isWhole(offset) && data.length > 0 && end <= size, "The bytes are not of the file.");
+    ensure(isWhole(offset) && data.length > 0 && end <= size, "The chunk doesn't fit the file.");
     if (preview.length > previewMax) throw tooLarge(`A preview has at most ${previewMax} bytes.`);
     ensure(
       preview.length === 0 || end === size,
@@ -101,14 +101,14 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
   const { state, db, revision, ageMs } = context;
   const { files } = state;
   if (command.offset > 0)
-    throw new ParleyError("FILE_NOT_FOUND", "The upload is gone; begin it anew.");
+    throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
   const charge = chargeOf(command.size);
   for (const old of unsentFiles(context, account)) {
     if (old.createdAtMs + LIMITS.unsentFileTtlMs < ageMs) files.drop([old]);
   }
   if (unsentFiles(context, account).length >= LIMITS.unsentFilesPerAccountMax) {
     throw limitReached(
-      `At most ${LIMITS.unsentFilesPerAccountMax} files wait to be sent: send some first.`,
+      `At most ${LIMITS.unsentFilesPerAccountMax} files can wait to be sent. Send some first.`,
       "unsent_files",
       LIMITS.unsentFilesPerAccountMax,
     );
@@ -125,7 +125,7 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
   if (bytes + charge > quotaBytes) {
     const gibibytes = Number((quotaBytes / 2 ** 30).toFixed(2));
     throw limitReached(
-      `Everybody's files together take the ${gibibytes} GiB that they may: ask the instance's owner to allow more, or delete messages with files.`,
+      `File storage is full (${gibibytes} GiB). Ask the instance's owner to allow more, or delete messages with files.`,
       "all_files",
       quotaBytes,
     );
@@ -149,12 +149,12 @@ export const setFileQuota = write("setFileQuota", {
   since: 20,
   check({ bytes }) {
     const { fileQuotaBytesMin: min, fileQuotaBytesMax: max } = LIMITS;
-    ensure(isWhole(bytes, max) && bytes >= min, `All files together may take ${min}–${max} bytes.`);
+    ensure(isWhole(bytes, max) && bytes >= min, `The file quota must be ${min}–${max} bytes.`);
   },
   retryKey: ({ bytes }) => [bytes],
   apply({ state }, account, { bytes }) {
     if (!account.owner) {
-      throw denied("Only the instance's owner says how much files may take.", "instance");
+      throw denied("Only the instance's owner can set the file quota.", "instance");
     }
     state.files.setQuota(bytes);
     return { bytes, usedBytes: state.files.use.bytes };
@@ -181,7 +181,7 @@ export const download = read("download", {
 export function checkFileIds(ids: readonly string[]): void {
   const { filesPerMessageMax: max } = LIMITS;
   if (ids.length > max) throw tooLarge(`At most ${max} files in a message.`, "files", max);
-  ensure(new Set(ids).size === ids.length, "A file is named twice.");
+  ensure(new Set(ids).size === ids.length, "The same file is attached twice.");
   for (const id of ids) checkLine(LINES.fileId, id);
 }
 
@@ -194,7 +194,7 @@ export function attachFiles(
   const files = clientFileIds.map((id) => {
     const file = db.get(BY_CLIENT_ID, account.id, id);
     if (file?.messageId === 0 && !file.dropped && file.received === file.size) return file;
-    throw new ParleyError("FILE_NOT_FOUND", "A file of the message is not here whole.");
+    throw new ParleyError("FILE_NOT_FOUND", "An attached file didn't finish uploading.");
   });
   for (const file of files) db.update(FILES, file, { roomId, messageId: revision });
   const attachments = files.map(({ id, name, size, sha256, preview }) => ({

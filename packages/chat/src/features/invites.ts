@@ -57,8 +57,11 @@ export const createInvite = write("createInvite", {
     const { inviteTtlMsMax, inviteUsesMax } = LIMITS;
     checkSecretHash(secretHash);
     ensure(isWhole(roomId), "A room's id is out of bounds.");
-    ensure(isWhole(ttlMs, inviteTtlMsMax), "An invite counts for at most 365 days.");
-    ensure(isWhole(usesMax, inviteUsesMax), `An invite admits at most ${inviteUsesMax}.`);
+    ensure(isWhole(ttlMs, inviteTtlMsMax), "An invite lasts at most 365 days.");
+    ensure(
+      isWhole(usesMax, inviteUsesMax),
+      `An invite can be used at most ${inviteUsesMax} times.`,
+    );
   },
   retryKey: ({ roomId, ttlMs, usesMax, secretHash }) => [roomId, ttlMs, usesMax, secretHash],
   apply(context, account, { roomId, ttlMs, usesMax, secretHash }) {
@@ -67,8 +70,8 @@ export const createInvite = write("createInvite", {
       throw membersAreFixed();
     if (!mayInvite(state, account.id, roomId)) {
       if (roomId !== 0)
-        throw denied("Only admins and owners make invites to a private room.", "room");
-      throw denied("Only the instance's owner makes invites that lead to no room.", "instance");
+        throw denied("Only admins and owners can create invites to a private room.", "room");
+      throw denied("Only the instance's owner can create invites without a room.", "instance");
     }
     ensure(findInvite(state, hexOf(secretHash)) === undefined, "The secret is in use.");
     const ofMaker = dropSpent(context, db.all(OF_MAKER, account.id, ANY_ROOM));
@@ -124,7 +127,7 @@ export function isInviteValid(rows: Rows, invite: InviteRow): boolean {
 
 /** The same whatever is wrong, so that guessing reveals nothing. */
 export function noInvite(): ParleyError {
-  return new ParleyError("INVITE_NOT_FOUND", "This invite does not count, or no longer.");
+  return new ParleyError("INVITE_NOT_FOUND", "This invite is invalid or has expired.");
 }
 
 export function spendInvite({ db }: ApplyContext, invite: InviteRow): void {

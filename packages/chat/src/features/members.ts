@@ -149,11 +149,11 @@ export const removeMember = write("removeMember", {
     const { room, member: actor } = namedRoomMembership(context, roomId, account);
     if (!isAdmin(actor))
       throw denied("Only admins and owners of the room may remove members.", "room");
-    ensure(accountId !== account.id, "To go yourself, leave the room.");
+    ensure(accountId !== account.id, "To remove yourself, leave the room.");
     const target = accountOf(context, accountId);
     const member = memberOrBlank(context, roomId, accountId);
     if (member.role >= actor.role)
-      throw denied("You may remove members of a lower role only.", "role");
+      throw denied("You can only remove members with a lower role.", "role");
     if (member.role !== 0)
       exitRoom(context, { room, member }, target, ban ? BANNED : KICKED, account.id);
     else if (ban) context.state.saveMember(member, { banned: true });
@@ -185,7 +185,7 @@ export const setRole = write("setRole", {
       if (isOwner(member) && !state.membersOf(room.id).some(isOtherOwner)) {
         throw new ParleyError(
           "LAST_OWNER",
-          "A room needs an owner; make somebody else one first.",
+          "A room needs an owner. Make someone else an owner first.",
           {
             subject: "room",
           },
@@ -248,12 +248,12 @@ export function namedRoomMembership(
 export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {
   if (state.roomIdsOf(accountId).size >= LIMITS.roomsPerAccountMax) {
     const { roomsPerAccountMax: limit } = LIMITS;
-    const message = `Nobody can be in more than ${limit} rooms: one has to be left first.`;
+    const message = `No one can be in more than ${limit} rooms. Leave one first.`;
     throw limitReached(message, "rooms", limit);
   }
   if (room !== undefined && room.memberCount >= LIMITS.membersPerRoomMax) {
     const { membersPerRoomMax: limit } = LIMITS;
-    const message = `A room has at most ${limit} members.`;
+    const message = `A room can have at most ${limit} members.`;
     throw limitReached(message, "members", limit);
   }
 }

@@ -83,16 +83,13 @@ export const send = write("send", {
     const membership = membershipOf(context, roomId, account);
     const { room } = membership;
     if (peerOf(state, room, account.id)?.deleted) {
-      const message = "The other account of this conversation was deleted.";
+      const message = "The other person's account was deleted.";
       throw new ParleyError("ACCOUNT_NOT_FOUND", message, { subject: "peer" });
     }
     checkNotMuted(context, membership);
     checkNotBlocked(context, membership);
     if (command.replyToSeq > room.lastSeq)
-      throw new ParleyError(
-        "MESSAGE_NOT_FOUND",
-        "The message that this one answers does not exist.",
-      );
+      throw new ParleyError("MESSAGE_NOT_FOUND", "The message you're replying to doesn't exist.");
     if (after !== "" && state.messages.roomOf(account.id, after) !== roomId)
       throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
     const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
@@ -201,7 +198,7 @@ export const edit = write("edit", {
     if (row.version !== expectedVersion)
       throw new ParleyError(
         "VERSION_CONFLICT",
-        "The message was edited meanwhile; look at it again.",
+        "The message was edited elsewhere. Check it and try again.",
       );
     const change = { body, version: row.version + 1, editedAtMs: context.dateMs };
     return { message: context.publishMessage(membership.room, row, change) };

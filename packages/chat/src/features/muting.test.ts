@@ -125,7 +125,7 @@ test("by admins and owners, of members of a lower role, in rooms and not in conv
   const direct = { roomId: world.revision, muted: true, durationMs: 0, requestId: world.id() };
   expect(world.reason(muteMemberCommand(direct, anna, bob.accountId))).toBe("DIRECT_ROOM");
   const tooLong = { roomId, muted: true, durationMs: LIMITS.muteMsMax + 1, requestId: world.id() };
-  expect(() => muteMemberCommand(tooLong, anna, bob.accountId)).toThrow("at most 365 days");
+  expect(() => muteMemberCommand(tooLong, anna, bob.accountId)).toThrow("up to 365 days");
   expect(checkCommand(mute(anna, bob, LIMITS.muteMsMax))).toBeUndefined();
 });
 

@@ -14,7 +14,7 @@ export const muteMember = write("muteMember", {
   check(command) {
     checkMemberIds(command);
     const isInRange = isWhole(command.durationMs, LIMITS.muteMsMax);
-    ensure(isInRange, "A member is muted for at most 365 days, or until that is lifted.");
+    ensure(isInRange, "Mute someone for up to 365 days, or until you unmute them.");
   },
   retryKey: ({ roomId, accountId, muted, durationMs }) => [roomId, accountId, muted, durationMs],
   apply(context, account, command) {
@@ -29,7 +29,7 @@ export const muteMember = write("muteMember", {
       throw notAMember(target);
     }
     if (row.role >= actor.role) {
-      throw denied("You may mute members of a lower role only.", "role");
+      throw denied("You can only mute members with a lower role.", "role");
     }
     const untilMs = command.durationMs === 0 ? UNTIL_LIFTED : dateMs + command.durationMs;
     forbidWriting(context, row, command.muted ? untilMs : 0);

@@ -87,12 +87,13 @@ export const createPasswordLink = write("createPasswordLink", {
     checkAccountId(command);
     checkSecretHash(command.secretHash);
     const isInRange = isId(command.ttlMs) && command.ttlMs <= LIMITS.passwordLinkTtlMsMax;
-    ensure(isInRange, "A password link counts for at most 7 days.");
+    ensure(isInRange, "A password link lasts at most 7 days.");
   },
   normalise: (draft) => ({ ...draft, ttlMs: draft.ttlMs || LIMITS.passwordLinkTtlMsDefault }),
   retryKey: ({ accountId, ttlMs, secretHash }) => [accountId, ttlMs, secretHash],
   apply(context, actor, command) {
-    if (!actor.owner) throw denied("Only the instance's owner makes password links.", "instance");
+    if (!actor.owner)
+      throw denied("Only the instance's owner can create password links.", "instance");
     return { expiresAtMs: saveWithLink(context, accountOf(context, command.accountId), command) };
   },
 });
@@ -132,7 +133,7 @@ export const usePasswordLink = write("usePasswordLink", {
     const { state, ageMs } = context;
     const account = state.accountByLink(hexOf(command.secretHash));
     if (account === undefined || account.linkExpiresAtMs <= ageMs) {
-      throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link does not count, or no longer.");
+      throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link is invalid or has expired.");
     }
     replacePassword(context, account, command.passwordHash, 0);
     return { username: account.username };
@@ -146,7 +147,7 @@ export function checkPasswordUnchanged(
   advice = "try again",
 ): void {
   if (revision === account.credentialsRevision) return;
-  throw new ParleyError("CREDENTIALS_CHANGED", `The password was changed meanwhile; ${advice}.`);
+  throw new ParleyError("CREDENTIALS_CHANGED", `The password has just changed; ${advice}.`);
 }
 
 /** Also ends the account's password link, and every session but one. */

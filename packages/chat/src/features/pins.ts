@@ -41,7 +41,7 @@ export const pin = write("pin", {
     // Only visible pins count, since the member could not unpin the others.
     if (pinned && context.db.number(PIN_COUNT, roomId, historyFloor(room, member)) >= max) {
       throw limitReached(
-        `A room has at most ${max} pinned messages: unpin one first.`,
+        `A room can have at most ${max} pinned messages: unpin one first.`,
         "pins",
         max,
       );

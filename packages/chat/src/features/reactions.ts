@@ -64,9 +64,13 @@ export const react = write("react", {
 function checkLimits(reactions: readonly Reaction[]): void {
   const { emojiPerMessageMax: emojiMax, reactionsPerMessageMax: max } = LIMITS;
   if (reactions.length > emojiMax)
-    throw limitReached(`A message has at most ${emojiMax} different emoji.`, "emoji", emojiMax);
+    throw limitReached(
+      `A message can have at most ${emojiMax} different emoji.`,
+      "emoji",
+      emojiMax,
+    );
   if (reactions.reduce((sum, { count }) => sum + count, 0) > max)
-    throw limitReached(`A message has at most ${max} reactions.`, "reactions", max);
+    throw limitReached(`A message can have at most ${max} reactions.`, "reactions", max);
 }
 
 export function dropReactions({ db }: ApplyContext, message: MessageRow): void {

@@ -153,7 +153,7 @@ export function checkUsernameFree({ state }: ApplyContext, { username, usernameK
   if (state.usernameKeys.has(usernameKey))
     throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
   if (state.stateVersion >= FULL_CHAT_SINCE && state.hasConfusable(username)) {
-    const message = `The username ${username} looks like another one, which is taken.`;
+    const message = `The username ${username} looks too much like an existing one.`;
     throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
   }
 }
@@ -162,11 +162,10 @@ export function checkUsernameFree({ state }: ApplyContext, { username, usernameK
 function admit(context: ApplyContext, command: RegisterCommand): InviteRow | undefined {
   const { state } = context;
   const mode = state.meta.registration || (command.inviteOnlyByDefault ? INVITE_ONLY : OPEN);
-  if (mode === CLOSED)
-    throw new ParleyError("REGISTRATION_CLOSED", "Nobody can make an account here at present.");
+  if (mode === CLOSED) throw new ParleyError("REGISTRATION_CLOSED", "Registration is closed.");
   if (command.inviteHash.length === 0) {
     if (mode === OPEN) return undefined;
-    throw new ParleyError("INVITE_REQUIRED", "An account here takes an invite.");
+    throw new ParleyError("INVITE_REQUIRED", "You need an invite to sign up.");
   }
   const invite = findInvite(state, hexOf(command.inviteHash));
   if (invite === undefined || !isInviteValid(state, invite)) throw noInvite();
@@ -181,7 +180,7 @@ export const setRegistration = write("setRegistration", {
   retryKey: ({ mode }) => [mode],
   apply({ state }, account, { mode }) {
     if (!account.owner)
-      throw denied("Only the instance's owner says who may register.", "instance");
+      throw denied("Only the instance's owner can change who may register.", "instance");
     state.meta.registration = mode;
     return { mode };
   },

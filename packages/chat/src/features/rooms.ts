@@ -206,7 +206,7 @@ function checkTexts({ name, nameKey, topic }: Texts, nameBytesMin: number): void
 function checkNameFree({ state }: ApplyContext, room: RoomRow): void {
   const holder = state.publicRoom(room.nameKey);
   if (!isPublic(room) || holder === undefined || holder.id === room.id) return;
-  throw new ParleyError("ROOM_NAME_TAKEN", `There is a public room ${room.name} already.`);
+  throw new ParleyError("ROOM_NAME_TAKEN", `A public room named ${room.name} already exists.`);
 }
 
 /** Making a room public shows its past to everybody, so it counts as opening its history. */
@@ -218,17 +218,16 @@ function checkReaders(
 ): void {
   const isTurned = visibility !== room.visibility && state.stateVersion >= FULL_CHAT_SINCE;
   if ((isTurned || history !== 0) && !isOwner(member)) {
-    const message = "Only owners of the room may say who can read it, and from where on.";
+    const message = "Only owners of the room may change its visibility or history.";
     throw denied(message, "room");
   }
   const isOpening = history === ROOM_HISTORY_OPEN || (isTurned && isPublic({ visibility }));
   if (isOpening && room.historySealed && historyFloor(room, member) > 0) {
-    const message =
-      "The owner of this room has left, and what was said before you came stays closed.";
+    const message = "You inherited this room, so messages from before you joined stay hidden.";
     throw denied(message, "history");
   }
   if (history !== 0 && isPublic({ visibility })) {
-    throw invalid("Everybody may read a public room from its beginning.");
+    throw invalid("A public room's history is always open.");
   }
 }
 

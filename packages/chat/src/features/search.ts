@@ -155,7 +155,7 @@ function roomsToSearch(
       if (rooms.size === before) addPublicRoom(context, rooms, keys, account);
     }
     if (rooms.size > before) continue;
-    throw new ParleyError("ROOM_NOT_FOUND", `You are in no room ${name.slice(0, 128)}.`, {
+    throw new ParleyError("ROOM_NOT_FOUND", `You're not in a room named ${name.slice(0, 128)}.`, {
       subject: "search",
       named: name.slice(0, 128),
     });

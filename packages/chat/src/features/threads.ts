@@ -111,7 +111,7 @@ function rootOf({ state }: ApplyContext, { room, member }: Membership, seq: numb
 export function liveRoot(context: ApplyContext, membership: Membership, seq: number): MessageRow {
   const root = rootOf(context, membership, seq);
   if (!root.deleted) return root;
-  throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${seq} any more.`);
+  throw new ParleyError("MESSAGE_NOT_FOUND", `Message ${seq} no longer exists.`);
 }
 
 /**

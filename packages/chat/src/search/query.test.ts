@@ -63,18 +63,18 @@ test("days are those of UTC: before one means before it began, after one means a
 });
 
 test("what makes no sense is refused with a sentence that says why", () => {
-  expect(refusal("")).toContain("Say what to search for");
-  expect(refusal("   ")).toContain("Say what to search for");
-  expect(refusal('say "hello')).toContain("no partner");
-  expect(refusal('from:"ann')).toContain("no partner");
+  expect(refusal("")).toContain("Enter words to search for");
+  expect(refusal("   ")).toContain("Enter words to search for");
+  expect(refusal('say "hello')).toContain("quotation mark is missing");
+  expect(refusal('from:"ann')).toContain("quotation mark is missing");
   expect(refusal("👍")).toContain("no letter or digit");
   expect(refusal("*")).toContain("no letter or digit");
   expect(refusal('""')).toContain("no letter or digit");
-  expect(refusal("from:")).toContain("After from:");
-  expect(refusal("from: ann")).toContain("After from:");
+  expect(refusal("from:")).toContain("from: needs a value");
+  expect(refusal("from: ann")).toContain("from: needs a value");
   expect(refusal("before:yesterday")).toContain("2026-01-31");
-  expect(refusal("before:2026-02-29")).toContain("no day 2026-02-29");
-  expect(refusal("after:2026-13-01")).toContain("no day");
+  expect(refusal("before:2026-02-29")).toContain("2026-02-29 isn't a valid date");
+  expect(refusal("after:2026-13-01")).toContain("valid date");
   expect(refusal("has:fire")).toContain("one of");
   expect(refusal("has:cake")).toContain("link, file, mention, reaction, pin");
   expect(refusal("a\u0000b")).toContain("control character");

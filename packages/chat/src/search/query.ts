@@ -42,11 +42,11 @@ export function parseSearch(query: string): SearchQuery {
   for (const term of termsOf(query)) {
     terms.push(term);
     if (terms.length > limit) {
-      throw refused("", `A search has at most ${limit} words and filters.`, { limit });
+      throw refused("", `A search can have at most ${limit} words and filters.`, { limit });
     }
   }
   if (terms.length === 0)
-    throw refused("", "Say what to search for: words, or filters such as from:@name.", { limit });
+    throw refused("", "Enter words to search for, or a filter such as from:@name.", { limit });
   const draft = new Draft();
   const lastWords = terms.findLast(({ kind }) => kind === "words");
   for (const term of terms) draft.add(term, term === lastWords);
@@ -77,7 +77,7 @@ function* termsOf(query: string): Generator<Term> {
     if (match === null) return;
     const [, name, quotedValue, bareValue, phrase, star, word] = match;
     const bare = bareValue ?? word ?? "";
-    if (bare.startsWith('"')) throw refused("quote", "A quotation mark has no partner.");
+    if (bare.startsWith('"')) throw refused("quote", "A closing quotation mark is missing.");
     if (name !== undefined) {
       yield { kind: "filter", name: name.toLowerCase(), value: quotedValue ?? bare };
     } else if (phrase !== undefined) {
@@ -123,10 +123,10 @@ class Draft implements SearchQuery {
     this.#prefixes += 1;
     if (this.#prefixes > LIMITS.searchPrefixesMax) {
       const { searchPrefixesMax: limit } = LIMITS;
-      throw refused("stars", `At most ${limit} words of a search end in *.`, { limit });
+      throw refused("stars", `At most ${limit} words in a search can end in *.`, { limit });
     }
     if (!mayBegin(words)) {
-      throw refused("star", `Before * there must be ${PREFIX_LENGTH_MIN} letters or digits.`, {
+      throw refused("star", `Type at least ${PREFIX_LENGTH_MIN} letters or digits before *.`, {
         limit: PREFIX_LENGTH_MIN,
       });
     }
@@ -134,7 +134,7 @@ class Draft implements SearchQuery {
 
   #addFilter({ name, value }: Filter): void {
     if (value === "")
-      throw refused("filter", `After ${name}: something must follow, without a space.`, {
+      throw refused("filter", `${name}: needs a value, with no space before it.`, {
         named: name,
       });
     switch (name) {
@@ -166,7 +166,7 @@ function hasOf(value: string): Has {
   const has = HAS.find((one) => one === value);
   if (has !== undefined) return has;
   const named = HAS.join(", ");
-  throw refused("has", `After has: one of ${named} must follow.`, { named });
+  throw refused("has", `has: needs one of ${named}.`, { named });
 }
 
 /** When a day begins in UTC. Computed by hand, because `Date` is banned in this package. */
@@ -174,13 +174,12 @@ function dayStartMs(filter: string, text: string): number {
   const match = /^(\d{4})-(\d{2})-(\d{2})$/.exec(text);
   const [year, month, day] = (match ?? []).slice(1).map(Number);
   if (year === undefined || month === undefined || day === undefined) {
-    throw refused("day", `After ${filter}: a day must follow, such as 2026-01-31.`);
+    throw refused("day", `${filter}: needs a date, such as 2026-01-31.`);
   }
   const isLeap = (year % 4 === 0 && year % 100 !== 0) || year % 400 === 0;
   const lengths = [31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
   const length = lengths[month - 1] ?? 0;
-  if (year < 1970 || day < 1 || day > length)
-    throw refused("day", `There is no day ${text} to search by.`);
+  if (year < 1970 || day < 1 || day > length) throw refused("day", `${text} isn't a valid date.`);
   const leapDays = (before: number) =>
     Math.floor(before / 4) - Math.floor(before / 100) + Math.floor(before / 400);
   const days =

@@ -39,7 +39,7 @@ export function decideOperator(evidence: Evidence): Operator | ParleyError {
     if (isLocal) return { kind: "local-token" };
     return new ParleyError(
       "PERMISSION_DENIED",
-      "The operator token counts on the node's own machine only.",
+      "The operator token only works on the node's own machine.",
     );
   }
   if (account !== undefined && !account.deleted) {
@@ -137,7 +137,7 @@ export class Operators {
     if (isWitness === true) {
       throw new ParleyError(
         "WITNESS",
-        "This server is a witness and knows no logins: ask another one, or show an operator's certificate.",
+        "This server is a witness and can't check sign-ins. Use another server or an operator certificate.",
       );
     }
     const identity =

@@ -145,7 +145,7 @@ export function visibleMessage(
 ): MessageRow {
   const row = seq > historyFloor(room, member) ? state.messages.bySeq(room.id, seq) : undefined;
   if (row?.deleted === false) return row;
-  throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${seq} any more.`);
+  throw new ParleyError("MESSAGE_NOT_FOUND", `Message ${seq} no longer exists.`);
 }
 
 /** A mute ends by the chat's date, which is the same on every node. */
@@ -168,7 +168,7 @@ export function checkNotBlocked({ state }: ApplyContext, { room, member }: Membe
 }
 
 export function blockedByPeer(): ParleyError {
-  return new ParleyError("BLOCKED", "This account takes no direct messages from you.");
+  return new ParleyError("BLOCKED", "You can't send direct messages to this person.");
 }
 
 export function membersAreFixed(): ParleyError {

@@ -273,7 +273,10 @@ function applyOnce(context: ApplyContext, command: CheckedCommand): Uint8Array {
   const { op, accountId, requestId } = command;
   const rules = rulesOf(op);
   if (command.version > stateVersion) {
-    throw new ParleyError("NOT_YET_SUPPORTED", "The cluster's state does not have this yet.");
+    throw new ParleyError(
+      "NOT_YET_SUPPORTED",
+      "This isn't available until the servers are upgraded.",
+    );
   }
   if (rules.retryKey === "idempotent") {
     return rules.recognise?.(context, accountId, op.value) ?? run(context, command, rules);

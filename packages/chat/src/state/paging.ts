@@ -31,7 +31,7 @@ export function positionOf(list: ListKey, token: string): string {
     position !== "" &&
     pageToken(list, position) === token;
   if (isOurs) return position;
-  throw invalid("The page token is not one that this list gave out.");
+  throw invalid("The page token isn't valid for this list.");
 }
 
 /** Cuts `size + 1` fetched rows to a page. Returns it with the token for the next one. */

@@ -52,7 +52,7 @@ export class RememberedRequests {
     if (isOld || this.#isBelowFloor(accountId, requestId)) {
       throw new ParleyError(
         "ID_EXPIRED",
-        "The request is too old to be done safely; make it anew.",
+        "The request is too old to retry safely. Send a new one.",
       );
     }
   }

@@ -20,7 +20,7 @@ export async function bannedFrom(
     const { members, nextPageToken } = await client.call("listMembers", request, options);
     // An old server ignores `banned`, and lists the members.
     if (members.some(({ role }) => role !== RoomRole.ROOM_ROLE_UNSPECIFIED)) {
-      throw new ParleyError("NOT_YET_SUPPORTED", "This server can't tell yet who is banned.");
+      throw new ParleyError("NOT_YET_SUPPORTED", "This server can't list bans yet.");
     }
     found.push(...members);
     pageToken = nextPageToken;
