@@ -98,6 +98,15 @@ describe("the command", { tags: "slow", timeout: 300_000 }, () => {
     await refused("forward @bob 1 @cleo", 1, "was deleted");
   });
 
+  it("opens no conversation to forward a message that does not exist", async () => {
+    await output("register --username dora", "dora");
+    await output("create-room empty");
+    await refused("forward empty 1 @bob,dora", 1, "doesn't exist");
+    expect(await output("rooms")).not.toContain("dora");
+    await output("dm bob,dora");
+    expect(await output("rooms")).toContain("dora");
+  });
+
   it.runIf(HAS_RELEASE)("says what an old server can't do, and stays signed in", async () => {
     await using old = await LoneServer.create();
     await old.start(programBefore());

@@ -1,9 +1,10 @@
 // Accounts, sign-ins and passwords.
-import { newSecret, type ParleyClient, passwordPath, passwordSecretIn } from "@parley/client";
+import { newSecret, passwordPath, passwordSecretIn } from "@parley/client";
 import { type Account, LIMITS, type LoginSession, RegistrationMode } from "@parley/protocol";
 import { pc } from "../platform/colours.ts";
 import { fromOne, UNIT_MS, wholeNumber } from "./arguments.ts";
 import {
+  type Caller,
   logIn,
   newPassword,
   passwordFor,
@@ -31,13 +32,12 @@ import { savedSignIns } from "./saved-sign-ins.ts";
 import { formatTable } from "./table.ts";
 import { UsageError } from "./usage-error.ts";
 
-const MODES = {
+export const MODES = {
   open: RegistrationMode.REGISTRATION_MODE_OPEN,
   "invite-only": RegistrationMode.REGISTRATION_MODE_INVITE_ONLY,
   closed: RegistrationMode.REGISTRATION_MODE_CLOSED,
 } as const;
-export type ModeName = keyof typeof MODES;
-export const MODE_NAMES = Object.keys(MODES) as ModeName[];
+export const MODE_NAMES = Object.keys(MODES) as (keyof typeof MODES)[];
 
 const LINK_HOURS_MAX = LIMITS.passwordLinkTtlMsMax / UNIT_MS.h;
 const NEW_PASSWORD = option("--new-password <password>", `new password; ${SAFER}`);
@@ -96,7 +96,7 @@ export const commands: Commands = {
       const connect: typeof withAccount = mode === undefined ? withGuest : withAccount;
       await connect(flags, async ({ call, print }) => {
         const reply = mode
-          ? await call("setRegistration", { mode: modeOf(mode) })
+          ? await call("setRegistration", { mode: MODES[mode] })
           : await call("getRegistration");
         print(reply, registrationText(reply.mode));
       });
@@ -129,8 +129,8 @@ export const commands: Commands = {
       pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
       limit: limitOption(10_000, 200),
     },
-    async run({ pattern, limit }, { client, deadlineMs, print }) {
-      const reply = await listAccounts(client, pattern, limit, deadlineMs);
+    async run({ pattern, limit }, { client, call, print }) {
+      const reply = await listAccounts({ call }, pattern, limit);
       const table = formatTable(reply.accounts, [
         ["account", accountText],
         ["", lastSeen],
@@ -244,17 +244,12 @@ export const commands: Commands = {
   }),
 };
 
-export async function listAccounts(
-  client: ParleyClient,
-  pattern: string,
-  limit: number,
-  deadlineMs?: number,
-) {
+export async function listAccounts(caller: Caller, pattern: string, limit: number) {
   const accounts: Account[] = [];
   let [nextPageToken, staleMs] = ["", 0];
   do {
     const page = { pageSize: Math.min(200, limit - accounts.length), pageToken: nextPageToken };
-    const reply = await client.call("listAccounts", { pattern, ...page }, { deadlineMs });
+    const reply = await caller.call("listAccounts", { pattern, ...page });
     accounts.push(...reply.accounts);
     ({ nextPageToken, staleMs } = reply);
   } while (nextPageToken !== "" && accounts.length < limit);
@@ -278,10 +273,6 @@ function passwordSecretOf(link: string): string {
   throw new UsageError(
     "That isn't a password reset link. It should end in /password# and a long code.",
   );
-}
-
-export function modeOf(name: ModeName): RegistrationMode {
-  return MODES[name];
 }
 
 export function registrationText(mode: RegistrationMode): string {

@@ -31,14 +31,16 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const LOOK_AFTER_MS = 500;
 const LOGOUT_TIMEOUT_MS = 2_000;
 
-export interface Connected {
+/** A client, or a command's connection, whose calls keep to --timeout. */
+export type Caller = Pick<ParleyClient, "call">;
+
+export interface Connected extends Caller {
   readonly client: ParleyClient;
   readonly servers: readonly string[];
   /** Undefined for plain text. */
   readonly trust: Trust | undefined;
   /** The time limit of each request. `call` applies it. */
   readonly deadlineMs: number;
-  readonly call: ParleyClient["call"];
   readonly print: Print;
 }
 
@@ -141,7 +143,7 @@ export function saveSignIn({ client, servers, trust }: Connected, revision: numb
 /** Runs `action` with a connected client, which is signed out unless `signIn` has a token. */
 export async function withGuest<T>(
   flags: CommonFlags,
-  action: (connected: Connected, servers: readonly string[]) => Promise<T>,
+  action: (connected: Connected) => Promise<T>,
   signIn: Partial<ClientOptions> = {},
 ): Promise<T> {
   const servers = resolveServers(flags.server);
@@ -157,7 +159,7 @@ export async function withGuest<T>(
   await client.start();
   try {
     await waitOnline(connected);
-    return await action(connected, servers).catch(explainOldServer);
+    return await action(connected).catch(explainOldServer);
   } finally {
     await client.close();
   }
@@ -179,7 +181,8 @@ export async function withAccount(given: CommonFlags, action: Action<Connected>)
   // A password without a username signs nobody in: commands like `passwd` need it for themselves.
   const isSameUser = username === saved?.username && password === undefined;
   if (saved !== undefined && (username === undefined || isSameUser)) {
-    return withSaved(flags, saved, action).catch((cause: unknown) => {
+    const run = (one: Connected) => action(one).then(() => rememberSeen(saved, one.client));
+    return withGuest(flags, run, resumed(saved)).catch((cause: unknown) => {
       throw endedSignIn(saved, cause, flags !== given);
     });
   }
@@ -194,13 +197,14 @@ export async function withAccount(given: CommonFlags, action: Action<Connected>)
   });
 }
 
-function withSaved(flags: CommonFlags, saved: SavedSignIn, action: Action<Connected>) {
-  return withGuest(flags, (one) => action(one).then(() => rememberSeen(saved, one.client)), {
+/** The client options that continue a saved sign-in. */
+export function resumed(saved: SavedSignIn) {
+  return {
     token: saved.token,
     tokenRevision: saved.token_revision,
     clusterId: saved.cluster_id,
     seenRevision: saved.seen_revision,
-  });
+  };
 }
 
 /** Explains a refused sign-in. `isElsewhere`: only the sign-in knows its servers. */

@@ -20,8 +20,8 @@ export const commands: Commands = {
       seq: MESSAGE,
       to: option("--to <folder>", "folder to save in, created if needed", givenPath).or("."),
     },
-    async run({ seq, to }, { client, deadlineMs, print, roomId }) {
-      const files = await filesOf(client, roomId, seq, deadlineMs);
+    async run({ seq, to }, { client, call, print, roomId }) {
+      const files = await filesOf({ call }, roomId, seq);
       const paths: string[] = [];
       for (const file of files) paths.push(await saveFile(client, file, to));
       print({ paths }, paths.map(printable));

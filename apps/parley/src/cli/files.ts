@@ -3,14 +3,10 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join, parse } from "node:path";
 import { type Attachment, fileNameOf, type OutboxFile, type ParleyClient } from "@parley/client";
-import {
-  downloadFile,
-  type FileToUpload,
-  type TransferOptions,
-  uploadFile,
-} from "@parley/client/files";
+import { downloadFile, type FileToUpload, uploadFile } from "@parley/client/files";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { codeOf } from "../platform/errors.ts";
+import type { Caller } from "./connection.ts";
 import { messageOf } from "./rooms.ts";
 
 /** Files with the same name are numbered up to this. */
@@ -50,12 +46,11 @@ export async function uploadPath(
 
 /** Rejects with FILE_NOT_FOUND where the message has none, or there is no such message. */
 export async function filesOf(
-  client: ParleyClient,
+  caller: Caller,
   roomId: number,
   seq: number,
-  deadlineMs?: number,
 ): Promise<readonly Attachment[]> {
-  const message = await messageOf(client, roomId, seq, deadlineMs);
+  const message = await messageOf(caller, roomId, seq);
   if (message !== undefined && message.attachments.length > 0) return message.attachments;
   const hint = "To add it to your saved messages, use `bookmark`.";
   throw new ParleyError("FILE_NOT_FOUND", `Message ${seq} has no files. ${hint}`);
@@ -66,9 +61,8 @@ export async function saveFile(
   client: ParleyClient,
   attachment: Attachment,
   folder: string,
-  options?: TransferOptions,
 ): Promise<string> {
-  const bytes = await downloadFile(client, attachment, options);
+  const bytes = await downloadFile(client, attachment);
   try {
     await mkdir(folder, { recursive: true });
     // The sender chose the name, so it must not lead out of the folder.

@@ -3,18 +3,24 @@ import { randomUUID } from "node:crypto";
 import type { OutboxFile, ParleyClient } from "@parley/client";
 import { downloadFile, downloadPreview } from "@parley/client/files";
 import { LIMITS, type Message, ParleyError } from "@parley/protocol";
+import type { Caller } from "./connection.ts";
 import { uploadOnce } from "./files.ts";
+import { messageOf } from "./rooms.ts";
+
+/** Comes before opening the destination, so that a wrong number creates no conversation. */
+export async function forwardable(caller: Caller, roomId: number, seq: number): Promise<Message> {
+  const message = await messageOf(caller, roomId, seq);
+  if (message !== undefined && !message.deleted) return message;
+  throw new ParleyError("MESSAGE_NOT_FOUND", "That message doesn't exist or was deleted.");
+}
 
 /** Files are copied, since the new readers may have no access to the original room. */
 export async function forwardOf(
   client: ParleyClient,
-  message: Message | undefined,
+  message: Message,
   comment: string,
   clientMessageId: string = randomUUID(),
 ) {
-  if (message === undefined || message.deleted) {
-    throw new ParleyError("MESSAGE_NOT_FOUND", "That message doesn't exist or was deleted.");
-  }
   const { author, roomId, seq, threadRootSeq } = message;
   const path = `/r/${roomId}/${seq}${threadRootSeq > 0 ? `?thread=${threadRootSeq}` : ""}`;
   const quote = `[Forwarded from ${author}](${path})\n\n${message.body}`.trim();

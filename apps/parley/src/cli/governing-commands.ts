@@ -6,24 +6,19 @@ import { confirmDeletion } from "./prompt.ts";
 import { roomTitle } from "./rooms.ts";
 import { UsageError } from "./usage-error.ts";
 
-const ROLES = {
+export const ROLES = {
   member: RoomRole.ROOM_ROLE_MEMBER,
   admin: RoomRole.ROOM_ROLE_ADMIN,
   owner: RoomRole.ROOM_ROLE_OWNER,
 } as const;
-export type RoleName = keyof typeof ROLES;
-export const ROLE_NAMES = Object.keys(ROLES) as RoleName[];
-
-export function roleOf(name: RoleName): RoomRole {
-  return ROLES[name];
-}
+export const ROLE_NAMES = Object.keys(ROLES) as (keyof typeof ROLES)[];
 
 export const VISIBILITIES = {
   public: RoomVisibility.ROOM_VISIBILITY_PUBLIC,
   private: RoomVisibility.ROOM_VISIBILITY_PRIVATE,
 } as const;
 
-const HISTORIES = {
+export const HISTORIES = {
   open: RoomHistory.ROOM_HISTORY_OPEN,
   "from-joining": RoomHistory.ROOM_HISTORY_FROM_JOINING,
 } as const;
@@ -33,7 +28,7 @@ export const commands: Commands = {
     help: "change a member's role (room owners)",
     takes: { account: ACCOUNT, role: argument("<role>").oneOf(ROLE_NAMES) },
     async run({ account, role }, { call, print, roomId, title }) {
-      const reply = await call("setRole", { roomId, username: account, role: roleOf(role) });
+      const reply = await call("setRole", { roomId, username: account, role: ROLES[role] });
       print(reply, `${account} now has the ${role} role in ${title}.`);
     },
   }),

@@ -2,6 +2,7 @@
 import { invitePath, inviteSecretIn, newSecret, type ParleyClient } from "@parley/client";
 import { type Invite, LIMITS } from "@parley/protocol";
 import { fromOne, UNIT_MS, wholeNumber } from "./arguments.ts";
+import type { Caller } from "./connection.ts";
 import { argument, type Commands, option } from "./entry.ts";
 import { printable, shortTime } from "./format.ts";
 import { signedIn } from "./kinds.ts";
@@ -32,9 +33,9 @@ export const commands: Commands = {
       ).or(0),
     },
     async run({ room, days, uses }, connected) {
-      const { client, deadlineMs, trust, print } = connected;
+      const { client, trust, print } = connected;
       const roomId = room === undefined ? 0 : (await ownRoom(connected, room)).id;
-      const made = await makeInvite(client, roomId, { days, uses }, deadlineMs);
+      const made = await makeInvite(connected, roomId, { days, uses });
       print(made, inviteLines(client, made.path, trust !== undefined));
     },
   }),
@@ -69,14 +70,13 @@ export function inviteSecretOf(link: string): string {
 
 /** 0 days or uses means no limit. `path` follows any node's address, and can't be shown again. */
 export async function makeInvite(
-  client: ParleyClient,
+  caller: Caller,
   roomId: number,
   { days, uses }: { readonly days: number; readonly uses: number },
-  deadlineMs?: number,
 ): Promise<{ readonly path: string; readonly invite: Invite | undefined }> {
   const secret = newSecret();
   const request = { roomId, secret, ttlMs: days * UNIT_MS.d, usesMax: uses };
-  const { invite } = await client.call("createInvite", request, { deadlineMs });
+  const { invite } = await caller.call("createInvite", request);
   return { path: invitePath(secret), invite };
 }
 

@@ -9,6 +9,7 @@ import {
 } from "@parley/protocol";
 import { emojiOf, noSuchEmoji } from "../terminal/emoji.ts";
 import { fromOne, fromZero, messageNumber } from "./arguments.ts";
+import type { Caller } from "./connection.ts";
 import { argument, type Commands, flag, option, rest } from "./entry.ts";
 import {
   mentionsText,
@@ -93,10 +94,10 @@ export const commands: Commands = {
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
     },
-    async run({ words, pageSize, pageToken, json }, { client, deadlineMs, print }) {
+    async run({ words, pageSize, pageToken, json }, { client, deadlineMs, call, print }) {
       const request = { query: words.join(" "), pageSize, pageToken };
       const reply = await client.search(request, { deadlineMs });
-      const titles = titlesOf(json ? [] : (await listRooms(client, { deadlineMs })).rooms);
+      const titles = titlesOf(json ? [] : (await listRooms({ call })).rooms);
       print(reply, searchLines(reply, titles, process.stdout.isTTY));
     },
   }),
@@ -122,9 +123,8 @@ export const commands: Commands = {
       seq: MESSAGE,
       body: rest("<text...>", "new text (- for standard input)").map(textOf),
     },
-    async run({ seq, body }, { client, deadlineMs, call, print, roomId }) {
-      const expectedVersion = await versionOf(client, roomId, seq, deadlineMs);
-      const reply = await call("edit", { roomId, seq, body, expectedVersion });
+    async run({ seq, body }, { call, print, roomId }) {
+      const reply = await editMessage({ call }, roomId, seq, body);
       print(reply, linesOf([reply.message]));
     },
   }),
@@ -176,9 +176,9 @@ export const commands: Commands = {
   saved: signedIn({
     help: "list your saved messages, latest first",
     takes: { pageSize: limitOption(LIMITS.savedPageMax, LIMITS.savedPageMax), pageToken: TOKEN },
-    async run({ pageSize, pageToken = "", json }, { client, deadlineMs, call, print }) {
+    async run({ pageSize, pageToken = "", json }, { call, print }) {
       const reply = await call("listSaved", { pageSize, pageToken });
-      const titles = titlesOf(json ? [] : (await listRooms(client, { deadlineMs })).rooms);
+      const titles = titlesOf(json ? [] : (await listRooms({ call })).rooms);
       print(
         reply,
         staleRemark(reply.staleMs),
@@ -251,9 +251,10 @@ export function searchLines(
   ];
 }
 
-/** How often a message has been edited. If it is missing, the edit itself says so. */
-export async function versionOf(...message: Parameters<typeof messageOf>): Promise<number> {
-  return (await messageOf(...message))?.version ?? 0;
+/** Edits the latest version. If the message is missing, the edit itself says so. */
+export async function editMessage(caller: Caller, roomId: number, seq: number, body: string) {
+  const expectedVersion = (await messageOf(caller, roomId, seq))?.version ?? 0;
+  return await caller.call("edit", { roomId, seq, body, expectedVersion });
 }
 
 function eventLine({ event: what }: Event): string | false {

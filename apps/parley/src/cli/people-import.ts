@@ -159,7 +159,7 @@ async function* invite(
   { people }: PeopleFile,
   { days }: ImportFlags,
 ): AsyncGenerator<Result> {
-  const { call, client, deadlineMs } = connected;
+  const { call } = connected;
   if ((await call("getRegistration")).mode === RegistrationMode.REGISTRATION_MODE_CLOSED) {
     throw new UsageError("Registration is closed. Run `parley registration invite-only` first.");
   }
@@ -171,7 +171,7 @@ async function* invite(
     else yield { ...person, status: reply.account?.deactivated ? "deactivated" : "existing" };
   }
   if (newcomers.length === 0) return;
-  const made = await makeInvite(client, 0, { days, uses: newcomers.length }, deadlineMs);
+  const made = await makeInvite(connected, 0, { days, uses: newcomers.length });
   const link = linkTo(connected, made.path, made.invite?.expiresAtMs ?? 0);
   for (const person of newcomers) yield { ...person, status: "invited", ...link };
 }

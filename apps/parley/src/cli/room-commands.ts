@@ -6,7 +6,7 @@ import { duration } from "./arguments.ts";
 import { serverTime } from "./connection.ts";
 import { argument, type Commands, flag, option } from "./entry.ts";
 import { personLine, printable, shortTime, staleRemark } from "./format.ts";
-import { ROLE_NAMES, roleOf, VISIBILITIES } from "./governing-commands.ts";
+import { ROLE_NAMES, ROLES, VISIBILITIES } from "./governing-commands.ts";
 import { ACCOUNT, inRoom, SAFER, signedIn } from "./kinds.ts";
 import { joinByReference, listRooms, roomTitle, roomTopic } from "./rooms.ts";
 import { formatTable } from "./table.ts";
@@ -20,8 +20,8 @@ export const commands: Commands = {
       pattern: argument("[pattern]", "filter by name, with * and ? as wildcards").or(""),
       others: flag("--public", "list public rooms you haven't joined"),
     },
-    async run({ pattern, others, json }, { client, deadlineMs, call, print }) {
-      const { rooms, staleMs } = await listRooms(client, { public: others, pattern, deadlineMs });
+    async run({ pattern, others, json }, { call, print }) {
+      const { rooms, staleMs } = await listRooms({ call }, { public: others, pattern });
       const unread = json || others ? [] : (await call("unread")).rooms;
       const counts = new Map(unread.map(({ roomId, unreadCount }) => [roomId, unreadCount]));
       const lines = rooms.length === 0 ? "None." : roomLines(rooms, (id) => counts.get(id) ?? 0);
@@ -73,8 +73,8 @@ export const commands: Commands = {
     takes: {
       room: argument("<room-or-link>", `room name or id, or an invite link; ${SAFER}`),
     },
-    async run({ room }, { client, deadlineMs, print }) {
-      const reply = await joinByReference(client, room, deadlineMs);
+    async run({ room }, { call, print }) {
+      const reply = await joinByReference({ call }, room);
       print(reply, `Joined ${reply.room === undefined ? "the room" : roomTitle(reply.room)}.`);
     },
   }),
@@ -190,7 +190,7 @@ export function memberLines(client: ParleyClient, members: readonly RoomMember[]
   const nowMs = serverTime(client);
   return members.map((member) => {
     if (member.account === undefined) return "?";
-    const role = ROLE_NAMES.find((name) => name !== "member" && roleOf(name) === member.role);
+    const role = ROLE_NAMES.find((name) => name !== "member" && ROLES[name] === member.role);
     const muted = mayNotWrite(member, nowMs) ? pc.dim(mutedText(member)) : "";
     return personLine(member.account, nowMs, role ? pc.dim(role) : "", muted);
   });

@@ -1,8 +1,7 @@
 // How people name rooms on the command line and in the chat.
-import { type CallOptions, inviteSecretIn, othersIn, type ParleyClient } from "@parley/client";
+import { inviteSecretIn, othersIn } from "@parley/client";
 import { type Message, ParleyError, type Room, RoomVisibility } from "@parley/protocol";
-
-type Caller = { readonly client: ParleyClient; readonly deadlineMs?: number };
+import type { Caller } from "./connection.ts";
 
 const PAGES_MAX = 20;
 
@@ -24,14 +23,14 @@ export function roomTopic(room: Room): string {
 
 /** One's own rooms, or the public ones that one is not in. */
 export async function listRooms(
-  client: ParleyClient,
-  { deadlineMs, ...filter }: { public?: boolean; pattern?: string } & CallOptions,
+  caller: Caller,
+  filter: { public?: boolean; pattern?: string } = {},
 ): Promise<{ rooms: Room[]; staleMs: number }> {
   const rooms: Room[] = [];
   let pageToken = "";
   let staleMs = 0;
   for (let page = 0; page < PAGES_MAX; page += 1) {
-    const reply = await client.call("listRooms", { ...filter, pageToken }, { deadlineMs });
+    const reply = await caller.call("listRooms", { ...filter, pageToken });
     rooms.push(...reply.rooms);
     staleMs = Math.max(staleMs, reply.staleMs);
     pageToken = reply.nextPageToken;
@@ -64,8 +63,8 @@ export function findRoom(rooms: readonly Room[], reference: string): Room | unde
 }
 
 /** A room that the account is in. Rejects with ROOM_NOT_FOUND and what to do. */
-export async function ownRoom({ client, deadlineMs }: Caller, reference: string): Promise<Room> {
-  const { rooms } = await listRooms(client, { deadlineMs });
+export async function ownRoom(caller: Caller, reference: string): Promise<Room> {
+  const { rooms } = await listRooms(caller);
   const room = findRoom(rooms, reference);
   if (room !== undefined) return room;
   throw new ParleyError(
@@ -76,17 +75,11 @@ export async function ownRoom({ client, deadlineMs }: Caller, reference: string)
 
 /** Where a message goes: one of the account's rooms, or `@people`. */
 export function destination(caller: Caller, to: string): Promise<Room> {
-  return to.startsWith("@")
-    ? openDirect(caller.client, to, caller.deadlineMs)
-    : ownRoom(caller, to);
+  return to.startsWith("@") ? openDirect(caller, to) : ownRoom(caller, to);
 }
 
 /** Creates the conversation if need be. Several people make a group. */
-export async function openDirect(
-  client: ParleyClient,
-  people: string,
-  deadlineMs?: number,
-): Promise<Room> {
+export async function openDirect(caller: Caller, people: string): Promise<Room> {
   const usernames = usernamesIn(people);
   const [username = "", ...others] = usernames;
   if (others.length > 0 && usernames.some((name) => !/^\S+$/.test(name))) {
@@ -96,8 +89,8 @@ export async function openDirect(
   try {
     const { room } =
       others.length > 0
-        ? await client.call("openGroup", { usernames }, { deadlineMs })
-        : await client.call("openDirect", { username }, { deadlineMs });
+        ? await caller.call("openGroup", { usernames })
+        : await caller.call("openDirect", { username });
     if (room !== undefined) return room;
   } catch (cause) {
     if (!(cause instanceof ParleyError) || cause.reason !== "ACCOUNT_NOT_FOUND") throw cause;
@@ -110,29 +103,22 @@ export async function openDirect(
 }
 
 /** `reference` is an invite link or names a public room. */
-export async function joinByReference(
-  client: ParleyClient,
-  reference: string,
-  deadlineMs?: number,
-) {
+export async function joinByReference(caller: Caller, reference: string) {
   const inviteSecret = inviteSecretIn(reference);
-  if (inviteSecret !== undefined) {
-    return await client.call("joinRoom", { inviteSecret }, { deadlineMs });
-  }
-  const open = await listRooms(client, { deadlineMs, public: true });
-  const own = await listRooms(client, { deadlineMs });
+  if (inviteSecret !== undefined) return await caller.call("joinRoom", { inviteSecret });
+  const open = await listRooms(caller, { public: true });
+  const own = await listRooms(caller);
   const room = findRoom(open.rooms, reference) ?? findRoom(own.rooms, reference);
-  if (room !== undefined) return await client.call("joinRoom", { roomId: room.id }, { deadlineMs });
+  if (room !== undefined) return await caller.call("joinRoom", { roomId: room.id });
   throw new ParleyError("ROOM_NOT_FOUND", `There is no public room "${reference}".`);
 }
 
 export async function messageOf(
-  client: ParleyClient,
+  caller: Caller,
   roomId: number,
   seq: number,
-  deadlineMs?: number,
 ): Promise<Message | undefined> {
   const range = { roomId, beforeSeq: seq + 1, limit: 1 };
-  const { messages } = await client.call("history", range, { deadlineMs });
+  const { messages } = await caller.call("history", range);
   return messages.find((message) => message.seq === seq);
 }

@@ -8,9 +8,9 @@ import { fromOne } from "./arguments.ts";
 import { type Connected, withAccount } from "./connection.ts";
 import { type Action, argument, type Commands, flag, option, rest } from "./entry.ts";
 import { uploadPath } from "./files.ts";
-import { forwardOf } from "./forward.ts";
+import { forwardable, forwardOf } from "./forward.ts";
 import { inRoom, MESSAGE, ROOM, unconnected } from "./kinds.ts";
-import { destination, messageOf, openDirect, roomTitle } from "./rooms.ts";
+import { destination, openDirect, roomTitle } from "./rooms.ts";
 import { describeError, exitCodeOf } from "./run.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -66,7 +66,7 @@ export const commands: Commands = {
     async run({ account, words, ...flags }) {
       const body = await textOf(words);
       await withAccount(flags, async (connected) => {
-        const room = await openDirect(connected.client, account, connected.deadlineMs);
+        const room = await openDirect(connected, account);
         if (words.length > 0) await sendOne(connected, room, body);
         else connected.print({ room }, `The conversation with ${account} is room ${room.id}.`);
       });
@@ -82,10 +82,9 @@ export const commands: Commands = {
       id: ID,
     },
     async run({ seq, to, comment, id }, connected) {
-      const { client, roomId, deadlineMs } = connected;
+      const message = await forwardable(connected, connected.roomId, seq);
       const room = await destination(connected, to);
-      const message = await messageOf(client, roomId, seq, deadlineMs);
-      const { body, ...options } = await forwardOf(client, message, comment, id);
+      const { body, ...options } = await forwardOf(connected.client, message, comment, id);
       await sendOne(connected, room, body, options);
     },
   }),

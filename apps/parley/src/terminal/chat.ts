@@ -181,7 +181,7 @@ export class Chat {
   }
 
   async loadRooms(): Promise<void> {
-    this.book.load((await listRooms(this.client, {})).rooms);
+    this.book.load((await listRooms(this.client)).rooms);
   }
 
   /** The message with its author as people read it. Pipes get the bare username. */

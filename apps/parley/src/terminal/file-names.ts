@@ -1,6 +1,7 @@
 // Completes local paths.
 import { readdirSync } from "node:fs";
 import { printable } from "../cli/format.ts";
+import { attempt } from "../platform/errors.ts";
 
 const OFFERED_MAX = 200;
 
@@ -9,7 +10,8 @@ export function filesFrom(typed: string): readonly string[] {
   const path = typed.replace(/^"/, "");
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const begun = path.slice(folder.length);
-  const found = entriesOf(folder)
+  const entries = attempt(() => readdirSync(folder || ".", { withFileTypes: true })) ?? [];
+  const found = entries
     .filter(({ name }) => name.startsWith(begun) && (begun !== "" || !name.startsWith(".")))
     .filter(({ name }) => printable(name) === name && !name.includes('"'))
     .map((entry) => {
@@ -19,12 +21,4 @@ export function filesFrom(typed: string): readonly string[] {
       return isQuoted ? `"${whole}"` : whole;
     });
   return found.length > OFFERED_MAX ? [] : found.sort();
-}
-
-function entriesOf(folder: string) {
-  try {
-    return readdirSync(folder || ".", { withFileTypes: true });
-  } catch {
-    return [];
-  }
 }

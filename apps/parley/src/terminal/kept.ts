@@ -4,15 +4,12 @@ import { join } from "node:path";
 import type { Notify } from "@parley/client";
 import { LIMITS } from "@parley/protocol";
 import { keepState, stateFolder } from "../cli/state-folder.ts";
+import { attempt } from "../platform/errors.ts";
 
 export const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
 
 function load(path: string): unknown {
-  try {
-    return JSON.parse(readFileSync(path, "utf8"));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(readFileSync(path, "utf8")));
 }
 
 const notifyPath = () => join(stateFolder(), "notify.json");
@@ -32,9 +29,7 @@ const draftPath = (key: string) => join(stateFolder(), "drafts", `${encodeURICom
 /** Taking the draft removes it, so that two chats can't both send it. */
 export function takeDraft(key: string): string {
   const saved = load(draftPath(key));
-  try {
-    rmSync(draftPath(key), { force: true });
-  } catch {}
+  attempt(() => rmSync(draftPath(key), { force: true }));
   return typeof saved === "string" ? saved : "";
 }
 

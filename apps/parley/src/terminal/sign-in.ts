@@ -15,6 +15,7 @@ import {
   deviceName,
   newPassword,
   passwordFor,
+  resumed,
   withGuest,
 } from "../cli/connection.ts";
 import { inviteSecretOf } from "../cli/invite-commands.ts";
@@ -97,7 +98,7 @@ function authAt(client: ParleyClient, flags: ChatFlags, options: CallOptions) {
 type Auth = ReturnType<typeof authAt>;
 
 async function enter(flags: ChatFlags, username: string): Promise<ChatSignIn> {
-  return await withGuest(flags, async ({ client, deadlineMs }, servers) => {
+  return await withGuest(flags, async ({ client, deadlineMs, trust }) => {
     const auth = authAt(client, flags, { deadlineMs });
     const isDialog = isInteractive() && flags.password === undefined;
     const reply = await (isDialog ? enterByDialog : enterAtOnce)(flags, username, auth);
@@ -110,7 +111,7 @@ async function enter(flags: ChatFlags, username: string): Promise<ChatSignIn> {
       servers: nodes,
       key: `${clusterId}-${(reply.account?.username ?? username).toLowerCase()}`,
       isOwn: true,
-      tls: resolveTrust(flags, servers)?.tls,
+      tls: trust?.tls,
     };
   });
 }
@@ -192,10 +193,7 @@ export async function signInToChat(given: ChatFlags): Promise<ChatSignIn> {
   const wantsNewSignIn = flags.register || flags.password !== undefined;
   if (wantsNewSignIn || saved?.username !== username) return await enter(flags, username);
   return {
-    token: saved.token,
-    tokenRevision: saved.token_revision,
-    clusterId: saved.cluster_id,
-    seenRevision: saved.seen_revision,
+    ...resumed(saved),
     servers: [...new Set([...servers, ...saved.servers])],
     key: `${saved.cluster_id}-${username.toLowerCase()}`,
     isOwn: false,

@@ -1,6 +1,6 @@
 // Commands about accounts, the servers and this terminal.
 import { type Notify, newSecret, passwordPath } from "@parley/client";
-import { MODE_NAMES, modeOf, registrationText, sessionTable } from "../../cli/account-commands.ts";
+import { MODE_NAMES, MODES, registrationText, sessionTable } from "../../cli/account-commands.ts";
 import { UNIT_MS } from "../../cli/arguments.ts";
 import { askAnyStatus } from "../../cli/cluster-client.ts";
 import { serverTime } from "../../cli/connection.ts";
@@ -93,7 +93,7 @@ export const ACCOUNT_COMMANDS = [
     async (chat, args) => {
       const name = args.choice(MODE_NAMES);
       const { mode } = name
-        ? await chat.client.call("setRegistration", { mode: modeOf(name) })
+        ? await chat.client.call("setRegistration", { mode: MODES[name] })
         : await chat.client.call("getRegistration");
       chat.note(registrationText(mode));
     },

@@ -3,7 +3,7 @@ import { bannedFrom } from "@parley/client";
 import { LIMITS } from "@parley/protocol";
 import { durationMs } from "../../cli/arguments.ts";
 import { printable } from "../../cli/format.ts";
-import { ROLE_NAMES, roleOf } from "../../cli/governing-commands.ts";
+import { ROLE_NAMES, ROLES } from "../../cli/governing-commands.ts";
 import {
   INVITE_DAYS_DEFAULT,
   INVITE_DAYS_MAX,
@@ -62,7 +62,7 @@ export const MEMBER_COMMANDS = [
       const { username } = args;
       const name = ROLE_NAMES.find((one) => args.is(one, args.rest));
       if (name === undefined) return chat.warn(`Choose a role: ${ROLE_NAMES.join(", ")}.`);
-      await chat.inRoom("setRole", { username, role: roleOf(name) });
+      await chat.inRoom("setRole", { username, role: ROLES[name] });
       chat.note(`${printable(username)} now has the ${name} role`);
     },
   ),

@@ -3,8 +3,8 @@ import type { OutboxItem } from "@parley/client";
 import type { ParleyError, Reaction } from "@parley/protocol";
 import { filesOf, saveFile, uploadPath } from "../../cli/files.ts";
 import { messageLine, printable } from "../../cli/format.ts";
-import { forwardOf } from "../../cli/forward.ts";
-import { versionOf } from "../../cli/message-commands.ts";
+import { forwardable, forwardOf } from "../../cli/forward.ts";
+import { editMessage } from "../../cli/message-commands.ts";
 import { destination, messageOf, roomTitle } from "../../cli/rooms.ts";
 import { pc } from "../../platform/colours.ts";
 import type { Chat } from "../chat.ts";
@@ -17,8 +17,8 @@ export const MESSAGE_COMMANDS = [
   ),
   command("/forward N ROOM [TEXT]", "forward message N to a room or @name", async (chat, args) => {
     const [to, comment] = splitQuoted(args.rest || args.fail());
-    const message = await messageOf(chat.client, chat.roomId, args.seq);
-    const room = await destination(chat, to);
+    const message = await forwardable(chat.client, chat.roomId, args.seq);
+    const room = await destination(chat.client, to);
     const { body, files } = await forwardOf(chat.client, message, comment);
     const confirm = () => chat.note(`forwarded to ${printable(roomTitle(room))}`);
     chat.send(body, { files }, room.id).committed.then(confirm, () => {});
@@ -51,9 +51,8 @@ export const MESSAGE_COMMANDS = [
     chat.inRoom("followThread", { seq: args.seq, follow: !args.is("off", args.rest) }),
   ),
   command("/edit N TEXT", "edit message N", async (chat, args) => {
-    const edit = { seq: args.seq, body: args.rest || args.fail() };
-    const expectedVersion = await versionOf(chat.client, chat.roomId, edit.seq);
-    await chat.inRoom("edit", { ...edit, expectedVersion });
+    const [seq, body] = [args.seq, args.rest || args.fail()];
+    await editMessage(chat.client, chat.roomId, seq, body);
   }),
   command(
     "/react N [EMOJI]",

@@ -1,6 +1,7 @@
 // Commands that open rooms and change their settings.
-import { type Room, RoomHistory, RoomVisibility } from "@parley/protocol";
+import type { Room } from "@parley/protocol";
 import { printable } from "../../cli/format.ts";
+import { HISTORIES, VISIBILITIES } from "../../cli/governing-commands.ts";
 import { roomLines } from "../../cli/room-commands.ts";
 import { findDirect, joinByReference, listRooms, openDirect } from "../../cli/rooms.ts";
 import type { Chat } from "../chat.ts";
@@ -23,7 +24,7 @@ export const ROOM_COMMANDS = [
   }),
   command("/create ROOM [private]", "create a room", (chat, args) => {
     const name = args.all.replace(/\s+private$/i, "") || args.fail();
-    const request = { name, visibility: visibilityOf(name !== args.all) };
+    const request = { name, visibility: VISIBILITIES[name === args.all ? "public" : "private"] };
     return switchTo(chat, async () => (await chat.client.call("createRoom", request)).room);
   }),
   command(
@@ -51,7 +52,8 @@ export const ROOM_COMMANDS = [
     "make this room private; off makes it and its history public (owners)",
     async (chat, args) => {
       const isPrivate = args.choice(["on", "off"]) !== "off";
-      await chat.inRoom("updateRoom", { visibility: visibilityOf(isPrivate) });
+      const visibility = VISIBILITIES[isPrivate ? "private" : "public"];
+      await chat.inRoom("updateRoom", { visibility });
       if (isPrivate) chat.note("this room is now private");
       else chat.note("this room is now public; anyone can read its full history");
     },
@@ -61,10 +63,7 @@ export const ROOM_COMMANDS = [
     "let members of a private room see messages from before they joined (owners)",
     async (chat, args) => {
       const isOpen = args.choice(["on", "off"]) !== "off";
-      const history = isOpen
-        ? RoomHistory.ROOM_HISTORY_OPEN
-        : RoomHistory.ROOM_HISTORY_FROM_JOINING;
-      await chat.inRoom("updateRoom", { history });
+      await chat.inRoom("updateRoom", { history: HISTORIES[isOpen ? "open" : "from-joining"] });
       chat.note(`new members ${isOpen ? "can" : "can't"} see earlier messages`);
     },
   ),
@@ -85,10 +84,6 @@ export const ROOM_COMMANDS = [
     chat.open.close();
   }),
 ];
-
-function visibilityOf(isPrivate: boolean): RoomVisibility {
-  return isPrivate ? RoomVisibility.ROOM_VISIBILITY_PRIVATE : RoomVisibility.ROOM_VISIBILITY_PUBLIC;
-}
 
 /** A failure closes the current room, so that text meant for the new one can't end up there. */
 async function switchTo(chat: Chat, find: () => Promise<Room | undefined>): Promise<void> {
