@@ -42,6 +42,7 @@ const LAYERS = {
 /** Files that may import more: the chat's server, and the client's adapters to a platform. */
 const EXTRA_IMPORTS = {
   "packages/chat/src/server/": ["@parley/cluster"],
+  "packages/chat/src/features/avatars": ["image-size/*"],
   "packages/client/src/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],
