@@ -1,6 +1,5 @@
 // A cluster's certificate authority. It uses ECDSA on P-256, which all TLS clients accept.
 import "reflect-metadata";
-import { webcrypto } from "node:crypto";
 import { isIP } from "node:net";
 import * as x509 from "@peculiar/x509";
 import { type CertifiedName, describeName, formatCertifiedName } from "../tls/certified-name.ts";
@@ -10,8 +9,8 @@ const DAY_MS = 24 * 60 * 60_000;
 /** A new certificate must be valid on a machine whose clock is behind. */
 const BACKDATED_MS = 60 * 60_000;
 
-const { subtle } = webcrypto;
-x509.cryptoProvider.set(webcrypto);
+const { subtle } = crypto;
+x509.cryptoProvider.set(crypto);
 
 /** PEM. */
 export interface Issued {
@@ -32,7 +31,7 @@ function span({ days, fromMs = Date.now() }: Validity) {
   return { notBefore: new Date(fromMs - BACKDATED_MS), notAfter: new Date(fromMs + days * DAY_MS) };
 }
 
-async function newKeys(): Promise<webcrypto.CryptoKeyPair> {
+async function newKeys(): Promise<Record<"publicKey" | "privateKey", CryptoKey>> {
   return await subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
 }
 
