@@ -20,6 +20,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     await nuisance(tess.page).waitFor();
     await actOn(tess.page.locator(".message", { has: nuisance(tess.page) }), "Reply");
     await say(tess.page, "you are");
+    await actOn(tess.page.locator(".message", { has: nuisance(tess.page) }), "Save for later");
     const other = await tess.tab(tess.page.url());
     await nuisance(other).waitFor();
     await openMembers(tess.page);
@@ -30,6 +31,9 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
       await nuisance(page).waitFor({ state: "detached" });
       await page.locator(".quote", { hasText: "bill Blocked." }).waitFor();
     }
+    await other.getByRole("button", { name: "Saved", exact: true }).click();
+    await other.locator(".excerpt", { hasText: "bill Blocked." }).waitFor();
+    await other.keyboard.press("Escape");
     // A blocked person's mentions are not highlighted.
     await say(bill.page, "@tess, are you there?");
     const folded = other.getByRole("button", { name: "Show", exact: true });

@@ -295,12 +295,14 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
       return now && [now.emoji, now.text, Math.round((now.untilMs - Date.now()) / 3_600_000)];
     };
     for (const [typed, expected] of [
-      [":palm_tree: Away for 7d", ["🌴", "Away", 168]],
-      ["off", undefined],
-      ["🇩🇪", ["🇩🇪", "", 24]],
-      ["Out for lunch for 120m", ["", "Out for lunch", 2]],
+      ["/status :palm_tree: Away for 7d", ["🌴", "Away", 168]],
+      ["/status off", undefined],
+      ["/my-status 🇩🇪", ["🇩🇪", "", 24]],
+      ["/my-status clear", undefined],
+      ["/my-status Out for lunch for 120 min", ["", "Out for lunch", 2]],
     ] as const) {
-      await say(page, `/my-status ${typed}`);
+      await say(page, typed);
+      await page.getByText(expected ? "Status set until" : "Status cleared.").waitFor();
       await expect.poll(status, PATIENT).toEqual(expected);
     }
     const { seq } = (await client.send(roomId, "worth keeping")).message;
@@ -309,7 +311,6 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     for (const [line, hasText] of [
       ["/whois petra", "Out for lunch"],
       ["/my-status", "Set a status"],
-      ["/status Busy", "Set a status"],
       ["/saved", "worth keeping"],
       ["/help", "/whois"],
     ] as const) {
@@ -321,6 +322,7 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     for (const [line, hasText] of [
       ["/my-status Gone for 99999d", /year|365/],
       ["/dm quirin, rosalba must not read this", "Usage"],
+      ["/dm @quirin @rosalba hello", "Usage"],
       ["/dm quirin,no-such-one hello", "no-such-one"],
     ] as const) {
       await field.fill(line);
@@ -328,7 +330,7 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
       await page.getByRole("alert").filter({ hasText }).waitFor();
       expect(await field.inputValue()).toBe(line);
     }
-    await field.fill("/dm @quirin,@rosal");
+    await field.fill("/dm @quirin, @rosal");
     await page.getByRole("option", { name: "Rosalba" }).click();
     await page.keyboard.type("hello, both");
     await press("Enter", "");

@@ -131,7 +131,10 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
         .toBe("Show photo.png");
       expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
       await openAccount(flo.page);
-      await flo.page.getByText(/Your files use \d+ of 256 MiB/).waitFor();
+      await flo.page
+        .getByText(/Your files use \d+ of 256 MiB/)
+        .locator(".meter > span")
+        .waitFor();
       await flo.page.keyboard.press("Escape");
     },
   );

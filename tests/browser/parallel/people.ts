@@ -193,7 +193,7 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
   test(
     "a status takes any emoji, needs an end within a year, and can be cleared",
     SLOW,
-    async () => {
+    async ({ expect }) => {
       const stella = await stage.member("stellan");
       const { page } = stella;
       await button(page, "Set a status").click();
@@ -212,6 +212,16 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       await isReadable(page, "setting a status");
       await end.fill(tomorrow);
       await end.press("Enter");
+      await button(page, "New conversation").click();
+      await page.getByRole("combobox").pressSequentially("stellan\n\n");
+      await page.locator(".topic").getByText("Launching").waitFor();
+      await say(page, "- [x] fuel\n- [ ] crew");
+      const tick = (item: Element) => getComputedStyle(item, "::after").clipPath;
+      await page.locator(".task-done").waitFor();
+      await expect.poll(() => page.locator(".task-done").evaluate(tick)).toContain("polygon");
+      await page.setViewportSize({ width: 390, height: 720 });
+      await page.locator(".topic").getByText("Launching").waitFor();
+      await page.setViewportSize({ width: 1_280, height: 720 });
       await button(page, "🚀 Launching").click();
       await button(page, "Clear status").click();
       await button(page, "Set a status").waitFor();
@@ -252,6 +262,8 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       await button(page, "Show older").click();
       await expect.poll(() => rows.count()).toBe(51);
       await isReadable(page, "saved messages");
+      await client.call("edit", { roomId, seq: 3, body: "a better find" });
+      await rows.getByText("a better find").waitFor();
       await rows.getByText("find 2.").click();
       await page.locator(".thread-panel .target .saved").waitFor();
       await Promise.all([stage.dismiss(hoarder), client.close()]);
@@ -263,11 +275,9 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
     const host = await stage.member("grp0");
     const { page } = host;
     await button(page, "New conversation").press("Enter");
-    for (const [at, typed] of ["queri", "zorl"].entries()) {
-      await page.getByRole("combobox").fill(typed);
-      await page.keyboard.press("Enter");
-      await page.locator(".chips button").nth(at).waitFor();
-    }
+    await page.getByRole("combobox").pressSequentially("grp0,queri\nzorl\nno-such-one\n\n");
+    await alert(page, "no-such-one");
+    await page.keyboard.press("Backspace");
     await page.keyboard.press("Enter");
     const name = "Odile Quérin, Yusuf Zorlu";
     await page.getByRole("heading", { name }).waitFor();
@@ -302,7 +312,6 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       await alert(page, "You can't add rower8");
       await button(page, "Remove Oar 8").click();
       await field.fill("rower9");
-      await page.getByRole("option", { name: "Oar 9" }).click();
       await button(page, "Start conversation").click();
       await openMembers(page, 10);
       await expect.poll(() => page.locator(".people li").count()).toBe(10);
@@ -321,7 +330,7 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       expect(await page.getByRole("option").count()).toBe(1);
       await group.click();
       await page.getByRole("button", { name: "Jump to…" }).click();
-      await field.fill("oar 5");
+      await field.fill("oar 5 stroke");
       await group.locator(".pair").waitFor();
       expect(cox.complaints).toEqual([]);
       await Promise.all([stage.dismiss(cox), closeAll(...others)]);

@@ -63,8 +63,8 @@ async function workerOf({ context, page }: Person, origin: string) {
   return { worker, deliver, each, shown: () => each('one.title + ": " + one.body') };
 }
 
-/** Zoe has written in #porch, and accepted the offer that followed. */
-async function scene({ onTestFinished }: TestContext, settings = ALLOW_LOOPBACK) {
+/** Zoe has written in #porch, and by default accepted the offer that followed. */
+async function scene({ onTestFinished }: TestContext, settings = ALLOW_LOOPBACK, accepts = true) {
   const args = [...CHROMIUM_ARGS, LOOPBACK_ONLY];
   const browser = await chromium.launch({ executablePath: WHOLE_CHROMIUM ?? "", args });
   onTestFinished(() => browser.close());
@@ -84,7 +84,7 @@ async function scene({ onTestFinished }: TestContext, settings = ALLOW_LOOPBACK)
   await say(page, "back soon");
   await page.getByText("even when Parley is closed?").waitFor();
   await context.grantPermissions(["notifications"]);
-  await page.getByRole("button", { name: "Turn on notifications" }).click();
+  if (accepts) await page.getByRole("button", { name: "Turn on notifications" }).click();
   const home = stage.originOf(1);
   const saved = async () => (await zoe.call("getPush", {})).subscription;
   const write = (body: string) => yan.send(roomId, body);
@@ -126,8 +126,14 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       SLOW,
       async (context) => {
         const { expect } = context;
-        const { person, page, home, service, saved, write, deliver, shown } = await scene(context);
+        const { person, page, home, service, saved, write, deliver, shown } = await scene(
+          context,
+          ALLOW_LOOPBACK,
+          false,
+        );
         await openAccount(page);
+        await page.getByLabel(SWITCH).check();
+        await page.locator(".notify-prompt").waitFor({ state: "detached" });
         await chooseOption(page.getByLabel("Do not disturb"), "For 1 hour");
         await expect.poll(async () => (await saved())?.quietUntilMs).toBeGreaterThan(Date.now());
         await page.getByLabel(SWITCH).uncheck();

@@ -2,44 +2,32 @@
 import type { ChatSync, ParleyClient } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
-const NOBODY: ReadonlySet<number> = new Set();
-
 export class Blocked extends Store {
-  readonly #client: ParleyClient;
-  readonly #stops: (() => void)[];
-  #ids = NOBODY;
+  #ids: ReadonlySet<number> = new Set();
   #revision = 0;
 
+  /** Follows `client` and `sync` until they close. */
   constructor(client: ParleyClient, sync: Pick<ChatSync, "onEvents" | "onReset">) {
     super();
-    this.#client = client;
-    this.#stops = [
-      sync.onEvents((events) => {
-        for (const { event, revision } of events) {
-          if (event?.$case === "blocked") this.#set(event.value.accountIds, revision);
-        }
-      }),
-      sync.onReset(() => this.#load()),
-    ];
-    this.#load();
+    let hasFailed = false;
+    const load = async () => {
+      hasFailed = false;
+      const list = await client.call("listBlocked").catch(() => undefined);
+      const ids = list?.accounts.map(({ id }) => id) ?? [];
+      if (list) this.#set(ids, list.revision);
+      else hasFailed = true;
+    };
+    sync.onEvents((events) => {
+      for (const { event, revision } of events) {
+        if (event?.$case === "blocked") this.#set(event.value.accountIds, revision);
+      }
+    });
+    sync.onReset(() => void load());
+    client.onState(({ hasQuorum }) => hasFailed && hasQuorum && void load());
+    void load();
   }
 
   readonly getSnapshot = (): ReadonlySet<number> => this.#ids;
-
-  close(): void {
-    for (const stop of this.#stops) stop();
-  }
-
-  #load(): void {
-    this.#client.call("listBlocked").then(
-      ({ accounts, revision }) =>
-        this.#set(
-          accounts.map(({ id }) => id),
-          revision,
-        ),
-      () => {},
-    );
-  }
 
   #set(ids: readonly number[], revision: number): void {
     if (revision < this.#revision) return;

@@ -301,7 +301,6 @@ export class Chat {
     for (const stop of this.#stops) stop();
     this.cluster.close();
     this.reads.close();
-    this.blocked.close();
     this.avatars.close();
     this.saved.close();
     this.typists.close();

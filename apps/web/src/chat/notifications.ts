@@ -46,9 +46,8 @@ export function notifyOf(chat: NotifiedChat, { wordsOf, pathOf, open }: NotifyOp
     id: `${Math.random()}`,
   });
   // The worker picks one tab to handle a click on its notification.
-  const onWord = ({ data }: MessageEvent<unknown>) => {
-    const path = pathIn(data);
-    if (path !== undefined) open(path);
+  const onWord = ({ data }: MessageEvent<{ open?: unknown } | null>) => {
+    if (typeof data?.open === "string") open(data.open);
   };
   const stopping = new AbortController();
   const { signal } = stopping;
@@ -117,10 +116,4 @@ async function show(
   } catch (cause) {
     console.warn("This browser shows no notification:", cause);
   }
-}
-
-/** What the worker posts is `{open: path}`. */
-function pathIn(data: unknown): string | undefined {
-  if (typeof data !== "object" || data === null || !("open" in data)) return undefined;
-  return typeof data.open === "string" ? data.open : undefined;
 }

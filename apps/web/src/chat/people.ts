@@ -40,8 +40,7 @@ export class People extends Store {
   }
 
   changed(account: Account): void {
-    this.#told.set(account.id, account);
-    const [oldest = 0] = this.#told.keys();
+    const [oldest = 0] = this.#told.set(account.id, account).keys();
     if (this.#told.size > TOLD_MAX) this.#told.delete(oldest);
     this.#show(this.#members);
   }

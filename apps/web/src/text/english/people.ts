@@ -7,6 +7,8 @@ export const people = {
   "status.text": "What's your status?",
   "status.emoji": "Choose an emoji",
   "status.clear": "Clear status",
+  "status.saved": "Status set until {when}.",
+  "status.cleared": "Status cleared.",
   "status.until": "Until {when}",
   "status.end": "Clear after",
   "status.halfHour": "30 minutes",

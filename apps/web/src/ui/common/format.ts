@@ -15,7 +15,7 @@ export const clockTime = dateFormat({ hour: "numeric", minute: "2-digit" });
 export const fullTime = dateFormat({ dateStyle: "full", timeStyle: "medium" });
 const day = dateFormat({ weekday: "long", day: "numeric", month: "long" });
 const dayWithYear = dateFormat({ dateStyle: "full" });
-const shortMoment = dateFormat({ dateStyle: "medium", timeStyle: "short" });
+export const shortMoment = dateFormat({ dateStyle: "medium", timeStyle: "short" });
 
 /** The time, with the date unless it is today. */
 export function momentName(ms: number, nowMs: number): string {

@@ -15,7 +15,6 @@ const OUTLINES = {
   check: "M5 12.5l4.5 4.5L19 7",
   checkAll: "M2.5 12.5l4.5 4.5L16 7M12 16l1 1 9-10",
   chevronDown: "M7 10l5 5 5-5",
-  chevronUp: "M7 14l5-5 5 5",
   clock: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 7v5l3 2",
   close: "M6 6l12 12M18 6L6 18",
   code: "M8.5 7l-5 5 5 5M15.5 7l5 5-5 5",

@@ -3,12 +3,12 @@ import { inviteSecretIn, type Room, RoomVisibility } from "@parley/client/browse
 import type { Chat } from "../../chat/chat.ts";
 import { type PlainKey, t } from "../../text/t.ts";
 import { confirm } from "../common/confirm.tsx";
-import { DAY_MS, firstSign, HOUR_MS, isDirect, personName, plainName } from "../common/format.ts";
+import { firstSign, isDirect, personName, plainName, shortMoment } from "../common/format.ts";
 import { type Closable, Modal } from "../common/modal.tsx";
 import type { Dialog, OpenDialog } from "../common/open-dialog.ts";
 import { enterRoom, goTo } from "../common/route.ts";
 import { withEmoji } from "../emoji/with-emoji.ts";
-import { plainPattern } from "../people/find-people.ts";
+import { openConversation, plainPattern } from "../people/find-people.ts";
 import { PersonDialog } from "../people/person-dialog.tsx";
 import type { Note } from "./draft.ts";
 
@@ -32,11 +32,14 @@ const SYNTAX = {
   text: [/^(.*)$/, "args.text"],
   person: [/^@?(\S+)$/, "args.person"],
   // "ann, bob is leaving" must not reach bob. Completion leaves a space before the comma.
-  peopleText: [/^([^\s,]+(?: ?,[^\s,]+)*)(?:\s+([^\s,].*))?$/s, "args.peopleText"],
-  status: [/^(.*?)(?: for (\d{1,8})([mhdwy]))?$/, "args.status"],
+  // "@ann @bob hi" could be meant for one or for both.
+  peopleText: [/^([^\s,]+(?: ?,(?: +@)?[^\s,]+)*)(?:\s+([^\s,@].*))?$/s, "args.peopleText"],
+  status: [/^(.*)$/, "args.status"],
 } as const;
 
-const UNIT_MS = { m: 60_000, h: HOUR_MS, d: DAY_MS, w: 7 * DAY_MS, y: 365 * DAY_MS };
+const DURATION = / for (\d{1,8} ?|an? )([mhdwy]|(?:min|minute|hr|hour|day|week|year)s?)$/i;
+const CLEAR = /^(?:off|clear)$/i;
+const MINUTES = { m: 1, h: 60, d: 24 * 60, w: 7 * 24 * 60, y: 365 * 24 * 60 };
 const EMOJI = /\p{ExtPict}|\p{RI}|\u20e3/u;
 const LISTED_MAX = 30;
 const ECHOED_MAX = 40;
@@ -60,10 +63,7 @@ function prefers(flag: "muted" | "starred"): Run {
 export const COMMANDS = [
   command("help", "none", "command.help", opens(Help)),
   command("dm", "peopleText", "command.dm", async ({ chat: { client } }, names, text) => {
-    const usernames = names.match(/[^\s,@]+/g) ?? [];
-    const { room } = await (usernames.length > 1
-      ? client.call("openGroup", { usernames })
-      : client.call("openDirect", { username: usernames[0] ?? names }));
+    const { room } = await openConversation(client, names.match(/[^\s,@]+/g) ?? [names]);
     const roomId = room?.id ?? 0;
     if (text !== "") {
       const { stored, committed } = client.enqueue(roomId, await withEmoji(text));
@@ -119,8 +119,8 @@ export const COMMANDS = [
     return t("command.saved");
   }),
   // Other chats set a status this way.
-  command("status", "any", "command.status", ({ open }, text) =>
-    open(text ? "status" : "cluster", text),
+  command("status", "any", "command.status", (context, text) =>
+    text ? setStatus(context, text) : context.open("cluster"),
   ),
 ];
 
@@ -136,14 +136,18 @@ async function join({ chat: { client, sync }, open }: Context, name: string): Pr
   return roomId ? enterRoom(client.call("joinRoom", { roomId })) : open("directory", name);
 }
 
-async function setStatus({ chat, open }: Context, typed: string, count: string, unit: string) {
+async function setStatus({ chat, open }: Context, typed: string) {
   if (typed === "") return open("status");
-  const words = await withEmoji(typed);
+  const [phrase = "", count = "a", unit = "d"] = typed.split(DURATION);
+  const words = await withEmoji(phrase);
   const emoji = EMOJI.test(firstSign(words)) ? firstSign(words) : "";
-  const durationMs = Number(count || 1) * (UNIT_MS[unit as keyof typeof UNIT_MS] ?? DAY_MS);
+  const unitMs = 60_000 * MINUTES[unit.charAt(0).toLowerCase() as keyof typeof MINUTES];
+  const durationMs = (/^a/i.test(count) ? 1 : Number(count)) * unitMs;
   const status = { emoji, text: words.slice(emoji.length).trim(), durationMs };
-  await chat.client.call("setStatus", /^off$/i.test(typed) ? {} : status);
-  return t("command.saved");
+  const { account } = await chat.client.call("setStatus", CLEAR.test(typed) ? {} : status);
+  return account?.status
+    ? t("status.saved", { when: shortMoment(account.status.untilMs) })
+    : t("status.cleared");
 }
 
 export function usageOf({ name, args }: ReturnType<typeof command>): string {

@@ -26,6 +26,7 @@ test.each([
 test.each([
   ["**「テスト」**です", "<strong>「テスト」</strong>です"],
   ["重要：**注意（必读）。**请看", "：<strong>注意（必读）。</strong>请看"],
+  ["*so sad :(* _sorry :-(_ *oh :( no*", "<em>so sad :(</em> <em>sorry :-(</em> <em>oh :( no</em>"],
   ["**API**를", "<strong>API</strong>를"],
   ["(*a*), _b_c_.", "(<em>a</em>), <em>b_c</em>."],
   ["***a** b* **c *d***", "<em><strong>a</strong> b</em> <strong>c <em>d</em></strong>"],

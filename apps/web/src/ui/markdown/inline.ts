@@ -115,7 +115,7 @@ function canOpen(marks: string, before: string, after: string): boolean {
 }
 
 function canClose(marks: string, before: string, after: string): boolean {
-  if (!/[^\s\\\p{Ps}]$/u.test(before)) return false;
+  if (!/(?:[^\s\\\p{Ps}]|[:'-]\()$/u.test(before)) return false;
   if (marks.length > 1 && UNSPACED.test(before + after)) return true;
   return !/^(?:\.?[\p{L}\p{N}]|[(\\])/u.test(after);
 }
@@ -141,9 +141,9 @@ function close(match: RegExpExecArray, nodes: Syntax[], openers: Opener[]): stri
   return left;
 }
 
-/** Rules out ornaments, `*.test.*`, `*p = (int*)`, and stray marks on separate lines. */
+/** Rules out ornaments, `*.test.*`, `*p = (int*)`, and marks on separate lines, but not `:(`. */
 function isPhrase(text: string, marks: string): boolean {
-  const endsInBrackets = text.lastIndexOf("(") > text.lastIndexOf(")");
+  const endsInBrackets = /(?<!:['-]?)\(/.test(text.slice(text.lastIndexOf(")") + 1));
   if (marks.length === 1 && (endsInBrackets || text.includes("\n"))) return false;
   return /[\p{L}\p{N}\p{So}]/u.test(text) && !/^[./].*[./]$/.test(text);
 }

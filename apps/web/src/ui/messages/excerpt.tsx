@@ -2,7 +2,7 @@
 import type { Message } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
 import { t } from "../../text/t.ts";
-import { serverNowMs, useChat } from "../common/chat-context.ts";
+import { serverNowMs, useBlocked, useChat } from "../common/chat-context.ts";
 import { clockTime, dayName, isDirect, roomName } from "../common/format.ts";
 import { useStore } from "../common/hooks.ts";
 import type { Closable } from "../common/modal.tsx";
@@ -15,6 +15,7 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
   const chat = useChat();
   const { authorId, roomId, sentAtMs } = message;
   const author = useName(authorId, message.author);
+  const text = useBlocked().has(authorId) ? t("message.blocked") : children;
   const room = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
   const where = room
     ? `${room.group ? "" : isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`
@@ -26,7 +27,7 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
         <bdi>{where}</bdi> · {dayName(sentAtMs, serverNowMs(chat))}, {clockTime(sentAtMs)}
       </small>
       <span>
-        <bdi className="author">{author}</bdi> <bdi>{children}</bdi>
+        <bdi className="author">{author}</bdi> <bdi>{text}</bdi>
       </span>
     </span>
   );

@@ -5,17 +5,14 @@ import { draftOf, saveDraft } from "../../chat/saved.ts";
 import { downloadFile } from "../../chat/transfers.ts";
 import { t } from "../../text/t.ts";
 import { useAuthor, useChat, useRooms } from "../common/chat-context.ts";
-import { peerOf, roomName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, Status } from "../common/parts.tsx";
 import { goTo } from "../common/route.ts";
 import { wordsOf } from "../markdown/markdown.tsx";
-import { Handle, useName } from "../people/names.tsx";
-import { StatusMark } from "../people/status.tsx";
-import { RoomMark } from "../rooms/room-mark.tsx";
-import { matches } from "../search/quick-switcher.tsx";
+import { useName } from "../people/names.tsx";
+import { Match, matches } from "../search/quick-switcher.tsx";
 
 export function ForwardDialog({
   message,
@@ -66,14 +63,7 @@ export function ForwardDialog({
         text={isBusy ? t("app.loading") : list.active ? "" : t("forward.nothing")}
       />
       <Listbox list={list} className="picks" label={t("forward.rooms")} onPick={pick}>
-        {(room) => (
-          <>
-            <RoomMark room={room} />
-            <bdi>{roomName(room, chat.accountId)}</bdi>
-            <Handle account={peerOf(room)} />
-            <StatusMark account={peerOf(room)} />
-          </>
-        )}
+        {(room) => <Match one={room} />}
       </Listbox>
     </Modal>
   );

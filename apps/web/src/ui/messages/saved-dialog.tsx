@@ -1,5 +1,6 @@
-import type { Message, ParleyClient } from "@parley/client/browser";
-import { useMemo, useRef, useState } from "react";
+import type { Event, Message } from "@parley/client/browser";
+import { useEffect, useMemo, useRef, useState } from "react";
+import { loadPages } from "../../chat/pages.ts";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { useAction, useLoaded, useStore } from "../common/hooks.ts";
@@ -7,17 +8,6 @@ import { IconButton } from "../common/icon.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, QuietButton, Status } from "../common/parts.tsx";
 import { ExcerptButton } from "./excerpt.tsx";
-
-async function loadSaved(client: ParleyClient, pages: number) {
-  const messages: Message[] = [];
-  let pageToken = "";
-  for (let at = 0; at < pages && (at === 0 || pageToken !== ""); at += 1) {
-    const page = await client.call("listSaved", { pageToken });
-    messages.push(...page.messages);
-    pageToken = page.nextPageToken;
-  }
-  return { messages, hasMore: pageToken !== "" };
-}
 
 export function SavedDialog({ onClose }: Closable) {
   const { client, saved, sync } = useChat();
@@ -27,7 +17,11 @@ export function SavedDialog({ onClose }: Closable) {
   const ids = useStore(saved);
   const roomCount = useStore(sync.rooms).rooms.length;
   const key = useMemo(() => [ids, roomCount, pages], [ids, roomCount, pages]);
-  const { value, problem: failure } = useLoaded(() => loadSaved(client, pages), key);
+  const ask = (pageToken: string) => client.call("listSaved", { pageToken });
+  const { value, problem: failure, reload } = useLoaded(() => loadPages(pages, ask), key);
+  const messages = value?.flatMap((page) => page.messages);
+  const isEdit = ({ event }: Event) => event?.$case === "messageChanged" && ids.has(event.value.id);
+  useEffect(() => sync.onEvents((events) => events.some(isEdit) && void reload()));
   const remove = ({ roomId, seq }: Message) => {
     list.current?.focus({ preventScroll: true });
     void run(() => client.call("saveMessage", { roomId, seq, saved: false }));
@@ -36,16 +30,16 @@ export function SavedDialog({ onClose }: Closable) {
     <Modal title={t("saved.title")} className="wide" onClose={onClose}>
       <Alert text={problem || failure} />
       {!value && !failure && <Status className="empty" text={t("app.loading")} />}
-      {value?.messages.length === 0 && <Status className="empty" text={t("saved.empty")} />}
+      {messages?.length === 0 && <Status className="empty" text={t("saved.empty")} />}
       <ul ref={list} className="saved-list" tabIndex={-1}>
-        {value?.messages.map((message) => (
+        {messages?.map((message) => (
           <li key={message.id}>
             <ExcerptButton message={message} onClose={onClose} />
             <IconButton icon="bookmark" label={t("saved.remove")} onClick={() => remove(message)} />
           </li>
         ))}
       </ul>
-      {value?.hasMore && (
+      {value?.at(-1)?.nextPageToken && (
         <QuietButton label={t("search.more")} onClick={() => setPages(pages + 1)} />
       )}
     </Modal>

@@ -3,6 +3,8 @@ import {
   chooseNotify,
   choosePush,
   notifyChoice,
+  notifySettings,
+  pushChoice,
   shouldOffer,
   stopOffering,
 } from "../../chat/notify-choice.ts";
@@ -29,6 +31,7 @@ export function NotifyPrompt() {
     if (isAddressed) setShown(shouldOffer(canPush));
     return client.onOutbox(({ kind }) => kind === "committed" && setShown(shouldOffer(canPush)));
   }, [client, isAddressed, canPush]);
+  useEffect(() => notifySettings.subscribe(() => shouldOffer(canPush) || setShown(false)));
   if (isAccepted && (push === "blocked" || push === "refused")) {
     return (
       <div className="banner notify-prompt">
@@ -43,7 +46,7 @@ export function NotifyPrompt() {
     stopOffering();
     setShown(false);
     setAccepted(isWanted);
-    if (canPush) choosePush(isWanted);
+    if (canPush && !pushChoice()) choosePush(isWanted);
     if (isWanted) void chooseNotify(notifyChoice());
   };
   return (

@@ -1,5 +1,6 @@
-import type { Account, ParleyClient } from "@parley/client/browser";
+import type { Account, CallOptions, ParleyClient } from "@parley/client/browser";
 import { useRef } from "react";
+import { loadPages } from "../../chat/pages.ts";
 import { useChat } from "../common/chat-context.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
 
@@ -25,15 +26,20 @@ function isNamed({ username, displayName }: Account, text: string): boolean {
   return text !== "" && (words(username) + words(displayName)).includes(words(text));
 }
 
+function exactFirst(people: readonly Account[], text: string): Account[] {
+  const isExact = ({ username }: Account) => Number(username.toLowerCase() === text.toLowerCase());
+  return people.toSorted((one, other) => isExact(other) - isExact(one));
+}
+
 async function loadRoster(client: ParleyClient): Promise<readonly Account[]> {
-  const roster: Account[] = [];
-  let pageToken = "";
-  do {
-    const page = await client.call("listAccounts", { pageSize: PAGE, pageToken }, DEADLINE);
-    roster.push(...page.accounts);
-    pageToken = page.nextPageToken;
-  } while (pageToken !== "" && roster.length < ROSTER_MAX);
-  return roster;
+  const ask = (pageToken: string) =>
+    client.call("listAccounts", { pageSize: PAGE, pageToken }, DEADLINE);
+  return (await loadPages(ROSTER_MAX / PAGE, ask)).flatMap(({ accounts }) => accounts);
+}
+
+export function openConversation(client: ParleyClient, usernames: string[]) {
+  if (usernames.length > 1) return client.call("openGroup", { usernames });
+  return client.call("openDirect", { username: usernames.join() });
 }
 
 /** Returns a function that extends the server's matches with those by display name. */
@@ -59,14 +65,16 @@ export function usePeopleNamed(typed: string, extra = 0) {
   const { client } = useChat();
   const extend = useRoster();
   const text = typed.trim().replace(/^@/, "");
-  const { value = [], whenFound } = useWhileTyping(text, async (signal) => {
-    if (text === "") return [];
-    const request = { pattern: `${plainPattern(text)}*`, pageSize: FOUND_MAX + extra };
-    const { accounts } = await client.call("listAccounts", request, { signal, ...DEADLINE });
-    return (await extend(accounts, text)).slice(0, FOUND_MAX + extra);
-  });
-  const isExact = ({ username }: Account) => Number(username.toLowerCase() === text.toLowerCase());
+  const find = async (name: string, options: CallOptions = {}) => {
+    if (name === "") return [];
+    const request = { pattern: `${plainPattern(name)}*`, pageSize: FOUND_MAX + extra };
+    const { accounts } = await client.call("listAccounts", request, options);
+    return exactFirst(await extend(accounts, name), name).slice(0, FOUND_MAX + extra);
+  };
+  const { value = [], whenFound } = useWhileTyping(text, (signal) =>
+    find(text, { signal, ...DEADLINE }),
+  );
   // `value` may still be the answer to an earlier text.
   const people = value.filter((one) => isNamed(one, text));
-  return { people: people.sort((one, other) => isExact(other) - isExact(one)), whenFound };
+  return { people: exactFirst(people, text), whenFound, find };
 }

@@ -3,13 +3,12 @@ import { useState } from "react";
 import { t } from "../../text/t.ts";
 import { serverNowMs, useAccount, useChat } from "../common/chat-context.ts";
 import { Choice, Field, Form, type Submit } from "../common/form.tsx";
-import { DAY_MS, dayLeftMs, firstSign, HOUR_MS } from "../common/format.ts";
+import { DAY_MS, dayLeftMs, HOUR_MS } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { useMenu } from "../common/menu.tsx";
-import { Modal } from "../common/modal.tsx";
+import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../common/parts.tsx";
 import { EmojiPopover } from "../emoji/emoji-popover.tsx";
-import type { DialogProps } from "../shell/dialogs.tsx";
 import { DEFAULT_EMOJI, useStatus } from "./status.tsx";
 
 interface Draft extends Omit<AccountStatus, "untilMs"> {
@@ -32,22 +31,17 @@ const PRESETS: readonly Draft[] = [
   { emoji: "🤒", text: t("status.sick"), end: "today" },
   { emoji: "🌴", text: t("status.holiday"), end: 7 * DAY_MS },
 ];
-
-function firstDraft(typed: string, status: AccountStatus | undefined): Draft {
-  if (typed === "" && status) return { ...status, end: "custom" };
-  const emoji = /^[\p{Extended_Pictographic}\p{RI}]/u.test(typed) ? firstSign(typed) : "";
-  return { emoji, text: typed.slice(emoji.length).trim(), end: "today" };
-}
+const BLANK: Draft = { emoji: "", text: "", end: "today" };
 
 /** As a `datetime-local` field takes it. */
 function localTime(ms: number): string {
   return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 }
 
-export function StatusDialog({ text: typed, onClose }: DialogProps) {
+export function StatusDialog({ onClose }: Closable) {
   const chat = useChat();
   const status = useStatus(useAccount(chat.accountId));
-  const [draft, setDraft] = useState(() => firstDraft(typed, status));
+  const [draft, setDraft] = useState<Draft>(status ? { ...status, end: "custom" } : BLANK);
   const change = (part: Partial<Draft>) => setDraft({ ...draft, ...part });
   const { emoji, text, end } = draft;
   const { run, isBusy, problem } = useAction();

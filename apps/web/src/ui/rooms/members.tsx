@@ -1,5 +1,6 @@
-import { bannedFrom, type ParleyClient, type Room, type RoomMember } from "@parley/client/browser";
+import { bannedFrom, type ParleyClient, type Room } from "@parley/client/browser";
 import { useState } from "react";
+import { loadPages } from "../../chat/pages.ts";
 import { t } from "../../text/t.ts";
 import { useChat, useShown } from "../common/chat-context.ts";
 import { isRoomAdmin } from "../common/format.ts";
@@ -14,7 +15,7 @@ const PAGE = 200;
 
 export function Members({ room, run: runAction }: RoomPartProps) {
   const { client } = useChat();
-  const [wanted, setWanted] = useState(0);
+  const [wanted, setWanted] = useState(1);
   const key = [room.id, room.role, room.memberCount, wanted].join();
   const loaded = useLoaded(() => loadMembers(client, room, wanted), key);
   const { members = [], banned = [], hasMore = false } = loaded.value ?? {};
@@ -30,25 +31,20 @@ export function Members({ room, run: runAction }: RoomPartProps) {
           <MemberRow key={one.account?.id} room={room} run={run} member={one} />
         ))}
       </ul>
-      {hasMore && (
-        <QuietButton label={more} onClick={() => setWanted(Math.max(wanted, members.length) + 1)} />
-      )}
+      {hasMore && <QuietButton label={more} onClick={() => setWanted(wanted + 1)} />}
       <BannedPeople room={room} run={run} banned={banned} />
     </>
   );
 }
 
-/** Loads whole pages up to `count` members. Bans come with them, so the layout shifts only once. */
+/** Loads `count` pages of members. Bans come with them, so the layout shifts only once. */
 async function loadMembers(client: ParleyClient, room: Room, count: number) {
   // Older servers can't list bans.
   const bans = isRoomAdmin(room) ? bannedFrom(client, room.id).catch(() => []) : [];
-  const members: RoomMember[] = [];
-  let pageToken = "";
-  do {
-    const page = await client.call("listMembers", { roomId: room.id, pageSize: PAGE, pageToken });
-    members.push(...page.members);
-    pageToken = page.nextPageToken;
-  } while (pageToken !== "" && members.length < count);
+  const pages = await loadPages(count, (pageToken) =>
+    client.call("listMembers", { roomId: room.id, pageSize: PAGE, pageToken }),
+  );
+  const members = pages.flatMap((page) => page.members);
   const banned = (await bans).flatMap(({ account }) => account ?? []);
-  return { members, banned, hasMore: pageToken !== "" };
+  return { members, banned, hasMore: pages.at(-1)?.nextPageToken !== "" };
 }

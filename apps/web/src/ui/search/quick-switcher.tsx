@@ -20,10 +20,11 @@ const SHOWN_MAX = 12;
 /** Ranks name prefixes, then word prefixes, then the rest. Groups lose ties; unread rooms win. */
 export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
   const wanted = folded(text);
+  const words = wanted.split(/[\s,]+/);
   const ranked = rooms.flatMap((room) => {
     const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`);
     const at = name.indexOf(wanted);
-    if (at < 0) return [];
+    if (at < 0 && !(room.group && words.every((word) => name.includes(word)))) return [];
     const rank = at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
     return [{ room, rank, name, isUnread: unreadOf(room) > 0 }];
   });
@@ -81,7 +82,7 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
   );
 }
 
-function Match({ one }: { readonly one: Room | Account }) {
+export function Match({ one }: { readonly one: Room | Account }) {
   const { accountId } = useChat();
   const isPerson = "username" in one;
   const person = isPerson ? one : peerOf(one);

@@ -81,7 +81,9 @@ export function FileUsage() {
   const mebibytes = (bytes: number) => Math.ceil(bytes / 1024 / 1024);
   const usage = (key: "settings.files" | "settings.allFiles", bytes: number, max: number) => (
     <p>
-      <meter value={bytes} max={max} aria-hidden="true" />{" "}
+      <span className="meter">
+        <span style={{ width: `${(100 * bytes) / max}%` }} />
+      </span>
       {t(key, { size: mebibytes(bytes), most: mebibytes(max) })}
     </p>
   );
