@@ -89,7 +89,10 @@ export function withAccount(row: CachedRoom, account: Account): CachedRoom {
   const at = othersIn(room).findIndex(({ id }) => id === account.id);
   if (at < 0) return row;
   const others = room.group?.others.with(at, account);
-  return { ...row, room: others ? { ...room, group: { others } } : { ...room, peer: account } };
+  if (others === undefined) return { ...row, room: { ...room, peer: account } };
+  // A group's stand-in peer lists the names too, and must lose a deleted account's.
+  const peer = room.peer && { ...room.peer, username: others.map((one) => one.username).join() };
+  return { ...row, room: { ...room, peer, group: { others } } };
 }
 
 /** Takes over the fields that an older page leaves out; see `CacheContents.isPartial`. */
