@@ -20,7 +20,6 @@ export class AccessCache {
   readonly #accountIdByKey = new Map<string, number>();
   readonly #sessions = new Map<number, ChangeOf<"session">>();
   readonly #sessionIdByToken = new Map<string, number>();
-  readonly #sessionsByAccount = new SetMap<number>();
   readonly #rooms = new Map<number, CachedRoom>();
   readonly #members = new RoomMap<CachedMember>();
   readonly #roomsByAccount = new SetMap<number>();
@@ -60,7 +59,6 @@ export class AccessCache {
     this.#accountIdByKey.clear();
     this.#sessions.clear();
     this.#sessionIdByToken.clear();
-    this.#sessionsByAccount.clear();
     this.pushSessions.clear();
     this.#rooms.clear();
     this.#members.clear();
@@ -87,7 +85,6 @@ export class AccessCache {
         this.#endSession(change.sessionId);
         this.#sessions.set(change.sessionId, change);
         this.#sessionIdByToken.set(change.tokenHash, change.sessionId);
-        this.#sessionsByAccount.add(change.accountId, change.sessionId);
         return;
       case "session-ended":
         this.#endSession(change.sessionId);
@@ -140,7 +137,6 @@ export class AccessCache {
     if (session === undefined) return;
     this.#sessions.delete(sessionId);
     this.#sessionIdByToken.delete(session.tokenHash);
-    this.#sessionsByAccount.remove(session.accountId, sessionId);
   }
 
   /** Undefined if the token is unknown or has expired. */
@@ -155,8 +151,9 @@ export class AccessCache {
     return this.#sessions.get(sessionId);
   }
 
-  sessionsOf(accountId: number): Iterable<number> {
-    return this.#sessionsByAccount.get(accountId) ?? [];
+  /** Scans all sessions. */
+  sessionsOf(accountId: number): number[] {
+    return [...this.#sessions.keys()].filter((id) => this.session(id)?.accountId === accountId);
   }
 
   account(accountId: number): CachedAccount | undefined {
@@ -191,11 +188,6 @@ export class AccessCache {
       this.#blocked.get(oneId)?.has(otherId) === true ||
       this.#blocked.get(otherId)?.has(oneId) === true
     );
-  }
-
-  /** Ids of the accounts in a room. */
-  roomMembers(roomId: number): Iterable<number> {
-    return this.#members.get(roomId)?.keys() ?? [];
   }
 
   /** Ids of the rooms that an account is in. */

@@ -81,9 +81,7 @@ export function validateUsername(username: string): string {
       "username",
     );
   }
-  if (!/[\p{L}\p{N}]/u.test(shown)) {
-    throw invalid("A username needs a letter or a digit.", "username");
-  }
+  ensure(/[\p{L}\p{N}]/u.test(shown), "A username needs a letter or a digit.", "username");
   checkLook(LINES.username, shown);
   return shown;
 }
@@ -94,29 +92,24 @@ function checkLook({ what }: Line, shown: string): void {
     const why = "mixes letters of alphabets that look alike";
     throw invalid(`${what} ${why}: use only one in each word.`, "look_alikes");
   }
-  if (stacksMarks(shown)) {
-    throw invalid(`${what} has too many marks on one letter.`, "marks");
-  }
+  ensure(!stacksMarks(shown), `${what} has too many marks on one letter.`, "marks");
 }
 
-function validateShown(line: Line, text: string, bytesMin: number): string {
+/** The text, trimmed and in NFC. */
+export function validateShown(line: Line, text: string, bytesMin = 0): string {
   const { what, subject } = line;
   checkLine(line, text, 0);
   const shown = text.normalize("NFC").trim();
   checkLine(line, shown, bytesMin);
   if (shown === "") return shown;
-  if (withoutUnseen(shown) !== shown) {
-    throw invalid(`${what} contains an invisible character.`, "invisible");
-  }
-  if (!VISIBLE.test(shown)) {
-    throw invalid(`${what} needs a visible character.`, subject);
-  }
+  ensure(withoutUnseen(shown) === shown, `${what} contains an invisible character.`, "invisible");
+  ensure(VISIBLE.test(shown), `${what} needs a visible character.`, subject);
   return shown;
 }
 
 /** The display name, trimmed; an empty one becomes the username. */
 export function validateDisplayName(displayName: string, username: string): string {
-  const shown = validateShown(LINES.displayName, displayName, 0);
+  const shown = validateShown(LINES.displayName, displayName);
   checkLook(LINES.displayName, shown);
   return shown === "" ? username : shown;
 }
@@ -131,34 +124,20 @@ export function validateRoomName(name: string): string {
 
 /** A topic, trimmed; may be empty. */
 export function validateTopic(topic: string): string {
-  return validateShown(LINES.topic, topic, 0);
-}
-
-/** A status's text, trimmed; may be empty. */
-export function validateStatus(text: string): string {
-  return validateShown(LINES.status, text, 0);
-}
-
-/** What a list of sessions shows of a device; may be empty. */
-export function validateDevice(device: string): string {
-  return validateShown(LINES.device, device, 0);
+  return validateShown(LINES.topic, topic);
 }
 
 /** A file's name, trimmed: visible text of 1–255 bytes that is no path. */
 export function validateFileName(name: string): string {
   const shown = validateShown(LINES.fileName, name, 1);
-  if (/[/\\]/.test(shown)) {
-    throw invalid("A file name can't be a path.", "name");
-  }
+  ensure(!/[/\\]/.test(shown), "A file name can't be a path.", "name");
   return shown;
 }
 
 /** A message of 1–16,384 bytes with something to see in it, unchanged. */
 export function validateBody(body: string): string {
   checkBody(body);
-  if (!VISIBLE.test(body)) {
-    throw invalid("The message has no visible text.", "message");
-  }
+  ensure(VISIBLE.test(body), "The message has no visible text.", "message");
   return body;
 }
 
@@ -171,9 +150,10 @@ export function validateEmoji(emoji: string): string {
   return emoji;
 }
 
-function tooLongPassword(): ParleyError {
+function checkPasswordSize(password: string): void {
   const { passwordBytesMax: limit } = LIMITS;
-  return tooLarge(`A password can be at most ${limit} bytes.`, "password", limit);
+  if (longerThan(password, limit))
+    throw tooLarge(`A password can be at most ${limit} bytes.`, "password", limit);
 }
 
 /** Passwords are compared in NFKC, so that any keyboard can type them. */
@@ -181,9 +161,7 @@ export function validatePassword(password: string): string {
   if (!password.isWellFormed()) {
     throw new ParleyError("MALFORMED", "The password is not well-formed text.");
   }
-  if (longerThan(password, LIMITS.passwordBytesMax)) {
-    throw tooLongPassword();
-  }
+  checkPasswordSize(password);
   const typed = password.normalize("NFKC");
   if (utf8Length(typed) < LIMITS.passwordBytesMin) {
     throw new ParleyError(
@@ -192,9 +170,7 @@ export function validatePassword(password: string): string {
       { subject: "password", limit: LIMITS.passwordBytesMin },
     );
   }
-  if (longerThan(typed, LIMITS.passwordBytesMax)) {
-    throw tooLongPassword();
-  }
+  checkPasswordSize(typed);
   return typed;
 }
 

@@ -1,6 +1,7 @@
 // What goes into the chat state and what comes out: plain data, so that it crosses threads.
-import type { AccountStatus, RoomRole, RoomVisibility, Error as WireError } from "@parley/protocol";
+import type { Account, Error as WireError } from "@parley/protocol";
 import type { DuePushes } from "./features/push-due.ts";
+import type { AccountRow, MemberRow, RoomRow, SessionRow } from "./state/tables.ts";
 import type { ChatTime } from "./state/time.ts";
 
 /** Who asks, by the bearer token. `sessionId` 0 = through no session. */
@@ -49,53 +50,26 @@ export type Outcome =
   /** An entry without a command (a new leader's no-op, a configuration change). */
   | { readonly kind: "empty" };
 
+type Part<Row, Field extends keyof Row> = Readonly<Pick<Row, Field>>;
+
+type CachedAccount = Part<AccountRow, "username" | "displayName" | "owner" | "deleted"> &
+  Part<AccountRow, "lastSeenMs" | "credentialsRevision" | "readsHidden"> &
+  Part<Account, "avatarVersion" | "status"> & { readonly usernameKey: string };
+type CachedSession = Part<SessionRow, "accountId" | "tokenHash" | "expiresAtMs">;
+type CachedRoom = Part<RoomRow, "visibility" | "deleted" | "historyOpenedRevision">;
+type CachedMember = Part<
+  MemberRow,
+  "roomId" | "accountId" | "role" | "joinedRevision" | "hiddenUpToSeq" | "writeForbiddenUntilMs"
+>;
+
 /** What the access cache must follow. Applied in order, before the entry's deliveries. */
 export type AccessChange =
-  | {
-      readonly kind: "account";
-      readonly accountId: number;
-      readonly username: string;
-      readonly usernameKey: string;
-      readonly displayName: string;
-      readonly owner: boolean;
-      readonly deleted: boolean;
-      readonly lastSeenMs: number;
-      /** The revision that last set the password. */
-      readonly credentialsRevision: number;
-      readonly readsHidden: boolean;
-      readonly avatarVersion?: number | undefined;
-      readonly status?: AccountStatus | undefined;
-    }
-  | {
-      readonly kind: "session";
-      readonly sessionId: number;
-      readonly accountId: number;
-      /** SHA-256 of the token, hexadecimal. */
-      readonly tokenHash: string;
-      readonly expiresAtMs: number;
-    }
+  | ({ readonly kind: "account"; readonly accountId: number } & CachedAccount)
+  | ({ readonly kind: "session"; readonly sessionId: number } & CachedSession)
   | { readonly kind: "push"; readonly sessionId: number; readonly isOn: boolean }
   | { readonly kind: "session-ended"; readonly sessionId: number }
-  | {
-      readonly kind: "room";
-      readonly roomId: number;
-      readonly visibility: RoomVisibility;
-      readonly deleted: boolean;
-      /** Who had joined by then sees everything; 0 = it was never opened. */
-      readonly historyOpenedRevision: number;
-    }
-  | {
-      readonly kind: "member";
-      readonly roomId: number;
-      readonly accountId: number;
-      readonly role: RoomRole;
-      /** The revision of joining: what a subscription shows of the room comes after it. */
-      readonly joinedRevision: number;
-      /** See `historyFloor`. */
-      readonly hiddenUpToSeq: number;
-      /** The date at which an admin's mute ends; 0 = not muted. */
-      readonly writeForbiddenUntilMs: number;
-    }
+  | ({ readonly kind: "room"; readonly roomId: number } & CachedRoom)
+  | ({ readonly kind: "member" } & CachedMember)
   | { readonly kind: "member-removed"; readonly roomId: number; readonly accountId: number }
   /** Whom the account has blocked, all of them. */
   | {

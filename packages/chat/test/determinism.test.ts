@@ -34,10 +34,10 @@ function mirrored(accessCache: AccessCache, ids: number): unknown {
       accessCache.session(id),
       accessCache.pushSessions.has(id),
       accessCache.room(id),
-      [...accessCache.roomsOf(id)].sort((x, y) => x - y),
-      [...accessCache.roomMembers(id)]
+      accessCache.memberCount(id),
+      [...accessCache.roomsOf(id)]
         .sort((x, y) => x - y)
-        .map((accountId) => accessCache.membership(id, accountId)),
+        .map((roomId) => [roomId, accessCache.membership(roomId, id)]),
       [...accessCache.sessionsOf(id)].sort((x, y) => x - y),
     );
   }

@@ -246,7 +246,7 @@ test("only an owner deletes a room, and each member is told", () => {
     { kind: "account", accountId: bob.accountId, roomId: 0 },
   ]);
   expect(events[0]?.event.event).toMatchObject({ $case: "roomRemoved", value: { reason: 4 } });
-  expect([...world.accessCache.roomMembers(roomId)]).toEqual([]);
+  expect(world.accessCache.memberCount(roomId)).toBe(0);
   expect(world.reason(world.sendOf(anna, roomId, "x"))).toBe("ROOM_NOT_FOUND");
 });
 

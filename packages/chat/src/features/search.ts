@@ -152,7 +152,11 @@ function roomsToSearch(
       for (const { room, hidden } of own) {
         if (!isDirect(room) && keys.includes(room.nameKey)) rooms.set(room.id, hidden);
       }
-      if (rooms.size === before) addPublicRoom(context, rooms, keys, account);
+      if (rooms.size > before) continue;
+      // A public room's messages may be read before joining, as its history.
+      for (const { id } of keys.flatMap((key) => context.db.get(PUBLIC_ROOM, key) ?? [])) {
+        rooms.set(id, readableRoom(context, id, account).floor);
+      }
     }
     if (rooms.size > before) continue;
     throw new ParleyError("ROOM_NOT_FOUND", `You're not in a room named ${name.slice(0, 128)}.`, {
@@ -161,21 +165,6 @@ function roomsToSearch(
     });
   }
   return rooms;
-}
-
-/** A public room's messages may be read before joining, as its history. */
-function addPublicRoom(
-  context: ReadContext,
-  rooms: Map<number, number>,
-  keys: readonly string[],
-  account: AccountRow,
-): void {
-  for (const key of keys) {
-    const found = context.db.get(PUBLIC_ROOM, key);
-    if (found === undefined) continue;
-    const { room, floor } = readableRoom(context, found.id, account);
-    rooms.set(room.id, floor);
-  }
 }
 
 /** The first message id at or after a time. Dates ascend on each side of a clock's last reset. */
@@ -206,27 +195,22 @@ function findPage(
   let lookedAt = 0;
   let characters = 0;
   let lastId = search.beforeId;
-  let isMore = false;
-  if (search.rooms.size > 0) {
-    for (const id of candidates(context, search)) {
-      // One more than asked for says that there is another page.
-      if (hits.length > size) break;
-      if (lookedAt >= LOOKED_AT_MAX || characters >= CHARACTERS_MAX) {
-        isMore = true;
-        break;
-      }
-      lookedAt += 1;
-      lastId = id;
-      const found = isEligible(context, id, search) && context.db.get(MESSAGE, id);
-      if (!found) continue;
-      characters += found.row.body.length;
-      const ranges = matched(found.row, search);
-      if (ranges !== undefined) hits.push({ message: found.message, ranges });
-    }
+  if (search.rooms.size === 0) return { hits, nextBeforeId: 0 };
+  for (const id of candidates(context, search)) {
+    if (lookedAt >= LOOKED_AT_MAX || characters >= CHARACTERS_MAX)
+      return { hits, nextBeforeId: lastId };
+    lookedAt += 1;
+    lastId = id;
+    const found = isEligible(context, id, search) && context.db.get(MESSAGE, id);
+    if (!found) continue;
+    characters += found.row.body.length;
+    const ranges = matched(found.row, search);
+    if (ranges === undefined) continue;
+    // One more than asked for says that there is another page.
+    if (hits.length === size) return { hits, nextBeforeId: hits.at(-1)?.message?.id ?? 0 };
+    hits.push({ message: found.message, ranges });
   }
-  const page = hits.slice(0, size);
-  if (hits.length > size) return { hits: page, nextBeforeId: page.at(-1)?.message?.id ?? 0 };
-  return { hits: page, nextBeforeId: isMore ? lastId : 0 };
+  return { hits, nextBeforeId: 0 };
 }
 
 /** A superset of the matches, as distinct ids in descending order. */

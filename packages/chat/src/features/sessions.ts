@@ -20,7 +20,7 @@ import { hexOf } from "../state/hash.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
-import { checkLine, LINES, validateDevice } from "../text.ts";
+import { checkLine, LINES, validateShown } from "../text.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
 import { dropPush } from "./push.ts";
 
@@ -114,7 +114,7 @@ export async function signIn(
   firstRequestId: string,
   caller: Caller,
 ): Promise<SignedIn & { revision: number }> {
-  const device = validateDevice(request.device);
+  const device = validateShown(LINES.device, request.device);
   const usernameKey = usernameKeyOf(request.username);
   const { token, ...hashed } = newToken(server);
   let requestId = firstRequestId;

@@ -4,7 +4,7 @@ import { ensure, isId } from "../checks.ts";
 import { write } from "../operation.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { accountView } from "../state/views.ts";
-import { checkLine, LINES, validateStatus } from "../text.ts";
+import { checkLine, LINES, validateShown } from "../text.ts";
 
 export const NO_STATUS = { statusEmoji: "", statusText: "", statusUntilMs: 0 };
 
@@ -20,7 +20,7 @@ export const setStatus = write("setStatus", {
     checkLine(LINES.emoji, emoji, 0);
     const isEmoji = emoji === "" || new RegExp(ONE_EMOJI, "u").test(emoji);
     ensure(isEmoji, "Choose a single emoji for the status.", "emoji");
-    return { ...draft, text: validateStatus(text) };
+    return { ...draft, text: validateShown(LINES.status, text) };
   },
   normalised: LINES.status.what,
   check({ emoji, text, durationMs }) {

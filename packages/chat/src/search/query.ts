@@ -21,8 +21,7 @@ export interface SearchQuery {
 }
 
 /** A filter with its value, a phrase, or a word. */
-const TERM = /(from|in|before|after|has):(?:"([^"]*)"|(\S*))|"([^"]*)"(\*?)|(\S+)/giy;
-const SPACE = /\s*/y;
+const TERM = /(from|in|before|after|has):(?:"([^"]*)"|(\S*))|"([^"]*)"(\*?)|(\S+)/gi;
 const PREFIX_LENGTH_MIN = 2;
 const DAY_MS = 86_400_000;
 
@@ -69,13 +68,7 @@ interface Words {
 type Term = Filter | Words;
 
 function* termsOf(query: string): Generator<Term> {
-  for (let at = 0; ; at = TERM.lastIndex) {
-    SPACE.lastIndex = at;
-    SPACE.test(query);
-    TERM.lastIndex = SPACE.lastIndex;
-    const match = TERM.exec(query);
-    if (match === null) return;
-    const [, name, quotedValue, bareValue, phrase, star, word] = match;
+  for (const [, name, quotedValue, bareValue, phrase, star, word] of query.matchAll(TERM)) {
     const bare = bareValue ?? word ?? "";
     if (bare.startsWith('"')) throw refused("quote", "A closing quotation mark is missing.");
     if (name !== undefined) {

@@ -42,36 +42,28 @@ export class ChatService {
   readonly #parts: ServiceParts;
   readonly #server: Server;
   readonly #fanOut: FanOut;
-  readonly #presence: Presence;
   readonly #receipts: ReadReceipts;
-  readonly #presenceWatch: PresenceWatch;
   readonly #registry: SessionRegistry;
   readonly #sessionParts: SessionParts;
   readonly #streams = new Set<EventStream>();
 
   constructor(parts: ServiceParts) {
-    const { replica, chatStore, clock, logger, tuning, nodeId } = parts;
+    const { replica, clock, tuning } = parts;
     this.#parts = parts;
     this.#server = new Server(parts);
     this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
-    this.#presence = new Presence(replica, clock);
     this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
-    this.#presenceWatch = new PresenceWatch(replica, clock);
     const flushScheduler = new FlushScheduler(clock);
     this.#registry = new SessionRegistry(clock, flushScheduler, tuning.sessionsMax, () =>
       replica.positions(),
     );
     this.#sessionParts = {
-      replica,
-      chatStore,
-      clock,
-      nodeId,
-      logger,
+      ...parts,
       flushScheduler,
       fanOut: this.#fanOut,
       server: this.#server,
-      presence: this.#presence,
-      presenceWatch: this.#presenceWatch,
+      presence: new Presence(replica, clock),
+      presenceWatch: new PresenceWatch(replica, clock),
       typing: new Typing({ replica, clock, fanOut: this.#fanOut }),
       registry: this.#registry,
     };
@@ -93,7 +85,7 @@ export class ChatService {
       onJump: () => {
         this.#fanOut.onJump();
         tellView();
-        this.#endLoginSessions((id) => replica.accessCache.session(id) === undefined);
+        this.#endLoginSessions();
         this.#registry.cursorsMoved();
       },
     });
@@ -178,7 +170,7 @@ export class ChatService {
         eventsMax: 0,
         resyncReason: undefined,
       };
-      stream = new EventStream(this.#sessionParts, this.#presence, start, sink, (ended) =>
+      stream = new EventStream(this.#sessionParts, start, sink, (ended) =>
         this.#streams.delete(ended),
       );
       this.#streams.add(stream);
@@ -204,9 +196,9 @@ export class ChatService {
     const error = shuttingDown();
     for (const stream of [...this.#streams]) stream.fail(error);
     await this.#registry.close(graceMs);
-    this.#presence.close();
+    this.#sessionParts.presence.close();
     this.#receipts.close();
-    this.#presenceWatch.close();
+    this.#sessionParts.presenceWatch.close();
   }
 
   async #call(
@@ -217,7 +209,8 @@ export class ChatService {
     this.#refuseWhenClosing();
     const codec: Codec<object> = OPERATIONS[operation].request;
     const request = decodeUntrusted(codec, requestBytes, CLIENT_FRAME_BOUNDS);
-    const deadlineMs = this.#boundedDeadline(context);
+    const latestMs = this.#parts.clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
+    const deadlineMs = Math.min(context.deadlineMs, latestMs);
     const identity =
       OPERATIONS[operation].auth === "none"
         ? undefined
@@ -244,16 +237,12 @@ export class ChatService {
     );
   }
 
-  #boundedDeadline(context: CallContext): number {
-    const latestMs = this.#parts.clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
-    return Math.min(context.deadlineMs, latestMs);
-  }
-
   /** Ends what was opened under login sessions that have ended unseen. */
-  #endLoginSessions(hasEnded: (loginSessionId: number) => boolean): void {
+  #endLoginSessions(): void {
+    const { accessCache } = this.#parts.replica;
     const ids = new Set(this.#registry.loginSessionIds);
     for (const stream of this.#streams) ids.add(stream.loginSessionId);
-    for (const id of ids) if (hasEnded(id)) this.#loginSessionEnded(id);
+    for (const id of ids) if (!accessCache.session(id)) this.#loginSessionEnded(id);
   }
 
   #loginSessionEnded(loginSessionId: number): void {

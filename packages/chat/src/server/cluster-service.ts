@@ -26,12 +26,14 @@ import {
   TransferLeadershipResponse,
   WatchRequest,
 } from "@parley/protocol";
+import { ensure, isId } from "../checks.ts";
 import { type SnapshotSource, streamBackup } from "./backup.ts";
 import type { CallContext } from "./context.ts";
 import { becomeCurrent } from "./freshness.ts";
 import type { Operators } from "./operators.ts";
 import type { ChatReads, Clock, FrameSink, Timer } from "./ports.ts";
 import type { Replica } from "./replica.ts";
+import { shuttingDown } from "./session-registry.ts";
 import { witnessError } from "./witness-error.ts";
 
 const WATCH_INTERVAL_MS = 1_000;
@@ -231,10 +233,7 @@ export class ClusterService {
   close(): void {
     this.#timer?.cancel();
     this.#soon?.cancel();
-    const error = new ParleyError("SHUTTING_DOWN", "the node is shutting down", {
-      retryAfterMs: RETRY_AFTER_MS,
-    });
-    for (const sink of this.#watchers) sink.end(error);
+    for (const sink of this.#watchers) sink.end(shuttingDown());
     this.#watchers.clear();
     for (const backup of this.#backups) backup.abort();
   }
@@ -273,15 +272,8 @@ export class ClusterService {
 }
 
 function checkNewServer({ id, address }: AddServerRequest): void {
-  if (!Number.isSafeInteger(id) || id < 1 || id > SERVER_ID_MAX) {
-    throw new ParleyError("INVALID_ARGUMENT", `an id is a whole number of 1–${SERVER_ID_MAX}`);
-  }
-  if (!ADDRESS.test(address)) {
-    throw new ParleyError(
-      "INVALID_ARGUMENT",
-      "an address is host:port, as the other servers reach it",
-    );
-  }
+  ensure(isId(id) && id <= SERVER_ID_MAX, `an id is a whole number of 1–${SERVER_ID_MAX}`);
+  ensure(ADDRESS.test(address), "an address is host:port, as the other servers reach it");
 }
 
 function decode<T>(codec: Decodable<T>, bytes: Uint8Array): T {

@@ -1,27 +1,14 @@
 // What the parts of the service share: the ports that they work with and who is asking.
 import type { NodeTuning } from "./config.ts";
 import type { FanOutLimits } from "./fan-out.ts";
-import type {
-  CallerCertificate,
-  ChatReads,
-  Clock,
-  Logger,
-  PasswordHasher,
-  PushPort,
-  Random,
-  Sha256,
-} from "./ports.ts";
+import type { Patience } from "./freshness.ts";
+import type { CallerCertificate, ChatReads, NodePorts } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
-export interface ServiceParts {
+export interface ServiceParts
+  extends Pick<NodePorts, "clock" | "random" | "hasher" | "push" | "sha256" | "logger"> {
   readonly replica: Replica;
   readonly chatStore: ChatReads;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly hasher: PasswordHasher;
-  readonly push?: PushPort | undefined;
-  readonly sha256: Sha256;
-  readonly logger: Logger;
   readonly tuning: NodeTuning;
   readonly nodeId: number;
   /** SHA-256 of the setup token; missing or empty = none is needed. */
@@ -35,7 +22,7 @@ export interface ServiceParts {
 }
 
 /** A unary call, as a transport hands it over. */
-export interface CallContext {
+export interface CallContext extends Patience {
   /** The bearer token; empty = none. */
   readonly token: string;
   /** Address of the caller, for the throttle of logins. */
@@ -44,9 +31,6 @@ export interface CallContext {
   readonly certificate?: CallerCertificate | undefined;
   /** The connection comes from this machine. */
   readonly isLocal?: boolean | undefined;
-  /** On the node's monotonic clock. */
-  readonly deadlineMs: number;
-  readonly signal?: AbortSignal | undefined;
 }
 
 /** Whose token it is. */
@@ -58,12 +42,9 @@ export interface Identity {
 }
 
 /** Who asks for an operation, and for how long they wait. */
-export interface Caller {
+export interface Caller extends Patience {
   readonly identity: Identity | undefined;
   readonly remote: string;
-  /** On the node's monotonic clock. */
-  readonly deadlineMs: number;
-  readonly signal: AbortSignal | undefined;
   /** Told when a Register or Login succeeded, before its response is returned. */
   readonly onSignIn?: (identity: Identity) => void;
 }

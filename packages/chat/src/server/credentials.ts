@@ -138,10 +138,7 @@ export class Passwords {
   }
 
   hash(password: string, guard: () => void): Promise<string> {
-    return this.#run(() => {
-      guard();
-      return this.#hasher.hash(password);
-    });
+    return this.#run(guard, () => this.#hasher.hash(password));
   }
 
   /**
@@ -149,15 +146,14 @@ export class Passwords {
    * `guard` throws if, by the time that it is this one's turn, it should not be done any more.
    */
   verify(password: string, phc: string, guard: () => void = () => {}): Promise<boolean> {
-    return this.#run(async () => {
-      guard();
+    return this.#run(guard, async () => {
       if (phc !== "") return this.#hasher.verify(password, phc);
       await this.#hasher.hash(password);
       return false;
     });
   }
 
-  async #run<T>(work: () => Promise<T>): Promise<T> {
+  async #run<T>(guard: () => void, work: () => Promise<T>): Promise<T> {
     if (this.#running >= RUNNING_MAX) {
       if (this.#waiting.length >= WAITING_MAX) throw overloaded();
       // A finished hash hands its slot straight to the next one.
@@ -166,6 +162,7 @@ export class Passwords {
       this.#running += 1;
     }
     try {
+      guard();
       return await work();
     } finally {
       const next = this.#waiting.shift();

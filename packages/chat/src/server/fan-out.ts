@@ -12,32 +12,23 @@ import type { Replica } from "./replica.ts";
 import type { Outlet } from "./subscription.ts";
 
 /** How much is kept at hand and done at once. */
-export interface FanOutLimits {
+export const DEFAULT_FAN_OUT_LIMITS = {
   /** How long the loop may be held before others get their turn. */
-  readonly sliceMs: number;
-  /** Bytes of events in one go, so that the network can take them before more follow. */
-  readonly sliceBytes: number;
-  /** What may wait for its fan-out; past it the fan-out no longer yields (P11). */
-  readonly waitingEntriesMax: number;
-  readonly waitingBytesMax: number;
-  readonly ringBytesMax: number;
-  readonly ringEntriesMax: number;
-  /** One page of a catch-up from the chat file. */
-  readonly pageBytes: number;
-  /** The most that the step from the ring to live may add at once; more comes in pages. */
-  readonly handOverBytesMax: number;
-}
-
-export const DEFAULT_FAN_OUT_LIMITS: FanOutLimits = {
   sliceMs: 4,
+  /** Bytes of events in one go, so that the network can take them before more follow. */
   sliceBytes: 512 * 1024,
+  /** What may wait for its fan-out; past it the fan-out no longer yields (P11). */
   waitingEntriesMax: 10_000,
   waitingBytesMax: 32 * 1024 * 1024,
   ringBytesMax: 8 * 1024 * 1024,
   ringEntriesMax: 2_000,
+  /** One page of a catch-up from the chat file. */
   pageBytes: 256 * 1024,
+  /** The most that the step from the ring to live may add at once; more comes in pages. */
   handOverBytesMax: LIMITS.sessionBacklogBytesMax / 4,
 };
+
+export type FanOutLimits = Readonly<typeof DEFAULT_FAN_OUT_LIMITS>;
 
 export interface SharedDelivery {
   readonly audience: Audience;
@@ -333,29 +324,12 @@ function isVisible(
   accountId: number,
   revision: number,
 ): boolean {
-  switch (audience.kind) {
-    case "everyone":
-      return true;
-    case "account": {
-      const { roomId } = audience;
-      const isTold = roomId === 0 || wasIn(accessCache, roomId, accountId, revision);
-      return audience.accountId === accountId && isTold;
-    }
-    case "room": {
-      if (audience.exceptAccountId === accountId) return false;
-      if (!wasIn(accessCache, audience.roomId, accountId, revision)) return false;
-      return audience.ofSeq === 0 || isShown(accessCache, audience, accountId);
-    }
-  }
-}
-
-/** Whether somebody who is in the room now was in it then, without having left since. */
-function wasIn(
-  accessCache: AccessCache,
-  roomId: number,
-  accountId: number,
-  revision: number,
-): boolean {
-  const member = accessCache.membership(roomId, accountId);
-  return member !== undefined && member.joinedRevision <= revision;
+  if (audience.kind === "everyone") return true;
+  const member = accessCache.membership(audience.roomId, accountId);
+  // It was in the room then, and has not left since.
+  const wasIn = member !== undefined && member.joinedRevision <= revision;
+  if (audience.kind === "account")
+    return audience.accountId === accountId && (audience.roomId === 0 || wasIn);
+  if (!wasIn || audience.exceptAccountId === accountId) return false;
+  return audience.ofSeq === 0 || isShown(accessCache, audience, accountId);
 }

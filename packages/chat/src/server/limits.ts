@@ -5,45 +5,32 @@ import type { NodeTuning } from "./config.ts";
 import type { Clock, Logger } from "./ports.ts";
 
 /** When it is full, it forgets the least recently used entry. */
-export class BoundedTable<Key, Value> {
-  readonly #entries = new Map<Key, Value>();
+export class BoundedTable<Key, Value> extends Map<Key, Value> {
   readonly #sizeMax: number;
 
   constructor(sizeMax: number) {
+    super();
     this.#sizeMax = sizeMax;
   }
 
-  get size(): number {
-    return this.#entries.size;
-  }
-
-  get(key: Key): Value | undefined {
-    const value = this.#entries.get(key);
-    if (value === undefined) return undefined;
-    // A Map iterates in order of insertion: putting it in again makes it the newest.
-    this.#entries.delete(key);
-    this.#entries.set(key, value);
+  override get(key: Key): Value | undefined {
+    const value = super.get(key);
+    if (value !== undefined) this.set(key, value);
     return value;
   }
 
-  set(key: Key, value: Value): void {
-    this.#entries.delete(key);
-    if (this.#entries.size >= this.#sizeMax) {
-      const oldest = this.#entries.keys().next();
-      if (oldest.done !== true) this.#entries.delete(oldest.value);
-    }
-    this.#entries.set(key, value);
+  override set(key: Key, value: Value): this {
+    // A Map iterates in order of insertion: putting it in again makes it the newest.
+    this.delete(key);
+    if (this.size >= this.#sizeMax) this.delete(this.keys().next().value as Key);
+    return super.set(key, value);
   }
 
   /** Empties the table. */
   takeAll(): [Key, Value][] {
-    const entries = [...this.#entries];
-    this.#entries.clear();
+    const entries = [...this];
+    this.clear();
     return entries;
-  }
-
-  delete(key: Key): void {
-    this.#entries.delete(key);
   }
 }
 
@@ -112,14 +99,13 @@ export class LoginThrottle {
 
   /** Throws RATE_LIMITED, with the rest of the pause, while the name or the address must pause. */
   check(usernameKey: string, remote: string): void {
-    refuseWhile(this.#waitMs(this.#names, usernameKey, this.#failuresMax));
+    this.#check(this.#names, usernameKey, this.#failuresMax);
     this.checkRemote(remote);
   }
 
   /** The same for an address alone. */
   checkRemote(remote: string): void {
-    const failuresMax = this.#failuresMax * REMOTE_FACTOR;
-    refuseWhile(this.#waitMs(this.#remotes, remoteHost(remote), failuresMax));
+    this.#check(this.#remotes, remoteHost(remote), this.#failuresMax * REMOTE_FACTOR);
   }
 
   failed(usernameKey: string, remote: string): void {
@@ -135,28 +121,21 @@ export class LoginThrottle {
     this.#names.delete(usernameKey);
   }
 
-  #waitMs(table: BoundedTable<string, Failures>, key: string, failuresMax: number): number {
+  #check(table: BoundedTable<string, Failures>, key: string, failuresMax: number): void {
     const failures = table.get(key);
-    if (failures === undefined) return 0;
-    const waitMs = failures.lastAtMs + this.#pauseMs - this.#clock.monotonicMs();
-    if (waitMs <= 0) {
-      table.delete(key);
-      return 0;
+    if (failures === undefined) return;
+    const retryAfterMs = Math.ceil(failures.lastAtMs + this.#pauseMs - this.#clock.monotonicMs());
+    if (retryAfterMs <= 0) table.delete(key);
+    else if (failures.count >= failuresMax) {
+      const message = "too many failed attempts; wait before the next one";
+      throw new ParleyError("RATE_LIMITED", message, { retryAfterMs });
     }
-    return failures.count >= failuresMax ? waitMs : 0;
   }
 
   #count(table: BoundedTable<string, Failures>, key: string): void {
     const count = (table.get(key)?.count ?? 0) + 1;
     table.set(key, { count, lastAtMs: this.#clock.monotonicMs() });
   }
-}
-
-function refuseWhile(waitMs: number): void {
-  if (waitMs <= 0) return;
-  throw new ParleyError("RATE_LIMITED", "too many failed attempts; wait before the next one", {
-    retryAfterMs: Math.ceil(waitMs),
-  });
 }
 
 /** The address without its port: each connection of one machine has another port. */
@@ -170,19 +149,15 @@ const TOLD: ReadonlySet<Reason> = new Set<Reason>(["OVERLOADED", "RATE_LIMITED"]
 
 /** Counts refusals by reason, and logs those that come from this node's limits. */
 export class Refusals {
-  readonly #byReason = new Map<Reason, number>();
+  readonly byReason = new Map<Reason, number>();
   readonly #warnings: RareWarnings;
 
   constructor(logger: Logger, clock: Clock) {
     this.#warnings = new RareWarnings(logger, clock);
   }
 
-  get byReason(): ReadonlyMap<Reason, number> {
-    return this.#byReason;
-  }
-
   count({ reason, subject, message }: ParleyError): void {
-    this.#byReason.set(reason, (this.#byReason.get(reason) ?? 0) + 1);
+    this.byReason.set(reason, (this.byReason.get(reason) ?? 0) + 1);
     // A full quota blocks all uploads until the owner acts.
     const isTold = TOLD.has(reason) || subject === "all_files";
     if (isTold) this.#warnings.warn(reason, { reason }, `refused a client: ${message}`);

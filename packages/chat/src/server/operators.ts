@@ -2,9 +2,11 @@
 // the node's data directory, shown from its own machine. Every attempt is logged.
 
 import { ParleyError } from "@parley/protocol";
+import { denied } from "../checks.ts";
 import type { AccessCache } from "../index.ts";
 import { type Authentication, unauthenticated } from "./authentication.ts";
 import type { CallContext } from "./context.ts";
+import { equalBytes } from "./encoding.ts";
 import type { CallerCertificate, Logger } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
@@ -37,22 +39,18 @@ export function decideOperator(evidence: Evidence): Operator | ParleyError {
   }
   if (hasOperatorToken) {
     if (isLocal) return { kind: "local-token" };
-    return new ParleyError(
-      "PERMISSION_DENIED",
-      "The operator token only works on the node's own machine.",
-    );
+    return denied("The operator token only works on the node's own machine.");
   }
   if (account !== undefined && !account.deleted) {
     const { accountId, username } = account;
     if (account.owner) return { kind: "owner", accountId, username };
-    return new ParleyError("PERMISSION_DENIED", `${username} does not own this instance. ${HOW}`);
+    return denied(`${username} does not own this instance. ${HOW}`);
   }
   switch (certificate.kind) {
     case "refused":
       return new ParleyError("CERTIFICATE_REFUSED", `Not an operator: ${certificate.why}.`);
     case "trusted":
-      return new ParleyError(
-        "PERMISSION_DENIED",
+      return denied(
         `The certificate names ${certificate.role} ${certificate.name}, who is no operator. ${HOW}`,
       );
     case "none":
@@ -60,7 +58,7 @@ export function decideOperator(evidence: Evidence): Operator | ParleyError {
   }
 }
 
-export function describeOperator(operator: Operator): string {
+function describeOperator(operator: Operator): string {
   switch (operator.kind) {
     case "certificate":
       return `operator ${operator.name}`;
@@ -150,9 +148,6 @@ export class Operators {
   #isOperatorToken(token: string): boolean {
     const { tokenHash, authentication } = this.#parts;
     if (tokenHash === undefined || token === "") return false;
-    const shown = authentication.hashOf(token);
-    // Takes the same time wherever the digests differ.
-    const difference = shown.reduce((bits, byte, at) => bits | (byte ^ (tokenHash[at] ?? 0)), 0);
-    return shown.length === tokenHash.length && difference === 0;
+    return equalBytes(authentication.hashOf(token), tokenHash);
   }
 }

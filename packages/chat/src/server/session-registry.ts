@@ -202,13 +202,11 @@ export class PositionsPush {
   #look(): void {
     if (this.#options.sessions() === 0) return;
     const positions = this.#options.positions();
-    const changed = !samePositions(positions, this.#pushed);
-    if (changed) {
+    if (!samePositions(positions, this.#pushed)) {
       this.#pushed = positions;
       this.#options.push(positions);
-    }
-    if (changed) this.#arm(PUSH_MS_MIN);
-    else if (lags(positions)) this.#arm(LAG_MS);
+      this.#arm(PUSH_MS_MIN);
+    } else if (lags(positions)) this.#arm(LAG_MS);
   }
 }
 

@@ -5,10 +5,10 @@ import { LIMITS, ParleyError } from "@parley/protocol";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./outbox.ts";
 import type { ChatReads, Clock, FrameSink, Timer } from "./ports.ts";
-import type { Presence } from "./presence.ts";
 import { expectAnswer } from "./reads.ts";
 import type { Replica } from "./replica.ts";
 import { withLeader } from "./server.ts";
+import type { SessionParts } from "./session.ts";
 
 const BACKLOG_POLL_MS = 10;
 /** A subscriber that takes nothing for so long while it catches up is too slow. */
@@ -238,25 +238,22 @@ const RETRY_AFTER_MS = 200;
 export class EventStream implements Outlet {
   readonly loginSessionId: number;
   readonly #sink: FrameSink;
-  readonly #presence: Presence;
-  readonly #replica: Pick<Replica, "view">;
+  readonly #parts: SessionParts;
   readonly #onEnd: (stream: EventStream) => void;
   readonly #subscription: Subscription;
   #ended = false;
 
   constructor(
-    parts: SubscriptionParts,
-    presence: Presence,
+    parts: SessionParts,
     start: SubscriptionStart & { readonly loginSessionId: number },
     sink: FrameSink,
     onEnd: (stream: EventStream) => void,
   ) {
     this.loginSessionId = start.loginSessionId;
     this.#sink = sink;
-    this.#presence = presence;
-    this.#replica = parts.replica;
+    this.#parts = parts;
     this.#onEnd = onEnd;
-    presence.enter(start.accountId);
+    parts.presence.enter(start.accountId);
     this.#subscription = new Subscription(parts, start, this);
   }
 
@@ -293,7 +290,7 @@ export class EventStream implements Outlet {
   }
 
   fail(error: ParleyError): void {
-    if (this.#release()) this.#sink.end(withLeader(error, this.#replica));
+    if (this.#release()) this.#sink.end(withLeader(error, this.#parts.replica));
   }
 
   /** The reader is gone. */
@@ -305,7 +302,7 @@ export class EventStream implements Outlet {
     if (this.#ended) return false;
     this.#ended = true;
     this.#subscription.end();
-    this.#presence.leave(this.#subscription.accountId);
+    this.#parts.presence.leave(this.#subscription.accountId);
     this.#onEnd(this);
     return true;
   }

@@ -74,10 +74,6 @@ export class ApplyContext implements ChatTime {
     this.deliveries.push({ audience: { kind: "account", accountId, roomId }, event });
   }
 
-  toEveryone(event: Uint8Array): void {
-    this.deliveries.push({ audience: { kind: "everyone" }, event });
-  }
-
   /** Something happened in the room that its members see. */
   roomActivity(room: RoomRow): void {
     room.activityRevision = this.revision;
@@ -93,7 +89,8 @@ export class ApplyContext implements ChatTime {
   /** The same for a change that everybody is told of. */
   publishAccount(account: AccountRow, change?: Partial<AccountRow>): void {
     this.saveAccount(account, { ...change, changedRevision: this.revision });
-    this.toEveryone(accountChangedEvent(this.revision, account));
+    const event = accountChangedEvent(this.revision, account);
+    this.deliveries.push({ audience: { kind: "everyone" }, event });
   }
 
   /** Changes a message, and tells those who can see it. */
@@ -177,13 +174,8 @@ export function sessionChange({ id, accountId, tokenHash, expiresAtMs }: Session
 }
 
 export function roomChange(room: RoomRow): AccessChange {
-  return {
-    kind: "room",
-    roomId: room.id,
-    visibility: room.visibility as 1 | 2 | 3,
-    deleted: room.deleted,
-    historyOpenedRevision: room.historyOpenedRevision,
-  };
+  const { id: roomId, visibility, deleted, historyOpenedRevision } = room;
+  return { kind: "room", roomId, visibility, deleted, historyOpenedRevision };
 }
 
 /** For a current member. */
@@ -192,7 +184,7 @@ export function memberChange(member: MemberRow): AccessChange {
     kind: "member",
     roomId: member.roomId,
     accountId: member.accountId,
-    role: member.role as 1 | 2 | 3,
+    role: member.role,
     joinedRevision: member.joinedRevision,
     hiddenUpToSeq: member.hiddenUpToSeq,
     writeForbiddenUntilMs: member.writeForbiddenUntilMs,

@@ -18,10 +18,9 @@ interface Head {
   readonly order: number;
 }
 
-function comesBefore(x: Head, y: Head): boolean {
-  if (x.pending.revision !== y.pending.revision) return x.pending.revision < y.pending.revision;
-  if (x.pending.rank !== y.pending.rank) return x.pending.rank < y.pending.rank;
-  return x.order < y.order;
+function compare(x: Head, y: Head): number {
+  const [a, b] = [x.pending, y.pending];
+  return a.revision - b.revision || a.rank - b.rank || x.order - y.order;
 }
 
 /** All events of all sources in ascending (revision, rank, order of sources). Lazy. */
@@ -32,38 +31,19 @@ export function* merge(sources: readonly Source[]): Generator<Pending, void, und
     if (pending !== undefined) heap.push({ pending, source, order });
   }
   // A sorted array is a heap.
-  heap.sort((x, y) => (comesBefore(x, y) ? -1 : 1));
+  heap.sort(compare);
   for (let head = heap[0]; head !== undefined; head = heap[0]) {
     yield head.pending;
-    const next = head.source.next().value;
-    if (next !== undefined) {
-      heap[0] = { pending: next, source: head.source, order: head.order };
-    } else {
-      const last = heap.pop();
-      if (last === undefined || heap.length === 0) continue;
-      heap[0] = last;
-    }
-    siftDown(heap);
+    const pending = head.source.next().value;
+    const next = pending === undefined ? heap.pop() : { ...head, pending };
+    if (next !== undefined && heap.length > 0) siftDown(heap, 0, next);
   }
 }
 
-function siftDown(heap: Head[]): void {
-  let at = 0;
-  for (;;) {
-    const left = 2 * at + 1;
-    if (left >= heap.length) return;
-    const [l, r] = [heap[left], heap[left + 1]];
-    const child = l !== undefined && r !== undefined && comesBefore(r, l) ? left + 1 : left;
-    if (!swapIf(heap, child, at)) return;
-    at = child;
-  }
-}
-
-/** Puts `child` in the place of `parent` when it comes first. */
-function swapIf(heap: Head[], child: number, parent: number): boolean {
-  const [c, p] = [heap[child], heap[parent]];
-  if (c === undefined || p === undefined || !comesBefore(c, p)) return false;
-  heap[child] = p;
-  heap[parent] = c;
-  return true;
+/** Fills the vacant place `at` with `head`, or with a child that comes before it. */
+function siftDown(heap: Head[], at: number, head: Head): void {
+  const [left, right] = [heap[2 * at + 1], heap[2 * at + 2]];
+  const child = left && right && compare(right, left) < 0 ? right : left;
+  heap[at] = child && compare(child, head) < 0 ? child : head;
+  if (heap[at] !== head) siftDown(heap, 2 * at + (child === left ? 1 : 2), head);
 }

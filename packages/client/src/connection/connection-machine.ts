@@ -105,6 +105,14 @@ const FALL_OVER = go("greeting", "disarm", "penalise", "promote", "notify-offlin
 /** The primary is gone and the hedge is ready: nothing above notices. */
 const SWITCH = go("online", "disarm", "penalise", "promote", "notify-online");
 
+const AWAIT_WELCOME = {
+  welcome: go("online", "disarm", "notify-online"),
+  lost: RETRY,
+  "auth-rejected": RETRY,
+  timeout: RETRY,
+  stop: go("closed", "disarm", "close", "notify-closed"),
+};
+
 export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
   idle: {
     ...stay("idle"),
@@ -117,23 +125,8 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     "addresses-changed": go("backoff", "disarm", "choose"),
     stop: go("closed", "disarm", "notify-closed"),
   },
-  dialing: {
-    ...stay("dialing"),
-    opened: go("greeting", "arm-greet"),
-    welcome: go("online", "disarm", "notify-online"),
-    lost: RETRY,
-    "auth-rejected": RETRY,
-    timeout: RETRY,
-    stop: go("closed", "disarm", "close", "notify-closed"),
-  },
-  greeting: {
-    ...stay("greeting"),
-    welcome: go("online", "disarm", "notify-online"),
-    lost: RETRY,
-    "auth-rejected": RETRY,
-    timeout: RETRY,
-    stop: go("closed", "disarm", "close", "notify-closed"),
-  },
+  dialing: { ...stay("dialing"), ...AWAIT_WELCOME, opened: go("greeting", "arm-greet") },
+  greeting: { ...stay("greeting"), ...AWAIT_WELCOME },
   online: {
     ...stay("online"),
     lost: DROP,
