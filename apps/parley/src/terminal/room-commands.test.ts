@@ -377,14 +377,14 @@ it("authors have their current display names, and deactivated people are marked"
 it("a status has an end, and others see it when they open a conversation", async () => {
   const { bob, lobby, chat, shows } = await annAndBob();
   chat.enter("/dm bob");
-  chat.enter("/my-status :pizza: Out for lunch for 2h");
+  chat.enter("/my-status :pizza: Out for lunch for 2 hours");
   await shows(/your status: 🍕 Out for lunch \(until/);
   const status = (await bob.call("getAccount", { username: "ann" })).account?.status;
   expect(status).toMatchObject({ emoji: "🍕", text: "Out for lunch" });
   expect(((status?.untilMs ?? 0) - Date.now()) / 3_600_000).toBeCloseTo(2, 0);
   chat.enter("/my-status gone for 999d");
   await shows(/up to 365d/);
-  chat.enter("/my-status off");
+  chat.enter("/my-status clear");
   await shows(/no status set/);
   await bob.call("setStatus", { text: "Painting", durationMs: 600_000 });
   await bob.send(lobby, "busy now");

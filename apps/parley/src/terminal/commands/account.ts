@@ -21,6 +21,8 @@ const NOTIFY_TEXTS: Readonly<Record<Notify, string>> = {
   all: "the bell rings for every message",
 };
 
+const FOR_TIME = /(?:^|\s)for (\d+) ?([mhdwy]|(?:min|minute|hr|hour|day|week|year)s?)$/;
+
 export const ACCOUNT_COMMANDS = [
   command("/accounts [PATTERN]", "list people; * is a wildcard", async (chat, args) => {
     const page = await chat.client.call("listAccounts", { pattern: args.all, pageSize: 100 });
@@ -38,14 +40,12 @@ export const ACCOUNT_COMMANDS = [
     "/my-status [TEXT [for TIME]|off]",
     "set your status: :pizza: Lunch for 1h",
     async (chat, args) => {
-      const time = /(?:^|\s)for (\d+[mhdwy])$/.exec(args.all);
+      const time = FOR_TIME.exec(args.all);
       const typed = time ? args.all.slice(0, time.index) || args.fail() : args.all;
-      const durationMs = time?.[1] ? statusDuration(time[1]) : UNIT_MS.d;
+      const durationMs = time ? statusDuration(`${time[1]}${time[2]?.[0]}`) : UNIT_MS.d;
+      const isOff = args.is("off") || args.is("clear");
       const { account } = typed
-        ? await chat.client.call(
-            "setStatus",
-            args.is("off") ? {} : { ...splitEmoji(typed), durationMs },
-          )
+        ? await chat.client.call("setStatus", isOff ? {} : { ...splitEmoji(typed), durationMs })
         : await chat.client.call("getAccount");
       const status = personStatus(account, serverTime(chat.client));
       chat.note(status ? `your status: ${status}` : "no status set");
