@@ -88,11 +88,7 @@ export class Servers implements AsyncDisposable {
 
   /** Waits until they have done what they put off under load, such as indexing. */
   quiet(): Promise<void> {
-    return this.until("the servers to rest", async () => {
-      const usage = watchCpu(this.pids);
-      await sleep(400);
-      return total(usage(), "all") < QUIET_US;
-    });
+    return this.until("the servers to rest", () => areQuiet(this.pids));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -100,6 +96,12 @@ export class Servers implements AsyncDisposable {
     process.off("exit", this.#remove);
     this.#remove();
   }
+}
+
+export async function areQuiet(pids: readonly number[]): Promise<boolean> {
+  const usage = watchCpu(pids);
+  await sleep(400);
+  return total(usage(), "all") < QUIET_US;
 }
 
 /** On loopback. The port 1000 above each is free as well. */

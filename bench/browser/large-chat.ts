@@ -4,6 +4,7 @@ import type { Browser, Page } from "playwright-core";
 import { Person } from "../../tests/browser/chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "../../tests/browser/sdk-person.ts";
 import { type DevCluster, until } from "../../tests/harness/dev-cluster.ts";
+import { areQuiet } from "../servers.ts";
 import type { Times } from "./times.ts";
 
 const ROOMS = 1_000;
@@ -37,6 +38,8 @@ export async function largeChat(options: LargeChat): Promise<void> {
     const home = page.url();
     await page.goto("about:blank");
     await say(writer, roomIds, each);
+    // The nodes index a burst afterwards, on the cores that the browser needs.
+    await until(() => areQuiet(cluster.nodes.flatMap(({ pid }) => pid ?? [])), "the nodes to rest");
     for (let at = 0; at < Math.min(samples, 5); at += 1) {
       await comeBack(page, home, options.times, at === 0 ? each : 0);
       await page.goto("about:blank");
