@@ -102,11 +102,12 @@ async function jump(page: Page, at: number, times: Times): Promise<void> {
 async function comeBack(page: Page, home: string, times: Times, unread: number): Promise<void> {
   const before = performance.now();
   await page.goto(home);
-  await page
-    .locator(".sidebar a.room")
-    .nth(ROOMS - 1)
-    .waitFor();
-  times.note("back after a long time → the sidebar", 1_000, performance.now() - before);
+  // By the page's clock, because a locator may look again only after half a second.
+  const shownMs = await page.waitForFunction(
+    (rooms) => document.querySelectorAll(".sidebar a.room").length >= rooms && performance.now(),
+    ROOMS,
+  );
+  times.note("back after a long time → the sidebar", 1_000, Number(await shownMs.jsonValue()));
   if (unread === 0) return;
   await until(async () => (await page.locator(".sidebar .badge").count()) >= ROOMS - 1, "counts");
   times.note(
