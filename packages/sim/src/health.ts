@@ -12,6 +12,7 @@ export class Health {
   readonly #now: () => number;
   readonly #membership: () => Membership | undefined;
   readonly #notServedUs = new Map<string, number>();
+  readonly #snapshotBytes = new Map<Server, number>();
 
   constructor(
     servers: readonly Server[],
@@ -34,6 +35,7 @@ export class Health {
     const isStable = membership !== undefined && membership.votersOutgoing.length === 0;
     const healthy = this.#servers.filter(
       (server) =>
+        !this.#isFetchingSnapshot(server) &&
         voters.includes(server.raftId) &&
         server.state === "up" &&
         server.suspendedBy === undefined &&
@@ -62,6 +64,17 @@ export class Health {
   /** Since when this client could have been served, without a break. */
   servedSinceUs(client: string): number {
     return this.#notServedUs.get(client) ?? 0;
+  }
+
+  /**
+   * A voter that needs a snapshot acknowledges nothing until it has it, and that takes as long as
+   * the chat is large. Only a transfer that has advanced since the last sample is an excuse.
+   */
+  #isFetchingSnapshot(server: Server): boolean {
+    const before = this.#snapshotBytes.get(server) ?? 0;
+    const bytes = server.chatDisk.copyDisk.incoming?.received ?? 0;
+    this.#snapshotBytes.set(server, bytes);
+    return bytes > before;
   }
 
   #connected(a: string, b: string): boolean {
