@@ -56,7 +56,7 @@ try {
     world.machine.commit();
     applyMs += performance.now() - before;
     sent += batch.length;
-    while (world.machine.indexingDue) {
+    while (sent < messages ? world.machine.indexingOverdue : world.machine.indexingDue) {
       const began = performance.now();
       world.machine.index();
       const tookMs = performance.now() - began;

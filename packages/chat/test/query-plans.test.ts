@@ -26,9 +26,7 @@ test("reading and applying scan no table: every step of every statement uses an 
   for (const sql of noted) {
     const plan = db.prepare(`EXPLAIN QUERY PLAN ${sql}`).all() as { detail: string }[];
     for (const { detail } of plan) {
-      // What FTS5 calls the use of its index.
-      const isFine = /^SCAN \w+ VIRTUAL TABLE INDEX/.test(detail);
-      if (!isFine && /SCAN|TEMP B-TREE/.test(detail)) scans.push(`${detail}: ${sql}`);
+      if (/SCAN (?!json_each)|TEMP B-TREE/.test(detail)) scans.push(`${detail}: ${sql}`);
     }
   }
   expect(scans).toEqual([]);

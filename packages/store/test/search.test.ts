@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
-import { LAG_REVISIONS_MAX } from "../../chat/src/search/index-table.ts";
+import { SEGMENT_REVISIONS } from "../../chat/src/search/segments.ts";
 import { chatPath } from "../src/files.ts";
 import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
 import { hashAndSync } from "../src/snapshots/head.ts";
@@ -65,7 +65,7 @@ function unindexed({ dbPath }: ScratchDirectory): number {
 /** What a program without this index leaves. */
 function withoutIndex(path: string): void {
   const db = new DatabaseSync(path);
-  db.exec(`DROP TABLE search_words; DROP TABLE search_changed;
+  db.exec(`DROP TABLE search_segments; DROP TABLE search_buckets;
     UPDATE meta SET search_followed = applied_index`);
   db.close();
 }
@@ -88,7 +88,7 @@ test("P11: under a load that never pauses, the index keeps within its bound", as
   await applyAll(chat);
   const command = new Uint8Array(0);
   const term = ENTRIES.at(-1)?.term ?? 0;
-  for (let index = ENTRIES.length; index <= ENTRIES.length + LAG_REVISIONS_MAX; ) {
+  for (let index = ENTRIES.length; index <= ENTRIES.length + SEGMENT_REVISIONS; ) {
     const entries = Array.from({ length: 2_048 }, () => ({ index: ++index, term, command }));
     await chat.apply({ entries, confState: undefined });
   }

@@ -26,6 +26,7 @@ import {
 } from "../../test/commands.ts";
 import { HOUR_MS, START_MS, World } from "../../test/world.ts";
 import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
+import { SEARCH_TABLES } from "../search/segments.ts";
 import { ChatMachine } from "../state/machine.ts";
 import { ChatReader } from "../state/reader.ts";
 import type { Actor } from "../types.ts";
@@ -50,6 +51,18 @@ function pageOf(db: DatabaseSync, accountId: number, fields: Partial<SearchReque
   const answer = ask(db, accountId, fields);
   if ("reason" in answer) throw new Error(answer.message);
   return answer;
+}
+
+/** Returns a function that puts the index back as it is now. */
+function keepIndex(db: DatabaseSync) {
+  const tables = Object.keys(SEARCH_TABLES);
+  for (const name of tables) db.exec(`CREATE TEMP TABLE old_${name} AS SELECT * FROM ${name}`);
+  return () => {
+    for (const name of tables) {
+      db.exec(`DELETE FROM ${name}; INSERT INTO ${name} SELECT * FROM old_${name}`);
+      db.exec(`DROP TABLE old_${name}`);
+    }
+  };
 }
 
 /** All pages of a search together. */
@@ -255,7 +268,7 @@ test("what one may no longer see is no longer found: edited, deleted, left, kick
   if (world.reason(leave) === "ok") expect(bodiesOf(world, anna, "words")).toEqual([]);
 });
 
-test("a deleted message's words leave the file with the next slice of the index", () => {
+test("a deleted message's words leave the file with it", () => {
   const { world, anna, roomId } = trio();
   const has = (text: string) => Buffer.from(world.db.serialize()).includes(text);
   world.db.exec("PRAGMA secure_delete = ON");
@@ -264,6 +277,8 @@ test("a deleted message's words leave the file with the next slice of the index"
   world.machine.index();
   expect(has("xylophone")).toBe(true);
   world.ok(deleteCommand({ roomId, seqs: [41], requestId: world.id() }, anna));
+  expect(has("xylophone")).toBe(false);
+  expect(bodiesOf(world, anna, "talk")).toHaveLength(40);
   expect(world.machine.indexingDue).toBe(true);
   world.machine.index();
   expect(world.machine.indexingDue).toBe(false);
@@ -326,18 +341,19 @@ test("P11: a page looks at so many messages and no more, and the search goes on 
 
 test("a file that a program without an index has written gets one, whole, in slices", () => {
   const { world, anna, roomId } = trio();
-  for (let n = 1; n <= 600; n += 1) world.send(anna, roomId, `message ${n}`);
+  for (let n = 1; n <= 600; n += 1) world.send(anna, roomId, `message ${n} `.padEnd(1_000, "."));
   while (world.machine.indexingDue) world.machine.index();
   // As such a program leaves it: what it applies is not noted.
   const kept = world.db.prepare("SELECT search_indexed, search_followed FROM meta").get();
+  const restoreIndex = keepIndex(world.db);
   world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
   const edit = { roomId, seq: 2, body: "edited", expectedVersion: 0, requestId: world.id() };
   world.ok(editCommand(edit, anna));
   world.send(anna, roomId, "message 601");
   world.db.exec(
-    `UPDATE meta SET search_indexed = ${kept?.search_indexed}, search_followed = ${kept?.search_followed};
-     DELETE FROM search_changed`,
+    `UPDATE meta SET search_indexed = ${kept?.search_indexed}, search_followed = ${kept?.search_followed}`,
   );
+  restoreIndex();
   world.machine = ChatMachine.open(world.db);
   const check = () => {
     expect(bodiesOf(world, anna, "message")).toHaveLength(599);
@@ -357,7 +373,7 @@ test("a file that a program without an index has written gets one, whole, in sli
   // And one whose tables are older than the index.
   const older = new DatabaseSync(":memory:");
   older.deserialize(world.db.serialize());
-  older.exec(`DROP TABLE search_words; DROP TABLE search_changed;
+  older.exec(`DROP TABLE search_segments; DROP TABLE search_buckets;
     UPDATE meta SET search_followed = applied_index`);
   const machine = ChatMachine.open(older);
   expect(machine.indexingDue).toBe(true);
@@ -402,29 +418,54 @@ test("a file of a program with the older index gets this one, and that program m
   expect(meta.get()).toEqual({ isOther: 1 });
 });
 
-test("an index that Node made with another version of Unicode is made anew: no word of the deleted stays", () => {
-  const world = new World();
-  const anna = world.register("anna");
-  const roomId = world.room(anna, "General");
-  world.send(anna, roomId, "secret");
+test("an index that Node made with another version of Unicode is made anew", () => {
+  const { world, anna, roomId } = trio();
+  world.send(anna, roomId, "older");
   world.machine.index();
-  const countOf = (word: string) =>
-    world.db.prepare("SELECT count(*) AS n FROM search_words WHERE search_words MATCH ?").get(word)
-      ?.n;
   // To that version the text had another word, and its mark is another one.
-  world.db.exec(`INSERT INTO search_words (rowid, body, tags) VALUES (${world.revision}, 'older', '');
+  world.db.exec(`UPDATE messages SET body = 'newer';
     UPDATE meta SET search_followed = search_followed + 1`);
   world.reopen();
-  world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
+  expect(bodiesOf(world, anna, "newer")).toEqual(["newer"]);
   while (world.machine.indexingDue) world.machine.index();
-  expect([countOf("secret"), countOf("older")]).toEqual([0, 0]);
+  expect(bodiesOf(world, anna, "newer")).toEqual(["newer"]);
 });
 
-test("P11: the index may lag far behind plain texts, and little behind those that cost a search more", () => {
+test("a damaged segment hides no message", () => {
+  const { world, anna, roomId } = trio();
+  world.send(anna, roomId, "needle");
+  world.machine.index();
+  world.db.exec("UPDATE search_buckets SET terms = zeroblob(length(terms))");
+  expect(bodiesOf(world, anna, "needle")).toEqual(["needle"]);
+});
+
+test("P11: edits all over the history are found at once, and their segments are built again", () => {
+  const { world, anna, roomId } = trio();
+  const long = (word: string) => `${word} `.padEnd(3_900, ".");
+  for (let n = 1; n <= 900; n += 1) world.send(anna, roomId, n % 2 ? long("hay") : "straw");
+  while (world.machine.indexingDue) world.machine.index();
+  // The texts grow, so that they no longer fit their segments.
+  for (let seq = 20; seq <= 900; seq += 20) {
+    const edit = { roomId, seq, body: long("needle"), expectedVersion: 0, requestId: world.id() };
+    world.ok(editCommand(edit, anna));
+  }
+  expect(world.machine.indexingOverdue).toBe(true);
+  for (let slice = 0; world.machine.indexingDue; slice += 1) {
+    if (slice === 3) world.reopen();
+    world.machine.index();
+    expect(["needle", "straw"].map((word) => bodiesOf(world, anna, word).length)).toEqual([
+      45, 405,
+    ]);
+  }
+  const covered = "SELECT sum(last_id - first_id + 1) = max(last_id) AS whole FROM search_segments";
+  expect(world.db.prepare(covered).get()).toEqual({ whole: 1 });
+});
+
+test("P11: the index may lag by one segment, of many messages or of much text", () => {
   const { world, anna, bob, roomId } = trio();
   world.machine.index();
   world.send(anna, roomId, "A NEEDLE, @bob: HTTPS://example.org");
-  for (let n = 0; n < 5_100; n += 1) world.send(bob, roomId, "hay");
+  for (let n = 0; n < 3_500; n += 1) world.send(bob, roomId, "hay");
   expect([world.machine.indexingDue, world.machine.indexingOverdue]).toEqual([true, false]);
   for (const query of ["needle", "nee*", '"a needle"', "from:@anna", "has:link", "has:mention"]) {
     const { hits, nextPageToken } = pageOf(world.db, bob.accountId, { query });
@@ -438,7 +479,7 @@ test("P11: the index may lag far behind plain texts, and little behind those tha
   expect(world.machine.indexingDue).toBe(false);
 });
 
-test("a begun word is found once in each message, among the newest and in the index before them", () => {
+test("a begun word is found once in each message, across segments", () => {
   const { world, anna, roomId } = trio();
   const bodies: string[] = [];
   for (let n = 0; n < 8_500; n += 1) {
@@ -476,8 +517,7 @@ test("every word of an ASCII text leaves the index, also before its slice was co
   const command = Command.encode({ ...deletion, stampMs: world.nowMs }).finish();
   world.machine.apply([{ index: world.revision + 1, term: 1, command }]);
   world.machine.index();
-  world.db.exec("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, search_words, row)");
-  expect(world.db.prepare("SELECT term FROM terms").all()).toEqual([]);
+  expect(world.db.prepare("SELECT * FROM search_buckets").all()).toEqual([]);
 });
 
 test("a copy carries the index, and goes on from it", () => {
@@ -579,12 +619,12 @@ test("the same as a naive scan finds, for everybody, after any log, however far 
         for (const [at, batch] of cut(asEntries(commands), cuts).entries()) {
           const step = steps[at % steps.length];
           const before = db.prepare("SELECT search_followed AS n FROM meta").get()?.n;
+          const restoreIndex = step === "older" ? keepIndex(db) : undefined;
           machine.apply(batch);
           machine.commit();
           if (step === "index") machine.index();
-          if (step === "older") {
-            db.exec(`UPDATE meta SET search_followed = ${before}; DELETE FROM search_changed`);
-          }
+          if (step === "older") db.exec(`UPDATE meta SET search_followed = ${before}`);
+          restoreIndex?.();
           if (step === "older" || step === "reopen") machine = ChatMachine.open(db);
         }
         for (const accountId of [1, 2, 3, 4]) {

@@ -2,9 +2,10 @@
 // is matched against the current message. A page ends early after too much work, with a token.
 import { LIMITS, ParleyError, type SearchHit, type TextRange } from "@parley/protocol";
 import { read } from "../operation.ts";
-import { followedTo, LAG_REVISIONS_MAX, PLAIN_BYTES_MAX, tagsOf } from "../search/index-table.ts";
-import { expressionOf, findPhrases } from "../search/phrases.ts";
+import { findPhrases, lookupsOf } from "../search/phrases.ts";
+import { lookupOf } from "../search/postings.ts";
 import { parseSearch, type SearchQuery } from "../search/query.ts";
+import { followedTo, matchesIn, SEGMENTS, tagsOf } from "../search/segments.ts";
 import {
   blockedIds,
   directKey,
@@ -25,29 +26,16 @@ const LOOKED_AT_MAX = 5_000;
 const CHARACTERS_MAX = 1024 * 1024;
 /** With more rooms than this, the index is not asked for them; each candidate's room is checked. */
 const ROOMS_ASKED_MAX = 64;
-/** With this many rooms, the first candidates are taken from the index without naming them. */
-const MANY_ROOMS = 8;
-const ANY_ROOM_CANDIDATES = 256;
 /** Unindexed revisions sifted for a page. That is all of them, except during a rebuild. */
-const SIFTED_MAX = 2 * LAG_REVISIONS_MAX;
-/**
- * FTS5 reads all matches of a prefix before it returns the newest. If there are many, a full page
- * is among the newest messages, so those are scanned first.
- */
-const NEWEST_REVISIONS = 8_192;
-const NEWEST_CANDIDATES = 128;
+const SIFTED_MAX = 131_072;
+/** SQLite's LIKE sifts ASCII texts up to this length quickly. All others are candidates. */
+const PLAIN_BYTES_MAX = 1_024;
 
 const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
 const FIRST_FROM = query<[number, number]>(
   "SELECT id, sent_at_ms FROM messages WHERE id >= ? ORDER BY id LIMIT 1",
 );
-// Numbers are bound as reals, and FTS5 skips ahead only to a bound that is an integer.
-const IN_INDEX = scalar(
-  `SELECT rowid FROM search_words WHERE search_words MATCH ?
-   AND rowid >= CAST(? AS INTEGER) AND rowid < CAST(? AS INTEGER) ORDER BY rowid DESC`,
-);
-const RANGE = "WHERE id >= ? AND id < ? ORDER BY id DESC";
-const BETWEEN = scalar(`SELECT id FROM messages ${RANGE}`);
+const BETWEEN = scalar("SELECT id FROM messages WHERE id >= ? AND id < ? ORDER BY id DESC");
 // The pluses keep SQLite from the indexes by room and author, which have all messages.
 const SIFT = scalar(
   `SELECT id FROM messages WHERE id >= ? AND id < ?
@@ -57,7 +45,6 @@ const SIFT = scalar(
      OR body LIKE ? AND body LIKE ? AND body LIKE ?)
    ORDER BY id DESC`,
 );
-const CHANGED = scalar(`SELECT id FROM search_changed ${RANGE}`);
 const LOOK = query<number[]>(
   `SELECT room_id, seq, sent_at_ms, reactions IS NOT NULL, pinned_revision, attachments IS NOT NULL
    FROM messages WHERE id = ? AND deleted = 0`,
@@ -104,11 +91,11 @@ function lookUp(
   const authorIds = query.from.map((name) => idOfName(context, name));
   const rooms = roomsToSearch(context, query, account);
   const tags: string[][] = [];
-  if (authorIds.length > 0) tags.push(authorIds.map((id) => `a${id}`));
-  if (rooms.size <= ROOMS_ASKED_MAX) tags.push([...rooms.keys()].map((id) => `r${id}`));
-  if (query.has.has("link")) tags.push(["link"]);
+  if (authorIds.length > 0) tags.push(authorIds.map((id) => `§a${id}`));
+  if (rooms.size <= ROOMS_ASKED_MAX) tags.push([...rooms.keys()].map((id) => `§r${id}`));
+  if (query.has.has("link")) tags.push(["§link"]);
   const isOfMentions = query.has.has("mention");
-  if (isOfMentions) tags.push([`m${account.id}`, "m0"]);
+  if (isOfMentions) tags.push([`§m${account.id}`, "§m0"]);
   const notBy = isOfMentions ? blockedIds(account) : [];
   const fromId = query.sinceMs === 0 ? 1 : firstSince(context, query.sinceMs);
   const endId =
@@ -215,64 +202,46 @@ function findPage(
 
 /** A superset of the matches, as distinct ids in descending order. */
 function* candidates(context: ReadContext, search: Search): Generator<number> {
-  const { query, tags, fromId, beforeId } = search;
-  if (query.phrases.length + tags.length === 0) {
-    yield* context.db.iterate(BETWEEN, fromId, beforeId);
-    return;
+  const { db, meta } = context;
+  const { query, tags, fromId } = search;
+  const lists = [
+    // Long terms are rare, and a segment without one needs no further lookup.
+    ...query.phrases
+      .flatMap(lookupsOf)
+      .sort((x, y) => y.term.length - x.term.length)
+      .map((lookup) => [lookup]),
+    ...tags.map((any) => any.map((tag) => lookupOf(tag, false))),
+  ];
+  const sift = sieve(context, search);
+  let { beforeId } = search;
+  const isUsable = lists.length > 0 && meta.searchFollowed === followedTo(meta.appliedIndex);
+  for (const [firstId, lastId] of isUsable ? db.iterate(SEGMENTS, beforeId - 1) : []) {
+    if (lastId < fromId) break;
+    if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
+    beforeId = Math.min(beforeId, lastId + 1);
+    const ids = matchesIn(db, [firstId, lastId], lists);
+    if (ids === undefined) continue;
+    yield* ids.filter((id) => id >= fromId && id < beforeId);
+    beforeId = firstId;
   }
-  const { searchIndexed, searchFollowed, appliedIndex } = context.meta;
-  const indexed = searchFollowed === followedTo(appliedIndex) ? searchIndexed : 0;
-  yield* sifted(context, search, Math.max(fromId, indexed + 1), beforeId);
-  let last = Math.min(beforeId, indexed + 1);
-  if (last > NEWEST_REVISIONS && query.phrases.some(({ isBegun }) => isBegun)) {
-    const newest = sifted(context, search, Math.max(fromId, last - NEWEST_REVISIONS), last);
-    let left = NEWEST_CANDIDATES;
-    for (last of newest) {
-      yield last;
-      if (--left === 0) break;
-    }
-  }
-  yield* mergeDescending(
-    indexedBefore(context, search, last),
-    context.db.iterate(CHANGED, fromId, last),
-  );
+  yield* sift(fromId, beforeId);
 }
 
-/** Candidates from the index. Each room that it is asked for costs as much as a common word. */
-function* indexedBefore(context: ReadContext, search: Search, beforeId: number): Generator<number> {
-  const { query, tags, rooms, fromId } = search;
-  const anyRoom = matchOf(
-    query,
-    tags.filter(([tag]) => !tag?.startsWith("r")),
-  );
-  let lastId = beforeId;
-  if (rooms.size >= MANY_ROOMS && rooms.size <= ROOMS_ASKED_MAX && anyRoom !== "") {
-    let left = ANY_ROOM_CANDIDATES;
-    for (lastId of context.db.iterate(IN_INDEX, anyRoom, fromId, beforeId)) {
-      // Where a page ends must tell nothing of other rooms.
-      if (rooms.has(context.db.get(LOOK, lastId)?.[0] as number)) yield lastId;
-      if (--left === 0) break;
-    }
-    if (left > 0) return;
-  }
-  yield* context.db.iterate(IN_INDEX, matchOf(query, tags), fromId, lastId);
-}
-
-/** Candidates among these messages, found without the index. */
-function* sifted(
-  context: ReadContext,
-  { query, rooms, authorIds }: Search,
-  fromId: number,
-  beforeId: number,
-): Generator<number> {
+/** Finds one page's candidates in ranges that the index lacks. */
+function sieve({ db }: ReadContext, { query, rooms, authorIds }: Search) {
   const patterns = query.phrases.map(({ words }) => `%${words.replaceAll(" ", "%")}%`);
   if (query.has.has("link")) patterns.push("%http%://%");
   const longest = [...patterns.sort((x, y) => y.length - x.length), "%", "%", "%"].slice(0, 3);
-  const siftedId = Math.max(fromId, beforeId - SIFTED_MAX);
-  const where = [siftedId, beforeId, JSON.stringify([...rooms.keys()])];
+  const where = JSON.stringify([...rooms.keys()]);
   const who = [Number(authorIds.length === 0), JSON.stringify(authorIds)];
-  yield* context.db.iterate(SIFT, ...where, ...who, Number(!query.has.has("mention")), ...longest);
-  yield* context.db.iterate(BETWEEN, fromId, siftedId);
+  const filters = [where, ...who, Number(!query.has.has("mention")), ...longest];
+  let left = SIFTED_MAX;
+  return function* (fromId: number, beforeId: number): Generator<number> {
+    const siftedId = Math.max(fromId, beforeId - left);
+    left -= beforeId - siftedId;
+    yield* db.iterate(SIFT, siftedId, beforeId, ...filters);
+    yield* db.iterate(BETWEEN, fromId, siftedId);
+  };
 }
 
 /** Checks visibility and filters, which is cheaper than matching the text. */
@@ -288,34 +257,10 @@ function isEligible(context: ReadContext, id: number, { query, rooms }: Search):
   return !query.has.has("pin") || pinnedRevision > 0;
 }
 
-/** In the language of FTS5. */
-function matchOf({ phrases }: SearchQuery, tags: Search["tags"]): string {
-  return [
-    ...phrases.map((phrase) => `{body} : ${expressionOf(phrase)}`),
-    ...tags.map((any) => `{tags} : (${any.join(" OR ")})`),
-  ].join(" AND ");
-}
-
 /** Where the phrases match; undefined if the message does not fit the search. */
 function matched(message: MessageRow, { query, tags, notBy }: Search): TextRange[] | undefined {
   if (notBy.includes(message.authorId)) return undefined;
   const own = new Set(tagsOf(message).split(" "));
   if (!tags.every((any) => any.some((tag) => own.has(tag)))) return undefined;
   return findPhrases(message.body, query.phrases);
-}
-
-/** The union of two descending sequences. */
-function* mergeDescending(a: Generator<number>, b: Generator<number>): Generator<number> {
-  try {
-    let [x, y] = [a.next(), b.next()];
-    while (x.done !== true || y.done !== true) {
-      const id = Math.max(x.done === true ? 0 : x.value, y.done === true ? 0 : y.value);
-      yield id;
-      if (x.done !== true && x.value === id) x = a.next();
-      if (y.done !== true && y.value === id) y = b.next();
-    }
-  } finally {
-    a.return(undefined);
-    b.return(undefined);
-  }
 }

@@ -1,6 +1,7 @@
-// Phrases of a search: as FTS5 expressions, and matched against a text.
+// Phrases of a search: as lookups in the index, and matched against a text.
 import { LIMITS, type TextRange } from "@parley/protocol";
-import { placesOf, wordsOf } from "./words.ts";
+import { type Lookup, lookupOf } from "./postings.ts";
+import { isJoined, placesOf, termsOf, wordsOf } from "./words.ts";
 
 /** Words that stand side by side; often it is one. */
 export interface Phrase {
@@ -10,9 +11,11 @@ export interface Phrase {
   readonly isBegun: boolean;
 }
 
-/** Quoted, so that nothing of FTS5's own language can be typed. */
-export function expressionOf({ words, isBegun }: Phrase): string {
-  return `"${words}"${isBegun ? " *" : ""}`;
+/** A text with the phrase has all of these. A joined term ends with a word that may go on. */
+export function lookupsOf({ words, isBegun }: Phrase): Lookup[] {
+  return termsOf(words).map((term, at, all) =>
+    lookupOf(term, isJoined(term) || (isBegun && at === all.length - 1)),
+  );
 }
 
 /** Where the phrases stand in a text; undefined unless all of them do. */

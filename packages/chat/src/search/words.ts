@@ -1,5 +1,5 @@
 // Splits text into words, for the index, the query and the scan alike. Case, marks and composition
-// are folded away. FTS5's own tokenizers do that only for Latin letters.
+// are folded away.
 import type { TextRange } from "@parley/protocol";
 
 /**
@@ -19,6 +19,7 @@ const WORD = new RegExp(
   String.raw`[${LETTER}&&[${UNSPACED}]][${ATTACHED}]*|${SPACED}[${SPACED}\p{M}${UNSEEN}]*`,
   "gv",
 );
+const JOINED = new RegExp(`^[${UNSPACED}]`, "v");
 /** No part of a Korean syllable. */
 const WHOLE_LETTER = new RegExp(String.raw`[[${UNSPACED}]--[\u1100-\u11ff]]`, "v");
 
@@ -71,7 +72,21 @@ export function wordsOf(text: string): string {
   return (fold(text).match(WORD) ?? []).join(" ");
 }
 
-/** Where each of these words stands. */
+/**
+ * What the index lists for these words. It knows no positions, and one letter is in too many
+ * messages. So a letter of an unspaced script is joined with what follows it.
+ */
+export function termsOf(words: string): string[] {
+  return words
+    .split(" ")
+    .map((word, at, all) => (isJoined(word) ? word + (all[at + 1] ?? "") : word));
+}
+
+export function isJoined(word: string): boolean {
+  return JOINED.test(word);
+}
+
+/** Where each of a text's words stands. */
 export function placesOf(text: string): TextRange[] {
   const places: TextRange[] = [];
   for (const { 0: written, index: start } of text.matchAll(WORD)) {

@@ -71,7 +71,7 @@ class RowHasher {
 
   #bytes(bytes: Uint8Array): void {
     this.#word(bytes.length);
-    for (const byte of bytes) this.#word(byte);
+    for (let at = 0; at < bytes.length; at++) this.#word(bytes[at] as number);
   }
 }
 

@@ -9,7 +9,7 @@ import { pushChanges } from "../features/push.ts";
 import { moveStatuses } from "../features/status.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
 import { type AnyCommandRules, encodeResponse, type RetryKey } from "../operation.ts";
-import { SearchIndex } from "../search/index-table.ts";
+import { SearchIndex } from "../search/segments.ts";
 import { STATE_VERSION } from "../state-version.ts";
 import type {
   AccessSnapshot,
@@ -123,8 +123,7 @@ export class ChatMachine {
 
   /**
    * Brings the full-text index one slice further, a few milliseconds, and returns by how many
-   * messages. Only the speed of searches depends on it. Throws what SQLite throws; then the machine
-   * answers no more.
+   * revisions. Only the speed of searches depends on it.
    */
   indexSlice(): number {
     this.#assertUsable();

@@ -1,7 +1,7 @@
 // Stores messages and feeds the search index. Recent client ids stay in memory, so a send asks
 // SQLite neither whether it is new (P2) nor for its predecessor (P3). The SDK's ids sort by time,
 // so a new one is above its author's stored ids. Any other id is looked up.
-import type { SearchIndex } from "../search/index-table.ts";
+import type { SearchIndex } from "../search/segments.ts";
 import { type HashedConnection, scalar } from "./database.ts";
 import { MESSAGES, type MessageRow } from "./tables.ts";
 

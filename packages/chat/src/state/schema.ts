@@ -2,7 +2,7 @@
 // can go back to it until the state version rises.
 import * as features from "../features/index.ts";
 import { invariant, ProgramTooOldError } from "../invariant.ts";
-import { SEARCH_OBJECTS } from "../search/index-table.ts";
+import { SEARCH_TABLES } from "../search/segments.ts";
 import { type ChatDatabase, Connection, scalar } from "./database.ts";
 import { HashSum, hashValues } from "./hash.ts";
 import { META, readMeta, SCHEMA_VERSION, stateHashOf, writeMeta } from "./meta.ts";
@@ -39,7 +39,9 @@ export function openSchema(database: ChatDatabase): void {
       .map((column) => `ALTER TABLE ${table.name} ADD COLUMN ${column}`);
   });
   if (isNew) missing.push(STATE_HASHES);
-  for (const { name, sql } of SEARCH_OBJECTS) if (!names.has(name)) missing.push(sql);
+  for (const [name, columns] of Object.entries(SEARCH_TABLES)) {
+    if (!names.has(name)) missing.push(`CREATE TABLE ${name} (${columns}) STRICT`);
+  }
   if (missing.length === 0) return;
   database.exec(`BEGIN IMMEDIATE; ${missing.join(";")}`);
   if (isNew) writeMeta(db, META.blank);

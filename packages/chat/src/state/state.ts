@@ -2,7 +2,7 @@
 // Apply refuses by explicit checks only, never by a constraint of SQLite.
 import { CountMap, RoomMap, SetMap } from "../collections.ts";
 import { skeletonOf } from "../confusables.ts";
-import type { SearchIndex } from "../search/index-table.ts";
+import type { SearchIndex } from "../search/segments.ts";
 import { STATE_VERSION_FIRST } from "../state-version.ts";
 import type { AccessChange } from "../types.ts";
 import { blockedIds, type DirectPeople, directKey, isDirect, isPublic } from "./access.ts";

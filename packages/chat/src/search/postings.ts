@@ -1,0 +1,169 @@
+// An inverted index of a few thousand texts, split into buckets by how the terms begin. So a term
+// and all that it is a prefix of are found in one bucket. A bucket is a run of
+//
+//   u8 length, the term in UTF-8, u16 count, u16 × count: the texts that have it
+
+export const BUCKETS = 128;
+/** Longer terms are cut, in texts and lookups alike. */
+const TERM_BYTES_MAX = 32;
+/** Each byte as it is indexed. 0 separates terms: that is all of ASCII but letters and digits. */
+const FOLDED = Uint8Array.from({ length: 256 }, (_, byte) => {
+  if (byte >= 0x80) return byte;
+  return /[a-z\d]/i.test(String.fromCharCode(byte)) ? byte | 0x20 : 0;
+});
+
+export interface Lookup {
+  readonly bucket: number;
+  readonly term: Uint8Array;
+  readonly isPrefix: boolean;
+}
+
+/** A prefix has at least two characters, or three bytes. */
+export function lookupOf(text: string, isPrefix: boolean): Lookup {
+  const term = Buffer.from(text).subarray(0, TERM_BYTES_MAX);
+  return { bucket: bucketOf(term, 0, term.length), term, isPrefix };
+}
+
+function bucketOf(bytes: Uint8Array, start: number, length: number): number {
+  const end = start + Math.min(length, (bytes[start] as number) < 0x80 ? 2 : 3);
+  let hash = 0;
+  for (let at = start; at < end; at++) hash = mix(hash, bytes[at] as number);
+  return (hash >>> 20) % BUCKETS;
+}
+
+function mix(hash: number, byte: number): number {
+  return Math.imul(hash ^ byte, 0x9e3779b1);
+}
+
+function sameBytes(a: Uint8Array, aAt: number, b: Uint8Array, bAt: number, count: number): boolean {
+  for (let at = 0; at < count; at++) if (a[aAt + at] !== b[bAt + at]) return false;
+  return true;
+}
+
+/** Calls `found` with the number of each text that has the term, in no order. */
+export function find(bucket: Uint8Array, lookup: Lookup, found: (text: number) => void): void {
+  const { term, isPrefix } = lookup;
+  const view = new DataView(bucket.buffer, bucket.byteOffset, bucket.length);
+  for (let at = 0, end = 0; at < bucket.length; at = end) {
+    const length = view.getUint8(at++);
+    end = at + length + 2 + 2 * view.getUint16(at + length);
+    const mayFit = isPrefix ? length >= term.length : length === term.length;
+    if (!mayFit || !sameBytes(bucket, at, term, 0, term.length)) continue;
+    for (at += length + 2; at < end; at += 2) found(view.getUint16(at));
+  }
+}
+
+/** The buckets for texts, by their numbers below 65,536. Their UTF-8 fits in `byteLength`. */
+export function invert(texts: ReadonlyMap<number, string>, byteLength: number): Uint8Array[] {
+  const bytes = Buffer.alloc(byteLength + texts.size);
+  const dictionary = new Dictionary(bytes);
+  let start = 0;
+  for (const [number, text] of texts) {
+    const end = start + bytes.write(text, start);
+    dictionary.addText(number, start, end);
+    start = end + 1;
+  }
+  return dictionary.buckets();
+}
+
+/** A term's fields in `#terms`. HEAD is its newest posting, NEXT the next term of its slot. */
+const [START, LENGTH, HEAD, NEXT, FIELDS] = [0, 1, 2, 3, 4];
+const SLOT_BITS = 15;
+/** A crowded slot lists a term twice rather than search on. So no text can make indexing slow. */
+const CHAIN_MAX = 8;
+
+/** A hash table in typed arrays, since a string for each word would cost more than all the rest. */
+class Dictionary {
+  readonly #bytes: Uint8Array;
+  readonly #slots = new Int32Array(2 ** SLOT_BITS);
+  readonly #terms: Int32Array;
+  /** For each posting, its text and the term's posting before it. Links of 0 end a list. */
+  readonly #texts: Uint16Array;
+  readonly #earlier: Int32Array;
+  #lastTerm = 0;
+  #lastPosting = 0;
+
+  constructor(bytes: Uint8Array) {
+    const most = Math.ceil(bytes.length / 2) + 1;
+    this.#bytes = bytes;
+    this.#terms = new Int32Array(most * FIELDS);
+    this.#texts = new Uint16Array(most);
+    this.#earlier = new Int32Array(most);
+  }
+
+  /** Folds the text in place. The byte at `end` is 0. */
+  addText(text: number, start: number, end: number): void {
+    const bytes = this.#bytes;
+    for (let at = start, from = start, hash = 0; at <= end; at++) {
+      const byte = FOLDED[bytes[at] as number] as number;
+      bytes[at] = byte;
+      hash = mix(hash, byte);
+      if (byte !== 0) continue;
+      if (at > from)
+        this.#post(this.#intern(from, Math.min(at - from, TERM_BYTES_MAX), hash), text);
+      from = at + 1;
+      hash = 0;
+    }
+  }
+
+  #intern(start: number, length: number, hash: number): number {
+    const terms = this.#terms;
+    const slot = hash >>> (32 - SLOT_BITS);
+    let term = this.#slots[slot] as number;
+    for (let left = CHAIN_MAX; term !== 0 && left > 0; left--) {
+      const known = terms[term + START] as number;
+      const isAsLong = terms[term + LENGTH] === length;
+      if (isAsLong && sameBytes(this.#bytes, known, this.#bytes, start, length)) return term;
+      term = terms[term + NEXT] as number;
+    }
+    this.#lastTerm += FIELDS;
+    term = this.#lastTerm;
+    terms[term + START] = start;
+    terms[term + LENGTH] = length;
+    terms[term + NEXT] = this.#slots[slot] as number;
+    this.#slots[slot] = term;
+    return term;
+  }
+
+  #post(term: number, text: number): void {
+    const head = this.#terms[term + HEAD] as number;
+    if (head !== 0 && this.#texts[head] === text) return;
+    const posting = ++this.#lastPosting;
+    this.#texts[posting] = text;
+    this.#earlier[posting] = head;
+    this.#terms[term + HEAD] = posting;
+  }
+
+  buckets(): Uint8Array[] {
+    const terms = this.#terms;
+    const buckets = Array.from({ length: BUCKETS }, (): number[] => []);
+    let size = 2 * this.#lastPosting;
+    for (let term = FIELDS; term <= this.#lastTerm; term += FIELDS) {
+      const length = terms[term + LENGTH] as number;
+      buckets[bucketOf(this.#bytes, terms[term + START] as number, length)]?.push(term);
+      size += 1 + length + 2;
+    }
+    const out = new DataView(new ArrayBuffer(size));
+    let end = 0;
+    return buckets.map((bucket) => {
+      const start = end;
+      for (const term of bucket) end = this.#write(term, out, end);
+      return new Uint8Array(out.buffer, start, end - start);
+    });
+  }
+
+  /** Returns where the term ends. */
+  #write(term: number, out: DataView, from: number): number {
+    const start = this.#terms[term + START] as number;
+    const length = this.#terms[term + LENGTH] as number;
+    let end = from;
+    out.setUint8(end++, length);
+    for (let at = start; at < start + length; at++) out.setUint8(end++, this.#bytes[at] as number);
+    let count = 0;
+    for (let at = this.#terms[term + HEAD]; at; at = this.#earlier[at]) {
+      out.setUint16(end + 2 * ++count, this.#texts[at] as number);
+    }
+    out.setUint16(end, count);
+    return end + 2 + 2 * count;
+  }
+}

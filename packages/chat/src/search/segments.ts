@@ -1,0 +1,209 @@
+// The full-text index. It lives in the chat file, so copies carry it, but it is not hashed and
+// apply never depends on it. A segment indexes a range of revisions, and is never changed or
+// merged. An edit or a deletion drops it, so the old words leave the file with the old text. It is
+// built again between batches. Meanwhile a search scans whatever no segment covers.
+import { MentionList } from "@parley/protocol";
+import { type Connection, query } from "../state/database.ts";
+import { contentHash } from "../state/hash.ts";
+import type { MetaRow } from "../state/meta.ts";
+import type { MessageRow } from "../state/tables.ts";
+import { BUCKETS, find, invert, type Lookup } from "./postings.ts";
+import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
+import { ASCII, termsOf, wordsOf } from "./words.ts";
+
+/** A change of tags, terms or their layout needs tables of other names. */
+export const SEARCH_TABLES = {
+  search_segments:
+    "first_id INTEGER PRIMARY KEY, last_id INTEGER NOT NULL, is_full INTEGER NOT NULL",
+  // id = first_id × BUCKETS + the bucket's number. Empty buckets have no row.
+  search_buckets: "id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, terms BLOB NOT NULL",
+};
+/** The indexes of older programs. They rebuild theirs when they find none. */
+const OLD_TABLES = ["search_index", "search_words", "search_changed"];
+
+type Range = [firstId: number, lastId: number];
+type Segment = [...Range, isFull: number];
+
+/** From the one that may cover an id, back to the oldest. */
+export const SEGMENTS = query<Segment>(
+  "SELECT * FROM search_segments WHERE first_id <= ? ORDER BY first_id DESC",
+);
+const BUCKET = query<[number, Uint8Array]>(
+  "SELECT checksum, terms FROM search_buckets WHERE id = ?",
+);
+const TEXTS = query<[number, number, number, string, Uint8Array | null]>(
+  "SELECT id, room_id, author_id, body, mentions FROM messages WHERE id BETWEEN ? AND ? AND NOT deleted",
+);
+
+/** A segment is full at either of these. Building it holds up apply for some milliseconds. */
+export const SEGMENT_REVISIONS = 4_096;
+const SEGMENT_BYTES = 256 * 1024;
+/** In a quiet moment, so many new revisions are worth building the last segment again. */
+const DUE_REVISIONS = 256;
+/** So many dropped segments may wait for a quiet moment (P11). */
+const GAPS_MAX = 4;
+
+const LINK = /https?:\/\/\S/i;
+
+type Tagged = Pick<MessageRow, "roomId" | "authorId" | "body" | "mentions">;
+
+/** The terms by which messages are filtered. No word has a §. */
+export function tagsOf({ roomId, authorId, body, mentions }: Tagged): string {
+  let tags = `§r${roomId} §a${authorId}`;
+  if (LINK.test(body)) tags += " §link";
+  if (mentions === null) return tags;
+  const { accountIds, room } = MentionList.decode(mentions);
+  for (const accountId of accountIds) tags += ` §m${accountId}`;
+  return room ? `${tags} §m0` : tags;
+}
+
+/**
+ * Marks up to where changes were noted. Any other stored value means that the index is stale. It is
+ * negative, so that older programs never trust their own index. It includes the Unicode version,
+ * on which the words of a text depend.
+ */
+export function followedTo(appliedIndex: number): number {
+  return -1 - appliedIndex * UNICODE_MARKS - unicodeMark();
+}
+
+/**
+ * The ids of a segment's messages that have a term of each list, the newest first.
+ * Undefined if the segment is damaged.
+ */
+export function matchesIn(
+  db: Connection,
+  [firstId, lastId]: Range,
+  lists: readonly (readonly Lookup[])[],
+): number[] | undefined {
+  let matches: Set<number> | undefined;
+  for (const any of lists) {
+    const left = new Set<number>();
+    const found = (offset: number) => matches?.has(offset) !== false && left.add(offset);
+    for (const [bucket, lookups] of Map.groupBy(any, ({ bucket }) => bucket)) {
+      const [checksum, terms] = db.get(BUCKET, firstId * BUCKETS + bucket) ?? [];
+      if (terms === undefined) continue;
+      if (checksum !== contentHash([lastId, terms])) return undefined;
+      for (const lookup of lookups) find(terms, lookup, found);
+    }
+    if (left.size === 0) return [];
+    matches = left;
+  }
+  return matches && [...matches].map((offset) => firstId + offset).sort((x, y) => y - x);
+}
+
+/** The writing side; the transactions are the machine's. */
+export class SearchIndex {
+  readonly #db: Connection;
+  /** Ranges up to `#indexed` that no segment covers. */
+  readonly #gaps: Range[] = [];
+  #indexed = 0;
+  #isStale: boolean;
+  /** Of the messages after `#indexed`; infinite = not known. */
+  #lagCharacters = 0;
+
+  constructor(db: Connection, { searchFollowed, appliedIndex }: MetaRow) {
+    this.#db = db;
+    const isFollowed = searchFollowed === followedTo(appliedIndex);
+    const segments = isFollowed ? db.all(SEGMENTS, appliedIndex).reverse() : [];
+    this.#isStale = segments.length === 0;
+    for (const [firstId, lastId] of segments) {
+      if (firstId > this.#indexed + 1) this.#gaps.push([this.#indexed + 1, firstId - 1]);
+      this.#indexed = lastId;
+    }
+    if (this.isDue(appliedIndex)) this.#lagCharacters = Number.POSITIVE_INFINITY;
+  }
+
+  /** To be stored with the state as of `appliedIndex`. */
+  position(appliedIndex: number): Pick<MetaRow, "searchIndexed" | "searchFollowed"> {
+    const searchFollowed = this.#isStale ? 0 : followedTo(appliedIndex);
+    return { searchIndexed: this.#indexed, searchFollowed };
+  }
+
+  /** Whether there is work for a quiet moment. */
+  isDue(appliedIndex: number): boolean {
+    const lag = appliedIndex - this.#indexed;
+    return lag >= DUE_REVISIONS || this.#gaps.length > 0 || this.isOverdue(appliedIndex);
+  }
+
+  /** Whether searches have too much to scan (P11). */
+  isOverdue(appliedIndex: number): boolean {
+    return (
+      this.#isStale ||
+      this.#gaps.length > GAPS_MAX ||
+      appliedIndex - this.#indexed >= SEGMENT_REVISIONS ||
+      this.#lagCharacters >= SEGMENT_BYTES
+    );
+  }
+
+  appended({ body }: MessageRow): void {
+    this.#lagCharacters += body.length;
+  }
+
+  replaced(before: MessageRow, after: MessageRow): void {
+    if (before.body === after.body && before.deleted === after.deleted) return;
+    if (before.id > this.#indexed) {
+      this.appended(after);
+      return;
+    }
+    const [firstId = 0, lastId = 0] = this.#db.get(SEGMENTS, before.id) ?? [];
+    if (lastId < before.id) return;
+    this.#drop(firstId);
+    this.#gaps.push([firstId, lastId]);
+  }
+
+  /** Builds one segment. Returns by how many revisions the index's end has moved. */
+  advance(appliedIndex: number): number {
+    if (this.#isStale) {
+      for (const name of OLD_TABLES) this.#db.run(`DROP TABLE IF EXISTS ${name}`);
+      for (const name of Object.keys(SEARCH_TABLES)) this.#db.run(`DELETE FROM ${name}`);
+      this.#isStale = false;
+    }
+    const gap = this.#gaps.pop();
+    if (gap !== undefined) {
+      const lastId = this.#build(gap);
+      if (lastId < gap[1]) this.#gaps.push([lastId + 1, gap[1]]);
+      return 0;
+    }
+    const before = this.#indexed;
+    if (before < appliedIndex) {
+      const [firstId = 0, , isFull = 1] = this.#db.get(SEGMENTS, before) ?? [];
+      if (!isFull) this.#drop(firstId);
+      this.#indexed = this.#build([isFull ? before + 1 : firstId, appliedIndex]);
+    }
+    if (this.#indexed === appliedIndex) this.#lagCharacters = 0;
+    return this.#indexed - before;
+  }
+
+  /** Indexes as much of the range as fits a segment, and returns where that ends. */
+  #build([firstId, upToId]: Range): number {
+    const fullId = firstId + SEGMENT_REVISIONS - 1;
+    let lastId = Math.min(upToId, fullId);
+    const texts = new Map<number, string>();
+    let bytes = 0;
+    for (const [id, roomId, authorId, body, mentions] of this.#db.iterate(TEXTS, firstId, lastId)) {
+      // In ASCII, `invert` finds the same terms by itself.
+      const terms = ASCII.test(body) ? body : termsOf(wordsOf(body)).join(" ");
+      const text = `${terms} ${tagsOf({ roomId, authorId, body, mentions })}`;
+      texts.set(id - firstId, text);
+      if (id > this.#indexed) this.#lagCharacters -= body.length;
+      // Emoji have no terms, but take time too.
+      bytes += Math.max(Buffer.byteLength(text), body.length);
+      if (bytes < SEGMENT_BYTES) continue;
+      lastId = id;
+      break;
+    }
+    const isFull = lastId === fullId || bytes >= SEGMENT_BYTES;
+    this.#db.run("INSERT INTO search_segments VALUES (?, ?, ?)", firstId, lastId, Number(isFull));
+    for (const [bucket, terms] of invert(texts, bytes).entries()) {
+      const row = [firstId * BUCKETS + bucket, contentHash([lastId, terms]), terms];
+      if (terms.length > 0) this.#db.run("INSERT INTO search_buckets VALUES (?, ?, ?)", ...row);
+    }
+    return lastId;
+  }
+
+  #drop(firstId: number): void {
+    const id = firstId * BUCKETS;
+    this.#db.run("DELETE FROM search_segments WHERE first_id = ?", firstId);
+    this.#db.run("DELETE FROM search_buckets WHERE id >= ? AND id < ?", id, id + BUCKETS);
+  }
+}
