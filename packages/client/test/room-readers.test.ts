@@ -90,16 +90,28 @@ test("somebody of whom nothing was known is looked up", async () => {
 
 test("who hides it goes at once, and who leaves", async () => {
   const { read, happens, now } = await looking();
-  read.set(BEN, 0);
-  await happens({ $case: "accountChanged", value: { ...BEN, readsHidden: true } });
+  const hiding = { ...BEN, readsHidden: true };
+  read.set(hiding, 0).delete(BEN);
+  await happens({ $case: "accountChanged", value: hiding });
   expect(now()).toBe("");
-  read.set(BEN, 3);
+  read.set(BEN, 3).delete(hiding);
   await happens({ $case: "accountChanged", value: BEN });
   expect(now()).toBe("ben 3");
   read.delete(BEN);
   const left = { roomId: 1, account: BEN, role: 0 as const, memberCount: 2 };
   await happens({ $case: "membershipChanged", value: left });
   expect(now()).toBe("");
+});
+
+test("only a member's new username or choice about receipts causes a load", async () => {
+  const { happens, loads } = await looking();
+  for (const account of [ALICE, BEN, CLEO, { ...BEN, id: 99 }]) {
+    await happens({ $case: "accountChanged", value: { ...account, displayName: "New" } });
+  }
+  expect(loads()).toBe(1);
+  await happens({ $case: "accountChanged", value: { ...ALICE, readsHidden: true } });
+  await happens({ $case: "accountChanged", value: { ...BEN, username: "deleted account" } });
+  expect(loads()).toBe(3);
 });
 
 test("with a new session it is loaded anew, and once more when its subscription has caught up", async () => {

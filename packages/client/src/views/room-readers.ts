@@ -1,5 +1,5 @@
 // How far the others in a small room have read.
-import { type Event, LIMITS, type ReadReceipts } from "@parley/protocol";
+import { type Account, type Event, LIMITS, type ReadReceipts } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
 import { platformClock } from "../platform.ts";
 import type { Clock } from "../ports.ts";
@@ -22,6 +22,8 @@ interface Room {
   watchers: number;
   /** The same object until it changes. */
   readers: readonly Reader[];
+  /** As loaded. Undefined during a load and after a failed one. */
+  members?: readonly Account[] | undefined;
   loading?: boolean;
   /** Something happened while it was being loaded. */
   again?: boolean;
@@ -108,14 +110,12 @@ export class RoomReaders extends View {
   #event(event: Event): void {
     const change = event.event;
     if (change?.$case === "accountChanged") {
-      const { id } = change.value;
-      const isOwn = id === this.#client.state.account?.id;
+      const { id, username, readsHidden } = change.value;
+      const isOutdated = (one: Account) =>
+        one.id === id && (one.username !== username || one.readsHidden !== readsHidden);
       for (const [roomId, room] of this.#rooms) {
-        const isKnown = room.readers.some(({ accountId }) => accountId === id);
-        // An account that hid its receipts until now may be in any room.
-        if (isOwn || isKnown || !change.value.readsHidden) void this.#load(roomId, room);
+        if (room.members?.some(isOutdated) ?? true) void this.#load(roomId, room);
       }
-      return;
     }
     if (change?.$case === "blocked") this.#loadAll();
     if (change?.$case !== "membershipChanged" && change?.$case !== "roomReset") return;
@@ -132,9 +132,11 @@ export class RoomReaders extends View {
     room.again = room.loading === true;
     if (room.loading) return;
     room.loading = true;
+    room.members = undefined;
     try {
       const pageSize = LIMITS.receiptMembersMax;
       const { members } = await this.#client.call("listMembers", { roomId, pageSize });
+      room.members = members.flatMap(({ account }) => account ?? []);
       const known = new Map(room.readers.map(({ accountId, seq }) => [accountId, seq]));
       const ownId = this.#client.state.account?.id;
       room.readers = members.flatMap(({ account, readSeq }) => {
