@@ -74,9 +74,16 @@ function trimmedFont(): Plugin {
   };
 }
 
-/** The encoder of a generated message that only servers send. */
-const SERVER_ENCODER =
-  /^ {2}encode\(\s*\w+: (?:\w+Response|ServerFrame|Reply|Event|Account|Room|Message),.*?^ {2}\},$/gms;
+const ENCODER = /^ {2}encode\(\s*\w+: (\w+),.*?^ {2}\},$/gms;
+
+/** The page encodes only its frames and requests, and the messages of their files within them. */
+function withoutServerEncoders(code: string): string {
+  const encoders = [...code.matchAll(ENCODER)];
+  const isSent = (type = ""): boolean =>
+    /Request$|^ClientFrame$/.test(type) ||
+    encoders.some(([body, outer]) => body.includes(` ${type}.encode(`) && isSent(outer));
+  return code.replace(ENCODER, (body, type) => (isSent(type) ? body : ""));
+}
 
 /** The page decodes requests only from zero bytes, to get their defaults. */
 const REQUEST_DECODER = /^ {2}decode\([^)]*\): (\w+Request) \{$.*?^ {2}\},$/gms;
@@ -89,24 +96,9 @@ function withoutServerCodecs(): Plugin {
     transform: {
       filter: { id: /\/protocol\/src\/generated\// },
       handler: (code) =>
-        code.replace(SERVER_ENCODER, "").replace(REQUEST_DECODER, "decode: createBase$1,"),
+        withoutServerEncoders(code).replace(REQUEST_DECODER, "decode: createBase$1,"),
     },
   };
-}
-
-interface Modules {
-  getModuleInfo(
-    id: string,
-  ): { readonly isEntry: boolean; readonly importers: readonly string[] } | null;
-}
-
-/** Whether an entry imports the module statically. */
-function isNeededFirst(id: string, modules: Modules, seen = new Set<string>()): boolean {
-  if (seen.has(id)) return false;
-  seen.add(id);
-  const info = modules.getModuleInfo(id);
-  if (info === null) return true;
-  return info.isEntry || info.importers.some((one) => isNeededFirst(one, modules, seen));
 }
 
 export default defineConfig({
@@ -136,11 +128,7 @@ export default defineConfig({
         // The first download compresses best as one chunk.
         codeSplitting: {
           groups: [
-            {
-              debugName: "shared",
-              name: (id, modules) => (isNeededFirst(id, modules) ? "shared" : null),
-              test: (id) => !OF_WORKER.test(id),
-            },
+            { name: "shared", tags: ["$initial"], test: (id) => !OF_WORKER.test(id) },
             // A group takes its imports along, unless an earlier one has them.
             { name: "sign-in-page", test: /\/(?:sign-in|password)-page\.tsx$/ },
             // The late parts are all fetched after sign-in, so they are one chunk too.

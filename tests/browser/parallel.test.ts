@@ -5,6 +5,7 @@ import "./parallel/blocks.ts";
 import "./parallel/changed-servers.ts";
 import "./parallel/composer.ts";
 import "./parallel/device.ts";
+import "./parallel/dialogs.ts";
 import "./parallel/everyday.ts";
 import "./parallel/files.ts";
 import "./parallel/governing.ts";

@@ -29,7 +29,11 @@ import { choose, saved, sendFiles } from "./with-files.ts";
 
 const SUITE = { tags: "slow", timeout: 600_000 };
 const AVATAR = { x: 0, y: 0, width: 64, height: 64 };
-const NEW_FEATURES = /^Saved|Set a status|Upload picture|Save for later/;
+// An open dialog hides the sidebar from screen readers.
+const NEW_FEATURES = {
+  name: /^Saved|Set a status|Upload picture|Save for later/,
+  includeHidden: true,
+};
 const NOT_YET = "after they're upgraded";
 
 let browser: Browser;
@@ -200,7 +204,7 @@ describe.runIf(HAS_RELEASE && WHOLE_CHROMIUM !== undefined)("the last release", 
     await page.getByRole("dialog").getByText("welcome").waitFor();
     await page.keyboard.press("Escape");
     await openAccount(page);
-    await expect.poll(() => page.getByRole("button", { name: NEW_FEATURES }).count()).toBe(3);
+    await expect.poll(() => page.getByRole("button", NEW_FEATURES).count()).toBe(3);
   });
 
   test("has servers that work with the new page, which says what they can't do yet", async () => {
@@ -242,7 +246,7 @@ describe.runIf(HAS_RELEASE && WHOLE_CHROMIUM !== undefined)("the last release", 
       await page.keyboard.press("Enter");
       await page.getByText("Name updated.").waitFor();
       await page.getByText("Not available on this server.").waitFor();
-      expect(await page.getByRole("button", { name: NEW_FEATURES }).count()).toBe(0);
+      expect(await page.getByRole("button", NEW_FEATURES).count()).toBe(0);
       expect(await page.getByRole("alert").allTextContents()).toEqual([]);
       await page.keyboard.press("Escape");
       await attach(page, `${word}.txt`);
@@ -255,7 +259,7 @@ describe.runIf(HAS_RELEASE && WHOLE_CHROMIUM !== undefined)("the last release", 
       await answer.getByRole("button", { name: "👍, 1" }).waitFor();
       await answer.getByRole("button", { name: `@Ada ${word}` }).hover();
       await answer.getByRole("button", { name: "More actions" }).click();
-      expect(await page.getByRole("menu").textContent()).not.toMatch(NEW_FEATURES);
+      expect(await page.getByRole("menu").textContent()).not.toMatch(NEW_FEATURES.name);
       await page.keyboard.press("Escape");
     };
     await tryEverything("new");

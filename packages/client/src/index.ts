@@ -75,8 +75,8 @@ export {
 } from "./views/chat-sync.ts";
 export { COMMITTED_KEPT_MAX, Deliveries, type Delivery } from "./views/deliveries.ts";
 export { type Health, HealthMonitor } from "./views/health.ts";
-export type { Observable } from "./views/observable.ts";
+export { BlockedAccounts, SavedMessages } from "./views/id-sets.ts";
+export { type Observable, ObservableValue, View } from "./views/observable.ts";
 export { type Presence, Presences } from "./views/presences.ts";
 export { type Reader, RoomReaders } from "./views/room-readers.ts";
-export { SavedMessages } from "./views/saved-messages.ts";
 export { type RoomTypist, Typists, typingText } from "./views/typists.ts";

@@ -178,11 +178,7 @@ describe.skipIf(CHROMIUM === undefined)(
         await dialog.waitFor();
         await hasNoViolations(page);
         // Tab goes around in it, and does not reach the page behind.
-        const isInside = () =>
-          page.evaluate(() => {
-            const element = document.activeElement;
-            return element === document.body || element?.closest("dialog") !== null;
-          });
+        const isInside = () => dialog.evaluate((it) => it.contains(document.activeElement));
         for (let presses = 0; presses < 6; presses += 1) {
           await keyboard.press("Tab");
           expect(await isInside(), `${before}: inside`).toBe(true);

@@ -35,8 +35,8 @@ function strangers(page: Page): Promise<string[]> {
             while (outside(text) !== text) text = outside(text);
             const repeatsName = text === node.querySelector("bdi")?.textContent;
             const isName = name === "title" && (repeatsName || node.closest(theirs) !== null);
-            const isRoom = node.matches(".room-page");
-            if (isWord(text) && !isName && !isRoom && node.closest(data) === null)
+            const isTheirs = node.matches(".room-page, .status-mark");
+            if (isWord(text) && !isName && !isTheirs && node.closest(data) === null)
               found.push(`${name}: ${text}`);
           }
           continue;
@@ -64,7 +64,7 @@ function cutOff(page: Page): Promise<string[]> {
     const found = new Set<string>();
     // Text for screen readers is one pixel wide.
     const isForReaders = (element: Element) => element.getBoundingClientRect().width <= 1;
-    for (const area of document.querySelectorAll(".sidebar, main, dialog[open], .popup")) {
+    for (const area of document.querySelectorAll(".sidebar, main, .modal, .popup")) {
       const isElsewhere = (one: Element) => (one.closest(".popup") ?? area) !== area;
       const limits = area.getBoundingClientRect();
       const walker = document.createTreeWalker(area, NodeFilter.SHOW_TEXT);
@@ -309,7 +309,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await page.getByLabel(said("signIn.password")).fill("a long password");
     await page.getByRole("button", { name: said("signIn.enter") }).click();
     await nav(page).locator(".switch [data-icon=search]").click();
-    await page.locator("dialog[open] input").fill("before:monday");
+    await page.locator(".modal input").fill("before:monday");
     await isTold(englishProblems.searchDay);
     expect(lars.complaints).toEqual([]);
     await stage.dismiss(lars);

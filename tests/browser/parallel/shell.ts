@@ -118,7 +118,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     await page.getByRole("menuitemradio", { name: "System", checked: true }).waitFor();
     await hasNoViolations(page);
     await page.keyboard.press("Escape");
-    await page.locator("dialog[open] .select:focus").waitFor();
+    await page.locator(".modal .select:focus").waitFor();
     expect([...inga.modals, ...inga.complaints]).toEqual([]);
     await Promise.all([stage.dismiss(inga), hugo.close()]);
   });

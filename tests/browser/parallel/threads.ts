@@ -2,6 +2,7 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
+import { sdkPerson } from "../sdk-person.ts";
 import { say } from "../steps/composer.ts";
 import { actOn, delivered } from "../steps/messages.ts";
 import { confirming } from "../steps/shell.ts";
@@ -135,5 +136,31 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await inThread(theo.page, "and more of it").waitFor();
     expect(theo.complaints).toEqual([]);
     await stage.dismiss(theo);
+  });
+
+  test("the last reply shows its time, and from the next day on its date too", {
+    tags: "slow",
+  }, async ({ expect }) => {
+    const client = await sdkPerson(stage.cluster, "nightowl");
+    const roomId = await stage.enter(client, "night shift");
+    const { seq: threadRootSeq } = (await client.send(roomId, "anyone up?")).message;
+    const { sentAtMs } = (await client.send(roomId, "me", { threadRootSeq })).message;
+    const { page, context } = await stage.browserOf(client, {
+      room: "night shift",
+      browser: stage.browser,
+    });
+    await page.clock.install();
+    await page.reload();
+    const link = room(page).getByRole("link", { name: "1 reply" });
+    expect(await link.textContent()).toMatch(/^1 reply · last \d+:\d\d\s?[AP]M$/);
+    // A server would correct the page's clock, so the page reopens from its cache without one.
+    await page.routeWebSocket(/./, (socket) => socket.close());
+    await page.reload();
+    await link.waitFor();
+    await page.clock.fastForward("24:00:00");
+    await link
+      .getByText(new Date(sentAtMs).toLocaleDateString("en-US", { dateStyle: "medium" }))
+      .waitFor();
+    await Promise.all([context.close(), client.close()]);
   });
 });

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { describe, test } from "vitest";
 import { ORDINARY } from "../browser-pool.ts";
 import { CHROMIUM, hasNoViolations, PATIENCE_MS, Person, PHONE, VIEWPORT } from "../chromium.ts";
@@ -18,6 +19,7 @@ const AS_TYPED = [
   "    four spaces",
   "\ta tab",
 ].join("\n");
+const EMOJI_FONT = "/usr/share/fonts/truetype/noto/NotoColorEmoji.ttf";
 
 describe.skipIf(CHROMIUM === undefined)("unusual input", SUITE, () => {
   test("sums, paths and spacing are seen as typed, and East Asian signs end links and bold", async ({
@@ -49,14 +51,13 @@ describe.skipIf(CHROMIUM === undefined)("unusual input", SUITE, () => {
     const field = page.getByLabel("Display name");
     await field.fill("🦔".repeat(64));
     // An input method's keys neither submit a form nor close its dialog.
-    for (const key of ["Enter", "Escape"]) {
-      const init = { key, keyCode: 229, bubbles: true, cancelable: true };
-      const acts = field.evaluate(
-        (it, all) => it.dispatchEvent(new KeyboardEvent("keydown", all)),
-        init,
-      );
-      expect(await acts, key).toBe(false);
-    }
+    const init = { key: "Enter", keyCode: 229, bubbles: true, cancelable: true };
+    const submits = field.evaluate(
+      (it, all) => it.dispatchEvent(new KeyboardEvent("keydown", all)),
+      init,
+    );
+    expect(await submits).toBe(false);
+    await field.dispatchEvent("keydown", { ...init, key: "Escape" });
     await field.press("Enter");
     await page.getByRole("alert").getByText("too long").waitFor();
     expect(await field.inputValue()).toBe("🦔".repeat(64));
@@ -91,6 +92,25 @@ describe.skipIf(CHROMIUM === undefined)("unusual input", SUITE, () => {
     expect(person.complaints).toEqual([]);
     await stage.dismiss(person);
   });
+
+  test.skipIf(!existsSync(EMOJI_FONT))(
+    "emoji are drawn in colour, digits are not",
+    async ({ expect }) => {
+      const person = await stage.member("smiler", { room: "palette" });
+      await say(person.page, "😂 123 😮");
+      await person.page.locator("[data-seq] .body p").waitFor();
+      const session = await person.context.newCDPSession(person.page);
+      const { root } = await session.send("DOM.getDocument");
+      await session.send("CSS.enable");
+      const text = await session.send("DOM.querySelector", {
+        nodeId: root.nodeId,
+        selector: ".body p",
+      });
+      const { fonts } = await session.send("CSS.getPlatformFontsForNode", text);
+      expect(fonts.find((one) => one.familyName === "Noto Color Emoji")?.glyphCount).toBe(2);
+      await person.context.close();
+    },
+  );
 
   test("dates in a search are the reader's own days", async ({ expect }) => {
     const client = await sdkPerson(stage.cluster, "islander");

@@ -274,6 +274,10 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await page.getByText("3 selected").waitFor();
     expect(dirk.modals).toEqual([]);
     const remove = page.getByRole("toolbar").getByRole("button", { name: "Delete" });
+    // The Escape of an input method or of the question keeps the selection.
+    await remove.dispatchEvent("keydown", { key: "Escape", keyCode: 229 });
+    await remove.click();
+    await page.getByRole("alertdialog").press("Escape");
     const question = await confirming(page, () => remove.click());
     await until(
       async () => (await page.getByText("This message was deleted.").count()) === 3,

@@ -12,7 +12,8 @@ export async function signUp(page: Page, username: string, setupToken?: string):
   await fillSignUp(page, username);
   if (setupToken !== undefined) await page.getByLabel("Setup token").fill(setupToken);
   await page.getByRole("button", { name: "Create account" }).click();
-  await page.getByRole("navigation").waitFor();
+  // On a phone, the first room hides the sidebar.
+  await page.locator(".shell").waitFor();
 }
 
 export async function signIn(

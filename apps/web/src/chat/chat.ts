@@ -1,5 +1,6 @@
 // The signed-in chat: the SDK's client with its outbox, cache and monitors.
 import {
+  BlockedAccounts,
   ChatSync,
   Deliveries,
   deleteOutbox,
@@ -7,6 +8,8 @@ import {
   HealthMonitor,
   IndexedDbCache,
   IndexedDbOutbox,
+  ObservableValue,
+  type OutboxItem,
   outboxName,
   ParleyClient,
   type ParleyError,
@@ -24,10 +27,8 @@ import {
 import { t } from "../text/t.ts";
 import { arrivedStore, keptFiles } from "./arrived.ts";
 import { Avatars } from "./avatars.ts";
-import { Blocked } from "./blocked.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
 import { NodesOfPage } from "./nodes-of-page.ts";
-import { OutboxView } from "./outbox-view.ts";
 import { People } from "./people.ts";
 import { ReadMarks } from "./read-marks.ts";
 import {
@@ -66,10 +67,11 @@ export class Chat {
   readonly sync: ChatSync;
   readonly deliveries: Deliveries;
   readonly health: HealthMonitor;
-  readonly outbox: OutboxView;
+  /** Messages that are not committed yet, in order. */
+  readonly outbox: ObservableValue<readonly OutboxItem[]>;
   readonly cluster: ClusterWatch;
   readonly reads: ReadMarks;
-  readonly blocked: Blocked;
+  readonly blocked: BlockedAccounts;
   readonly typists: Typists;
   readonly readers: RoomReaders;
   readonly presences: Presences;
@@ -84,7 +86,7 @@ export class Chat {
   /** By `threadKey`. */
   readonly #uploads = new Map<string, Uploads>();
   readonly #goneListeners = new Set<(roomId: number) => void>();
-  readonly #stops: (() => void)[];
+  readonly #stops: (() => void)[] = [];
 
   private constructor(
     signIn: SavedSignIn,
@@ -98,35 +100,29 @@ export class Chat {
     this.client = client;
     this.sync = sync;
     this.#cache = cache;
-    this.deliveries = new Deliveries(client);
-    this.health = new HealthMonitor(client);
-    this.outbox = new OutboxView(client);
-    this.cluster = new ClusterWatch(client);
-    this.reads = new ReadMarks(client);
-    this.blocked = new Blocked(client, sync);
-    this.typists = new Typists(client);
-    this.readers = new RoomReaders(client, sync);
-    this.presences = new Presences(client);
+    this.deliveries = this.#own(new Deliveries(client));
+    this.health = this.#own(new HealthMonitor(client));
+    this.outbox = new ObservableValue(client.outbox());
+    this.cluster = this.#own(new ClusterWatch(client));
+    this.reads = this.#own(new ReadMarks(client));
+    this.blocked = this.#own(new BlockedAccounts(client, sync));
+    this.typists = this.#own(new Typists(client));
+    this.readers = this.#own(new RoomReaders(client, sync));
+    this.presences = this.#own(new Presences(client));
     this.people = new People(client);
-    this.avatars = new Avatars(client);
-    this.saved = new SavedMessages(client, sync);
-    const nodes = new NodesOfPage(client, () => {
-      const hasUnsent = kept.problem !== undefined && this.outbox.getSnapshot().length > 0;
-      return hasUnsent || this.hasUnkept;
-    });
-    const leaving = new AbortController();
-    const onVisibility = () => {
-      if (document.visibilityState === "hidden") this.reads.hurry();
-    };
-    document.addEventListener("visibilitychange", onVisibility, { signal: leaving.signal });
-    this.#stops = [
-      () => leaving.abort(),
+    this.avatars = this.#own(new Avatars(client));
+    this.saved = this.#own(new SavedMessages(client, sync));
+    const hasUnsent = () => kept.problem !== undefined && client.outbox().length > 0;
+    this.#own(new NodesOfPage(client, () => hasUnsent() || this.hasUnkept));
+    const onVisibility = () => document.visibilityState === "hidden" && this.reads.hurry();
+    document.addEventListener("visibilitychange", onVisibility);
+    this.#stops.push(
+      () => document.removeEventListener("visibilitychange", onVisibility),
       probeOnWake(client),
-      () => nodes.close(),
       sync.onEvents((events) => {
         for (const event of events) {
           if (event.event?.$case === "roomRemoved") this.#purge(event.event.value.roomId);
-          if (event.event?.$case === "accountChanged") this.people.changed(event.event.value);
+          if (event.event?.$case === "accountChanged") this.people.update(event.event.value);
           for (const list of this.#lists) if (roomOf(event) === list.roomId) list.apply(event);
         }
       }),
@@ -135,14 +131,21 @@ export class Chat {
         this.people.reset();
         for (const list of this.#lists) list.reset();
       }),
-      // The row must not vanish if the response arrives before the event.
       client.onOutbox((change) => {
+        this.outbox.set(client.outbox());
+        // The row must not vanish if the response arrives before the event.
         if (change.kind !== "committed") return;
         const { message } = change.result;
         this.#timelines.get(message.roomId)?.add(message);
         this.#threads.get(threadKey(message.roomId, message.threadRootSeq))?.add(message);
       }),
-    ];
+    );
+  }
+
+  /** Closes `part` with the chat. */
+  #own<Part extends { close(): void }>(part: Part): Part {
+    this.#stops.push(() => part.close());
+    return part;
   }
 
   /** Fires after the user loses a room and its data is purged. */
@@ -179,12 +182,8 @@ export class Chat {
 
   /** A draft's files, which survive switching rooms. */
   uploads(roomId: number, threadRootSeq: number): Uploads {
-    const key = threadKey(roomId, threadRootSeq);
-    const known = this.#uploads.get(key);
-    if (known !== undefined) return known;
-    const uploads = new Uploads(this.client, arrivedStore(this.scope, roomId, threadRootSeq));
-    this.#uploads.set(key, uploads);
-    return uploads;
+    const create = () => new Uploads(this.client, arrivedStore(this.scope, roomId, threadRootSeq));
+    return cached(this.#uploads, threadKey(roomId, threadRootSeq), Infinity, create);
   }
 
   /** The names of all drafts' files, including those from before a reload. */
@@ -299,16 +298,6 @@ export class Chat {
 
   async close(): Promise<void> {
     for (const stop of this.#stops) stop();
-    this.cluster.close();
-    this.reads.close();
-    this.avatars.close();
-    this.saved.close();
-    this.typists.close();
-    this.readers.close();
-    this.presences.close();
-    this.deliveries.close();
-    this.health.close();
-    this.outbox.close();
     await this.sync.close();
     await this.client.close();
   }

@@ -61,13 +61,13 @@ test("a new name counts from when it is told, also for what was read or written 
   people.load(7);
   await asked[0]?.answer("Ada", "Ben");
   people.load();
-  people.changed(account(1, "ada", "Ada L."));
+  people.update(account(1, "ada", "Ada L."));
   expect([people.nameOf(1), people.of(7)[0]?.displayName]).toEqual(["Ada L.", "Ada L."]);
   // This answer was under way.
   await asked[1]?.answer("Ada", "Ben");
   expect([people.nameOf(1), people.nameOf(2)]).toEqual(["Ada L.", "Ben"]);
   expect([people.authorOf(message), people.authorOf(undefined)]).toEqual(["ada", ""]);
-  people.changed(account(1, "deleted account", "deleted account"));
+  people.update(account(1, "deleted account", "deleted account"));
   expect(people.authorOf(message)).toBe("deleted account");
   // What is loaded anew is newer.
   people.reset();

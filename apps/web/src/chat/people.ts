@@ -39,7 +39,7 @@ export class People extends Store {
     );
   }
 
-  changed(account: Account): void {
+  update(account: Account): void {
     const [oldest = 0] = this.#told.set(account.id, account).keys();
     if (this.#told.size > TOLD_MAX) this.#told.delete(oldest);
     this.#show(this.#members);
@@ -98,6 +98,6 @@ export class People extends Store {
 
   /** Empty if unknown. */
   usernameOf(accountId: number): string {
-    return this.#byId.get(accountId)?.username ?? "";
+    return this.accountOf(accountId)?.username ?? "";
   }
 }

@@ -80,7 +80,7 @@ export class ReadMarks extends Store {
     this.notify();
   }
 
-  close(): void {
+  override close(): void {
     for (const { timer } of this.#marks.values()) clearTimeout(timer);
     this.#marks.clear();
   }

@@ -2,40 +2,37 @@
 import { expect, test, vi } from "vitest";
 import {
   draftedRooms,
-  draftOf,
   draftsOf,
   draftsOfOthers,
   forgetDrafts,
   forgetOthers,
   keeping,
   roomsOfDrafts,
-  saveDraft,
-  saveTextAside,
-  textAside,
+  savedDraft,
 } from "./saved.ts";
 
 test("what was written in a room is forgotten with its threads and what is kept aside, and nothing of others", () => {
-  saveDraft("c:1", 1, 0, "in the room");
-  saveDraft("c:1", 1, 7, "in a thread");
-  saveTextAside("c:1", 1, 0, "aside");
-  saveDraft("c:1", 12, 0, "elsewhere");
-  saveDraft("c:12", 1, 0, "somebody else's");
+  savedDraft("c:1", 1, 0).set("in the room");
+  savedDraft("c:1", 1, 7).set("in a thread");
+  savedDraft("c:1", 1, 0).aside.set("aside");
+  savedDraft("c:1", 12, 0).set("elsewhere");
+  savedDraft("c:12", 1, 0).set("somebody else's");
   expect([...roomsOfDrafts("c:1")].sort()).toEqual([1, 12]);
   forgetDrafts("c:1", 1);
-  expect([draftOf("c:1", 1, 0), draftOf("c:1", 1, 7), textAside("c:1", 1, 0)]).toEqual([
-    "",
-    "",
-    "",
-  ]);
-  expect(draftOf("c:1", 12, 0)).toBe("elsewhere");
-  expect(draftOf("c:12", 1, 0)).toBe("somebody else's");
+  expect([
+    savedDraft("c:1", 1, 0).get(),
+    savedDraft("c:1", 1, 7).get(),
+    savedDraft("c:1", 1, 0).aside.get(),
+  ]).toEqual(["", "", ""]);
+  expect(savedDraft("c:1", 12, 0).get()).toBe("elsewhere");
+  expect(savedDraft("c:12", 1, 0).get()).toBe("somebody else's");
 });
 
 test("what was written for other clusters or as other accounts is told, and forgotten; one's own stays", () => {
   forgetOthers("mine:1");
-  saveDraft("mine:1", 1, 0, "mine");
-  saveDraft("mine:12", 1, 0, "of another account");
-  saveTextAside("old:1", 3, 0, "of another cluster");
+  savedDraft("mine:1", 1, 0).set("mine");
+  savedDraft("mine:12", 1, 0).set("of another account");
+  savedDraft("old:1", 3, 0).aside.set("of another cluster");
   expect([...draftsOfOthers("mine:1")].sort()).toEqual([
     "of another account",
     "of another cluster",
@@ -43,13 +40,13 @@ test("what was written for other clusters or as other accounts is told, and forg
   expect(draftsOf("mine:1")).toEqual(["mine"]);
   forgetOthers("mine:1");
   expect(draftsOfOthers("mine:1")).toEqual([]);
-  expect(draftOf("mine:1", 1, 0)).toBe("mine");
+  expect(savedDraft("mine:1", 1, 0).get()).toBe("mine");
 });
 
 test("the sidebar hears when a draft appears or goes, but not of every key", () => {
   const heard: boolean[] = [];
   const stop = draftedRooms.subscribe(() => heard.push(draftedRooms.has("d:1", 4)));
-  for (const text of ["a", "ab", "abc", ""]) saveDraft("d:1", 4, 0, text);
+  for (const text of ["a", "ab", "abc", ""]) savedDraft("d:1", 4, 0).set(text);
   stop();
   expect(heard).toEqual([true, false]);
 });
@@ -59,7 +56,7 @@ test.each(["QuotaExceededError", "NS_ERROR_DOM_QUOTA_REACHED"])("%s means full s
     throw new DOMException("", name);
   };
   vi.stubGlobal("localStorage", { setItem });
-  saveDraft("f:1", 1, 0, name);
+  savedDraft("f:1", 1, 0).set(name);
   vi.unstubAllGlobals();
-  expect([keeping.getSnapshot(), draftOf("f:1", 1, 0)]).toEqual(["full", name]);
+  expect([keeping.getSnapshot(), savedDraft("f:1", 1, 0).get()]).toEqual(["full", name]);
 });

@@ -1,6 +1,6 @@
 // The session, node addresses and drafts, in local storage. If that is blocked or full, they stay
 // in memory and `keeping` reports it.
-import type { Observable } from "@parley/client/browser";
+import { ObservableValue } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
 export interface SavedSignIn {
@@ -11,11 +11,10 @@ export interface SavedSignIn {
   readonly username: string;
 }
 
-const SIGN_IN = "parley:sign-in";
+export const SIGN_IN = "parley:sign-in";
 const SERVERS = "parley:servers";
 const TYPING = "parley:typing";
 const DRAFT = "parley:draft:";
-const ASIDE = ":aside";
 const SERVERS_MAX = 64;
 const PROBE = "parley:probe";
 /** Browsers allow about 5 Mi per origin. A longer draft would crowd out everything else. */
@@ -30,19 +29,7 @@ const memory = new Map<string, string>();
 /** Empty if everything is stored. */
 export type KeepingProblem = "" | "forbidden" | "full";
 
-let problem: KeepingProblem = "";
-const changes = new Store();
-
-export const keeping: Observable<KeepingProblem> = {
-  subscribe: changes.subscribe,
-  getSnapshot: () => problem,
-};
-
-function setProblem(now: KeepingProblem): void {
-  if (now === problem) return;
-  problem = now;
-  changes.notify();
-}
+export const keeping = new ObservableValue<KeepingProblem>("");
 
 /** Whether closing the page would lose a draft. */
 export function hasUnkeptDraft(): boolean {
@@ -64,39 +51,27 @@ export function write(key: string, value: string | undefined): void {
   const isNewOrGone = (read(key) === undefined) !== (value === undefined);
   // Stored values are not cached, because another tab may change them.
   memory.delete(key);
-  const refusal = value === undefined ? remove(key) : store(key, value);
+  const refusal = store(key, value);
   if (refusal !== "" && value !== undefined) memory.set(key, value);
   // There may be room again for values that were refused.
   if (refusal === "") {
     for (const [other, kept] of [...memory]) if (store(other, kept) === "") memory.delete(other);
   }
-  if (refusal !== "") setProblem(refusal);
-  else if (memory.size === 0) setProblem("");
+  if (refusal !== "") keeping.set(refusal);
+  else if (memory.size === 0) keeping.set("");
   if (isNewOrGone) draftedRooms.notify();
 }
 
-function store(key: string, value: string): KeepingProblem {
-  if (key.startsWith(DRAFT) && value.length > DRAFT_CHARACTERS_MAX) return "full";
+function store(key: string, value: string | undefined): KeepingProblem {
   try {
-    localStorage.setItem(key, value);
+    if (value === undefined) localStorage.removeItem(key);
+    else if (key.startsWith(DRAFT) && value.length > DRAFT_CHARACTERS_MAX) return "full";
+    else localStorage.setItem(key, value);
     return "";
   } catch (cause) {
-    return refusalOf(cause);
+    // Firefox calls it NS_ERROR_DOM_QUOTA_REACHED.
+    return cause instanceof Error && /quota/i.test(cause.name) ? "full" : "forbidden";
   }
-}
-
-function remove(key: string): KeepingProblem {
-  try {
-    localStorage.removeItem(key);
-    return "";
-  } catch (cause) {
-    return refusalOf(cause);
-  }
-}
-
-function refusalOf(cause: unknown): KeepingProblem {
-  // Firefox calls it NS_ERROR_DOM_QUOTA_REACHED.
-  return cause instanceof Error && /quota/i.test(cause.name) ? "full" : "forbidden";
 }
 
 /** Detects blocked storage before there is anything to lose. */
@@ -138,17 +113,8 @@ export function savedSignIn(): SavedSignIn | undefined {
 
 export function saveSignIn(signIn: SavedSignIn | undefined): void {
   // If storage is full, the old session must not come back after a reload.
-  remove(SIGN_IN);
+  store(SIGN_IN, undefined);
   write(SIGN_IN, signIn === undefined ? undefined : JSON.stringify(signIn));
-}
-
-/** Calls `listener` when another tab signs in or out. Returns how to stop it. */
-export function onSignInElsewhere(listener: () => void): () => void {
-  const onStorage = (event: StorageEvent) => {
-    if (event.key === SIGN_IN || event.key === null) listener();
-  };
-  window.addEventListener("storage", onStorage);
-  return () => window.removeEventListener("storage", onStorage);
 }
 
 /** The node that served the page comes first. */
@@ -176,32 +142,16 @@ export function draftKey(scope: string, roomId: number, threadRootSeq: number): 
   return `${DRAFT}${scope}:${roomId}${thread}`;
 }
 
-export function draftOf(scope: string, roomId: number, threadRootSeq: number): string {
-  return read(draftKey(scope, roomId, threadRootSeq)) ?? "";
-}
-
-export function saveDraft(
-  scope: string,
-  roomId: number,
-  threadRootSeq: number,
-  text: string,
-): void {
-  write(draftKey(scope, roomId, threadRootSeq), text === "" ? undefined : text);
-}
-
-/** An oversized paste. It stays out of the field. */
-export function textAside(scope: string, roomId: number, threadRootSeq: number): string {
-  return read(`${draftKey(scope, roomId, threadRootSeq)}${ASIDE}`) ?? "";
-}
-
-export function saveTextAside(
-  scope: string,
-  roomId: number,
-  threadRootSeq: number,
-  text: string,
-): void {
-  const key = `${draftKey(scope, roomId, threadRootSeq)}${ASIDE}`;
-  write(key, text === "" ? undefined : text);
+/** A composer's text. `aside` is an oversized paste, which stays out of the field. */
+export function savedDraft(scope: string, roomId: number, threadRootSeq: number) {
+  const key = draftKey(scope, roomId, threadRootSeq);
+  const textAt = (at: string) => ({
+    get: () => read(at) ?? "",
+    set: (text: string) => write(at, text || undefined),
+  });
+  const { get, set } = textAt(key);
+  const prepend = (text: string) => set([text, get()].filter(Boolean).join("\n\n"));
+  return { get, set, prepend, aside: textAt(`${key}:aside`) };
 }
 
 /** Includes the room's threads. */
@@ -246,7 +196,7 @@ export function draftsOf(scope: string): readonly string[] {
 
 /** Drafts left by other accounts or clusters on this origin. */
 export function draftsOfOthers(scope: string): readonly string[] {
-  return textsAt(keysOfOthers(DRAFT, scope));
+  return textsAt(keysOfOthers(scope));
 }
 
 function textsAt(keys: readonly string[]): readonly string[] {
@@ -255,11 +205,11 @@ function textsAt(keys: readonly string[]): readonly string[] {
 
 /** Deletes those drafts and their files. */
 export function forgetOthers(scope: string): void {
-  for (const key of keysOfOthers(DRAFT, scope)) write(key, undefined);
+  for (const key of keysOfOthers(scope)) write(key, undefined);
 }
 
-function keysOfOthers(kind: string, scope: string): readonly string[] {
-  return keptKeys(kind).filter((key) => !`${key}:`.startsWith(`${kind}${scope}:`));
+function keysOfOthers(scope: string): readonly string[] {
+  return keptKeys(DRAFT).filter((key) => !`${key}:`.startsWith(`${DRAFT}${scope}:`));
 }
 
 export function forgetKept(scope: string): void {

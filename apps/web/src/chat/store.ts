@@ -1,13 +1,8 @@
-/** State that the UI subscribes to. */
-export class Store {
-  readonly #listeners = new Set<() => void>();
+import { View } from "@parley/client/browser";
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  };
-
+/** State that the UI subscribes to, and whose changes anyone may announce. */
+export class Store extends View {
   notify(): void {
-    for (const listener of [...this.#listeners]) listener();
+    this.changed();
   }
 }

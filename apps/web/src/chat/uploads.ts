@@ -7,7 +7,6 @@ import {
   type ParleyClient,
   ParleyError,
 } from "@parley/client/browser";
-import { uploadFile } from "@parley/client/files";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
 import { Store } from "./store.ts";
 
@@ -182,6 +181,7 @@ export class Uploads extends Store {
       // Some browsers never retry a failed import. The file then goes without a preview.
       const pictures = await import("./pictures.ts").catch(() => undefined);
       const preview = await pictures?.previewOf(bytes);
+      const { uploadFile } = await import("@parley/client/files");
       const wanted = { clientFileId: id, name: source.name, bytes, preview };
       const file = await uploadFile(this.#client, wanted, {
         signal: abort.signal,

@@ -121,7 +121,8 @@ export class ChatSync {
     const page = await this.#client.call("history", { roomId, beforeSeq, limit });
     const { messages, revision, stale } = page;
     if (!stale && isWithoutGap(messages)) {
-      await this.#tryStore((store) => store.keep({ roomId, messages, revision }));
+      // The reader need not wait for the disk.
+      void this.#tryStore((store) => store.keep({ roomId, messages, revision }));
     }
     return { messages, from: "node" };
   }

@@ -26,7 +26,7 @@ export abstract class View {
   }
 }
 
-export class ObservableValue<T extends object> extends View implements Observable<T> {
+export class ObservableValue<T> extends View implements Observable<T> {
   #value: T;
 
   constructor(value: T) {
@@ -44,7 +44,8 @@ export class ObservableValue<T extends object> extends View implements Observabl
   }
 }
 
-function sameFields(one: object, other: object): boolean {
+function sameFields(one: unknown, other: unknown): boolean {
+  if (!(one instanceof Object && other instanceof Object)) return one === other;
   const [left, right] = [Object.entries(one), new Map(Object.entries(other))];
   if (left.length !== right.size) return false;
   return left.every(([key, value]) => right.has(key) && Object.is(value, right.get(key)));

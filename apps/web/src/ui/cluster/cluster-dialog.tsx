@@ -1,4 +1,5 @@
-import { type ClusterPicture, type NodePicture, troubleText } from "../../chat/cluster-watch.ts";
+import type { ParleyClient } from "@parley/client/browser";
+import { troubleText } from "../../chat/cluster-watch.ts";
 import { t } from "../../text/t.ts";
 import { useChat, useHealth } from "../common/chat-context.ts";
 import { clockTime } from "../common/format.ts";
@@ -8,6 +9,33 @@ import { healthText } from "./health-pill.tsx";
 
 const SIZE = 260;
 const RADIUS = 95;
+/** Indexed by `MemberRole`. Older servers do not report roles. */
+const ROLES = ["cluster.unknown", "cluster.voter", "cluster.learner", "cluster.witness"] as const;
+
+type NodePicture = ReturnType<typeof nodesOf>[number];
+type ClusterPicture = { readonly nodes: readonly NodePicture[]; readonly leaderId: number };
+
+function nodesOf({ cluster, positions, unreached }: ParleyClient, ours: number) {
+  if (cluster === undefined) return [];
+  const at = new Map(positions.map(({ nodeId, revision }) => [nodeId, revision]));
+  const farthest = Math.max(0, ...at.values());
+  const members = new Map(cluster.members.map((member) => [member.nodeId, member]));
+  const ids = [...cluster.nodes.map(({ id }) => id), ...members.keys(), ...at.keys()];
+  return [...new Set(ids.sort((one, other) => one - other))].map((id) => ({
+    id,
+    role: ROLES[Number(members.get(id)?.role)] ?? ROLES[0],
+    isLeader: id === cluster.leaderId,
+    /** The node that serves this page can hear it. */
+    isHeard: members.get(id)?.heard !== false,
+    /** It is healthy, but this browser recently failed to reach it. */
+    isUnreached: unreached.includes(id),
+    isOurs: id === ours,
+    isClockOff: members.get(id)?.clockDiffers === true,
+    /** The last revision on its disk, if known. */
+    position: at.get(id),
+    lag: farthest - (at.get(id) ?? farthest),
+  }));
+}
 
 function placeOf(at: number, count: number): { x: number; y: number } {
   const angle = (at / count) * 2 * Math.PI - Math.PI / 2;
@@ -22,26 +50,21 @@ function nodeClass({ isHeard, isLeader, isOurs }: NodePicture): string {
   return `node ${isHeard ? "" : "gone"} ${isLeader ? "leader" : ""} ${isOurs ? "ours" : ""}`;
 }
 
-const ROLES = {
-  voter: "cluster.voter",
-  learner: "cluster.learner",
-  witness: "cluster.witness",
-  unknown: "cluster.unknown",
-} as const;
-
 function standingOf(node: NodePicture, hasLeader: boolean): string {
-  const other = node.role === "voter" && hasLeader ? "cluster.follower" : ROLES[node.role];
+  const isVoter = node.role === "cluster.voter";
+  const other = isVoter && hasLeader ? "cluster.follower" : node.role;
   const role = t(node.isLeader ? "cluster.leader" : other);
   if (!node.isHeard) {
     // An offline voter is not a follower.
-    return node.role === "voter" ? t("cluster.notHeard") : t("cluster.roleNotHeard", { role });
+    return isVoter ? t("cluster.notHeard") : t("cluster.roleNotHeard", { role });
   }
   return node.isUnreached ? t("cluster.roleUnreached", { role }) : role;
 }
 
 export function ClusterDialog({ onClose }: Closable) {
-  const cluster = useStore(useChat().cluster);
-  const { nodes, term, hasQuorum, happenings } = cluster;
+  const { client, cluster } = useChat();
+  const { ours, leaderId, term, hasQuorum, happenings } = useStore(cluster);
+  const nodes = nodesOf(client, ours);
   const health = useHealth();
   return (
     <Modal title={t("cluster.title")} onClose={onClose} className="wide cluster">
@@ -65,8 +88,8 @@ export function ClusterDialog({ onClose }: Closable) {
           </p>
         ))}
       <div className="servers">
-        <Diagram {...cluster} />
-        <NodeTable {...cluster} />
+        <Diagram nodes={nodes} leaderId={leaderId} />
+        <NodeTable nodes={nodes} leaderId={leaderId} />
       </div>
       <h3>{t("cluster.happened")}</h3>
       <ol className="happenings">

@@ -3,6 +3,7 @@ import {
   LIMITS,
   type Message,
   mayNotWrite,
+  type ParleyClient,
   PEOPLE_SINCE,
   type Reader,
   type Room,
@@ -14,11 +15,10 @@ import {
   useContext,
   useEffect,
   useMemo,
-  useState,
   useSyncExternalStore,
 } from "react";
 import type { Chat } from "../../chat/chat.ts";
-import { DAY_MS, dayLeftMs } from "./format.ts";
+import { dayLeftMs } from "./format.ts";
 import { useRenderAfter, useStore } from "./hooks.ts";
 
 export const ChatContext = createContext<Chat | undefined>(undefined);
@@ -60,12 +60,17 @@ export function useIsSaved({ id }: Message): boolean {
   return useSyncExternalStore(saved.subscribe, () => saved.getSnapshot().has(id));
 }
 
-/** Whether the servers have pictures, status and saved messages. Assumed until one answers. */
-export function useIsUpgraded(): boolean {
+/** Follows the client's state. `select` must return the same value until that changes. */
+export function useClient<T>(select: (client: ParleyClient) => T): T {
   const { client } = useChat();
   const subscribe = useCallback((listener: () => void) => client.onState(listener), [client]);
-  const isUpgraded = () => client.cluster === undefined || client.stateVersion >= PEOPLE_SINCE;
-  return useSyncExternalStore(subscribe, isUpgraded);
+  const get = () => select(client);
+  return useSyncExternalStore(subscribe, get, get);
+}
+
+/** Whether the servers have pictures, status and saved messages. Assumed until one answers. */
+export function useIsUpgraded(): boolean {
+  return useClient((client) => client.cluster === undefined || client.stateVersion >= PEOPLE_SINCE);
 }
 
 /** Read receipts, which only small rooms have. */
@@ -105,31 +110,10 @@ const SKEW_SHOWN_MS = 1_000;
 
 /** Server time. Re-renders at midnight and when the clock offset changes. */
 export function useServerNowMs(): number {
-  const chat = useChat();
-  const [, look] = useState(0);
-  useEffect(() => {
-    let offsetMs = chat.client.state.clockOffsetMs;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const arm = () => {
-      clearTimeout(timer);
-      timer = setTimeout(lookAgain, Math.min(dayLeftMs(serverNowMs(chat)), DAY_MS));
-    };
-    const lookAgain = () => {
-      look((n) => n + 1);
-      arm();
-    };
-    const stop = chat.client.onState(({ clockOffsetMs }) => {
-      if (Math.abs(clockOffsetMs - offsetMs) < SKEW_SHOWN_MS) return;
-      offsetMs = clockOffsetMs;
-      lookAgain();
-    });
-    arm();
-    return () => {
-      stop();
-      clearTimeout(timer);
-    };
-  }, [chat]);
-  return serverNowMs(chat);
+  const nowMs = serverNowMs(useChat());
+  useClient(({ state }) => Math.round(state.clockOffsetMs / SKEW_SHOWN_MS));
+  useRenderAfter(dayLeftMs(nowMs));
+  return nowMs;
 }
 
 /** Server time in Unix milliseconds. The device's clock may be far off. */

@@ -48,15 +48,20 @@ export function Listbox<Item>({ list, label, className, onPick, children }: List
 
 interface ComboboxProps extends Omit<ComponentProps<"input">, "list"> {
   readonly list: ReturnType<typeof useListbox<unknown>>;
+  readonly onText: (text: string) => void;
   readonly onEnter: () => void;
 }
 
-export function Combobox({ list, onEnter, ...rest }: ComboboxProps) {
+export function Combobox({ list, onText, onEnter, ...rest }: ComboboxProps) {
   const onKeyDown = (event: KeyboardEvent) => {
     if (isComposing(event) || list.onArrow(event) || event.key !== "Enter") return;
     event.preventDefault();
     onEnter();
   };
-  const aria = { role: "combobox", "aria-expanded": true, ...list.aria };
-  return <input autoComplete="off" data-first-focus onKeyDown={onKeyDown} {...aria} {...rest} />;
+  const onChange: ComboboxProps["onChange"] = ({ target }) => {
+    list.reset();
+    onText(target.value);
+  };
+  const own = { onKeyDown, onChange, role: "combobox", "aria-expanded": true, ...list.aria };
+  return <input autoComplete="off" data-first-focus {...own} {...rest} />;
 }

@@ -1,6 +1,8 @@
-// A native dialog, which traps and restores the focus and closes on Escape.
+// Radix traps the focus, hides the page from screen readers and closes on Escape. Its overlay would
+// inject a style sheet, which the content security policy forbids, so a scrim stands in.
 import type { Room } from "@parley/client/browser";
-import { type ReactNode, useId, useLayoutEffect, useRef } from "react";
+import * as Dialog from "@radix-ui/react-dialog";
+import { type KeyboardEvent, type ReactNode, useEffect } from "react";
 import { t } from "../../text/t.ts";
 import { IconButton } from "./icon.tsx";
 import { isComposing } from "./keyboard.ts";
@@ -21,39 +23,57 @@ interface ModalProps extends Closable {
   readonly role?: "alertdialog";
 }
 
+/** Open while mounted. */
 export function Modal({ title, onClose, children, role, className = "" }: ModalProps) {
-  const ref = useRef<HTMLDialogElement>(null);
-  const titleId = useId();
-  useCloseOnBack(onClose);
-  // It must close before it leaves the DOM, or the focus is not restored.
-  useLayoutEffect(() => {
-    const dialog = ref.current;
-    dialog?.showModal();
-    dialog?.querySelector<HTMLElement>("[data-first-focus]")?.focus();
-    return () => dialog?.close();
-  }, []);
+  useLayer(onClose);
   return (
-    <dialog
-      ref={ref}
-      className={`modal ${className}`}
-      aria-labelledby={titleId}
-      role={role}
-      onKeyDown={(event) => event.key === "Escape" && isComposing(event) && event.preventDefault()}
-      // File pickers and inner dialogs send this event too.
-      onCancel={(event) => event.target === ref.current && onClose()}
-      onClick={(event) => event.target === ref.current && onClose()}
-    >
-      <div className="inside">
-        <header>
-          <h2 id={titleId}>{title}</h2>
-          <IconButton icon="close" label={t("app.close")} onClick={onClose} />
-        </header>
-        {children}
-      </div>
-    </dialog>
+    <Dialog.Root open onOpenChange={onClose}>
+      <Dialog.Portal>
+        <div className="modal-layer">
+          <div className="scrim" aria-hidden="true" onClick={onClose} />
+          <Dialog.Content
+            className={`modal ${className}`}
+            role={role ?? "dialog"}
+            aria-modal
+            onOpenAutoFocus={focusFirst}
+            onInteractOutside={(event) => event.preventDefault()}
+          >
+            <header>
+              <Dialog.Title>{title}</Dialog.Title>
+              <IconButton icon="close" label={t("app.close")} onClick={onClose} />
+            </header>
+            {children}
+          </Dialog.Content>
+        </div>
+      </Dialog.Portal>
+    </Dialog.Root>
   );
 }
 
+/** Closes on Back, and gives the focus back. Radix would return it only to a trigger of its own. */
+export function useLayer(onClose: () => void): void {
+  useCloseOnBack(onClose);
+  useEffect(() => {
+    const opener = document.activeElement as HTMLElement | null;
+    return () => {
+      if (document.activeElement === document.body) opener?.focus({ preventScroll: true });
+    };
+  }, []);
+}
+
+/** Prefers `[data-first-focus]` to Radix's choice. */
+export function focusFirst(event: Event): void {
+  const first = (event.target as Element).querySelector<HTMLElement>("[data-first-focus]");
+  if (first) event.preventDefault();
+  first?.focus();
+}
+
 export function isDialogOpen(): boolean {
-  return document.querySelector("dialog[open], .popup") !== null;
+  return document.querySelector(".modal, .popup") !== null;
+}
+
+/** An Escape that no field, input method, dialog or popup has a use for. */
+export function isFreeEscape(event: KeyboardEvent | globalThis.KeyboardEvent): boolean {
+  const { key, defaultPrevented } = event;
+  return key === "Escape" && !defaultPrevented && !isComposing(event) && !isDialogOpen();
 }

@@ -12,8 +12,8 @@ import {
 import { createPortal, flushSync } from "react-dom";
 import { direction } from "../../text/locale.ts";
 import { Icon } from "./icon.tsx";
-import { isComposing } from "./keyboard.ts";
 import type { MenuContent, MenuItem } from "./menu.tsx";
+import { focusFirst } from "./modal.tsx";
 import { defaultAnchor, type PopupProps } from "./popover.tsx";
 import { useCloseOnBack } from "./route.ts";
 
@@ -30,7 +30,7 @@ const CONTAINED = {
 /** Measured once, because a button that shows on hover may disappear. */
 function placeOf(anchor: Element) {
   const { left, top, width, height } = anchor.getBoundingClientRect();
-  const home = anchor.closest("dialog") ?? document.querySelector("main") ?? document.body;
+  const home = anchor.closest(".modal") ?? document.querySelector("main") ?? document.body;
   return { opener: anchor as HTMLElement, home, box: { left, top, width, height } };
 }
 
@@ -50,7 +50,6 @@ function usePopup({ anchor, label, side = "bottom", align = "end", onClose }: Po
     collisionPadding: 8,
     onInteractOutside: prevent,
     onEscapeKeyDown: (event: globalThis.KeyboardEvent) => {
-      if (isComposing(event)) return;
       event.preventDefault();
       event.stopPropagation();
       close();
@@ -74,19 +73,15 @@ function usePopup({ anchor, label, side = "bottom", align = "end", onClose }: Po
 
 export function Popover({ children, className = "", ...props }: PopupProps) {
   const { content, layer, spot } = usePopup(props);
-  const focusFirst = (event: Event) => {
-    const popup = event.target as HTMLElement;
+  const focus = (event: Event) => {
     prevent(event);
-    (popup.querySelector<HTMLElement>("[data-first-focus]") ?? popup).focus();
+    (event.target as HTMLElement).focus();
+    focusFirst(event);
   };
   return layer(
     <RadixPopover.Root open>
       <RadixPopover.Anchor asChild>{spot}</RadixPopover.Anchor>
-      <RadixPopover.Content
-        className={`popup ${className}`}
-        onOpenAutoFocus={focusFirst}
-        {...content}
-      >
+      <RadixPopover.Content className={`popup ${className}`} onOpenAutoFocus={focus} {...content}>
         {children}
       </RadixPopover.Content>
     </RadixPopover.Root>,

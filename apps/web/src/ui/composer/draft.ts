@@ -1,6 +1,6 @@
 import { LIMITS } from "@parley/client/browser";
 import { useState } from "react";
-import { draftOf, saveDraft, saveTextAside, textAside } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/saved.ts";
 import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { t } from "../../text/t.ts";
@@ -19,10 +19,10 @@ export interface Note {
 /** The text and files in a composer. The text is saved on every key. */
 export function useDraft({ room, threadRootSeq, field }: Writing) {
   const chat = useChat();
-  const place = [chat.scope, room.id, threadRootSeq] as const;
-  const [text, setText] = useState(() => draftOf(...place));
+  const saved = savedDraft(chat.scope, room.id, threadRootSeq);
+  const [text, setText] = useState(saved.get);
   /** A paste that is too long for the field. */
-  const [aside, showAside] = useState(() => textAside(...place));
+  const [aside, showAside] = useState(saved.aside.get);
   const [note, setNote] = useState<Note>();
   const uploads = chat.uploads(room.id, threadRootSeq);
   /** Send once the uploads finish. Typing calls that off. */
@@ -30,15 +30,15 @@ export function useDraft({ room, threadRootSeq, field }: Writing) {
   const warn = (why: string) => setNote({ kind: "problem", text: why });
   const fail = (cause: unknown) => sayProblem(cause, warn);
   /** Still right after the user has left the room. */
-  const current = () => field.current?.value ?? draftOf(...place);
+  const current = () => field.current?.value ?? saved.get();
   const change = (next: string) => {
     setText(next);
     setNote(undefined);
     setAwaitsFiles(false);
-    saveDraft(...place, next);
+    saved.set(next);
   };
   const setAside = (next: string) => {
-    saveTextAside(...place, next);
+    saved.aside.set(next);
     showAside(next);
   };
   const attach = (files: Iterable<File> | null): boolean => {

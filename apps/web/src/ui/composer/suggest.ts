@@ -1,5 +1,6 @@
 // What is being typed at the cursor, and which names fit it.
 import { completableAt } from "@parley/client/browser";
+import { folded } from "../common/format.ts";
 import { isCodeOpen } from "../markdown/markdown.tsx";
 
 const SHOWN_MAX = 8;
@@ -8,8 +9,6 @@ const LOOKED_AT = 140;
 /** A name may have a second word. */
 const NAME =
   /(?<=^|[\s(,、。，])[@#](?:[\p{L}\p{M}\p{N}_.'-]{1,64}(?: [\p{L}\p{M}\p{N}'-]{1,64})?)?$/u;
-/** Letters that Unicode does not split into a base and an accent. */
-const PLAIN: Record<string, string> = { ß: "ss", ø: "o", ł: "l", đ: "d", ı: "i", æ: "ae", ς: "σ" };
 
 /** The `@person`, `#room`, `:emoji` or `/command` that `before` ends with, or "". */
 export function tokenOf(before: string): string {
@@ -18,11 +17,6 @@ export function tokenOf(before: string): string {
   const token =
     emoji?.kind === "emoji" ? before.slice(emoji.from) : NAME.exec(before.slice(-LOOKED_AT))?.[0];
   return token === undefined || isCodeOpen(before) ? "" : token;
-}
-
-function folded(name: string): string {
-  const bare = name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
-  return bare.replace(/[^ -~]/g, (letter) => PLAIN[letter] ?? letter);
 }
 
 /**

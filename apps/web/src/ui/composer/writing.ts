@@ -1,6 +1,6 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { type RefObject, useEffect, useMemo, useState } from "react";
-import { draftOf, saveDraft } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/saved.ts";
 import { useChat } from "../common/chat-context.ts";
 import type { Place } from "../messages/place.ts";
 
@@ -41,8 +41,7 @@ export function useWriting(place: Place, field: RefObject<HTMLTextAreaElement | 
     for (const message of messages) {
       const edit = message.deleted && subjects.editOf(message);
       if (!edit) continue;
-      const draft = draftOf(scope, room.id, threadRootSeq);
-      saveDraft(scope, room.id, threadRootSeq, `${edit.body}\n\n${draft}`.trim());
+      savedDraft(scope, room.id, threadRootSeq).prepend(edit.body);
       subjects.setEdit(message, undefined);
       setRewrites((count) => count + 1);
     }

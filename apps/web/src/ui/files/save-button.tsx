@@ -13,7 +13,7 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
   const name = plainName(file.name);
   async function save() {
     setPercent(0);
-    const { downloadFile } = await retryImport(() => import("../../chat/transfers.ts"));
+    const { downloadFile } = await retryImport(() => import("@parley/client/files"));
     const bytes = await downloadFile(client, file, {
       onProgress: ({ done }) => setPercent(Math.round((done / file.size) * 100)),
     });

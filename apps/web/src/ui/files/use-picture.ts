@@ -36,7 +36,7 @@ export function usePicture(file: Attachment, what: Use | "nothing"): PictureStat
     const set = (next: PictureState) => !signal.aborted && setState(next);
     const load = async () => {
       const { downloadFile, downloadPreview } = await retryImport(
-        () => import("../../chat/transfers.ts"),
+        () => import("@parley/client/files"),
       );
       const onProgress = ({ done }: { done: number }) =>
         set({ kind: "waiting", percent: Math.round((done / file.size) * 100) });

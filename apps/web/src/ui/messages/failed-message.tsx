@@ -1,6 +1,6 @@
 import type { OutboxItem } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
-import { draftOf, saveDraft } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/saved.ts";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { CopyButton } from "../common/copy-button.tsx";
@@ -56,8 +56,7 @@ export function NotDeleted({ item }: { readonly item: OutboxItem }) {
 /** Puts a failed message above the current draft. */
 function backToDraft(chat: Chat, item: OutboxItem): void {
   const { roomId, threadRootSeq = 0, body, files = [], queuedAtMs: atMs } = item;
-  const draft = draftOf(chat.scope, roomId, threadRootSeq);
-  saveDraft(chat.scope, roomId, threadRootSeq, draft === "" ? body : `${body}\n\n${draft}`);
+  savedDraft(chat.scope, roomId, threadRootSeq).prepend(body);
   chat.uploads(roomId, threadRootSeq).restore(files.map((file) => ({ ...file, atMs })));
   chat.client.dismissFailed(item.clientMessageId);
 }

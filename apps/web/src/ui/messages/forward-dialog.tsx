@@ -1,8 +1,8 @@
 // Forwarding fills the other room's draft, so the user can add a comment before sending.
 import type { Attachment, Message, Room } from "@parley/client/browser";
+import { downloadFile } from "@parley/client/files";
 import { useRef, useState } from "react";
-import { draftOf, saveDraft } from "../../chat/saved.ts";
-import { downloadFile } from "../../chat/transfers.ts";
+import { savedDraft } from "../../chat/saved.ts";
 import { t } from "../../text/t.ts";
 import { useAuthor, useChat, useRooms } from "../common/chat-context.ts";
 import { useAction } from "../common/hooks.ts";
@@ -36,7 +36,8 @@ export function ForwardDialog({
     const quote = `[${t("forward.from", { name })}](${path})\n\n${message.body}`
       .trim()
       .replace(/^/gm, "> ");
-    saveDraft(chat.scope, id, 0, `${quote}\n${draftOf(chat.scope, id, 0)}`);
+    const draft = savedDraft(chat.scope, id, 0);
+    draft.set(`${quote}\n${draft.get()}`);
     onClose();
     goTo(id);
   };
@@ -51,10 +52,7 @@ export function ForwardDialog({
         aria-label={t("forward.to")}
         placeholder={t("forward.to")}
         value={text}
-        onChange={({ target }) => {
-          setText(target.value);
-          list.reset();
-        }}
+        onText={setText}
         onEnter={() => pick(list.active)}
       />
       <Alert text={problem} />

@@ -11,11 +11,10 @@ import { t } from "../../text/t.ts";
 import { Boundary } from "../common/boundary.tsx";
 import { useChat, useOutbox } from "../common/chat-context.ts";
 import { roomName } from "../common/format.ts";
-import { useWindowEvent } from "../common/hooks.ts";
 import { isTyping } from "../common/keyboard.ts";
+import { lazyPart } from "../common/lazy.tsx";
 import { useOpenDialog } from "../common/open-dialog.ts";
 import { Alert, QuietButton, Status } from "../common/parts.tsx";
-import { copySelection } from "./copying.ts";
 import { Jumps } from "./jumps.tsx";
 import type { MessageActs } from "./message-acts.ts";
 import { stepsToMessage } from "./message-keys.ts";
@@ -25,6 +24,8 @@ import { RowView, useRowContext } from "./row-view.tsx";
 import { rowsOf } from "./rows.ts";
 import { useScrolling } from "./scrolling.ts";
 import { useWheelAround } from "./wheel.ts";
+
+const Copying = lazyPart(async () => (await import("./copying.tsx")).Copying);
 
 export interface ListProps extends Place, PropsWithChildren {
   /** Counts the user's sends. Each one scrolls to the end. */
@@ -47,7 +48,6 @@ export function MessageList(props: ListProps) {
   const scrolling = useScrolling(props, rows, props.editedSeq);
   const { scroller, list, isAtEnd, isSeen, isAimed } = scrolling;
   useWheelAround(scroller);
-  useWindowEvent("copy", (event) => copySelection(event, scroller.current));
   const isLooking = useLooking();
   const isFollowing = isLooking && isAtEnd && view.atEnd && view.loaded && !isOpening && !isAimed;
   const isRead = isFollowing && isSeen;
@@ -88,6 +88,7 @@ export function MessageList(props: ListProps) {
           </div>
         </div>
       </div>
+      <Copying list={scroller} />
       <Jumps {...props} {...scrolling} rows={rows} missedFrom={missedFrom} isLooking={isLooking} />
     </div>
   );

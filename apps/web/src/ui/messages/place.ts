@@ -1,7 +1,8 @@
 import type { Room } from "@parley/client/browser";
 import { useEffect, useMemo, useRef, useState } from "react";
+import { PAGE, type TimelineView } from "../../chat/paged-messages.ts";
 import type { Thread } from "../../chat/thread.ts";
-import { PAGE, type Timeline, type TimelineView } from "../../chat/timeline.ts";
+import type { Timeline } from "../../chat/timeline.ts";
 import { useChat } from "../common/chat-context.ts";
 import { useStore } from "../common/hooks.ts";
 import { correct } from "../common/route.ts";
@@ -42,7 +43,7 @@ export function useTimeline(room: Room, seq: number, thread: number): Place {
   );
   useEffect(() => {
     if (target > 0) void source.show(target);
-    else if (!isOpening) source.open();
+    else if (!isOpening) void source.open();
     else void source.show(firstNew).then(() => setIsOpening(false));
   }, [source, target, isOpening, firstNew]);
   // A URL may point at a reply without naming its thread.

@@ -33,19 +33,6 @@ export function withReferences(text: string, message: Message): ReactNode {
   });
 }
 
-const known = new WeakMap<Chat, Map<string, Promise<unknown>>>();
-
-/** Rows come and go while scrolling, so they share their requests. */
-function shared<Answer>(chat: Chat, key: string, ask: () => Promise<Answer>): Promise<Answer> {
-  const answers = known.get(chat) ?? new Map();
-  known.set(chat, answers);
-  if (!answers.has(key)) {
-    answers.set(key, ask());
-    setTimeout(() => answers.delete(key), FRESH_MS);
-  }
-  return answers.get(key);
-}
-
 interface Directory {
   /** When it is fetched, by `performance.now()`. */
   readonly atMs: number;
@@ -80,16 +67,12 @@ interface ReferenceProps {
 
 /** In the order of `mentions`. People who left, or are in a very large room, are looked up. */
 function useMentioned({ roomId, mentions }: Message): readonly string[] {
-  const chat = useChat();
-  const { people, client } = chat;
+  const { people } = useChat();
   const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
-  const lookUp = async (accountId: number) => {
-    if (members.length === 0 || people.usernameOf(accountId) !== "") return "";
-    const ask = () => client.call("getAccount", { accountId });
-    return (await shared(chat, `@${accountId}`, ask)).account?.username;
-  };
-  const { value } = useLoaded(() => Promise.all(mentions.map(lookUp)), members);
-  return mentions.map((id, at) => people.usernameOf(id) || value?.[at] || "");
+  const lookUp = async () =>
+    members.length > 0 && Promise.all(mentions.map((id) => people.lookUp(id)));
+  useLoaded(lookUp, members);
+  return mentions.map((id) => people.usernameOf(id));
 }
 
 /** Marks only those whom the servers notified. */

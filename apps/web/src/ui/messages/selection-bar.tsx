@@ -2,8 +2,7 @@ import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { confirm } from "../common/confirm.tsx";
 import { useAction, useWindowEvent } from "../common/hooks.ts";
-import { isComposing } from "../common/keyboard.ts";
-import { isDialogOpen } from "../common/modal.tsx";
+import { isFreeEscape } from "../common/modal.tsx";
 import { Alert, Button, QuietButton } from "../common/parts.tsx";
 import { SELECTED_MAX } from "./selection.ts";
 
@@ -16,9 +15,7 @@ interface SelectionBarProps {
 export function SelectionBar({ roomId, seqs, onDone }: SelectionBarProps) {
   const chat = useChat();
   const { run, isBusy, problem } = useAction();
-  useWindowEvent("keydown", (event) => {
-    if (event.key === "Escape" && !isComposing(event) && !isDialogOpen()) onDone();
-  });
+  useWindowEvent("keydown", (event) => isFreeEscape(event) && onDone());
   const count = seqs.length;
   const counted = t(count < SELECTED_MAX ? "selection.count" : "selection.countMost", { count });
   const remove = async () =>

@@ -1,7 +1,7 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
-import { memo, useCallback, useSyncExternalStore } from "react";
+import { memo, useSyncExternalStore } from "react";
 import { t } from "../../text/t.ts";
-import { useChat } from "../common/chat-context.ts";
+import { useChat, useClient } from "../common/chat-context.ts";
 import { useProblemText } from "../common/hooks.ts";
 import { Icon } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
@@ -27,8 +27,7 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
   const { client, signIn } = useChat();
   const { failure, clientMessageId, withdrawal } = item;
   const why = useProblemText(failure);
-  const onState = useCallback((listener: () => void) => client.onState(listener), [client]);
-  const refusal = useSyncExternalStore(onState, () => client.whyUnsent(clientMessageId));
+  const refusal = useClient(() => client.whyUnsent(clientMessageId));
   // Other refusals clear up by themselves.
   const isLasting = refusal?.reason === "DISK_FULL" || refusal?.reason === "WITNESS_LOG_FULL";
   const delay = useProblemText(isLasting ? refusal : undefined);
@@ -73,7 +72,9 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
 export function Withdrawn({ message }: { readonly message: Message }) {
   const { outbox } = useChat();
   const item = useSyncExternalStore(outbox.subscribe, () =>
-    outbox.withdrawnAs(message.clientMessageId),
+    outbox
+      .getSnapshot()
+      .find((one) => one.withdrawal && one.clientMessageId === message.clientMessageId),
   );
   if (item === undefined || message.deleted) return null;
   return item.failure === undefined ? (

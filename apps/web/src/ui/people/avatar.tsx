@@ -1,6 +1,6 @@
 import type { Account } from "@parley/client/browser";
 import { useEffect, useState } from "react";
-import { useAccount, useChat, useHealth } from "../common/chat-context.ts";
+import { useAccount, useChat, useHealth, usePresent } from "../common/chat-context.ts";
 import { firstSign, personName, plainName } from "../common/format.ts";
 import { useIsOnScreen } from "../common/hooks.ts";
 
@@ -40,10 +40,11 @@ function Picture({ id, version }: { readonly id: number; readonly version: numbe
 
 /** An avatar with a presence dot. The caller provides the text for screen readers. */
 export function Face({ account }: { readonly account: Account }) {
+  const { online } = usePresent(account) ?? account;
   return (
     <span className="face">
       <Avatar id={account.id} name={personName(account)} account={account} />
-      <span className="presence" data-online={account.online} aria-hidden="true" />
+      <span className="presence" data-online={online} aria-hidden="true" />
     </span>
   );
 }

@@ -2,6 +2,7 @@ import type { Account, CallOptions, ParleyClient } from "@parley/client/browser"
 import { useRef } from "react";
 import { loadPages } from "../../chat/pages.ts";
 import { useChat } from "../common/chat-context.ts";
+import { folded } from "../common/format.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
 
 const FOUND_MAX = 8;
@@ -13,11 +14,6 @@ const DEADLINE = { deadlineMs: 2_000 };
 /** Keeps a typed `*` from matching many characters. */
 export function plainPattern(text: string): string {
   return text.trim().replace(/[*?]/g, "?");
-}
-
-/** Ignores case and accents. */
-export function folded(text: string): string {
-  return text.trim().normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
 }
 
 /** Whether `text` starts the username, or any word of the display name. */

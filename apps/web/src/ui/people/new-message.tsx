@@ -88,7 +88,7 @@ export function NewMessage({ text: typed, onClose }: DialogProps) {
         placeholder={t("members.invite")}
         autoCapitalize="none"
         value={text}
-        onChange={({ target }) => type(target.value)}
+        onText={type}
         onEnter={() => (pending.length > 0 ? add(pending) : isEmpty || run(start))}
         onKeyDownCapture={({ key, repeat }) =>
           key === "Backspace" && !text && !repeat && remove(-1)

@@ -27,10 +27,7 @@ export function InviteForm({ room, run }: RoomPartProps) {
         placeholder={t("members.invite")}
         autoCapitalize="none"
         value={text}
-        onChange={(event) => {
-          setText(event.target.value);
-          list.reset();
-        }}
+        onText={setText}
         onEnter={() => typed.username !== "" && invite(list.active ?? typed)}
       />
       <Listbox list={list} className="picks invitees" label={t("directory.people")} onPick={invite}>

@@ -1,12 +1,12 @@
-import { bannedFrom, type ParleyClient, type Room } from "@parley/client/browser";
+import { type Account, bannedFrom, type ParleyClient, type Room } from "@parley/client/browser";
 import { useState } from "react";
 import { loadPages } from "../../chat/pages.ts";
 import { t } from "../../text/t.ts";
 import { useChat, useShown } from "../common/chat-context.ts";
-import { isRoomAdmin } from "../common/format.ts";
+import { isRoomAdmin, personName } from "../common/format.ts";
 import { type Run, useLoaded } from "../common/hooks.ts";
 import { Alert, QuietButton } from "../common/parts.tsx";
-import { BannedPeople } from "./banned-people.tsx";
+import { Person } from "../people/person.tsx";
 import { InviteForm } from "./invite-form.tsx";
 import { MemberRow } from "./member-row.tsx";
 import type { RoomPartProps } from "./room-panel.tsx";
@@ -47,4 +47,27 @@ async function loadMembers(client: ParleyClient, room: Room, count: number) {
   const members = pages.flatMap((page) => page.members);
   const banned = (await bans).flatMap(({ account }) => account ?? []);
   return { members, banned, hasMore: pages.at(-1)?.nextPageToken !== "" };
+}
+
+function BannedPeople({ room, run, banned }: RoomPartProps & { banned: Account[] }) {
+  const { client } = useChat();
+  if (banned.length === 0) return null;
+  const invite = ({ username, displayName }: Account) => {
+    const done = t("members.isIn", { name: personName({ username, displayName }) });
+    void run(() => client.call("inviteMember", { roomId: room.id, username }), done);
+  };
+  return (
+    <>
+      <h2>{t("members.bannedTitle")}</h2>
+      <small>{t("members.bannedHint")}</small>
+      <ul className="people">
+        {banned.map((account) => (
+          <li key={account.id}>
+            <Person account={account} />
+            <QuietButton label={t("members.inviteAgain")} onClick={() => invite(account)} />
+          </li>
+        ))}
+      </ul>
+    </>
+  );
 }

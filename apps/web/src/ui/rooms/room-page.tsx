@@ -3,16 +3,16 @@ import { useEffect, useRef, useState } from "react";
 import { t } from "../../text/t.ts";
 import { Boundary, DialogBoundary, WentWrong } from "../common/boundary.tsx";
 import { useChat } from "../common/chat-context.ts";
-import { roomName } from "../common/format.ts";
+import { isDirect, roomName } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { lazyPart } from "../common/lazy.tsx";
-import { Alert, QuietButton } from "../common/parts.tsx";
+import { Alert, Button, QuietButton } from "../common/parts.tsx";
 import { goTo, type Route } from "../common/route.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { useTimeline } from "../messages/place.ts";
 import { ThreadNews } from "../threads/thread-links.tsx";
-import { EmptyRoom } from "./empty-room.tsx";
 import { RoomHeader } from "./room-header.tsx";
+import { RoomMark } from "./room-mark.tsx";
 import type { PanelTab } from "./room-panel.tsx";
 
 const RoomPanel = lazyPart(async () => (await import("./room-panel.tsx")).RoomPanel);
@@ -63,6 +63,17 @@ export function RoomPage({ room, seq, thread }: Omit<Route, "roomId"> & { readon
           <RoomPanel room={room} tab={tab} onClose={closePanel} />
         </DialogBoundary>
       )}
+    </div>
+  );
+}
+
+function EmptyRoom({ room, onInvite }: { readonly room: Room; readonly onInvite: () => void }) {
+  const { accountId } = useChat();
+  return (
+    <div className="empty-room">
+      <RoomMark room={room} />
+      <p>{t(room.peer?.id === accountId ? "list.emptyNotes" : "list.empty")}</p>
+      {!isDirect(room) && <Button label={t("list.invite")} onClick={onInvite} />}
     </div>
   );
 }

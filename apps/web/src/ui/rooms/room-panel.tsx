@@ -5,10 +5,8 @@ import { t } from "../../text/t.ts";
 import { isRoomAdmin, plainName } from "../common/format.ts";
 import { type Run, useAction, useWindowEvent } from "../common/hooks.ts";
 import { IconButton } from "../common/icon.tsx";
-import { isComposing } from "../common/keyboard.ts";
-import { isDialogOpen, type RoomDialogProps } from "../common/modal.tsx";
+import { isFreeEscape, type RoomDialogProps, useLayer } from "../common/modal.tsx";
 import { Outcome } from "../common/parts.tsx";
-import { useCloseOnBack } from "../common/route.ts";
 import { Tabs } from "../common/tabs.tsx";
 import { InviteLinks } from "./invite-links.tsx";
 import { Members } from "./members.tsx";
@@ -24,16 +22,9 @@ export type PanelTab = "members" | "settings";
 export function RoomPanel({ room, tab, onClose }: RoomDialogProps & { readonly tab: PanelTab }) {
   const action = useAction();
   const ref = useRef<HTMLElement>(null);
-  const opener = useRef(document.activeElement as HTMLElement | null);
-  useEffect(() => {
-    ref.current?.focus();
-    return () => void (document.activeElement === document.body && opener.current?.focus());
-  }, []);
-  useCloseOnBack(onClose);
-  useWindowEvent("keydown", (event) => {
-    if (event.key !== "Escape" || event.defaultPrevented) return;
-    if (!isComposing(event) && !isDialogOpen()) onClose();
-  });
+  useLayer(onClose);
+  useEffect(() => ref.current?.focus(), []);
+  useWindowEvent("keydown", (event) => isFreeEscape(event) && onClose());
   const title = room.group ? t("group.title") : t("panel.title", { room: plainName(room.name) });
   const mayLink = isRoomAdmin(room) || room.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   const part = { room, run: action.run };

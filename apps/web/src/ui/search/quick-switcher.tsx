@@ -2,7 +2,7 @@ import type { Account, Room } from "@parley/client/browser";
 import { type ReactNode, useState } from "react";
 import { t } from "../../text/t.ts";
 import { useChat, useRooms } from "../common/chat-context.ts";
-import { compareNames, peerOf, roomName, talkName, unreadOf } from "../common/format.ts";
+import { compareNames, folded, peerOf, roomName, talkName, unreadOf } from "../common/format.ts";
 import { useAction } from "../common/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
@@ -10,7 +10,7 @@ import { useOpenDialog } from "../common/open-dialog.ts";
 import { Alert, Button } from "../common/parts.tsx";
 import { enterRoom, goTo } from "../common/route.ts";
 import { Face } from "../people/avatar.tsx";
-import { folded, usePeopleNamed } from "../people/find-people.ts";
+import { usePeopleNamed } from "../people/find-people.ts";
 import { Handle } from "../people/names.tsx";
 import { StatusMark } from "../people/status.tsx";
 import { RoomMark } from "../rooms/room-mark.tsx";
@@ -19,10 +19,10 @@ const SHOWN_MAX = 12;
 
 /** Ranks name prefixes, then word prefixes, then the rest. Groups lose ties; unread rooms win. */
 export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
-  const wanted = folded(text);
+  const wanted = folded(text.trim());
   const words = wanted.split(/[\s,]+/);
   const ranked = rooms.flatMap((room) => {
-    const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`);
+    const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`.trim());
     const at = name.indexOf(wanted);
     if (at < 0 && !(room.group && words.every((word) => name.includes(word)))) return [];
     const rank = at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
@@ -66,10 +66,7 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
         aria-label={t("switcher.field")}
         placeholder={t("switcher.field")}
         value={text}
-        onChange={(event) => {
-          setText(event.target.value);
-          list.reset();
-        }}
+        onText={setText}
         onEnter={async () => pick(list.active ?? (await whenFound())?.[0])}
       />
       <Alert text={problem} />

@@ -90,7 +90,7 @@ export function SearchDialog({ room, text: typed, onClose }: DialogProps) {
         list={list}
         aria-label={t("search.field")}
         value={text}
-        onChange={(event) => change(event.target.value)}
+        onText={change}
         onEnter={async () => open(isCurrent ? list.active : (await whenFound())?.hits[0])}
         placeholder={t("search.example")}
         spellCheck="false"

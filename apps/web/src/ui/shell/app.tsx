@@ -3,8 +3,8 @@ import { type PropsWithChildren, useCallback, useEffect, useState } from "react"
 import { Chat } from "../../chat/chat.ts";
 import {
   hasUnkeptDraft,
-  onSignInElsewhere,
   type SavedSignIn,
+  SIGN_IN,
   savedSignIn,
   saveSignIn,
 } from "../../chat/saved.ts";
@@ -25,7 +25,8 @@ const Invited = lazyPart(async () => (await import("../rooms/invite-dialog.tsx")
 export function App() {
   const [signIn, setSignIn] = useState(savedSignIn);
   const [notice, setNotice] = useState("");
-  useEffect(() => onSignInElsewhere(() => setSignIn(savedSignIn())), []);
+  // Another tab signed in or out, or cleared the storage.
+  useWindowEvent("storage", ({ key }) => [SIGN_IN, null].includes(key) && setSignIn(savedSignIn()));
   const [invite, setInvite] = useState(inviteInAddress);
   const [passwordLink, setPasswordLink] = useState(passwordLinkInAddress);
   const linkDone = () => {

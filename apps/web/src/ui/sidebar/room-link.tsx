@@ -1,6 +1,7 @@
 // There may be thousands of these, so their props are minimal and stable.
 import type { Account, Room } from "@parley/client/browser";
-import { type MouseEvent, memo, useState } from "react";
+import { type MouseEvent, memo, useState, useSyncExternalStore } from "react";
+import { draftedRooms } from "../../chat/saved.ts";
 import { t } from "../../text/t.ts";
 import { useChat, usePresent } from "../common/chat-context.ts";
 import { mentionsOf, peerOf, roomName, waitingIn } from "../common/format.ts";
@@ -9,7 +10,6 @@ import { Icon, IconButton } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
 import { MenuPopup } from "../common/menu.tsx";
 import { linkTo } from "../common/route.ts";
-import { useHasDraft } from "../composer/drafts.ts";
 import { Handle } from "../people/names.tsx";
 import { StatusMark } from "../people/status.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
@@ -26,8 +26,9 @@ interface RoomLinkProps {
 
 export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
   const { room, isOpen, isPhone } = props;
-  const hasDraft = useHasDraft(room.id) && !isOpen;
   const chat = useChat();
+  const isDrafted = () => !isOpen && draftedRooms.has(chat.scope, room.id);
+  const hasDraft = useSyncExternalStore(draftedRooms.subscribe, isDrafted);
   const name = roomName(room, chat.accountId);
   const { star, mute } = preferenceItems(chat.client, props);
   const [anchor, setAnchor] = useState<Element | null>();

@@ -7,8 +7,7 @@ import { useChat } from "../common/chat-context.ts";
 import { roomName } from "../common/format.ts";
 import { useAction, useStore } from "../common/hooks.ts";
 import { IconButton } from "../common/icon.tsx";
-import { isComposing } from "../common/keyboard.ts";
-import { isDialogOpen, type RoomDialogProps } from "../common/modal.tsx";
+import { isFreeEscape, type RoomDialogProps } from "../common/modal.tsx";
 import { Alert, QuietButton } from "../common/parts.tsx";
 import { Conversation } from "../messages/conversation.tsx";
 
@@ -29,8 +28,7 @@ export function ThreadPanel({ room, rootSeq, seq, onClose }: ThreadPanelProps) {
   useEffect(() => void thread.show(seq), [thread, seq]);
   const toggle = { roomId: room.id, seq: rootSeq, follow: followed === undefined };
   const onKey = (event: KeyboardEvent) => {
-    if (event.key !== "Escape" || event.defaultPrevented || isComposing(event) || isDialogOpen())
-      return;
+    if (!isFreeEscape(event)) return;
     event.preventDefault();
     onClose();
   };

@@ -1,12 +1,19 @@
 // Copies selected messages as names, times and texts. Browsers would add every button's label and
 // drop the numbers of lists.
+import type { RefObject } from "react";
+import { useWindowEvent } from "../common/hooks.ts";
 import { isTyping } from "../common/keyboard.ts";
 
 const KEPT = /^(?:p|strong|em|del|code|pre|blockquote|[uo]l|li|hr|a|table|t[rhd])$/;
 /** A spreadsheet would run such a cell. Signed numbers and lone dashes are harmless. */
 const FORMULA = /^\s*(?:[=@]|[+-](?![\d\s.,%]*$))/;
 
-export function copySelection(event: ClipboardEvent, list: Element | null): void {
+export function Copying({ list }: { readonly list: RefObject<Element | null> }) {
+  useWindowEvent("copy", (event) => copySelection(event, list.current));
+  return null;
+}
+
+function copySelection(event: ClipboardEvent, list: Element | null): void {
   const selection = event.defaultPrevented ? null : getSelection();
   if (!list || !selection || selection.isCollapsed || isTyping(document.activeElement ?? list))
     return;

@@ -1,2 +1,0 @@
-// Loaded with the first download.
-export { downloadFile, downloadPreview } from "@parley/client/files";
