@@ -95,9 +95,9 @@ ${lines.join("")}} as const;
 }
 
 const WIRE = 'import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";\n';
-const UINT64 = 'import { readUint64, writeUint64 } from "../../../uint64.ts";\n';
+const UINT64 = 'import { readUint64, writeUint64 } from "../../../wire.ts";\n';
 
-/** 64-bit numbers go through packages/protocol/src/uint64.ts instead of BigInt and text. */
+/** 64-bit numbers go through packages/protocol/src/wire.ts instead of BigInt and text. */
 function withOwnUint64(source) {
   if (!source.includes("longToNumber")) return source;
   return source

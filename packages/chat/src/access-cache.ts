@@ -6,7 +6,7 @@ import { RoomMap, SetMap } from "./collections.ts";
 import type { FileUse } from "./state/file-store.ts";
 import { type ChatTime, timeOf } from "./state/time.ts";
 import { STATE_VERSION_FIRST } from "./state-version.ts";
-import type { AccessChange, AccessSnapshot, Actor, AppliedEntry } from "./types.ts";
+import type { AccessChange, AccessSnapshot, Actor } from "./types.ts";
 
 type ChangeOf<K extends AccessChange["kind"]> = Extract<AccessChange, { kind: K }>;
 type CachedAccount = ChangeOf<"account">;
@@ -66,17 +66,15 @@ export class AccessCache {
     this.#blocked.clear();
     this.#ownerId = 0;
     this.#stateVersion = STATE_VERSION_FIRST;
-    for (const change of snapshot.changes) this.apply(change);
-    this.#appliedIndex = snapshot.appliedIndex;
+    this.advance(snapshot.appliedIndex, snapshot.changes);
   }
 
-  applyEntry(entry: AppliedEntry): void {
-    for (const change of entry.changes) this.apply(change);
-    this.#appliedIndex = entry.index;
+  advance(appliedIndex: number, changes: readonly AccessChange[]): void {
+    for (const change of changes) this.#apply(change);
+    this.#appliedIndex = appliedIndex;
   }
 
-  /** One change. Until `applyEntry` has been called the revision stays behind, which is safe. */
-  apply(change: AccessChange): void {
+  #apply(change: AccessChange): void {
     switch (change.kind) {
       case "account":
         this.#setAccount(change);
@@ -201,7 +199,7 @@ export class AccessCache {
    * behind, and the write may be a retry (P2). That includes missing rooms, since a faster answer
    * would tell them from private ones.
    */
-  refusal({ accountId, sessionId }: Actor): ParleyError | undefined {
+  refusal(accountId: number, sessionId: number): ParleyError | undefined {
     if (accountId === 0) return undefined;
     const account = this.#accounts.get(accountId);
     const session = this.#sessions.get(sessionId);

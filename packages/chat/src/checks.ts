@@ -43,12 +43,16 @@ export function isId(value: number): boolean {
   return Number.isSafeInteger(value) && value > 0;
 }
 
+export function checkId(id: number, owner: "A room" | "An account"): void {
+  if (!isId(id)) throw invalid(`${owner}'s id is a positive number.`);
+}
+
 export function checkRoomId({ roomId }: { readonly roomId: number }): void {
-  ensure(isId(roomId), "A room's id is a positive number.");
+  checkId(roomId, "A room");
 }
 
 export function checkAccountId({ accountId }: { readonly accountId: number }): void {
-  ensure(isId(accountId), "An account's id is a positive number.");
+  checkId(accountId, "An account");
 }
 
 export function checkSeq(seq: number, min: 0 | 1): void {

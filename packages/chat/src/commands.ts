@@ -1,10 +1,11 @@
-// Builds, decodes and checks commands by the rules that the features declare.
-import { Command, joinBytes, LIMITS, ParleyError, varintField } from "@parley/protocol";
+// Builds, decodes and checks commands by the features' rules, and encodes their responses.
+import { type Codec, Command, joinBytes, LIMITS, ParleyError } from "@parley/protocol";
 import { ensure, isId, isWhole } from "./checks.ts";
 import * as features from "./features/index.ts";
 import type { AnyCommandRules, CommandName, CommandOf, Draft, Entry, Op } from "./operation.ts";
+import { NO_BYTES, type Result } from "./operation.ts";
 import { isUuidV7 } from "./request-id.ts";
-import { STATE_VERSION, versionNeeded } from "./state-version.ts";
+import { STATE_VERSION } from "./state-version.ts";
 import { type Actor, NOBODY } from "./types.ts";
 
 /** The year 2248. A later stamp can only be an error, and would end every session for good. */
@@ -52,7 +53,14 @@ export function raiseStateVersionCommand(stateVersion: number): Command {
 
 /** Appends the leader's stamp without decoding: of a repeated field, the last one counts. */
 export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
-  return joinBytes([command, varintField(2, stampMs)]);
+  return joinBytes([command], 2, stampMs);
+}
+
+/** The state version that an encoded command needs, without decoding it; 0 = it is no command. */
+export function versionNeeded(command: Uint8Array): number {
+  // The version stands first in every encoded command, and takes one byte.
+  const version = command[0] === 0x08 ? (command[1] ?? 0) : 0;
+  return version < 0x80 ? version : 0;
 }
 
 /** The command, or the state version that it needs if this program is too old. Throws MALFORMED. */
@@ -118,4 +126,13 @@ function checkNormalised(op: Op): void {
   for (const [field, value] of Object.entries(normal)) {
     ensure(Reflect.get(op.value, field) === value, `${normalised} is not in its normalised form.`);
   }
+}
+
+export function encodeResponse<R>(
+  codec: Codec<R>,
+  revision: number,
+  result: Result<R>,
+): Uint8Array {
+  if (result instanceof Uint8Array) return result;
+  return codec.encode({ ...codec.decode(NO_BYTES), revision, ...result }).finish();
 }

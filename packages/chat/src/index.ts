@@ -2,7 +2,13 @@
 // entries, `@parley/chat/machine` and `@parley/chat/reader`.
 export { AccessCache } from "./access-cache.ts";
 export * from "./builders.ts";
-export { checkCommand, commandOf, raiseStateVersionCommand, stampCommand } from "./commands.ts";
+export {
+  checkCommand,
+  commandOf,
+  raiseStateVersionCommand,
+  stampCommand,
+  versionNeeded,
+} from "./commands.ts";
 export type { DuePush, DuePushes } from "./features/push-due.ts";
 export { InvariantViolation, ProgramTooOldError } from "./invariant.ts";
 export type { ChatDatabase } from "./state/database.ts";

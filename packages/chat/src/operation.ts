@@ -27,7 +27,7 @@ export type Draft<C> = Omit<C, "nameKey" | "usernameKey">;
 export type RetryKey = readonly (number | string | boolean | Uint8Array | undefined)[];
 
 /** Fields of the response, or all of it encoded. `revision` is filled in. */
-type Result<R> = Partial<R> | Uint8Array | undefined;
+export type Result<R> = Partial<R> | Uint8Array | undefined;
 
 type CommandRules<C, R> = {
   /** The state version that the command needs. Logs hold it, so it never changes. */
@@ -138,12 +138,3 @@ export function logged<N extends CommandName, R>(
 }
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
-
-export function encodeResponse<R>(
-  codec: Codec<R>,
-  revision: number,
-  result: Result<R>,
-): Uint8Array {
-  if (result instanceof Uint8Array) return result;
-  return codec.encode({ ...codec.decode(NO_BYTES), revision, ...result }).finish();
-}

@@ -22,10 +22,3 @@ export const DISCRETION_SINCE = 20;
 
 /** An edit's remembered answer leaves out the message, which may be deleted long before it. */
 export const EDITS_FORGOTTEN_SINCE = 20;
-
-/** The state version that an encoded command needs, without decoding it; 0 = it is no command. */
-export function versionNeeded(command: Uint8Array): number {
-  // The version stands first in every encoded command, and takes one byte.
-  const version = command[0] === 0x08 ? (command[1] ?? 0) : 0;
-  return version < 0x80 ? version : 0;
-}

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { validateBody } from "./features/messages.ts";
 import { isUuidV7, uuidV7TimeMs } from "./request-id.ts";
 import { matchesGlob } from "./state/paging.ts";
 import {
   foldName,
   utf8Length,
-  validateBody,
   validateDisplayName,
   validatePassword,
   validateRoomName,

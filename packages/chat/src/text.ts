@@ -1,4 +1,4 @@
-// What names, bodies and ids may be. `check…` functions look only at lengths and fixed code points,
+// What names, topics and ids may be. `check…` functions look only at lengths and fixed code points,
 // so apply can use them. `validate…` and `foldName` use Unicode's tables, so they run before
 // proposing, and their result travels in the command. Refusals are thrown as ParleyErrors.
 import { hasUnseen, LIMITS, ParleyError, type Subject, withoutUnseen } from "@parley/protocol";
@@ -17,7 +17,7 @@ export function utf8Length(text: string): number {
 /** C0, C1, DEL, line and paragraph separators: never in a name, a topic or an id. */
 const CONTROL = /[^ -~\xa0-\u2027\u202a-\uffff]/;
 
-const VISIBLE = /[\p{L}\p{N}\p{P}\p{S}]/u;
+export const VISIBLE = /[\p{L}\p{N}\p{P}\p{S}]/u;
 
 /** A kind of single-line text. `what` begins the sentence of a refusal. */
 export interface Line {
@@ -47,16 +47,6 @@ export function checkLine({ what, subject, bytesMax }: Line, text: string, bytes
   if (longerThan(text, bytesMax))
     throw tooLarge(`${what} is longer than ${bytesMax} bytes.`, subject, bytesMax);
   if (CONTROL.test(text)) throw invalid(`${what} contains a control character.`, subject);
-}
-
-export function checkBody(body: string): void {
-  const { bodyBytesMax: limit } = LIMITS;
-  if (!body.isWellFormed())
-    throw new ParleyError("MALFORMED", "The message is not well-formed text.");
-  ensure(body !== "", "The message is empty.", "message");
-  if (longerThan(body, limit))
-    throw tooLarge(`The message is longer than ${limit} bytes.`, "message", limit);
-  ensure(!body.includes("\0"), "The message contains a NUL character.", "message");
 }
 
 /** Case folding as near as JavaScript's tables come to it: equal for names that read the same. */
@@ -132,13 +122,6 @@ export function validateFileName(name: string): string {
   const shown = validateShown(LINES.fileName, name, 1);
   ensure(!/[/\\]/.test(shown), "A file name can't be a path.", "name");
   return shown;
-}
-
-/** A message of 1–16,384 bytes with something to see in it, unchanged. */
-export function validateBody(body: string): string {
-  checkBody(body);
-  ensure(VISIBLE.test(body), "The message has no visible text.", "message");
-  return body;
 }
 
 /** Anything visible without spaces counts, because there are new emoji every year. */

@@ -10,7 +10,8 @@ import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import { deleteAccountCommand, endSessionCommand } from "./commands.ts";
 import { World } from "./world.ts";
 
-const refusal = (world: World, command: Command) => world.accessCache.refusal(command)?.reason;
+const refusal = (world: World, command: Command) =>
+  world.accessCache.refusal(command.accountId, command.sessionId)?.reason;
 
 test("what never will be right is refused; rooms are for apply to judge, whether they are there or not", () => {
   const world = new World();
@@ -51,12 +52,13 @@ test("a mirror that is behind never refuses what apply accepts, over random logs
       mirror.load(machine.accessSnapshot());
       const log = asEntries(commands);
       const behindAt = at % log.length;
-      for (const entry of machine.apply(log.slice(0, behindAt)).entries) mirror.applyEntry(entry);
+      for (const entry of machine.apply(log.slice(0, behindAt)).entries)
+        mirror.advance(entry.index, entry.changes);
       for (const [i, entry] of machine.apply(log.slice(behindAt)).entries.entries()) {
         if (entry.outcome.kind !== "ok") continue;
         const command = CommandCodec.decode(log[behindAt + i]?.command ?? new Uint8Array(0));
         accepted += 1;
-        const refused = mirror.refusal(command);
+        const refused = mirror.refusal(command.accountId, command.sessionId);
         // The session of a repeated request may have ended since it was first answered.
         if (refused === undefined) continue;
         expect(refused.reason).toBe("UNAUTHENTICATED");

@@ -273,7 +273,7 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
       const always = [1, 2, 3, 4].map((id) => new Subscriber(id));
       const resumed = [1, 2, 3, 4].map((id) => new Subscriber(id));
       for (const entry of machine.apply(asEntries(commands)).entries) {
-        accessCache.applyEntry(entry);
+        accessCache.advance(entry.index, entry.changes);
         for (const subscriber of always) {
           for (const event of live(entry, accessCache, subscriber.accountId)) subscriber.see(event);
         }

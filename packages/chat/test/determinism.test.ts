@@ -85,7 +85,7 @@ test("the access cache follows the changes to where a snapshot leads", () => {
       const following = new AccessCache();
       following.load(machine.accessSnapshot());
       for (const entry of applyAll(machine, cut(asEntries(commands), cuts))) {
-        following.applyEntry(entry);
+        following.advance(entry.index, entry.changes);
       }
       const loaded = new AccessCache();
       loaded.load(machine.accessSnapshot());

@@ -1,14 +1,15 @@
 // In a rolling upgrade, this program must apply a log exactly as older ones do. Each state version
 // has a log and a hash, recorded by the last program of that version.
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { raiseStateVersionCommand } from "../src/commands.ts";
+import { raiseStateVersionCommand, versionNeeded } from "../src/commands.ts";
 import { ChatMachine } from "../src/state/machine.ts";
-import { FULL_CHAT_SINCE, STATE_VERSION, versionNeeded } from "../src/state-version.ts";
+import { FULL_CHAT_SINCE, STATE_VERSION } from "../src/state-version.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 
 /** By state version: the commands, and the hash of the state that they lead to. */

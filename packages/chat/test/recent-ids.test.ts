@@ -4,7 +4,7 @@ import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ChatMachine } from "../src/state/machine.ts";
-import { RECENT_IDS_MAX } from "../src/state/message-store.ts";
+import { RECENT_IDS_MAX } from "../src/state/messages.ts";
 import { START_MS, uuid, World } from "./world.ts";
 
 function writer() {

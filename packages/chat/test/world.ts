@@ -72,7 +72,7 @@ export class World {
     this.machine.commit();
     const applied = batch.entries[0];
     if (applied === undefined) throw new Error("nothing was applied");
-    this.accessCache.applyEntry(applied);
+    this.accessCache.advance(applied.index, applied.changes);
     return applied;
   }
 

@@ -54,7 +54,7 @@ export interface Batch<Result = LogPosition> {
 export interface Service<Result = LogPosition> {
   /** Called for each applied entry in order, before its proposer is told. */
   onEntry(entry: Result): void;
-  onBatchEnd(batch: Batch<Result>): void;
+  onBatchEnd(): void;
   /** A snapshot was restored. The entries that it covers are not handed out. */
   onJump(): void;
   onViewChanged(view: ClusterView): void;

@@ -1,7 +1,7 @@
+import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { describe, expect, test } from "vitest";
-import { encode } from "./encode.ts";
 import { ForwardRequest, messageOf, PeerFrame } from "./index.ts";
-import { allocate } from "./slab.ts";
+import { allocate, encode, envelope, joinBytes } from "./wire.ts";
 
 function forward(id: number, bytes: number) {
   return { id, command: new Uint8Array(bytes).fill(id) };
@@ -29,6 +29,18 @@ describe("encode", () => {
     }
   });
 });
+
+test.each([0, 1, 127, 128, 2 ** 32, 2 ** 53 - 1])(
+  "joined fields equal the library's at %d",
+  (id) => {
+    const content = new Uint8Array(id % 1_000).fill(7);
+    const expected = new BinaryWriter();
+    if (id > 0) expected.tag(1, 0).uint64(id);
+    expected.tag(20, 2).bytes(content);
+    if (id > 0) expected.tag(30, 0).uint64(id);
+    expect(joinBytes([envelope(id, 20, content)], 30, id)).toEqual(expected.finish());
+  },
+);
 
 test("pieces are zero and do not overlap", () => {
   const pieces = Array.from({ length: 500 }, (_, at) => allocate(at * 5));

@@ -1,9 +1,5 @@
 // The wire contract: generated messages, the table of operations, limits and errors. Nothing here
 // pulls in a gRPC engine; the service definitions are in services.ts.
-import "./strict-utf8.ts";
-
-export * from "./decode-untrusted.ts";
-export * from "./encode.ts";
 export * from "./errors.ts";
 export * from "./generated/operations.ts";
 export * from "./generated/parley/v1/chat_messages.ts";

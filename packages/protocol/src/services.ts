@@ -1,6 +1,4 @@
 // The gRPC service definitions, apart from the messages so that a browser never loads grpc-js.
-import "./strict-utf8.ts";
-
 export {
   type HealthCheckRequest,
   type HealthCheckResponse,

@@ -1,6 +1,6 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { describe, expect, test } from "vitest";
-import { readUint64, writeUint64 } from "./uint64.ts";
+import { readUint64, writeUint64 } from "./wire.ts";
 
 const NUMBERS = [0, 1, 127, 128, 2 ** 28 - 1, 2 ** 28, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 35 + 7]
   .concat([2 ** 49, 2 ** 52 + 12_345, 1_767_225_600_000, Number.MAX_SAFE_INTEGER])

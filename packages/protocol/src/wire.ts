@@ -1,7 +1,178 @@
-// Builds frames from parts that are encoded once and sent to many. Protobuf fields can be joined.
-import { allocate } from "./slab.ts";
+// Protobuf's wire format, where the library alone is too slow or too trusting.
+import { BinaryReader, BinaryWriter, configureTextEncoding } from "@bufbuild/protobuf/wire";
+import { ParleyError } from "./errors.ts";
 
-const NO_BYTES = new Uint8Array(0);
+/** Private fields of the library's classes. Its version is pinned, and tests guard them. */
+interface ReaderState {
+  uint32(): number;
+  varint64(): void;
+  readonly varint64Lo: number;
+  readonly varint64Hi: number;
+}
+
+interface WriterState {
+  writeVarint64(low: number, high: number): void;
+  readonly buffer: Uint8Array;
+  pos: number;
+}
+
+// ---- Scalars ------------------------------------------------------------------------------------
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+// Invalid UTF-8 is refused instead of replaced (P11).
+configureTextEncoding({
+  checkUtf8: (text) => text.isWellFormed(),
+  encodeUtf8: (text) => encoder.encode(text),
+  encodeUtf8Into: (text, target) => encoder.encodeInto(text, target),
+  decodeUtf8: (bytes) => decoder.decode(bytes),
+});
+
+const HIGH = 2 ** 32;
+
+/** For the generated code: the library goes through BigInt. Throws unless it is a safe integer. */
+export function readUint64(reader: BinaryReader): number {
+  const state = reader as unknown as ReaderState;
+  state.varint64();
+  // Without arithmetic it stays a small integer, and no object that holds it needs a box for it.
+  if (state.varint64Hi === 0) return state.varint64Lo >>> 0;
+  const value = (state.varint64Hi >>> 0) * HIGH + (state.varint64Lo >>> 0);
+  if (value > Number.MAX_SAFE_INTEGER) {
+    throw new Error("Value is larger than Number.MAX_SAFE_INTEGER");
+  }
+  return value;
+}
+
+/** Throws what the library throws at a number that is no integer ≥ 0. */
+export function writeUint64(writer: BinaryWriter, value: number): BinaryWriter {
+  if (!Number.isSafeInteger(value) || value < 0) return writer.uint64(value);
+  (writer as unknown as WriterState).writeVarint64(value >>> 0, Math.floor(value / HIGH));
+  return writer;
+}
+
+// ---- Decoding outside input (P11) ---------------------------------------------------------------
+
+export interface Decodable<T> {
+  decode(input: BinaryReader): T;
+}
+
+export interface DecodeBounds {
+  readonly bytesMax: number;
+  /** Tags, lengths and numbers, at every depth. */
+  readonly partsMax: number;
+}
+
+/**
+ * Limits the varints that it reads. Every field and packed number starts with one. Size alone does
+ * not bound the cost: a megabyte can hold half a million empty messages, each an object.
+ */
+class BoundedReader extends BinaryReader {
+  #partsLeft: number;
+
+  constructor(bytes: Uint8Array, partsMax: number) {
+    super(bytes);
+    this.#partsLeft = partsMax;
+    // These are instance fields. The library's other methods and readUint64 call them.
+    const state = this as unknown as ReaderState;
+    const { uint32, varint64 } = state;
+    state.uint32 = () => {
+      this.#count();
+      return uint32.call(this);
+    };
+    state.varint64 = () => {
+      this.#count();
+      varint64.call(this);
+    };
+  }
+
+  #count(): void {
+    this.#partsLeft -= 1;
+    if (this.#partsLeft < 0) {
+      throw new ParleyError("TOO_LARGE", "the message has too many parts");
+    }
+  }
+}
+
+/** Decodes within bounds. Throws a ParleyError and nothing else: TOO_LARGE or MALFORMED. */
+export function decodeUntrusted<T>(
+  codec: Decodable<T>,
+  bytes: Uint8Array,
+  { bytesMax, partsMax }: DecodeBounds,
+): T {
+  if (bytes.length > bytesMax) {
+    throw new ParleyError("TOO_LARGE", `${bytes.length} bytes; at most ${bytesMax} are taken`);
+  }
+  // Every part takes a byte at least: what is as short as most messages need not be counted.
+  const reader =
+    bytes.length <= partsMax ? new BinaryReader(bytes) : new BoundedReader(bytes, partsMax);
+  let message: T;
+  try {
+    message = codec.decode(reader);
+  } catch (cause) {
+    throw cause instanceof ParleyError ? cause : malformed();
+  }
+  // Generated code takes a zero, which is no tag, for the end.
+  if (reader.pos !== bytes.length) throw malformed();
+  return message;
+}
+
+function malformed(): ParleyError {
+  return new ParleyError("MALFORMED", "that is not a well-formed protobuf message");
+}
+
+// ---- Encoding -----------------------------------------------------------------------------------
+
+const SLAB_BYTES = 64 * 1024;
+/** Larger arrays get a store of their own, so that they don't pin a slab with others in it. */
+const PIECE_BYTES_MAX = 8 * 1024;
+
+let slab = new ArrayBuffer(SLAB_BYTES);
+let used = 0;
+
+/**
+ * Zeroed bytes in a shared buffer. Never transfer it or post it to another thread: a structured
+ * clone copies the whole buffer. A buffer for each piece would cost a tenth of a server's time.
+ */
+export function allocate(length: number): Uint8Array {
+  if (length > PIECE_BYTES_MAX) return new Uint8Array(length);
+  if (used + length > SLAB_BYTES) {
+    slab = new ArrayBuffer(SLAB_BYTES);
+    used = 0;
+  }
+  const piece = new Uint8Array(slab, used, length);
+  used += length;
+  return piece;
+}
+
+/** A larger writer is replaced, so that one big message does not hold memory for ever. */
+const KEPT_BYTES_MAX = 512 * 1024;
+
+/** Shared, because `encode(m).finish()` would allocate, grow and copy each time. */
+let writer = new BinaryWriter();
+
+/** The result lies in a shared buffer; see {@link allocate} for the rules. */
+export function encode<T>(
+  encoder: { encode(message: T, writer: BinaryWriter): unknown },
+  message: T,
+): Uint8Array {
+  const state = writer as unknown as WriterState;
+  try {
+    encoder.encode(message, writer);
+  } catch (cause) {
+    // It is half written.
+    writer = new BinaryWriter();
+    throw cause;
+  }
+  const length = state.pos;
+  const bytes = allocate(length);
+  bytes.set(state.buffer.subarray(0, length));
+  state.pos = 0;
+  if (state.buffer.length > KEPT_BYTES_MAX) writer = new BinaryWriter();
+  return bytes;
+}
+
+// ---- Joining encoded fields, so that one encoding serves many frames ----------------------------
 
 /** Bytes that a varint takes. `value` is a safe integer ≥ 0. */
 function varintLength(value: number): number {
@@ -21,36 +192,26 @@ function writeVarint(target: Uint8Array, offset: number, value: number): number 
   return at;
 }
 
-/** One length-delimited field (a message, string or bytes), whose content is the parts joined. */
-export function lengthDelimitedField(
-  fieldNumber: number,
-  ...parts: readonly Uint8Array[]
-): Uint8Array {
+/** One length-delimited field: a message, a string or bytes. */
+export function lengthDelimitedField(fieldNumber: number, content: Uint8Array): Uint8Array {
+  return envelope(0, fieldNumber, content);
+}
+
+/** An Event or a Reply: `id` as field 1 unless it is 0, then one length-delimited field. */
+export function envelope(id: number, fieldNumber: number, content: Uint8Array): Uint8Array {
   const tag = fieldNumber * 8 + 2;
-  let length = 0;
-  for (const part of parts) length += part.length;
-  const field = allocate(varintLength(tag) + varintLength(length) + length);
-  let at = writeVarint(field, writeVarint(field, 0, tag), length);
-  for (const part of parts) {
-    field.set(part, at);
-    at += part.length;
-  }
-  return field;
+  const start = id === 0 ? 0 : 1 + varintLength(id);
+  const bytes = allocate(start + varintLength(tag) + varintLength(content.length) + content.length);
+  if (id !== 0) writeVarint(bytes, writeVarint(bytes, 0, 1 * 8), id);
+  bytes.set(content, writeVarint(bytes, writeVarint(bytes, start, tag), content.length));
+  return bytes;
 }
 
-/** One varint field (uint32, uint64, bool, enum); empty for the default value 0. */
-export function varintField(fieldNumber: number, value: number): Uint8Array {
-  if (value === 0) return NO_BYTES;
+/** The parts in one array, followed by a varint field unless its `value` is 0. */
+export function joinBytes(parts: readonly Uint8Array[], fieldNumber = 0, value = 0): Uint8Array {
+  if (value === 0 && parts.length === 1 && parts[0] !== undefined) return parts[0];
   const tag = fieldNumber * 8;
-  const field = allocate(varintLength(tag) + varintLength(value));
-  writeVarint(field, writeVarint(field, 0, tag), value);
-  return field;
-}
-
-/** The parts in one array. */
-export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length === 1 && parts[0] !== undefined) return parts[0];
-  let length = 0;
+  let length = value === 0 ? 0 : varintLength(tag) + varintLength(value);
   for (const part of parts) length += part.length;
   const joined = allocate(length);
   let at = 0;
@@ -58,5 +219,6 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
     joined.set(part, at);
     at += part.length;
   }
+  if (value !== 0) writeVarint(joined, writeVarint(joined, at, tag), value);
   return joined;
 }

@@ -1,4 +1,4 @@
-// gRPC calls whose messages stay bytes: their statuses, their backlog and their end.
+// gRPC calls whose messages stay bytes: frames in and out, their backlog, and the final status.
 import type { EventEmitter } from "node:events";
 import type { Writable } from "node:stream";
 import {
@@ -9,7 +9,7 @@ import {
   type ServiceDefinition,
   type StatusObject,
 } from "@grpc/grpc-js";
-import type { FrameSink } from "@parley/chat/server";
+import type { FrameSink, SessionHandler } from "@parley/chat/server";
 import { LIMITS, ParleyError, Error as WireError } from "@parley/protocol";
 
 export type UnaryCall = ServerUnaryCall<Uint8Array, Uint8Array>;
@@ -61,6 +61,15 @@ export function failStream(call: EventEmitter, cause: unknown): void {
 export function whenGone(call: EventEmitter & { cancelled: boolean }, action: () => void): void {
   if (call.cancelled) action();
   else call.once("cancelled", action);
+}
+
+export function feedSession(call: DuplexCall, session: SessionHandler, sink: FrameSink): void {
+  call.on("data", (frame: Uint8Array) => session.onFrame(frame));
+  call.once("end", () => {
+    session.onEnd();
+    sink.end();
+  });
+  whenGone(call, () => session.onEnd());
 }
 
 /** Counts the bytes that the network has not yet taken (P11). */

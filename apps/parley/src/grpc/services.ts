@@ -7,6 +7,7 @@ import { ClusterService } from "@parley/protocol/services";
 import { callerOf, type Networks } from "../config/networks.ts";
 import {
   type DuplexCall,
+  feedSession,
   GrpcFrameSink,
   type ResponseStream,
   type StreamCall,
@@ -82,13 +83,7 @@ function stream(parts: ServiceParts, open: Open) {
 
 function session(call: DuplexCall, parts: ServiceParts): void {
   withSink(call, parts, (sink) => {
-    const handler = chatFor(call, parts).openSession(sink, remoteOf(call, parts));
-    call.on("data", (frame: Uint8Array) => handler.onFrame(frame));
-    call.once("end", () => {
-      handler.onEnd();
-      sink.end();
-    });
-    whenGone(call, () => handler.onEnd());
+    feedSession(call, chatFor(call, parts).openSession(sink, remoteOf(call, parts)), sink);
   });
 }
 

@@ -10,7 +10,7 @@ import {
   type SendCommand,
   type SendRequest,
 } from "@parley/protocol";
-import { checkRoomId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
+import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
 import { read, write } from "../operation.ts";
 import {
   checkNotBlocked,
@@ -25,12 +25,13 @@ import {
 } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { contentHash } from "../state/hash.ts";
+import { messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
 import { messagesWhere } from "../state/queries.ts";
 import { type MessageRow, SENDERS } from "../state/tables.ts";
-import { authorName, messageEvent, messageView } from "../state/views.ts";
+import { authorName } from "../state/views.ts";
 import { EDITS_FORGOTTEN_SINCE } from "../state-version.ts";
-import { checkBody, checkLine, LINES, validateBody } from "../text.ts";
+import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, checkFileIds, dropFilesOfMessage } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf } from "./mentions.ts";
 import { dropReactions } from "./reactions.ts";
@@ -56,7 +57,7 @@ export const send = write("send", {
   },
   check(command) {
     const { body, mentionIds } = command;
-    checkRoomId(command);
+    checkId(command.roomId, "A room");
     checkLine(LINES.messageId, command.clientMessageId);
     checkLine(LINES.messageId, command.afterClientMessageId, 0);
     if (body !== "" || !hasFiles(command)) checkBody(body);
@@ -175,7 +176,7 @@ export const edit = write("edit", {
   since: 2,
   normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
   check(command) {
-    checkRoomId(command);
+    checkId(command.roomId, "A room");
     checkBody(command.body);
     const isInRange = isId(command.seq) && isWhole(command.expectedVersion);
     ensure(isInRange, "A sequence number or version is out of bounds.");
@@ -221,7 +222,7 @@ export const deleteMessages = write("delete", {
   since: 1,
   check(command) {
     const { deleteSeqsMax: max } = LIMITS;
-    checkRoomId(command);
+    checkId(command.roomId, "A room");
     ensure(command.seqs.length > 0, "Name at least one message.");
     if (command.seqs.length > max) throw tooLarge(`At most ${max} messages at once.`);
     for (const seq of command.seqs) checkSeq(seq, 1);
@@ -278,6 +279,23 @@ export const history = read("history", {
   },
 });
 
+function checkBody(body: string): void {
+  const { bodyBytesMax: limit } = LIMITS;
+  if (!body.isWellFormed())
+    throw new ParleyError("MALFORMED", "The message is not well-formed text.");
+  ensure(body !== "", "The message is empty.", "message");
+  if (Buffer.byteLength(body) > limit)
+    throw tooLarge(`The message is longer than ${limit} bytes.`, "message", limit);
+  ensure(!body.includes("\0"), "The message contains a NUL character.", "message");
+}
+
+/** A message of 1–16,384 bytes with something to see in it, unchanged. */
+export function validateBody(body: string): string {
+  checkBody(body);
+  ensure(VISIBLE.test(body), "The message has no visible text.", "message");
+  return body;
+}
+
 function hasFiles({ clientFileIds }: SendCommand): boolean {
   return clientFileIds.length > 0;
 }
@@ -288,10 +306,11 @@ function hasMentions({ mentionIds, mentionsRoom }: SendCommand): boolean {
 
 function sendContentHash(command: SendCommand): number {
   const { roomId, body, replyToSeq, threadRootSeq } = command;
+  const values = [roomId, body, replyToSeq];
   // Left out when 0, to match the hashes from before threads.
-  const thread = threadRootSeq === 0 ? [] : [threadRootSeq];
-  const { clientFileIds } = command;
-  return contentHash([roomId, body, replyToSeq, ...thread, ...clientFileIds]);
+  if (threadRootSeq !== 0) values.push(threadRootSeq);
+  values.push(...command.clientFileIds);
+  return contentHash(values);
 }
 
 function sendResponse(message: Uint8Array): Uint8Array {

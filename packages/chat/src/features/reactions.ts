@@ -4,9 +4,9 @@ import { checkRoomAndSeq, limitReached } from "../checks.ts";
 import { write } from "../operation.ts";
 import { checkNotBlocked, checkNotMuted, membershipOf, visibleMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
+import { reactionsOf } from "../state/messages.ts";
 import { int, rowId, Table, text } from "../state/table.ts";
 import type { MessageRow } from "../state/tables.ts";
-import { reactionsOf } from "../state/views.ts";
 import { checkLine, LINES, validateEmoji } from "../text.ts";
 
 export const REACTIONS = new Table("reactions", {

@@ -68,22 +68,18 @@ export class ChatService {
       registry: this.#registry,
     };
     const tellView = () => this.#registry.viewChanged(() => replica.view());
+    replica.onApplied(this.#fanOut);
     replica.onApplied({
-      onEntry: (entry) => {
-        this.#fanOut.onEntry(entry);
-        this.#receipts.onEntry(entry);
-        for (const change of entry.changes) {
-          if (change.kind === "session-ended") this.#loginSessionEnded(change.sessionId);
-          else if (change.kind === "state-version") tellView();
-        }
+      onChange: (change) => {
+        if (change.kind === "read") this.#receipts.onRead(change);
+        else if (change.kind === "session-ended") this.#loginSessionEnded(change.sessionId);
+        else if (change.kind === "state-version") tellView();
       },
       onBatchEnd: () => {
-        this.#fanOut.onBatchEnd();
         this.#registry.cursorsMoved();
         flushScheduler.flush();
       },
       onJump: () => {
-        this.#fanOut.onJump();
         tellView();
         this.#endLoginSessions();
         this.#registry.cursorsMoved();

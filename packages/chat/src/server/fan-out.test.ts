@@ -10,6 +10,7 @@ import type { Replica } from "./replica.ts";
 import { Subscription } from "./subscription.ts";
 
 class Listener implements LiveSubscriber {
+  readonly outlet = this;
   readonly accountId: number;
   liveAfter = 0;
   readonly got: number[] = [];
@@ -20,7 +21,7 @@ class Listener implements LiveSubscriber {
     this.accountId = accountId;
   }
 
-  deliver(revision: number, event: SharedEvent): void {
+  event(revision: number, event: SharedEvent): void {
     this.got.push(revision);
     this.bytes.push(event);
   }
@@ -47,7 +48,7 @@ function world(limits = DEFAULT_FAN_OUT_LIMITS) {
   ) => {
     last = index;
     state.appliedRevision = index;
-    for (const change of changes) accessCache.apply(change);
+    accessCache.advance(index, changes);
     const event = Event.encode({ revision: index, event: undefined }).finish();
     const entry: AppliedEntry = {
       index,

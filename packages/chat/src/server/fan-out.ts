@@ -8,7 +8,7 @@ import { historyFloor } from "../state/access.ts";
 import type { AccessChange, AppliedEntry, Audience } from "../types.ts";
 import { SharedEvent } from "./outbox.ts";
 import type { Clock } from "./ports.ts";
-import type { Replica } from "./replica.ts";
+import type { AppliedListener, Replica } from "./replica.ts";
 import type { Outlet } from "./subscription.ts";
 
 /** How much is kept at hand and done at once. */
@@ -50,13 +50,12 @@ export interface LiveSubscriber {
   readonly accountId: number;
   /** It has everything up to here already; deliveries at or below are not for it. */
   readonly liveAfter: number;
-  deliver(revision: number, event: SharedEvent): void;
-  readonly notify: Outlet["notify"];
+  readonly outlet: Pick<Outlet, "event" | "notify">;
   /** The log jumped (a copy was installed): it must catch up from where it is. */
   fallBack(): void;
 }
 
-export class FanOut {
+export class FanOut implements AppliedListener {
   readonly limits: FanOutLimits;
   readonly #replica: Replica;
   readonly #clock: Clock;
@@ -304,7 +303,7 @@ function share({ audience, event }: AppliedEntry["deliveries"][number]): SharedD
 }
 
 function deliverTo(subscriber: LiveSubscriber, revision: number, event: SharedEvent): void {
-  if (revision > subscriber.liveAfter) subscriber.deliver(revision, event);
+  if (revision > subscriber.liveAfter) subscriber.outlet.event(revision, event);
 }
 
 /** Whether a member sees the message that the event is about; as of now, as History shows it. */

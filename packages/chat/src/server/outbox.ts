@@ -3,6 +3,7 @@
 import {
   ClusterView,
   type Codec,
+  envelope,
   GoAway,
   joinBytes,
   LIMITS,
@@ -14,7 +15,6 @@ import {
   type Reason,
   Resync,
   Typist,
-  varintField,
   Welcome,
 } from "@parley/protocol";
 import type { FrameSink } from "./ports.ts";
@@ -103,8 +103,7 @@ export class Outbox {
   /** `resultField` is the field of Reply.result with the encoded response or error in it. */
   reply(requestId: number, resultField: number, result: Uint8Array): void {
     if (this.#partsBytes > FRAME_BYTES) this.#closeFrame(this.#openRevision);
-    const id = varintField(1, requestId);
-    this.add(lengthDelimitedField(FIELD.replies, id, lengthDelimitedField(resultField, result)));
+    this.add(lengthDelimitedField(FIELD.replies, envelope(requestId, resultField, result)));
   }
 
   /** Events come in revision order; those of one revision stay in one frame. */
@@ -187,13 +186,11 @@ export class Outbox {
   }
 
   #closeFrame(cursor: number): void {
-    if (cursor > this.#cursor) {
-      this.add(varintField(FIELD.cursor, cursor));
-      this.#cursor = cursor;
-    }
+    const hasMoved = cursor > this.#cursor;
+    if (hasMoved) this.#cursor = cursor;
     this.#openRevision = 0;
-    if (this.#parts.length === 0) return;
-    const frame = joinBytes(this.#parts);
+    if (this.#parts.length === 0 && !hasMoved) return;
+    const frame = joinBytes(this.#parts, FIELD.cursor, hasMoved ? cursor : 0);
     this.#parts = [];
     this.#partsBytes = 0;
     this.#frames.push(frame);

@@ -1,7 +1,7 @@
 // Tells the members of small rooms how far the others have read. Every node applies every read
 // position, so each tells its own subscribers: at most one frame a second for each room.
 import { LIMITS } from "@parley/protocol";
-import type { AppliedEntry } from "../types.ts";
+import type { AccessChange } from "../types.ts";
 import type { FanOut } from "./fan-out.ts";
 import { BoundedTable } from "./limits.ts";
 import { readReceiptsField } from "./outbox.ts";
@@ -27,15 +27,12 @@ export class ReadReceipts {
     this.#parts = parts;
   }
 
-  onEntry({ changes }: AppliedEntry): void {
-    for (const change of changes) {
-      if (change.kind !== "read" || this.#parts.fanOut.liveCount === 0) continue;
-      const { roomId, accountId, seq } = change;
-      const moved = this.#moved.get(roomId) ?? new Map<number, number>();
-      moved.set(accountId, seq);
-      this.#moved.set(roomId, moved);
-      this.#arm();
-    }
+  onRead({ roomId, accountId, seq }: Extract<AccessChange, { kind: "read" }>): void {
+    if (this.#parts.fanOut.liveCount === 0) return;
+    const moved = this.#moved.get(roomId) ?? new Map<number, number>();
+    moved.set(accountId, seq);
+    this.#moved.set(roomId, moved);
+    this.#arm();
   }
 
   close(): void {
@@ -67,9 +64,9 @@ export class ReadReceipts {
       const told = positions.filter(
         ({ accountId }) => !accessCache.areApart(subscriber.accountId, accountId),
       );
-      if (told.length === positions.length) subscriber.notify(field);
+      if (told.length === positions.length) subscriber.outlet.notify(field);
       else if (told.length > 0) {
-        subscriber.notify(readReceiptsField({ roomId, positions: told }));
+        subscriber.outlet.notify(readReceiptsField({ roomId, positions: told }));
       }
     }
   }

@@ -1,7 +1,7 @@
 // What the chat service sees of the replicated log.
 import type { Proposer as LogProposer, ProposeOptions } from "@parley/cluster";
 import type { ClusterView, Command, Positions, StatusResponse } from "@parley/protocol";
-import type { AccessCache, AppliedBatch, AppliedEntry } from "../index.ts";
+import type { AccessCache, AccessChange, AppliedEntry } from "../index.ts";
 
 export type { ProposeOptions };
 export type Proposer = LogProposer<AppliedEntry>;
@@ -60,9 +60,11 @@ export type TypingListener = (roomId: number, accountId: number) => void;
 
 export interface AppliedListener {
   /** One entry; its access changes have just been applied, later entries' have not. */
-  onEntry(entry: AppliedEntry): void;
+  onEntry?(entry: AppliedEntry): void;
+  /** Each of those changes. Most entries have none. */
+  onChange?(change: AccessChange): void;
   /** The whole batch has been handed out: flush what was gathered. */
-  onBatchEnd(batch: AppliedBatch): void;
+  onBatchEnd(): void;
   /** A snapshot skipped entries. The access cache has jumped; `appliedRevision` follows next. */
   onJump(): void;
 }

@@ -1,4 +1,5 @@
 // Runs operations on the asked node. Unary calls and sessions both come here.
+
 import {
   type Account,
   type Command,
@@ -8,13 +9,12 @@ import {
   ParleyError,
   type SendRequest,
   StatusCode,
-  varintField,
 } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
-import { commandOf, ENTRIES } from "../commands.ts";
+import { commandOf, ENTRIES, encodeResponse } from "../commands.ts";
 import { mentionsIn, NO_MENTIONS } from "../features/mentions.ts";
 import { sendDraft } from "../features/messages.ts";
-import { type CommandName, type Entry, encodeResponse, type WriteName } from "../operation.ts";
+import type { CommandName, Entry, WriteName } from "../operation.ts";
 import { requestIdOf } from "../request-id.ts";
 import { type Actor, type AppliedEntry, NOBODY } from "../types.ts";
 import { Authentication, unauthenticated, usernameKeyOf } from "./authentication.ts";
@@ -174,7 +174,7 @@ export class Server {
 
   #propose(command: Command, caller: Caller, answer: Answer): void {
     const { replica, tuning } = this.parts;
-    const refusal = replica.accessCache.refusal(command);
+    const refusal = replica.accessCache.refusal(command.accountId, command.sessionId);
     if (refusal !== undefined) answer.reject(refusal);
     else if (replica.pendingWrites >= tuning.pendingWritesMax) {
       const message = "too many writes are waiting on this node";
@@ -228,8 +228,8 @@ class Write implements Proposer {
     else if (outcome.kind === "empty") {
       this.onFailed(new ParleyError("INTERNAL", "a command was applied as an empty entry"));
     } else if (this.#isSend) {
-      const replicas = varintField(SEND_RESPONSE_REPLICAS, this.#replica.replicasAt(index));
-      this.#answer.resolve(joinBytes([outcome.response, replicas]), index);
+      const replicas = this.#replica.replicasAt(index);
+      this.#answer.resolve(joinBytes([outcome.response], SEND_RESPONSE_REPLICAS, replicas), index);
     } else this.#answer.resolve(outcome.response, index);
   }
 

@@ -50,7 +50,7 @@ export class Subscription implements LiveSubscriber {
   readonly accountId: number;
   readonly #parts: SubscriptionParts;
   readonly #start: SubscriptionStart;
-  readonly #outlet: Outlet;
+  readonly outlet: Outlet;
   readonly #abort = new AbortController();
   #position: number;
   #live = false;
@@ -60,7 +60,7 @@ export class Subscription implements LiveSubscriber {
   constructor(parts: SubscriptionParts, start: SubscriptionStart, outlet: Outlet) {
     this.#parts = parts;
     this.#start = start;
-    this.#outlet = outlet;
+    this.outlet = outlet;
     this.accountId = start.accountId;
     this.#position = start.afterRevision;
   }
@@ -83,14 +83,6 @@ export class Subscription implements LiveSubscriber {
     return this.#position;
   }
 
-  deliver(revision: number, event: SharedEvent): void {
-    this.#outlet.event(revision, event);
-  }
-
-  notify(field: Uint8Array, backlogBytesMax?: number): void {
-    this.#outlet.notify(field, backlogBytesMax);
-  }
-
   fallBack(): void {
     this.#position = this.position;
     this.#live = false;
@@ -110,7 +102,7 @@ export class Subscription implements LiveSubscriber {
 
   #run(work: () => Promise<void>): void {
     work().catch((cause: unknown) => {
-      if (!this.#ended) this.#outlet.fail(ParleyError.from(cause));
+      if (!this.#ended) this.outlet.fail(ParleyError.from(cause));
     });
   }
 
@@ -160,7 +152,7 @@ export class Subscription implements LiveSubscriber {
 
   #resync(reason: string, revision: number): void {
     this.#position = revision;
-    this.#outlet.resync(reason, revision);
+    this.outlet.resync(reason, revision);
   }
 
   async #catchUp(): Promise<void> {
@@ -179,10 +171,10 @@ export class Subscription implements LiveSubscriber {
       await this.#reachState(page.revision);
       if (this.#ended) return;
       for (const { revision, event } of page.events) {
-        this.#outlet.event(revision, new SharedEvent(event));
+        this.outlet.event(revision, new SharedEvent(event));
       }
       this.#position = Math.max(this.#position, page.upToRevision);
-      this.#outlet.flush();
+      this.outlet.flush();
     }
   }
 
@@ -204,21 +196,21 @@ export class Subscription implements LiveSubscriber {
       bytes += recent.event.event.length;
       if (bytes > fanOut.limits.handOverBytesMax) return false;
     }
-    for (const { revision, event } of missing) this.#outlet.event(revision, event);
+    for (const { revision, event } of missing) this.outlet.event(revision, event);
     // Taking them may have shown the reader to be too slow.
     if (this.#ended) return true;
     this.#position = Math.max(this.#position, fanOut.applied);
     this.#live = true;
     fanOut.join(this);
-    this.#outlet.live();
-    this.#outlet.flush();
+    this.outlet.live();
+    this.outlet.flush();
     return true;
   }
 
   async #backlogTaken(): Promise<void> {
     const { clock } = this.#parts;
     const startedMs = clock.monotonicMs();
-    while (this.#outlet.backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {
+    while (this.outlet.backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {
       if (clock.monotonicMs() - startedMs > STALL_MS_MAX) {
         throw new ParleyError("SLOW_SUBSCRIBER", "the subscriber does not take its events", {
           retryAfterMs: 1_000,

@@ -71,7 +71,7 @@ export class Typing {
     for (const subscriber of fanOut.liveIn(roomId)) {
       const isOther = subscriber.accountId !== accountId;
       if (isOther && !accessCache.areApart(subscriber.accountId, accountId))
-        subscriber.notify(field, BACKLOG_BYTES_MAX);
+        subscriber.outlet.notify(field, BACKLOG_BYTES_MAX);
     }
     return true;
   }

@@ -5,6 +5,7 @@
 //
 // In each room the account sees what came after `base`: the cursor or its join, whichever is later.
 // Joining gives a RoomReset. Of a room that it has left, only the removal remains.
+
 import { encode, MentionList, Message } from "@parley/protocol";
 import { savedIds } from "../features/saved.ts";
 import { unreadInRoom, unreadInThread } from "../features/unread.ts";
@@ -13,6 +14,7 @@ import { historyFloor, type Membership, othersIn } from "./access.ts";
 import type { ReadContext, Rows } from "./context.ts";
 import { type Query, scalar } from "./database.ts";
 import { merge, type Pending, type Source } from "./merge.ts";
+import { messageChangedEvent, messageEvent } from "./messages.ts";
 import { followsWhere, messagesWhere } from "./queries.ts";
 import {
   ACCOUNTS,
@@ -26,8 +28,6 @@ import {
   accountChangedEvent,
   blockedEvent,
   membershipChangedEvent,
-  messageChangedEvent,
-  messageEvent,
   readMarkerEvent,
   roomChangedEvent,
   roomPreferenceEvent,

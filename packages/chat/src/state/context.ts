@@ -1,9 +1,11 @@
 // What an operation works with while it is applied, or while it reads.
+
 import { encode, LIMITS, Message } from "@parley/protocol";
 import { foldName } from "../text.ts";
 import type { AccessChange, Delivery } from "../types.ts";
 import { blockedIds } from "./access.ts";
 import type { Connection, HashedConnection } from "./database.ts";
+import { messageChangedEvent, messageView } from "./messages.ts";
 import { type MetaRow, readMeta } from "./meta.ts";
 import type { ChatState } from "./state.ts";
 import {
@@ -19,13 +21,7 @@ import {
   type SessionRow,
 } from "./tables.ts";
 import { type ChatTime, timeOf } from "./time.ts";
-import {
-  accountChangedEvent,
-  authorName,
-  messageChangedEvent,
-  messageView,
-  profileView,
-} from "./views.ts";
+import { accountChangedEvent, authorName, profileView } from "./views.ts";
 
 /** The lookups that apply and reads have in common, so that they can share their rules. */
 export interface Rows {

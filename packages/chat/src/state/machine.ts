@@ -1,14 +1,21 @@
 // The replicated state machine: committed entries in; rows, outcomes and events out. The same log
 // gives the same tables however it is batched. No malformed command makes it throw. An entry out of
 // order, a command of a newer version or a SQLite error does, and then the machine stops for good.
+
 import { ParleyError } from "@parley/protocol";
 import { accountDeactivated, accountGone, sessionEnded } from "../checks.ts";
-import { type CheckedCommand, checkBounds, decodeCommand, rulesOf } from "../commands.ts";
+import {
+  type CheckedCommand,
+  checkBounds,
+  decodeCommand,
+  encodeResponse,
+  rulesOf,
+} from "../commands.ts";
 import { moveMutes } from "../features/muting.ts";
 import { pushChanges } from "../features/push.ts";
 import { moveStatuses } from "../features/status.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
-import { type AnyCommandRules, encodeResponse, type RetryKey } from "../operation.ts";
+import type { AnyCommandRules, RetryKey } from "../operation.ts";
 import { SearchIndex } from "../search/segments.ts";
 import { STATE_VERSION } from "../state-version.ts";
 import type {

@@ -1,6 +1,8 @@
 // The joins that several features read through.
+
 import type { Message } from "@parley/protocol";
 import { type Query, query } from "./database.ts";
+import { messageView } from "./messages.ts";
 import {
   FOLLOWS,
   type FollowRow,
@@ -10,7 +12,7 @@ import {
   ROOMS,
   type RoomRow,
 } from "./tables.ts";
-import { DELETED_ACCOUNT_NAME, messageView } from "./views.ts";
+import { DELETED_ACCOUNT_NAME } from "./views.ts";
 
 /** Messages as stored and as shown. `clause` calls their table `m`. */
 export function messagesWhere(clause: string): Query<{ row: MessageRow; message: Message }> {

@@ -1,11 +1,10 @@
 // Answers each query from one read transaction. Runs beside apply, on its own connection.
 import { type Codec, GetRegistrationResponse, ParleyError, UnreadResponse } from "@parley/protocol";
 import { accountGone, sessionEnded } from "../checks.ts";
-import { ENTRIES } from "../commands.ts";
+import { ENTRIES, encodeResponse } from "../commands.ts";
 import { duePushes } from "../features/push-due.ts";
 import { registrationOf } from "../features/registration.ts";
 import { unreadOf } from "../features/unread.ts";
-import { encodeResponse } from "../operation.ts";
 import type { ChatAnswer, ChatQuery, QueryOf } from "../types.ts";
 import { catchUpCount, catchUpPage } from "./catch-up.ts";
 import { ReadContext } from "./context.ts";

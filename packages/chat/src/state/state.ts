@@ -17,7 +17,7 @@ import {
 import { CachedTable, type HashedConnection } from "./database.ts";
 import { FileStore } from "./file-store.ts";
 import { hexOf } from "./hash.ts";
-import { MessageStore } from "./message-store.ts";
+import { MessageStore } from "./messages.ts";
 import type { MetaRow } from "./meta.ts";
 import { RememberedRequests } from "./requests.ts";
 import {

@@ -1,11 +1,10 @@
 import { Event } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { messageChangedEvent, messageEvent } from "./messages.ts";
 import { ACCOUNTS, type AccountRow, type MemberRow, ROOMS, type RoomRow } from "./tables.ts";
 import {
   accountChangedEvent,
   membershipChangedEvent,
-  messageChangedEvent,
-  messageEvent,
   readMarkerEvent,
   roomChangedEvent,
   roomPreferenceEvent,

@@ -1,17 +1,11 @@
-// Rows as messages of the wire. Events and answers are made of the same views, so that what a
-// subscriber sees equals what a read shows (P5).
+// Accounts and rooms as clients see them. Events and answers are made of the same views, so that
+// what a subscriber sees equals what a read shows (P5).
 import {
   Account,
-  AttachmentList,
+  envelope,
   type FollowedThread,
-  joinBytes,
-  lengthDelimitedField,
   MembershipChanged,
-  MentionList,
-  type Message,
   messageOf,
-  type Reaction,
-  ReactionList,
   ReadMarker,
   Room,
   RoomPreference,
@@ -20,14 +14,12 @@ import {
   RoomWriting,
   SavedList,
   ThreadMarker,
-  ThreadSummary,
-  varintField,
 } from "@parley/protocol";
 import type { Counts } from "../features/unread.ts";
 import { NO_BYTES } from "../operation.ts";
 import { historyFloor, type Others, UNTIL_LIFTED } from "./access.ts";
 import { formerNamesFor } from "./former-names.ts";
-import type { AccountRow, FollowRow, MemberRow, MessageRow, RoomRow } from "./tables.ts";
+import type { AccountRow, FollowRow, MemberRow, RoomRow } from "./tables.ts";
 
 export const NOTHING_UNREAD: Counts = { unreadCount: 0, mentionCount: 0 };
 
@@ -117,63 +109,16 @@ export function followedThread(
   return { threadRootSeq, readSeq, ...counts };
 }
 
-const NO_MENTIONS: MentionList = { accountIds: [], room: false, silentIds: [] };
-
-/** `author`: the username, or the name of a deleted account. */
-export function messageView(row: MessageRow, author: string): Message {
-  const mentions = row.mentions === null ? NO_MENTIONS : MentionList.decode(row.mentions);
-  return {
-    id: row.id,
-    roomId: row.roomId,
-    seq: row.seq,
-    revision: row.changedRevision === 0 ? row.id : row.changedRevision,
-    authorId: row.authorId,
-    author,
-    body: row.body,
-    sentAtMs: row.sentAtMs,
-    clientMessageId: row.clientMessageId,
-    deleted: row.deleted,
-    replyToSeq: row.replyToSeq,
-    version: row.version,
-    editedAtMs: row.editedAtMs,
-    reactions: reactionsOf(row),
-    pinned: row.pinnedRevision > 0,
-    mentions: mentions.accountIds,
-    mentionsRoom: mentions.room,
-    threadRootSeq: row.threadRootSeq,
-    thread: row.thread === null ? undefined : ThreadSummary.decode(row.thread),
-    attachments: row.attachments === null ? [] : AttachmentList.decode(row.attachments).attachments,
-  };
-}
-
-export function reactionsOf(row: MessageRow): Reaction[] {
-  return row.reactions === null ? [] : ReactionList.decode(row.reactions).reactions;
-}
-
 export function authorName(account: AccountRow | undefined): string {
   return account === undefined || account.deleted ? DELETED_ACCOUNT_NAME : account.username;
 }
 
 // ---- Events. The numbers are the fields of parley.v1.Event.
 
-function event(revision: number, fieldNumber: number, value: Uint8Array): Uint8Array {
-  return joinBytes([varintField(1, revision), lengthDelimitedField(fieldNumber, value)]);
-}
-
-/** `message`: an encoded Message. */
-export function messageEvent(revision: number, message: Uint8Array): Uint8Array {
-  return event(revision, 2, message);
-}
-
-/** `message`: an encoded Message. */
-export function messageChangedEvent(revision: number, message: Uint8Array): Uint8Array {
-  return event(revision, 3, message);
-}
-
 /** Shared by many members. Of the personal fields it has only the former names. */
 export function roomChangedEvent(revision: number, room: RoomRow, viewer?: MemberRow): Uint8Array {
   const view = { ...roomView(room, undefined, undefined), former: formerNamesFor(room, viewer) };
-  return event(revision, 4, Room.encode(view).finish());
+  return envelope(revision, 4, Room.encode(view).finish());
 }
 
 export function roomResetEvent(
@@ -184,7 +129,7 @@ export function roomResetEvent(
   counts?: Counts,
 ): Uint8Array {
   const view = roomView(room, viewer, others, counts);
-  return event(revision, 5, RoomReset.encode({ room: view }).finish());
+  return envelope(revision, 5, RoomReset.encode({ room: view }).finish());
 }
 
 export function roomRemovedEvent(
@@ -194,7 +139,7 @@ export function roomRemovedEvent(
   byAccountId: number,
 ): Uint8Array {
   const removed = { roomId, reason: reason as RoomRemoved["reason"], byAccountId };
-  return event(revision, 6, RoomRemoved.encode(removed).finish());
+  return envelope(revision, 6, RoomRemoved.encode(removed).finish());
 }
 
 /** `role` 0 = no longer a member. */
@@ -210,7 +155,7 @@ export function membershipChangedEvent(
     role: role as MembershipChanged["role"],
     memberCount: room.memberCount,
   };
-  return event(revision, 7, MembershipChanged.encode(changed).finish());
+  return envelope(revision, 7, MembershipChanged.encode(changed).finish());
 }
 
 /** `counts`: what is unread of the room itself after `seq`, as of the revision. */
@@ -220,26 +165,26 @@ export function readMarkerEvent(
   seq: number,
   counts: Counts,
 ): Uint8Array {
-  return event(revision, 8, ReadMarker.encode({ roomId, seq, ...counts }).finish());
+  return envelope(revision, 8, ReadMarker.encode({ roomId, seq, ...counts }).finish());
 }
 
 /** `counts`: what is unread of the thread, as of the revision. */
 export function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Uint8Array {
   const { roomId, following } = row;
   const thread = followedThread(row, following ? counts : NOTHING_UNREAD);
-  return event(revision, 10, ThreadMarker.encode({ roomId, following, thread }).finish());
+  return envelope(revision, 10, ThreadMarker.encode({ roomId, following, thread }).finish());
 }
 
 export function blockedEvent(revision: number, list: Uint8Array | null): Uint8Array {
-  return event(revision, 12, list ?? NO_BYTES);
+  return envelope(revision, 12, list ?? NO_BYTES);
 }
 
 export function savedEvent(revision: number, messageIds: number[]): Uint8Array {
-  return event(revision, 14, SavedList.encode({ messageIds }).finish());
+  return envelope(revision, 14, SavedList.encode({ messageIds }).finish());
 }
 
 export function accountChangedEvent(revision: number, account: AccountRow): Uint8Array {
-  return event(revision, 9, Account.encode(accountView(account)).finish());
+  return envelope(revision, 9, Account.encode(accountView(account)).finish());
 }
 
 export function roomPreferenceEvent(
@@ -247,12 +192,16 @@ export function roomPreferenceEvent(
   roomId: number,
   { starred, muted, markedSeq }: Pick<MemberRow, "starred" | "muted" | "markedSeq">,
 ): Uint8Array {
-  return event(revision, 11, RoomPreference.encode({ roomId, starred, muted, markedSeq }).finish());
+  return envelope(
+    revision,
+    11,
+    RoomPreference.encode({ roomId, starred, muted, markedSeq }).finish(),
+  );
 }
 
 export function roomWritingEvent(revision: number, row: MemberRow): Uint8Array {
   const { writeForbidden: forbidden, writeForbiddenUntilMs: untilMs } = writingView(row);
-  return event(
+  return envelope(
     revision,
     13,
     RoomWriting.encode({ roomId: row.roomId, forbidden, untilMs }).finish(),

@@ -56,7 +56,7 @@ export class SingleLog implements Replica {
   readonly #machine: ChatMachine;
   readonly #reader: ChatReader;
   readonly #results = new Map<number, (entry: AppliedEntry) => void>();
-  #listener: AppliedListener | undefined;
+  readonly #listeners: AppliedListener[] = [];
   #presenceListener: PresenceListener = () => {};
   #viewListeners: ((view: ClusterView) => void)[] = [];
   #unapplied: CommittedEntry[] = [];
@@ -129,7 +129,7 @@ export class SingleLog implements Replica {
   }
 
   onApplied(listener: AppliedListener): void {
-    this.#listener = listener;
+    this.#listeners.push(listener);
   }
 
   view(): ClusterView {
@@ -238,13 +238,16 @@ export class SingleLog implements Replica {
 
   #show(batch: AppliedBatch): void {
     for (const entry of batch.entries) {
-      this.accessCache.applyEntry(entry);
+      this.accessCache.advance(entry.index, entry.changes);
       this.appliedRevision = entry.index;
-      this.#listener?.onEntry(entry);
+      for (const listener of this.#listeners) {
+        listener.onEntry?.(entry);
+        for (const change of entry.changes) listener.onChange?.(change);
+      }
       this.#results.get(entry.index)?.(entry);
       this.#results.delete(entry.index);
     }
-    this.#listener?.onBatchEnd(batch);
+    for (const listener of this.#listeners) listener.onBatchEnd();
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const item of waiting) {

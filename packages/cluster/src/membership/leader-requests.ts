@@ -106,7 +106,7 @@ export class LeaderRequests {
     const { raft, mesh, driver } = this.#node;
     const id = this.#nextId;
     const request = encode(LeaderRequest, { id, changeId, op });
-    if (!mesh.queue(raft.lead, PEER_FIELD.leaderRequests, request)) return false;
+    if (!mesh.to(raft.lead)?.queue(PEER_FIELD.leaderRequests, request)) return false;
     this.#nextId += 1;
     this.#pending.set(id, onReply);
     // Requests whose reply was lost are the oldest.
@@ -118,7 +118,7 @@ export class LeaderRequests {
 
   onRequest(peerId: number, request: LeaderRequest): void {
     const reply = messageOf(LeaderReply, { id: request.id, ...this.#answer(request) });
-    this.#node.mesh.queue(peerId, PEER_FIELD.leaderReplies, encode(LeaderReply, reply));
+    this.#node.mesh.to(peerId)?.queue(PEER_FIELD.leaderReplies, encode(LeaderReply, reply));
     this.#node.driver.schedulePump();
   }
 

@@ -1,51 +1,10 @@
-// What a running node does when its core has news, and as time passes.
-import type { DriverEvents } from "../replication/driver.ts";
-import type { Batch, StoredState } from "../state-machine.ts";
+// What a running node does when the leader changes, and as time passes.
 import type { NodeState } from "./state.ts";
 
 /** On an idle node with the default heartbeat, chores run at every fourth look. */
 const CHORES_MS = 180;
 
-export function driverEvents(node: NodeState): DriverEvents {
-  return {
-    send: (message) => node.frames.send(message),
-    flush: () => node.frames.flush(),
-    propose: () => node.proposals.flush(),
-    look: () => look(node),
-    onReadState: ({ context, index }) => node.reads.confirmed(context, index),
-    onLeadershipChanged: () => onLeadershipChanged(node),
-    applying: {
-      isAwaited: (index) => node.proposals.awaits(index) || node.reads.awaits(index),
-      onApplied: (batch) => onApplied(node, batch),
-      onInstalled: (state) => onInstalled(node, state),
-    },
-  };
-}
-
-function onApplied(node: NodeState, batch: Batch): void {
-  node.choresDueMs = 0;
-  node.status.invalidate();
-  for (const entry of batch.entries) {
-    node.applied = entry.index;
-    node.service.onEntry(entry);
-    node.proposals.onApplied(entry);
-  }
-  node.applied = batch.appliedIndex;
-  node.reads.onApplied();
-  node.service.onBatchEnd(batch);
-}
-
-function onInstalled(node: NodeState, state: StoredState): void {
-  node.status.invalidate();
-  state.restore();
-  if (state.membership !== undefined) node.members.replace(state.membership, state.membershipIndex);
-  node.service.onJump();
-  node.applied = state.appliedIndex;
-  node.proposals.onJump(state.appliedIndex);
-  node.reads.onApplied();
-}
-
-function onLeadershipChanged(node: NodeState): void {
+export function onLeadershipChanged(node: NodeState): void {
   node.choresDueMs = 0;
   if (node.isLeader) node.liveness.heardLeader();
   if (node.raft.lead !== 0) {
@@ -56,7 +15,8 @@ function onLeadershipChanged(node: NodeState): void {
   node.view.publish();
 }
 
-function look(node: NodeState): void {
+/** Called every `lookMsOf`. */
+export function look(node: NodeState): void {
   const { raft, liveness, members } = node;
   if (members.hasLeft) return;
   if (node.isLeader) liveness.leading(raft.id, members.membership);

@@ -3,8 +3,8 @@
 // The membership was lost with the state, so its core has none and never campaigns.
 import { CopyRequest, encode, ParleyError, type PeerFrame } from "@parley/protocol";
 import type { Message } from "@parley/raft";
+import { encodeMessage, messageFromWire } from "../peers/peer-frames.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
-import { encodeMessage, messageFromWire } from "../peers/raft-codec.ts";
 import type { Timer } from "../ports.ts";
 import { Driver } from "../replication/driver.ts";
 import type { SnapshotOffer } from "../snapshots/snapshot-codec.ts";
@@ -21,7 +21,7 @@ const POLL_MS = 100;
 
 export class RecoveringNode extends NodeBase implements SnapshotConsumer {
   readonly driver: Driver = new Driver(this, {
-    send: (message) => this.mesh.queue(message.to, PEER_FIELD.messages, encodeMessage(message)),
+    send: (message) => this.mesh.to(message.to)?.queue(PEER_FIELD.messages, encodeMessage(message)),
     flush: () => this.mesh.flush(),
   });
   readonly #installed = Promise.withResolvers<Disk>();
@@ -76,7 +76,7 @@ export class RecoveringNode extends NodeBase implements SnapshotConsumer {
     if (peer === undefined) return;
     this.#asked += 1;
     const request = encode(CopyRequest, { minIndex: cache.compactedIndex });
-    mesh.queue(peer, PEER_FIELD.copyRequest, request);
+    mesh.to(peer)?.queue(PEER_FIELD.copyRequest, request);
     mesh.flush();
     this.#busyUntilMs = this.clock.monotonicMs() + ASK_MS;
   }

@@ -25,7 +25,6 @@ import type { Service } from "../state-machine.ts";
 import { Status } from "../status/status.ts";
 import { View } from "../status/view.ts";
 import { ClusterClock } from "../time/cluster-clock.ts";
-import { driverEvents } from "./events.ts";
 import { stopIfReplaceable } from "./lifecycle.ts";
 
 export type NodeParts = Omit<NodeBase, "tuning" | "clock" | "logger" | "isWitness">;
@@ -66,7 +65,7 @@ export class NodeState extends NodeBase {
   readonly time = new ClusterClock(this);
 
   // Replication
-  readonly driver: Driver = new Driver(this, driverEvents(this));
+  readonly driver: Driver = new Driver(this, this.frames, this);
   readonly raft = this.driver.raft;
   readonly proposals = new Proposals(this);
   readonly backpressure = new Backpressure(this);
@@ -127,6 +126,6 @@ export interface ReplicatedLog {
   readonly status: Pick<Status, "now" | "positions" | "replicasAt" | "setBackup">;
   readonly view: Pick<View, "now">;
   readonly liveness: Pick<PeerLiveness, "staleMs" | "lastContactMs">;
-  readonly mesh: Pick<PeerMesh, "peerIds" | "queue">;
+  readonly mesh: Pick<PeerMesh, "peerIds" | "to">;
   readonly driver: Pick<Driver, "schedulePump">;
 }

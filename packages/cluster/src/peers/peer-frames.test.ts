@@ -9,7 +9,7 @@ test("however patient a node is, its peers hear of it often enough for those tha
   let nowMs = 0;
   const mesh = {
     peerIds: [2],
-    queue: (_: number, field: number) => field === PEER_FIELD.report && toldMs.push(nowMs) > 0,
+    to: () => ({ queue: (field: number) => field === PEER_FIELD.report && toldMs.push(nowMs) > 0 }),
   };
   const report = messageOf(NodeReport, { raftId: 1, state: MemberState.MEMBER_STATE_FOLLOWER });
   const status = { report: () => report };

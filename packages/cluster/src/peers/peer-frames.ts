@@ -1,10 +1,18 @@
-// The contents of peer frames: routes what arrives, and queues the core's messages and the gossip.
-import { encode, MemberState, NodeReport, type PeerFrame } from "@parley/protocol";
-import type { Message } from "@parley/raft";
+// The contents of peer frames: checks and routes what arrives, encodes and queues what leaves.
+import {
+  encode,
+  MemberState,
+  NodeReport,
+  type PeerFrame,
+  type RaftConfState,
+  type RaftEntry,
+  RaftMessage,
+} from "@parley/protocol";
+import type { ConfState, Entry, EntryType, Message, MessageType, RawNode } from "@parley/raft";
+import { makeMessage } from "@parley/raft";
 import type { NodeState } from "../node/state.ts";
 import { Interval, Throttle } from "../time/timers.ts";
 import { PEER_FIELD } from "./peer-link.ts";
-import { encodeMessage, judgePeerMessage } from "./raft-codec.ts";
 
 /** A peer with another program or other settings may be less patient than this node. */
 const REPEAT_MS_MAX = 175;
@@ -72,8 +80,8 @@ export class PeerFrames {
       return;
     }
     const isUrgent = this.#isUrgent(message);
-    const isQueued = mesh.queue(to, PEER_FIELD.messages, encodeMessage(message), isUrgent);
-    if (type === "MsgSnap") raft.reportSnapshot(to, isQueued);
+    const isQueued = mesh.to(to)?.queue(PEER_FIELD.messages, encodeMessage(message), isUrgent);
+    if (type === "MsgSnap") raft.reportSnapshot(to, isQueued === true);
     else if (!isQueued) raft.reportUnreachable(to);
   }
 
@@ -111,7 +119,7 @@ export class PeerFrames {
     const isNew = report.length !== last.length || report.some((byte, at) => byte !== last[at]);
     if (!this.#reports.isDue(clock, isNew)) return;
     this.#lastReport = report;
-    for (const peerId of mesh.peerIds) mesh.queue(peerId, PEER_FIELD.report, report);
+    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(PEER_FIELD.report, report);
   }
 }
 
@@ -119,4 +127,155 @@ export class PeerFrames {
 function isSane({ state, matches, heardRaftIds }: NodeReport): boolean {
   const members = Math.max(matches.length, heardRaftIds.length);
   return members <= REPORTED_MEMBERS_MAX && state <= MemberState.MEMBER_STATE_LEADER;
+}
+
+// ---- The core's messages on the wire ------------------------------------------------------------
+
+/** Numbers of the message types on the wire: stable, never reused. */
+const MESSAGE_TYPES: readonly MessageType[] = [
+  "MsgProp",
+  "MsgApp",
+  "MsgAppResp",
+  "MsgVote",
+  "MsgVoteResp",
+  "MsgPreVote",
+  "MsgPreVoteResp",
+  "MsgSnap",
+  "MsgHeartbeat",
+  "MsgHeartbeatResp",
+  "MsgTransferLeader",
+  "MsgTimeoutNow",
+  "MsgReadIndex",
+  "MsgReadIndexResp",
+];
+const TYPE_NUMBERS = new Map(MESSAGE_TYPES.map((type, number) => [type, number]));
+const ENTRY_TYPES: readonly EntryType[] = ["EntryNormal", "EntryConfChange", "EntryConfChangeV2"];
+/** Even at one election or entry every few microseconds, getting this far ahead takes hours. */
+const LEAP_MAX = 2 ** 32;
+
+function entryToWire({ term, index, type, data }: Entry): RaftEntry {
+  return { term, index, type: ENTRY_TYPES.indexOf(type), data };
+}
+
+export function confStateToWire(state: ConfState): RaftConfState {
+  return {
+    voters: [...state.voters],
+    learners: [...state.learners],
+    votersOutgoing: [...state.votersOutgoing],
+    learnersNext: [...state.learnersNext],
+    autoLeave: state.autoLeave,
+  };
+}
+
+/** An encoded `RaftMessage`. Storage messages never cross the network and have no number. */
+export function encodeMessage(message: Message): Uint8Array {
+  const type = TYPE_NUMBERS.get(message.type);
+  if (type === undefined) throw new Error(`${message.type} is local and can't be sent`);
+  const { snapshot } = message;
+  return encode(RaftMessage, {
+    type,
+    to: message.to,
+    from: message.from,
+    term: message.term,
+    logTerm: message.logTerm,
+    index: message.index,
+    commit: message.commit,
+    entries: message.entries.map(entryToWire),
+    reject: message.reject,
+    rejectHint: message.rejectHint,
+    context: message.context,
+    vote: message.vote,
+    snapshot: snapshot
+      ? { ...snapshot, confState: confStateToWire(snapshot.confState) }
+      : undefined,
+  });
+}
+
+/** Undefined for an unknown type, or a shape that the core's invariants rule out. Never throws. */
+export function messageFromWire(wire: RaftMessage): Message | undefined {
+  const type = MESSAGE_TYPES[wire.type];
+  if (type === undefined) return undefined;
+  // Requests on behalf of a client are valid in every term; all else is said in one.
+  if (wire.term === 0 && type !== "MsgProp" && type !== "MsgReadIndex") return undefined;
+  const entries: Entry[] = [];
+  for (const entry of wire.entries) {
+    const entryType = ENTRY_TYPES[entry.type];
+    if (entryType === undefined) return undefined;
+    entries.push({ type: entryType, term: entry.term, index: entry.index, data: entry.data });
+  }
+  if (type === "MsgApp" && !isRun(entries, wire)) return undefined;
+  if (type === "MsgProp" && entries.length === 0) return undefined;
+  const { snapshot } = wire;
+  const confState = snapshot?.confState;
+  // A snapshot without its membership is no snapshot.
+  const isWhole = snapshot !== undefined && confState !== undefined && snapshot.index > 0;
+  if (isWhole !== (type === "MsgSnap") || (snapshot !== undefined && !isWhole)) return undefined;
+  return makeMessage({
+    type,
+    to: wire.to,
+    from: wire.from,
+    term: wire.term,
+    logTerm: wire.logTerm,
+    index: wire.index,
+    commit: wire.commit,
+    entries,
+    reject: wire.reject,
+    rejectHint: wire.rejectHint,
+    context: wire.context,
+    vote: wire.vote,
+    snapshot: isWhole ? { ...snapshot, confState } : null,
+  });
+}
+
+/** Whether the entries are contiguous after (index, logTerm), in terms up to the sender's. */
+function isRun(entries: readonly Entry[], { index, logTerm, term }: RaftMessage): boolean {
+  let before = { index, term: logTerm };
+  for (const entry of entries) {
+    if (entry.index !== before.index + 1 || entry.term < before.term) return false;
+    before = entry;
+  }
+  return before.term <= term;
+}
+
+export type PeerMessage =
+  | { readonly kind: "message"; readonly message: Message }
+  /** A correct peer sends it, and it is of no use here. */
+  | { readonly kind: "ignored" }
+  | { readonly kind: "refused"; readonly problem: string };
+
+/**
+ * Raft tolerates crashes, not lies, so a greeted peer is believed. But what no correct member sends
+ * is refused, before it can move a term or an index beyond repair. Never throws.
+ */
+export function judgePeerMessage(
+  wire: RaftMessage,
+  peerId: number,
+  self: number,
+  raft: Pick<RawNode, "term" | "state" | "lastIndex">,
+  takesSnapshots = false,
+): PeerMessage {
+  const message = messageFromWire(wire);
+  if (message === undefined) return refused(`it is malformed (type ${wire.type})`);
+  const { type, from, to, term } = message;
+  if (from !== peerId || to !== self) return refused(`${type} from ${from} to ${to}`);
+  // Only a witness gets its snapshots in a frame. Others come on streams of their own.
+  if (type === "MsgSnap" && !takesSnapshots) return refused("a snapshot");
+  // Requests go to the leader's node as such; the core's own forwarding is off.
+  if (type === "MsgProp") return refused("a proposal that went around the checks of commands");
+  if (term - raft.term > LEAP_MAX) return refused(`${type} of term ${term}`);
+  // The core would pass the read on, for ever if two nodes take each other for the leader.
+  if (type === "MsgReadIndex" && raft.state !== "StateLeader") return { kind: "ignored" };
+  if (message.commit - raft.lastIndex > LEAP_MAX) {
+    return refused(`${type} with commit index ${message.commit}`);
+  }
+  const isAck = type === "MsgAppResp" && !message.reject && term === raft.term;
+  if (isAck && raft.state === "StateLeader" && message.index > raft.lastIndex) {
+    // Leader Append-Only: what this leader has is all that there can be in its term.
+    return refused(`${type} for ${message.index}, after the leader's last ${raft.lastIndex}`);
+  }
+  return { kind: "message", message };
+}
+
+function refused(problem: string): PeerMessage {
+  return { kind: "refused", problem };
 }

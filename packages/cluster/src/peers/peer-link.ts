@@ -9,7 +9,6 @@ import {
   ParleyError,
   PeerFrame,
   type PeerHello,
-  varintField,
 } from "@parley/protocol";
 import type { ClusterPorts, LinkEnd, OutgoingLink, OutgoingLinkEvents, Timer } from "../ports.ts";
 
@@ -44,6 +43,16 @@ export type LinkPorts = Pick<ClusterPorts, "transport" | "clock" | "random" | "l
 
 export function encodeFrame(fields: Partial<PeerFrame>): Uint8Array {
   return PeerFrame.encode(messageOf(PeerFrame, fields)).finish();
+}
+
+/** The first part, and as many more as fit. */
+function partsInFrame(parts: readonly Uint8Array[]): number {
+  let bytes = 0;
+  for (let count = 0; count < parts.length; count += 1) {
+    bytes += parts[count]?.length ?? 0;
+    if (count > 0 && bytes > FRAME_BYTES_MAX) return count;
+  }
+  return parts.length;
 }
 
 interface PeerLinkOwner {
@@ -136,19 +145,10 @@ export class PeerLink {
     this.#isUrgent = false;
     const parts = this.#parts;
     this.#parts = [];
-    let from = 0;
-    while (from < parts.length) {
-      let to = from;
-      let bytes = 0;
-      while (to < parts.length) {
-        bytes += parts[to]?.length ?? 0;
-        if (to > from && bytes > FRAME_BYTES_MAX) break;
-        to += 1;
-      }
-      const clock = varintField(CLOCK_FIELD, Math.max(0, Math.floor(this.#ports.clock.wallMs())));
-      const frame = joinBytes([...parts.slice(from, to), clock]);
+    const clockMs = Math.max(0, Math.floor(this.#ports.clock.wallMs()));
+    while (parts.length > 0) {
+      const frame = joinBytes(parts.splice(0, partsInFrame(parts)), CLOCK_FIELD, clockMs);
       if (this.#state !== "up" || this.#link?.send(frame) !== true) return false;
-      from = to;
     }
     return true;
   }

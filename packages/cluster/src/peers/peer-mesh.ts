@@ -79,7 +79,7 @@ export class PeerMesh {
   }
 
   isUp(peerId: number): boolean {
-    return this.#links.get(peerId)?.link.isUp ?? false;
+    return this.to(peerId)?.isUp ?? false;
   }
 
   /**
@@ -165,9 +165,8 @@ export class PeerMesh {
     return this.#ports.transport.knock(this.addressOf(peerId) ?? "", onAnswer);
   }
 
-  /** Queues an encoded field of PeerFrame; false when there is no link to that peer. */
-  queue(peerId: number, field: number, encoded: Uint8Array, isUrgent = true): boolean {
-    return this.#links.get(peerId)?.link.queue(field, encoded, isUrgent) ?? false;
+  to(peerId: number): PeerLink | undefined {
+    return this.#links.get(peerId)?.link;
   }
 
   /** Sends on all links with something urgent. Calls `dropped` for each that lost some. */
@@ -293,7 +292,7 @@ export class PeerMesh {
     if (reception !== "peer") return;
     this.events.onIntroduced?.(hello);
     // The peer is alive: no need to wait for the pause before the next dial.
-    this.#links.get(hello.raftId)?.link.dial();
+    this.to(hello.raftId)?.dial();
   }
 
   #answerTo(to: Pick<PeerHello, "nodeId" | "raftId" | "serverUuid">): PeerHello {

@@ -1,7 +1,7 @@
 // Feeds the state store one job at a time: a batch of committed entries, or a snapshot to install.
 import { decodeConfChange, type Entry, type HardState, type Message } from "@parley/raft";
 import { afterChange } from "../membership/membership.ts";
-import type { NodeBase } from "../node/state.ts";
+import type { NodeBase, NodeState } from "../node/state.ts";
 import type { Membership } from "../ports.ts";
 import type { Batch, CopyHead, StoredState } from "../state-machine.ts";
 import { Throttle } from "../time/timers.ts";
@@ -10,13 +10,6 @@ import type { Driver } from "./driver.ts";
 /** So many entries are worth a batch even if nobody waits for them. */
 const BATCH_ENTRIES = 64;
 const NO_BYTES = new Uint8Array(0);
-
-export interface ApplyEvents {
-  /** Whether somebody here waits for an entry up to `index`. */
-  isAwaited(index: number): boolean;
-  onApplied(batch: Batch): void;
-  onInstalled(state: StoredState): void;
-}
 
 interface Offer {
   readonly head: CopyHead;
@@ -33,7 +26,7 @@ interface Install extends Offer {
 export class Applier {
   readonly #node: NodeBase;
   readonly #driver: Driver;
-  readonly #events: ApplyEvents | undefined;
+  readonly #running: NodeState | undefined;
   readonly #throttle: Throttle;
   /** Bounded by what the core lets be under way at once. */
   #queue: { entries: Entry[]; responses: Message[] } = { entries: [], responses: [] };
@@ -41,10 +34,10 @@ export class Applier {
   #offer: Offer | undefined;
   #install: Install | undefined;
 
-  constructor(node: NodeBase, driver: Driver, events: ApplyEvents | undefined) {
+  constructor(node: NodeBase, driver: Driver, running: NodeState | undefined) {
     this.#node = node;
     this.#driver = driver;
-    this.#events = events;
+    this.#running = running;
     this.#throttle = new Throttle(node.clock, () => this.next());
   }
 
@@ -86,8 +79,10 @@ export class Applier {
     const { raft } = this.#driver;
     const last = this.#queue.entries.at(-1);
     if (last === undefined) return false;
+    if (this.#running === undefined) return true;
     return (
-      (this.#events?.isAwaited(last.index) ?? true) ||
+      this.#running.proposals.awaits(last.index) ||
+      this.#running.reads.awaits(last.index) ||
       raft.commit - raft.applied >= BATCH_ENTRIES ||
       // An operator who has seen one membership change may ask for the next at once.
       this.#queue.entries.some(({ type }) => type !== "EntryNormal") ||
@@ -97,7 +92,7 @@ export class Applier {
 
   /** A configuration change ends its batch. */
   async #apply(entries: readonly Entry[]): Promise<void> {
-    if (this.#events === undefined) return;
+    if (this.#running === undefined) return;
     // Once the core has a snapshot's membership, no earlier entry may change it.
     for (let from = 0; from < entries.length && this.#install === undefined; ) {
       let to = from;
@@ -112,7 +107,7 @@ export class Applier {
         confState: change && this.#applyConfChange(change),
       });
       if (this.#driver.isStopped) return;
-      this.#events.onApplied(batch);
+      onApplied(this.#running, batch);
       from = to + 1;
     }
   }
@@ -161,8 +156,31 @@ export class Applier {
     if (this.#driver.isStopped) return;
     cache.reset(log);
     logger.info({ index: head.index, bytes: head.bytes }, "a copy of the chat file was installed");
-    this.#events?.onInstalled(state);
+    if (this.#running !== undefined) onInstalled(this.#running, state);
   }
+}
+
+function onApplied(node: NodeState, batch: Batch): void {
+  node.choresDueMs = 0;
+  node.status.invalidate();
+  for (const entry of batch.entries) {
+    node.applied = entry.index;
+    node.service.onEntry(entry);
+    node.proposals.onApplied(entry);
+  }
+  node.applied = batch.appliedIndex;
+  node.reads.onApplied();
+  node.service.onBatchEnd();
+}
+
+function onInstalled(node: NodeState, state: StoredState): void {
+  node.status.invalidate();
+  state.restore();
+  if (state.membership !== undefined) node.members.replace(state.membership, state.membershipIndex);
+  node.service.onJump();
+  node.applied = state.appliedIndex;
+  node.proposals.onJump(state.appliedIndex);
+  node.reads.onApplied();
 }
 
 /** Undefined = unchanged. */

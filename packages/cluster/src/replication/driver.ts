@@ -1,32 +1,18 @@
 // Drives the consensus core with asynchronous storage: what it has ready is written and sent in
 // parallel, and committed entries go to the applier.
 import type { LogReach } from "@parley/protocol";
-import {
-  LOCAL_APPEND_THREAD,
-  LOCAL_APPLY_THREAD,
-  type Message,
-  RawNode,
-  type ReadState,
-} from "@parley/raft";
+import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, RawNode } from "@parley/raft";
 import { wipedDisk } from "../errors.ts";
-import type { NodeBase } from "../node/state.ts";
-import { Applier, type ApplyEvents, hardStateOf } from "./applier.ts";
+import { look, onLeadershipChanged } from "../node/events.ts";
+import type { NodeBase, NodeState } from "../node/state.ts";
+import { Applier, hardStateOf } from "./applier.ts";
 import { Ticker } from "./ticker.ts";
 import { TornLog } from "./torn-log.ts";
 
-export interface DriverEvents {
+interface Peers {
   /** Queues a message for a peer. `flush` follows at the end of the turn. */
   send(message: Message): void;
   flush(): void;
-  /** The moment to propose this turn's writes. */
-  propose?(): void;
-  /** Called every `lookMsOf`. */
-  look?(): void;
-  onReadState?(state: ReadState): void;
-  /** The leader, this node's role or the term has changed. */
-  onLeadershipChanged?(): void;
-  /** Without it the node votes and stores entries, but applies nothing. */
-  readonly applying?: ApplyEvents;
 }
 
 function newCore({ members, cache, applied, tuning, ports, logger }: NodeBase): RawNode {
@@ -65,7 +51,8 @@ export class Driver {
   readonly applier: Applier;
   isStopped = false;
   readonly #node: NodeBase;
-  readonly #events: DriverEvents;
+  readonly #peers: Peers;
+  readonly #running: NodeState | undefined;
   readonly #torn: TornLog | undefined;
   #isPumpScheduled = false;
   #isPumping = false;
@@ -74,13 +61,15 @@ export class Driver {
   /** In the ticker's `awakeMs`. */
   #oldestAppendMs = 0;
 
-  constructor(node: NodeBase, events: DriverEvents) {
+  /** Without `running`, the node votes and stores entries, but applies nothing. */
+  constructor(node: NodeBase, peers: Peers, running?: NodeState) {
     this.#node = node;
-    this.#events = events;
+    this.#peers = peers;
+    this.#running = running;
     this.#torn = node.cache.opened.isUnproven === true ? new TornLog(node.ports) : undefined;
     this.raft = newCore(node);
     this.ticker = new Ticker(node, (ticks, isLookDue) => this.#tick(ticks, isLookDue));
-    this.applier = new Applier(node, this, events.applying);
+    this.applier = new Applier(node, this, running);
     const { lead, state, term } = this.raft;
     this.#leadership = { lead, state, term };
   }
@@ -156,7 +145,7 @@ export class Driver {
     this.#guard(() => {
       this.#torn?.look(this.raft, this.#node.cache.lastTerm());
       for (let i = 0; i < ticks; i += 1) this.raft.tick();
-      if (isLookDue) this.#events.look?.();
+      if (isLookDue && this.#running !== undefined) look(this.#running);
     });
     this.pump();
   }
@@ -177,33 +166,35 @@ export class Driver {
     // Listeners may propose meanwhile. The loop below picks that up.
     if (this.#isPumping) return;
     this.#isPumping = true;
-    this.#guard(() => {
-      do {
-        this.#events.propose?.();
-        while (this.raft.hasReady() && !this.isStopped) this.#handleReady();
-        this.#noteLeadership();
-      } while (this.raft.hasReady() && !this.isStopped);
-      this.#events.flush();
-      this.applier.next();
-    });
+    this.#guard(this.#drain);
     this.#isPumping = false;
   }
+
+  readonly #drain = (): void => {
+    do {
+      this.#running?.proposals.flush();
+      while (this.raft.hasReady() && !this.isStopped) this.#handleReady();
+      this.#noteLeadership();
+    } while (this.raft.hasReady() && !this.isStopped);
+    this.#peers.flush();
+    this.applier.next();
+  };
 
   #noteLeadership(): void {
     const { lead, state, term } = this.raft;
     const known = this.#leadership;
     if (lead === known.lead && state === known.state && term === known.term) return;
     this.#leadership = { lead, state, term };
-    this.#events.onLeadershipChanged?.();
+    if (this.#running !== undefined) onLeadershipChanged(this.#running);
   }
 
   #handleReady(): void {
     const ready = this.raft.ready();
-    for (const state of ready.readStates) this.#events.onReadState?.(state);
+    for (const read of ready.readStates) this.#running?.reads.confirmed(read.context, read.index);
     for (const message of ready.messages) {
       if (message.to === LOCAL_APPEND_THREAD) this.#append(message);
       else if (message.to === LOCAL_APPLY_THREAD) this.applier.enqueue(message);
-      else if (this.#mayElect(message)) this.#events.send(message);
+      else if (this.#mayElect(message)) this.#peers.send(message);
     }
   }
 
@@ -239,7 +230,7 @@ export class Driver {
   #deliver(responses: readonly Message[]): void {
     for (const response of responses) {
       if (response.to === this.raft.id) this.raft.step(response);
-      else this.#events.send(response);
+      else this.#peers.send(response);
     }
   }
 

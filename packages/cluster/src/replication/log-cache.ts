@@ -201,9 +201,13 @@ export class LogCache implements Storage {
     this.#giveRoomBack();
   }
 
+  canRelease(index: number): boolean {
+    return this.#first < index - HISTORY_ENTRIES;
+  }
+
   /** Lets go of what is well before `index`: keeping it costs time in the garbage collector. */
   release(index: number): void {
-    while (this.#first < index - HISTORY_ENTRIES) this.#dropOldest();
+    while (this.canRelease(index)) this.#dropOldest();
     this.#giveRoomBack();
   }
 

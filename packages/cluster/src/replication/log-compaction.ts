@@ -69,7 +69,9 @@ export class LogCompaction {
   }
 
   releaseMemory(): void {
-    this.#node.cache.release(Math.min(this.#node.raft.applied, this.#neededByFollowers()));
+    const { cache, raft } = this.#node;
+    if (!cache.canRelease(raft.applied)) return;
+    cache.release(Math.min(raft.applied, this.#neededByFollowers()));
   }
 
   /** The first entry that a live follower lacks. Infinite unless this node leads. */

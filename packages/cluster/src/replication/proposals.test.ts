@@ -16,10 +16,12 @@ class Follower {
     raft: this.raft,
     driver: { schedulePump() {} },
     mesh: {
-      queue: (_peer: number, _field: number, bytes: Uint8Array) => {
-        if (this.isLinkUp) this.#forwarded.push(ForwardRequest.decode(bytes).id);
-        return this.isLinkUp;
-      },
+      to: () => ({
+        queue: (_field: number, bytes: Uint8Array) => {
+          if (this.isLinkUp) this.#forwarded.push(ForwardRequest.decode(bytes).id);
+          return this.isLinkUp;
+        },
+      }),
     },
     clock: this.clock,
     applied: 0,

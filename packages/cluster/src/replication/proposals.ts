@@ -122,7 +122,7 @@ export class Proposals {
     const { mesh, clock } = this.#node;
     const now = clock.monotonicMs();
     for (const write of writes) {
-      if (mesh.queue(this.#leader.id, PEER_FIELD.forwards, encode(ForwardRequest, write))) {
+      if (mesh.to(this.#leader.id)?.queue(PEER_FIELD.forwards, encode(ForwardRequest, write))) {
         write.stage = "forwarded";
         write.forwardedMs = now;
         this.counts.forwarded += 1;
@@ -195,7 +195,7 @@ export class Proposals {
   }
 
   #reply(peerId: number, reply: ForwardReply): void {
-    this.#node.mesh.queue(peerId, PEER_FIELD.forwardReplies, encode(ForwardReply, reply));
+    this.#node.mesh.to(peerId)?.queue(PEER_FIELD.forwardReplies, encode(ForwardReply, reply));
   }
 
   // ---- Detours ---------------------------------------------------------------------------------

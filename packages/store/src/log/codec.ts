@@ -1,6 +1,7 @@
-/** What both log formats encode alike, on disk and between threads. */
+/** The bytes of the log: entries, the groups that hold them, and the sectors of a segment. */
+import { crc32 } from "node:zlib";
 import type { DamagedEntry, NodeIdentity } from "@parley/cluster/ports";
-import type { Entry, EntryType } from "@parley/raft";
+import type { Entry, EntryType, HardState } from "@parley/raft";
 import { ByteReader, ByteWriter } from "../bytes.ts";
 
 /** A type's position is its code on disk. Never reorder them. */
@@ -76,4 +77,174 @@ export type IdentityStage = 0 | 1 | 2;
 export function identityStage(identity: NodeIdentity | undefined): IdentityStage {
   if (identity === undefined) return 0;
   return identity.bootstrap === undefined ? 1 : 2;
+}
+
+// ---- Segments -----------------------------------------------------------------------------------
+// Each sector opens with a stamp that names its group, so a missing sector can be told from user
+// data. A _place_ is a segment and a sector, as one number that only rises.
+
+export const SECTOR_BYTES = 512;
+export const SEGMENT_SECTORS = (4 * 1024 * 1024) / SECTOR_BYTES;
+const SECTORS_MAX = 2 ** 24;
+/** The group's first sector, its end, and both mixed with the salt. */
+const STAMP_BYTES = 12;
+const ROOM_BYTES = SECTOR_BYTES - STAMP_BYTES;
+const GROUP_HEAD_BYTES = 45;
+const UNPROVEN_FLAG = 4;
+const ZEROS = new Uint8Array(SECTOR_BYTES);
+
+/** One write of the log, under one checksum. */
+export interface Group {
+  /** The place where the log before it ends. */
+  readonly after: number;
+  readonly hardState: HardState;
+  readonly identity: IdentityStage;
+  /** An earlier group was torn, and may have been acknowledged. */
+  readonly isUnproven: boolean;
+  /** They replace the log from the first one's index on. */
+  readonly entries: readonly Entry[];
+}
+
+/** A segment to write to. Sector 0 is its head, so groups begin at 1. */
+export interface NewSegment {
+  readonly number: number;
+  readonly sectors: number;
+  readonly salt: number;
+}
+
+/** A segment as it was read, from sector `base` on. */
+export interface Segment extends Omit<NewSegment, "sectors"> {
+  readonly base: number;
+  readonly bytes: Uint8Array;
+}
+
+type FoundGroup =
+  /** `end` is the sector after it. */
+  | { readonly kind: "whole"; readonly group: Group; readonly end: number }
+  /** "none": zeros to the end. "torn": some of its sectors are still zero. */
+  | { readonly kind: "none" | "torn" | "damaged" };
+
+export function placeOf(segment: number, sector: number): number {
+  return segment * SECTORS_MAX + sector;
+}
+
+export function segmentOf(place: number): number {
+  return Math.floor(place / SECTORS_MAX);
+}
+
+export function sectorOf(place: number): number {
+  return place % SECTORS_MAX;
+}
+
+export function sectorsFor(entries: readonly Entry[]): number {
+  return Math.ceil((GROUP_HEAD_BYTES + packedBytes(entries)) / ROOM_BYTES);
+}
+
+const writer = new ByteWriter();
+
+/** The bytes are valid until the next call. */
+function encodePayload({ after, hardState, identity, isUnproven, entries }: Group): Uint8Array {
+  const length = GROUP_HEAD_BYTES + packedBytes(entries);
+  writer.reset().u32(0).u32(length).u53(after);
+  writer.u53(hardState.term).u53(hardState.vote).u53(hardState.commit);
+  writer.u8(identity | (isUnproven ? UNPROVEN_FLAG : 0)).u32(entries.length);
+  const bytes = packEntries(entries, writer);
+  new DataView(bytes.buffer).setUint32(0, crc32(bytes.subarray(4)), true);
+  return bytes;
+}
+
+function decodePayload(payload: Uint8Array): Group | undefined {
+  const reader = new ByteReader(payload);
+  const checksum = reader.u32();
+  const length = reader.u32();
+  if (length < GROUP_HEAD_BYTES || length > payload.byteLength) return undefined;
+  if (crc32(payload.subarray(4, length)) !== checksum) return undefined;
+  const after = reader.u53();
+  const hardState = { term: reader.u53(), vote: reader.u53(), commit: reader.u53() };
+  const flags = reader.u8();
+  const entries = unpackEntries(payload.subarray(GROUP_HEAD_BYTES, length));
+  const isUnproven = (flags & UNPROVEN_FLAG) !== 0;
+  return { after, hardState, identity: (flags & 3) as IdentityStage, isUnproven, entries };
+}
+
+/** The sectors of a group that starts at sector `first`. */
+export function encodeGroup(group: Group, first: number, salt: number): Uint8Array {
+  const payload = encodePayload(group);
+  const end = first + Math.ceil(payload.byteLength / ROOM_BYTES);
+  const mixed = mix(first, end, salt);
+  const sectors = Buffer.allocUnsafe((end - first) * SECTOR_BYTES).fill(0);
+  const view = new DataView(sectors.buffer, sectors.byteOffset);
+  for (let from = 0, at = 0; from < payload.byteLength; from += ROOM_BYTES, at += SECTOR_BYTES) {
+    view.setUint32(at, first, true);
+    view.setUint32(at + 4, end, true);
+    view.setUint32(at + 8, mixed, true);
+    sectors.set(payload.subarray(from, from + ROOM_BYTES), at + STAMP_BYTES);
+  }
+  return sectors;
+}
+
+/** What is at sector `first`, where a group begins or the log ends. */
+export function groupAt(segment: Segment, first: number): FoundGroup {
+  const limit = endOf(segment);
+  let at = first;
+  while (at < limit && isZero(segment, at)) at += 1;
+  if (at >= limit) return { kind: "none" };
+  const stamp = stampAt(segment, at);
+  // After an unwritten sector, one without a valid stamp is a flipped bit among zeros.
+  if (stamp?.first !== first) return { kind: at > first ? "torn" : "damaged" };
+  if (stamp.end > limit) return { kind: "damaged" };
+  const { end } = stamp;
+  const payload = new Uint8Array((end - first) * ROOM_BYTES);
+  let isTorn = at > first;
+  for (; at < end; at += 1) {
+    const own = stampAt(segment, at);
+    if (own?.first === first && own.end === end) {
+      payload.set(bytesOf(segment, at).subarray(STAMP_BYTES), (at - first) * ROOM_BYTES);
+    } else if (isZero(segment, at)) isTorn = true;
+    else return { kind: "damaged" };
+  }
+  if (isTorn) return { kind: "torn" };
+  const group = decodePayload(payload);
+  return group === undefined ? { kind: "damaged" } : { kind: "whole", group, end };
+}
+
+/** The first sector from `from` on where a group begins, or else the end. */
+export function nextBeginning(segment: Segment, from: number): number {
+  const limit = endOf(segment);
+  for (let at = from; at < limit; at += 1) if (stampAt(segment, at)?.first === at) return at;
+  return limit;
+}
+
+/** The sector after the last one that was read. */
+export function endOf({ base, bytes }: Segment): number {
+  return base + Math.floor(bytes.byteLength / SECTOR_BYTES);
+}
+
+/** The extent of the group that `sector` belongs to, if any. */
+function stampAt(
+  segment: Segment,
+  sector: number,
+): { readonly first: number; readonly end: number } | undefined {
+  const { base, bytes, salt } = segment;
+  const from = bytes.byteOffset + (sector - base) * SECTOR_BYTES;
+  const view = new DataView(bytes.buffer, from, STAMP_BYTES);
+  const first = view.getUint32(0, true);
+  const end = view.getUint32(4, true);
+  const isOwn =
+    first <= sector && sector < end && view.getUint32(8, true) === mix(first, end, salt);
+  return isOwn ? { first, end } : undefined;
+}
+
+/** The factors are odd, so a change in any of the three shows. */
+function mix(first: number, end: number, salt: number): number {
+  return (salt ^ Math.imul(first, 0x9e3779b1) ^ Math.imul(end, 0x85ebca6b)) >>> 0;
+}
+
+function bytesOf({ base, bytes }: Segment, sector: number): Uint8Array {
+  const from = (sector - base) * SECTOR_BYTES;
+  return bytes.subarray(from, from + SECTOR_BYTES);
+}
+
+function isZero(segment: Segment, sector: number): boolean {
+  return Buffer.compare(bytesOf(segment, sector), ZEROS) === 0;
 }

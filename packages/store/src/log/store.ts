@@ -15,7 +15,6 @@ import type {
 import type { Entry, HardState } from "@parley/raft";
 import { StorageError } from "../errors.ts";
 import type { ReadResult } from "./codec.ts";
-import { LogQueue } from "./queue.ts";
 import type { LogContents, RaftState } from "./raft-state.ts";
 
 /** A snapshot that is about to become the current chat file. */
@@ -34,11 +33,24 @@ export type OnSync = (syncMs: number) => void;
 export type Changes = Partial<RaftState>;
 export type LoadedLog = LogContents & Pick<LogState, "isUnproven" | "spared">;
 
+/** Bounds how long a group's first write waits for the others. */
+const GROUP_BYTES_MAX = 8 * 1024 * 1024;
+
+/** Calls take turns in their order. Writes that wait together share one (group commit). */
+interface Turn {
+  readonly work: LogWrite[] | (() => Promise<unknown>);
+  bytes: number;
+  readonly done: PromiseWithResolvers<unknown>;
+}
+
 export abstract class DiskLogStore implements LogStore {
   readonly path: string;
-  protected readonly queue: LogQueue;
   protected last: LogPosition = { index: 0, term: 0 };
   private readonly onSync: OnSync | undefined;
+  private readonly waiting: Turn[] = [];
+  private isBusy = false;
+  /** The first failure answers everything after it (P1). */
+  private failure: StorageError | undefined;
   private loaded: RaftState | undefined;
   private saving: Promise<void> = Promise.resolve();
   private closing: Promise<void> | undefined;
@@ -46,7 +58,6 @@ export abstract class DiskLogStore implements LogStore {
   constructor(path: string, onSync: OnSync | undefined) {
     this.path = path;
     this.onSync = onSync;
-    this.queue = new LogQueue(path, (writes) => this.write(writes));
   }
 
   abstract sizeBytes(): Promise<number>;
@@ -82,10 +93,48 @@ export abstract class DiskLogStore implements LogStore {
   append(write: LogWrite): Promise<void> {
     const { hardState, entries } = write;
     const isCommitOnly = hardState && entries.length === 0 && !this.isNewVote(hardState);
-    if (!isCommitOnly || !this.queue.isIdle) return this.queue.append(write);
-    this.state.hardState = hardState;
-    return Promise.resolve();
+    if (isCommitOnly && this.isOpen && !this.isBusy) {
+      this.state.hardState = hardState;
+      return Promise.resolve();
+    }
+    let bytes = 0;
+    for (const { data } of entries) bytes += data.byteLength;
+    const newest = this.waiting.at(-1);
+    if (!Array.isArray(newest?.work) || newest.bytes >= GROUP_BYTES_MAX) {
+      return this.enqueue([write], bytes);
+    }
+    newest.work.push(write);
+    newest.bytes += bytes;
+    return newest.done.promise as Promise<void>;
   }
+
+  protected enqueue<Result>(
+    work: LogWrite[] | (() => Promise<Result>),
+    bytes = 0,
+  ): Promise<Result> {
+    if (!this.isOpen) return Promise.reject(this.failure ?? StorageError.closed(this.path));
+    const done = Promise.withResolvers<unknown>();
+    this.waiting.push({ work, bytes, done });
+    // Not at once, so that the other writes of this tick join the group.
+    if (!this.isBusy) queueMicrotask(this.drain);
+    this.isBusy = true;
+    return done.promise as Promise<Result>;
+  }
+
+  private readonly drain = async (): Promise<void> => {
+    for (let turn = this.waiting.shift(); turn !== undefined; turn = this.waiting.shift()) {
+      const { work, done } = turn;
+      const isWrite = Array.isArray(work);
+      try {
+        if (this.failure !== undefined) throw this.failure;
+        done.resolve(await (isWrite ? this.write(work) : work()));
+      } catch (cause) {
+        const error = StorageError.from(cause, this.path, "writing the log");
+        done.reject(error.kind === "invalid" && !isWrite ? error : this.fail(error));
+      }
+    }
+    this.isBusy = false;
+  };
 
   /** Whether term or vote changed. Neither may ever be lost. */
   protected isNewVote({ term, vote }: HardState): boolean {
@@ -128,7 +177,7 @@ export abstract class DiskLogStore implements LogStore {
 
   async read(lo: number, hi: number, bytesMax: number): Promise<ReadResult> {
     // It starts in its turn, so it sees earlier writes. Later ones don't wait for its end.
-    const { reading } = await this.queue.run(async () => {
+    const { reading } = await this.enqueue(async () => {
       const [first, last] = [this.state.compacted.index + 1, this.last.index];
       if (lo < first || hi <= lo || hi > last + 1) {
         this.refuse(`entries ${lo} … ${hi - 1} were asked for, but the log has ${first} … ${last}`);
@@ -137,7 +186,7 @@ export abstract class DiskLogStore implements LogStore {
     });
     const found = await reading;
     if (!("damagedIndex" in found) || found.damagedIndex <= this.state.durableApplied) return found;
-    throw this.queue.fail(new StorageError("corrupt", this.path, found.found, found.damagedIndex));
+    throw this.fail(new StorageError("corrupt", this.path, found.found, found.damagedIndex));
   }
 
   async compact(index: number, dataFloor = 0): Promise<LogPosition> {
@@ -152,7 +201,7 @@ export abstract class DiskLogStore implements LogStore {
       await this.save({ ...cut, dataFloor: Math.max(state.dataFloor, dataFloor) });
       return state.compacted.index < index;
     };
-    while (await this.queue.run(step));
+    while (await this.enqueue(step));
     return state.compacted;
   }
 
@@ -161,7 +210,7 @@ export abstract class DiskLogStore implements LogStore {
    * in it, or conflict with it and so were never committed (Raft paper, figure 13).
    */
   install({ generation, position, hardState, witness }: LogInstall): Promise<LogState> {
-    return this.queue.run(async () => {
+    return this.enqueue(async () => {
       const { index, term } = position;
       const start = this.state.compacted;
       this.checkGeneration(generation);
@@ -191,7 +240,7 @@ export abstract class DiskLogStore implements LogStore {
   }
 
   setIdentity(identity: NodeIdentity): Promise<void> {
-    return this.queue.run(() => this.save({ identity }));
+    return this.enqueue(() => this.save({ identity }));
   }
 
   get chatGeneration(): number {
@@ -239,8 +288,18 @@ export abstract class DiskLogStore implements LogStore {
   /** Waits for earlier calls. Safe to call again, and after a failure. */
   close(): Promise<void> {
     const saveLast = async () => this.loaded && (await this.save({}));
-    this.closing ??= this.queue.end(saveLast).finally(() => this.release());
+    const saved = this.isOpen ? this.enqueue(saveLast) : Promise.resolve();
+    this.closing ??= saved.finally(() => this.release());
     return this.closing;
+  }
+
+  protected get isOpen(): boolean {
+    return this.failure === undefined && this.closing === undefined;
+  }
+
+  private fail(error: StorageError): StorageError {
+    this.failure ??= error;
+    return this.failure;
   }
 
   /** As in the raft file, except that `hardState` and `durableApplied` may be newer. */
@@ -255,7 +314,7 @@ export abstract class DiskLogStore implements LogStore {
     this.saving = this.saving.then(async () => {
       const { hardState, durableApplied } = state;
       await this.commit({ hardState, durableApplied, ...changes }, entries).catch(
-        (error: StorageError) => Promise.reject(this.queue.fail(error)),
+        (error: StorageError) => Promise.reject(this.fail(error)),
       );
       Object.assign(state, changes);
     });

@@ -1,7 +1,7 @@
 // Joins the two halves: the chat's services see a `Replica`, and the cluster sees a `Service`.
 import { DIFFERS_MS, type ReplicatedLog, type Service, spanText } from "@parley/cluster";
 import { type ClusterView, Command, encode } from "@parley/protocol";
-import type { AccessCache, AppliedBatch, AppliedEntry, ChatTime } from "../../index.ts";
+import type { AccessCache, AppliedEntry, ChatTime } from "../../index.ts";
 import { ChatService } from "../chat-service.ts";
 import { ClusterService } from "../cluster-service.ts";
 import type { NodeConfig } from "../config.ts";
@@ -72,12 +72,15 @@ export class ChatReplica implements Service<AppliedEntry> {
   }
 
   onEntry(entry: AppliedEntry): void {
-    this.accessCache.applyEntry(entry);
-    for (const listener of this.#listeners) listener.onEntry(entry);
+    this.accessCache.advance(entry.index, entry.changes);
+    for (const listener of this.#listeners) {
+      listener.onEntry?.(entry);
+      for (const change of entry.changes) listener.onChange?.(change);
+    }
   }
 
-  onBatchEnd(batch: AppliedBatch): void {
-    for (const listener of this.#listeners) listener.onBatchEnd(batch);
+  onBatchEnd(): void {
+    for (const listener of this.#listeners) listener.onBatchEnd();
     const leap = timeLeap(this.#timeBeforeBatch, this.accessCache.time);
     if (leap !== undefined) this.#logger.warn({ event: "clock" }, leap);
     this.#timeBeforeBatch = this.accessCache.time;

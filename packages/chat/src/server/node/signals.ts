@@ -36,7 +36,8 @@ export class Signals implements Gossip {
     for (const peerId of mesh.peerIds) {
       if (liveness.lastContactMs(peerId) > PRESENCE_KEPT_MS) this.presence.forget(peerId);
       const report = isFullDue || this.#toGreet.has(peerId) ? this.presence.full() : changes;
-      if (report !== undefined) mesh.queue(peerId, PRESENCE_FIELD, encode(PresenceReport, report));
+      if (report !== undefined)
+        mesh.to(peerId)?.queue(PRESENCE_FIELD, encode(PresenceReport, report));
     }
     this.#toGreet.clear();
   }
@@ -44,7 +45,7 @@ export class Signals implements Gossip {
   tellTyping(roomId: number, accountId: number): void {
     const { mesh, driver } = this.#log;
     const report = encode(TypingReport, { roomId, accountId });
-    for (const peerId of mesh.peerIds) mesh.queue(peerId, TYPING_FIELD, report);
+    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(TYPING_FIELD, report);
     driver.schedulePump();
   }
 

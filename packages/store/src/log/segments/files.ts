@@ -13,16 +13,17 @@ import {
   withFile,
   writeAll,
 } from "../../files.ts";
-import { limitBytes, type ReadResult } from "../codec.ts";
 import {
   endOf,
   groupAt,
+  limitBytes,
   type NewSegment,
+  type ReadResult,
   SECTOR_BYTES,
   type Segment,
   sectorOf,
   segmentOf,
-} from "./format.ts";
+} from "../codec.ts";
 import type { LogRuns } from "./log-index.ts";
 
 const MAGIC = 0x4c79_6c50; // "PlyL"

@@ -11,15 +11,11 @@ import {
   withFile,
   writeAll,
 } from "../../files.ts";
-import { identityStage } from "../codec.ts";
-import { LAYOUT, openLog, type RaftFile, wipedError } from "../raft-file.ts";
-import type { LogContents } from "../raft-state.ts";
-import { EntryTable } from "../sqlite/entry-table.ts";
-import { createSegment, eraseSome, readSegment } from "./files.ts";
 import {
   encodeGroup,
   type Group,
   groupAt,
+  identityStage,
   type NewSegment,
   placeOf,
   SECTOR_BYTES,
@@ -27,7 +23,11 @@ import {
   sectorOf,
   sectorsFor,
   segmentOf,
-} from "./format.ts";
+} from "../codec.ts";
+import { LAYOUT, openLog, type RaftFile, wipedError } from "../raft-file.ts";
+import type { LogContents } from "../raft-state.ts";
+import { EntryTable } from "../sqlite/entry-table.ts";
+import { createSegment, eraseSome, readSegment } from "./files.ts";
 import type { LogRuns } from "./log-index.ts";
 import { LogScan } from "./scan.ts";
 

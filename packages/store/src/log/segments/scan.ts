@@ -2,19 +2,20 @@
 import type { LogPosition } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { segmentNumbers } from "../../files.ts";
-import { type IdentityStage, identityStage } from "../codec.ts";
-import type { RaftState } from "../raft-state.ts";
-import { readSegment } from "./files.ts";
 import {
   endOf,
   type Group,
   groupAt,
+  type IdentityStage,
+  identityStage,
   nextBeginning,
   placeOf,
   type Segment,
   sectorOf,
   segmentOf,
-} from "./format.ts";
+} from "../codec.ts";
+import type { RaftState } from "../raft-state.ts";
+import { readSegment } from "./files.ts";
 import { LogIndex } from "./log-index.ts";
 
 export class LogScan {

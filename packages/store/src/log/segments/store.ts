@@ -9,16 +9,20 @@ import type { Entry, HardState } from "@parley/raft";
 import { StorageError } from "../../errors.ts";
 import { segmentPath } from "../../files.ts";
 import { Thread } from "../../thread.ts";
-import { identityStage, limitBytes, packedBytes, type ReadResult, unpackRead } from "../codec.ts";
-import { type Changes, DiskLogStore, type LoadedLog, type OnSync } from "../store.ts";
 import {
   encodeGroup,
+  identityStage,
+  limitBytes,
   type NewSegment,
+  packedBytes,
   placeOf,
+  type ReadResult,
   SECTOR_BYTES,
   SEGMENT_SECTORS,
   sectorsFor,
-} from "./format.ts";
+  unpackRead,
+} from "../codec.ts";
+import { type Changes, DiskLogStore, type LoadedLog, type OnSync } from "../store.ts";
 import { LogIndex } from "./log-index.ts";
 import type { SegmentLogApi } from "./worker.ts";
 
@@ -125,8 +129,8 @@ export class SegmentLogStore extends DiskLogStore {
   /** A log that ends before what the raft file says has lost something (P9). */
   private noteEnd(): void {
     this.noteTimer = undefined;
-    // The queue keeps a failure for the next caller.
-    if (this.queue.isOpen) this.save({}).catch(() => {});
+    // A failure is kept for the next caller.
+    if (this.isOpen) this.save({}).catch(() => {});
   }
 
   protected async readEntries(lo: number, hi: number, bytesMax: number): Promise<ReadResult> {
@@ -176,7 +180,7 @@ export class SegmentLogStore extends DiskLogStore {
   }
 
   override setIdentity(identity: NodeIdentity): Promise<void> {
-    return this.queue.run(async () => {
+    return this.enqueue(async () => {
       await this.save({ identity });
       // A group records it too, so a raft file that has lost it does not pass for a new one.
       await this.writeOnce(this.state.hardState, []);

@@ -6,7 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { readUint64, writeUint64 } from "../../../uint64.ts";
+import { readUint64, writeUint64 } from "../../../wire.ts";
 import {
   Account,
   BlockRequest,

@@ -1,6 +1,13 @@
-// Stores messages and feeds the search index. Recent client ids stay in memory, so a send asks
-// SQLite neither whether it is new (P2) nor for its predecessor (P3). The SDK's ids sort by time,
-// so a new one is above its author's stored ids. Any other id is looked up.
+// Messages as they are stored, and as clients see them in events and answers alike (P5).
+import {
+  AttachmentList,
+  envelope,
+  MentionList,
+  type Message,
+  type Reaction,
+  ReactionList,
+  ThreadSummary,
+} from "@parley/protocol";
 import type { SearchIndex } from "../search/segments.ts";
 import { type HashedConnection, scalar } from "./database.ts";
 import { MESSAGES, type MessageRow } from "./tables.ts";
@@ -22,6 +29,11 @@ interface Author {
   readonly rooms: Map<string, number>;
 }
 
+/**
+ * Recent client ids stay in memory, so a send asks SQLite neither whether it is new (P2) nor for
+ * its predecessor (P3). The SDK's ids sort by time, so a new one is above its author's stored ids.
+ * Any other id is looked up.
+ */
 export class MessageStore {
   readonly #db: HashedConnection;
   readonly #search: SearchIndex;
@@ -76,4 +88,47 @@ export class MessageStore {
     }
     return author;
   }
+}
+
+const NO_MENTIONS: MentionList = { accountIds: [], room: false, silentIds: [] };
+
+/** `author`: the username, or the name of a deleted account. */
+export function messageView(row: MessageRow, author: string): Message {
+  const mentions = row.mentions === null ? NO_MENTIONS : MentionList.decode(row.mentions);
+  return {
+    id: row.id,
+    roomId: row.roomId,
+    seq: row.seq,
+    revision: row.changedRevision === 0 ? row.id : row.changedRevision,
+    authorId: row.authorId,
+    author,
+    body: row.body,
+    sentAtMs: row.sentAtMs,
+    clientMessageId: row.clientMessageId,
+    deleted: row.deleted,
+    replyToSeq: row.replyToSeq,
+    version: row.version,
+    editedAtMs: row.editedAtMs,
+    reactions: reactionsOf(row),
+    pinned: row.pinnedRevision > 0,
+    mentions: mentions.accountIds,
+    mentionsRoom: mentions.room,
+    threadRootSeq: row.threadRootSeq,
+    thread: row.thread === null ? undefined : ThreadSummary.decode(row.thread),
+    attachments: row.attachments === null ? [] : AttachmentList.decode(row.attachments).attachments,
+  };
+}
+
+export function reactionsOf(row: MessageRow): Reaction[] {
+  return row.reactions === null ? [] : ReactionList.decode(row.reactions).reactions;
+}
+
+/** `message`: an encoded Message. */
+export function messageEvent(revision: number, message: Uint8Array): Uint8Array {
+  return envelope(revision, 2, message);
+}
+
+/** `message`: an encoded Message. */
+export function messageChangedEvent(revision: number, message: Uint8Array): Uint8Array {
+  return envelope(revision, 3, message);
 }

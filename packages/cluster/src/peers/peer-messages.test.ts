@@ -1,14 +1,14 @@
 // P11: what a peer says is bounded before it moves the core.
 import { messageOf, RaftConfState, RaftMessage, RaftSnapshot } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { judgePeerMessage } from "./raft-codec.ts";
+import { judgePeerMessage } from "./peer-frames.ts";
 
 const PEER = 2;
 const SELF = 1;
 const follower = { term: 5, state: "StateFollower", lastIndex: 100 } as const;
 const leader = { ...follower, state: "StateLeader" } as const;
 
-/** Wire numbers of the types (raft-codec.ts). */
+/** Wire numbers of the types (peer-frames.ts). */
 const TYPE = { prop: 0, append: 1, ack: 2, vote: 3, snapshot: 7, heartbeat: 8, readIndex: 12 };
 
 function judge(
