@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { team } from "../../test/support/team.ts";
 import { World } from "../../test/world.ts";
 import { commandOf } from "../commands.ts";
+import { GROUP_ADDS_MAX } from "./direct.ts";
 
 async function trio() {
   const people = await team();
@@ -106,4 +107,19 @@ test("P11: groups can't use up an account's rooms, and are found again after a r
   world.reopen();
   expect(open(ids.slice(0, 2))).toBe("ok");
   world.room(ann, "hall");
+});
+
+test("one person can't use up another's groups, or keep two others apart", () => {
+  const world = new World();
+  const [ann, bob, cy] = [world.register("ann"), world.register("bob"), world.register("cy")];
+  const ids = Array.from({ length: 16 }, (_, n) => world.register(`guest${n}`).accountId);
+  world.upgrade();
+  const open = (by: typeof ann, guests: number[]) => {
+    const accountIds = [ann.accountId, bob.accountId, cy.accountId, ...guests];
+    return world.reason(commandOf("openGroup", { accountIds }, by, world.id()));
+  };
+  const pairs = ids.flatMap((one, at) => ids.slice(at + 1).map((other) => [one, other]));
+  expect(pairs.map((pair) => open(ann, pair)).indexOf("LIMIT_REACHED")).toBe(GROUP_ADDS_MAX);
+  world.reopen();
+  expect([open(ann, []), open(bob, []), open(ann, [])]).toEqual(["LIMIT_REACHED", "ok", "ok"]);
 });

@@ -1,4 +1,5 @@
 // Direct rooms, of two people or of a group. The same people always get the same room.
+
 import {
   LIMITS,
   type OpenGroupRequest,
@@ -13,10 +14,21 @@ import type { Caller } from "../server/context.ts";
 import type { Server } from "../server/server.ts";
 import { accountOf, blockedByPeer, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
+import { int, Table } from "../state/table.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import type { Actor } from "../types.ts";
 import { checkRoomLimits } from "./members.ts";
 import { foundRoom, ownRoomView } from "./rooms.ts";
+
+/** Nobody can leave a group, so one person gets only a share of another's limit. */
+export const GROUP_ADDS_MAX = LIMITS.groupsPerAccountMax / 5;
+
+export const GROUP_ADDS = new Table("group_adds", {
+  tag: 32,
+  keyLength: 3,
+  columns: { accountId: int, addedBy: int, roomId: int },
+});
+const ADDS = GROUP_ADDS.where("account_id = ? AND added_by = ?");
 
 /** An account can also have a room with itself. */
 export const openDirect = write("openDirect", {
@@ -57,6 +69,8 @@ export const openGroup = write("openGroup", {
     if (room === undefined) {
       for (const id of accountIds) checkMayAdd(context, account, accountOf(context, id));
       room = foundDirect(context, accountIds);
+      for (const accountId of accountIds.filter((id) => id !== account.id))
+        context.db.insert(GROUP_ADDS, { accountId, addedBy: account.id, roomId: room.id });
     }
     return { room: ownRoomView(context, room, account) };
   },
@@ -82,15 +96,17 @@ function wrongSize(): ParleyError {
   return new ParleyError("INVALID_ARGUMENT", message, { subject: "group", limit });
 }
 
-function checkMayAdd({ state }: ApplyContext, actor: AccountRow, added: AccountRow): void {
+function checkMayAdd({ state, db }: ApplyContext, actor: AccountRow, added: AccountRow): void {
   const { id, username: named } = added;
   if (added.deactivated) throw accountDeactivated(added);
   if (state.blockedBy(id).has(actor.id))
     throw new ParleyError("BLOCKED", `You can't add ${named}.`, { subject: "account", named });
-  const { groupsPerAccountMax: limit } = LIMITS;
+  const isShareUsed = db.all(ADDS, id, actor.id).length >= GROUP_ADDS_MAX;
+  const limit = isShareUsed ? GROUP_ADDS_MAX : LIMITS.groupsPerAccountMax;
   const groups = [...state.roomIdsOf(id)].filter((roomId) => state.room(roomId)?.groupKey);
   if (groups.length < limit) return;
-  const message = `${named} is already in ${limit} groups. Create a private room instead.`;
+  const which = isShareUsed ? "of your groups" : "groups";
+  const message = `${named} is already in ${limit} ${which}. Create a private room instead.`;
   throw new ParleyError("LIMIT_REACHED", message, { subject: "groups", limit, named });
 }
 
