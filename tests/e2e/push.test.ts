@@ -134,3 +134,19 @@ test("the operator can turn push off", SLOW, async () => {
   expect(await known()).toMatchObject({ available: false, subscription: undefined });
   expect(await metrics()).not.toContain("parley_pushes_total{");
 });
+
+test("followers say that they have no way out before anything is pushed", SLOW, async () => {
+  const { service, cluster, restart } = await scene(3);
+  const warned = () =>
+    cluster.nodes.filter(({ id }) =>
+      readFileSync(join(cluster.dir, `logs/n${id}.log`), "utf8").includes("can't reach the push"),
+    );
+  await until(() => service.probes >= 2, "the followers' probes");
+  expect(warned()).toEqual([]);
+  service.isCutOff = true;
+  await restart();
+  await until(() => warned().length >= 2, "the followers' warnings");
+  const metrics = await fetch(`http://${warned()[0]?.http}/metrics`);
+  expect(await metrics.text()).toContain('parley_pushes_total{result="unreachable"} 1\n');
+  expect(service.received).toEqual([]);
+});

@@ -52,6 +52,9 @@ export class TestPushService {
   /** The next answers; after them, 201. */
   readonly answers: (number | "silence")[] = [];
   connections = 0;
+  probes = 0;
+  /** Drops new connections, as a firewall might. */
+  isCutOff = false;
   origin = "";
   readonly #curve = crypto.createECDH("prime256v1");
   readonly keys = { p256dh: this.#curve.generateKeys(), auth: crypto.randomBytes(16) };
@@ -59,8 +62,15 @@ export class TestPushService {
   static async start(onFinished: Finished): Promise<TestPushService> {
     const service = new TestPushService();
     const server = createServer({ cert: tls.certificate, key: tls.key });
-    server.on("request", (request, response) => service.#take(request, response));
-    server.on("connection", () => service.connections++);
+    server.on("request", (request, response) => {
+      if (request.method !== "HEAD") return service.#take(request, response);
+      service.probes += 1;
+      response.writeHead(404).end();
+    });
+    server.on("connection", (socket) => {
+      service.connections += 1;
+      if (service.isCutOff) socket.destroy();
+    });
     await once(server.listen(0, "127.0.0.1"), "listening");
     service.origin = `https://localhost:${(server.address() as AddressInfo).port}`;
     onFinished(() => server.close().closeAllConnections());

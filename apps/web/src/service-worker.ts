@@ -34,61 +34,49 @@ const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password)?$/;
 const SMALL_FILES = ["/icon.svg", "/icon.png", "/icon-unread.svg", "/manifest.webmanifest"];
 const NODES_MAX = 64;
 
-self.addEventListener("install", (event) => {
-  event.waitUntil(
-    (async () => {
-      const cache = await caches.open(CACHE);
-      const all = [SHELL, ...SMALL_FILES, ...build.files];
-      await cache.addAll(all.map((path) => new Request(path, { cache: "no-cache" })));
-      await self.skipWaiting();
-    })(),
-  );
+/** Keeps the worker alive until `handle` is done. */
+function on<Type extends "install" | "activate" | "message" | "push" | "notificationclick">(
+  type: Type,
+  handle: (event: ServiceWorkerGlobalScopeEventMap[Type]) => Promise<unknown>,
+): void {
+  self.addEventListener(type, (event) => event.waitUntil(handle(event)));
+}
+
+on("install", async () => {
+  const cache = await caches.open(CACHE);
+  const all = [SHELL, ...SMALL_FILES, ...build.files];
+  await cache.addAll(all.map((path) => new Request(path, { cache: "no-cache" })));
+  await self.skipWaiting();
 });
 
-self.addEventListener("activate", (event) => {
-  event.waitUntil(
-    (async () => {
-      const current = [CACHE, NODES_CACHE, NOTIFIED_CACHE];
-      const old = (await caches.keys()).filter((name) => !current.includes(name));
-      // Open tabs still load parts of the previous version, whose cache comes last.
-      await Promise.all(old.slice(0, -1).map((name) => caches.delete(name)));
-      await self.clients.claim();
-    })(),
-  );
+on("activate", async () => {
+  const current = [CACHE, NODES_CACHE, NOTIFIED_CACHE];
+  const old = (await caches.keys()).filter((name) => !current.includes(name));
+  // Open tabs still load parts of the previous version, whose cache comes last.
+  await Promise.all(old.slice(0, -1).map((name) => caches.delete(name)));
+  await self.clients.claim();
 });
 
 /** The page reports the current nodes, for the next load's policy. */
-self.addEventListener("message", (event) => {
-  const data: unknown = event.data;
-  if (!isNodes(data)) return;
-  event.waitUntil(
-    caches.open(NODES_CACHE).then((cache) => cache.put(NODES_KEY, Response.json(data.nodes))),
-  );
+on("message", async ({ data }) => {
+  const cache = await caches.open(NODES_CACHE);
+  if (areOrigins(data?.nodes)) await cache.put(NODES_KEY, Response.json(data.nodes));
 });
 
-self.addEventListener("push", (event) => {
-  if (event.data === null) return;
-  const pushed: Pushed = event.data.json();
+on("push", async ({ data }) => {
+  if (data === null) return;
+  const pushed: Pushed = data.json();
   const tag = `${pushed.roomId}:${pushed.seq}`;
-  event.waitUntil(inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst)));
+  await inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst));
 });
 
 /** Opens the message in the most recently focused tab, or in a new one. */
-self.addEventListener("notificationclick", (event) => {
-  const { notification } = event;
+on("notificationclick", async ({ notification }) => {
   notification.close();
   const { path } = notification.data as { readonly path: string };
-  event.waitUntil(
-    (async () => {
-      const [tab] = await self.clients.matchAll({ type: "window" });
-      if (tab === undefined) {
-        await self.clients.openWindow(path);
-        return;
-      }
-      tab.postMessage({ open: path });
-      await tab.focus();
-    })(),
-  );
+  const [tab] = await self.clients.matchAll({ type: "window" });
+  tab?.postMessage({ open: path });
+  await (tab?.focus() ?? self.clients.openWindow(path));
 });
 
 self.addEventListener("fetch", (event) => {
@@ -148,34 +136,20 @@ async function page(request: Request): Promise<Response> {
   if (shell === undefined) return fetch(request);
   const headers = new Headers(shell.headers);
   const policy = headers.get("content-security-policy") ?? "";
-  const nodes = await knownNodes();
-  if (nodes.length > 0) {
-    const dials = ["'self'", ...nodes.flatMap(connectSources)].join(" ");
-    headers.set(
-      "content-security-policy",
-      policy.replace(/connect-src [^;]*/, `connect-src ${dials}`),
-    );
+  const nodes: unknown = await (await caches.match(NODES_KEY, { cacheName: NODES_CACHE }))?.json();
+  if (areOrigins(nodes) && nodes.length > 0) {
+    // Matches the policy that nodes serve.
+    const sources = nodes.flatMap((origin) => [origin, origin.replace(/^http/, "ws")]);
+    const directive = `connect-src 'self' ${sources.join(" ")}`;
+    headers.set("content-security-policy", policy.replace(/connect-src [^;]*/, directive));
   }
   return new Response(shell.body, { status: 200, headers });
 }
 
-async function knownNodes(): Promise<readonly string[]> {
-  const cache = await caches.open(NODES_CACHE);
-  const stored: unknown = await (await cache.match(NODES_KEY))?.json();
-  return isNodes({ nodes: stored }) ? (stored as string[]) : [];
-}
-
-/** Matches the policy that nodes serve. */
-function connectSources(origin: string): readonly string[] {
-  return [origin, origin.replace(/^http/, "ws")];
-}
-
 /** Accepts origins only, so that no value can end a policy directive. */
-function isNodes(data: unknown): data is { readonly nodes: readonly string[] } {
-  if (typeof data !== "object" || data === null || !("nodes" in data)) return false;
-  const { nodes } = data;
+function areOrigins(nodes: unknown): nodes is readonly string[] {
   if (!Array.isArray(nodes) || nodes.length > NODES_MAX) return false;
   return nodes.every(
-    (node) => typeof node === "string" && /^https?:\/\/[\w.[\]:-]{1,255}$/.test(node),
+    (one) => typeof one === "string" && /^https?:\/\/[\w.[\]:-]{1,255}$/.test(one),
   );
 }

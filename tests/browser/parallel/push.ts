@@ -1,6 +1,6 @@
 // The browser's subscription is replaced by one at the test's own push service, and DevTools hands
 // the worker what that service received.
-import { chromium } from "playwright-core";
+import { chromium, type Page } from "playwright-core";
 import { describe, type TestContext, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
 import { ALLOW_LOOPBACK, pushCluster, TestPushService } from "../../harness/push-service.ts";
@@ -12,7 +12,7 @@ import {
   WHOLE_CHROMIUM,
 } from "../chromium.ts";
 import { stage as shared } from "../parallel.ts";
-import { sdkPerson } from "../sdk-person.ts";
+import { sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { Stage } from "../stage.ts";
 import { say } from "../steps/composer.ts";
 import { chooseOption, openAccount } from "../steps/shell.ts";
@@ -64,13 +64,18 @@ async function workerOf({ context, page }: Person, origin: string) {
 }
 
 /** Zoe has written in #porch, and by default accepted the offer that followed. */
-async function scene({ onTestFinished }: TestContext, settings = ALLOW_LOOPBACK, accepts = true) {
+async function scene(
+  { onTestFinished }: TestContext,
+  settings = ALLOW_LOOPBACK,
+  accepts = true,
+  nodes = 1,
+) {
   const args = [...CHROMIUM_ARGS, LOOPBACK_ONLY];
   const browser = await chromium.launch({ executablePath: WHOLE_CHROMIUM ?? "", args });
   onTestFinished(() => browser.close());
   const service = await TestPushService.start(onTestFinished);
   const stage = new Stage();
-  await stage.open(await pushCluster(1, settings, onTestFinished));
+  await stage.open(await pushCluster(nodes, settings, onTestFinished));
   const [zoe, yan] = [await sdkPerson(stage.cluster, "zoe"), await sdkPerson(stage.cluster, "yan")];
   for (const client of [zoe, yan]) onTestFinished(() => client.close());
   await yan.call("updateProfile", { displayName: "Yan Li" });
@@ -88,7 +93,39 @@ async function scene({ onTestFinished }: TestContext, settings = ALLOW_LOOPBACK,
   const home = stage.originOf(1);
   const saved = async () => (await zoe.call("getPush", {})).subscription;
   const write = (body: string) => yan.send(roomId, body);
-  return { ...(await workerOf(person, home)), person, page, home, service, roomId, saved, write };
+  /** Zoe with a new sign-in. Her settings are the entries of `localStorage`. */
+  const openAt = async (node: number, device = context, settings = {}) => {
+    const client = await sdkReturns(stage.cluster, "zoe");
+    onTestFinished(() => client.close());
+    const { clusterId, revision: tokenRevision, account } = client.state;
+    const signIn = { token: client.token, clusterId, tokenRevision, accountId: account?.id };
+    const stored = {
+      ...settings,
+      "parley:sign-in": JSON.stringify({ ...signIn, username: "zoe" }),
+    };
+    const tab = await device.newPage();
+    await tab.addInitScript(replacePushManager, address);
+    await tab.addInitScript(
+      (all) => void (isSecureContext && Object.assign(localStorage, all)),
+      stored,
+    );
+    await tab.goto(stage.originOf(node));
+    await tab.getByText("porch").first().waitFor();
+    return { tab, saved: async () => (await client.call("getPush", {})).subscription };
+  };
+  const newDevice = () => browser.newContext({ permissions: ["notifications"] });
+  return {
+    ...(await workerOf(person, home)),
+    openAt,
+    newDevice,
+    person,
+    page,
+    home,
+    service,
+    roomId,
+    saved,
+    write,
+  };
 }
 
 describe.skipIf(WHOLE_CHROMIUM === undefined)(
@@ -223,3 +260,94 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
     });
   },
 );
+
+/** Puts a tab in the background. The result lists the notifications that it has shown since. */
+async function hide(tab: Page): Promise<() => Promise<string[]>> {
+  await tab.evaluate(`navigator.serviceWorker.ready.then((registration) => {
+    document.hasFocus = () => false;
+    window.shown = [];
+    const show = registration.showNotification.bind(registration);
+    registration.showNotification = (title, options) =>
+      show(title, options).then(() => shown.push(options.body));
+  })`);
+  return () => tab.evaluate("shown");
+}
+
+describe.skipIf(WHOLE_CHROMIUM === undefined)("two addresses", { timeout: 300_000 }, () => {
+  test(
+    "a browser that opts in at both gets one push, and another device its own",
+    SLOW,
+    async (context) => {
+      const { expect } = context;
+      const { page, home, service, saved, write, openAt, newDevice } = await scene(
+        context,
+        ALLOW_LOOPBACK,
+        true,
+        2,
+      );
+      const reaches = async (text: string, ...devices: (typeof saved)[]) => {
+        await write(text);
+        await write(`${text} again`);
+        await expect
+          .poll(() => service.texts.filter((one) => one === `${text} again`))
+          .toHaveLength(devices.length);
+        const pushes = service.received.filter((_, at) => service.texts[at] === text);
+        const endpoints = await Promise.all(devices.map(async (one) => (await one())?.endpoint));
+        expect(pushes.map(({ path }) => service.origin + path).sort()).toEqual(endpoints.sort());
+      };
+      await expect.poll(saved).toBeDefined();
+      const phone = await openAt(2, await newDevice(), { "parley:push": "on" });
+      await expect.poll(phone.saved).toBeDefined();
+      await page.goto("about:blank");
+      const second = await openAt(2, page.context(), { "parley:push": "on" });
+      await expect.poll(second.saved).toBeDefined();
+      const { id } = (await second.saved()) ?? {};
+      await expect.poll(() => second.tab.evaluate(() => document.cookie)).toContain(id);
+      for (const { tab } of [phone, second]) await tab.close();
+      await reaches("@zoe one", phone.saved, second.saved);
+      await page.goto(home);
+      await expect.poll(saved).toBeDefined();
+      await page.goto("about:blank");
+      await reaches("@zoe two", phone.saved, saved);
+    },
+  );
+
+  test("a tab leaves to the other address only what that will be pushed", SLOW, async (context) => {
+    const { expect } = context;
+    const { page, service, saved, write, deliver, shown, openAt } = await scene(
+      context,
+      ALLOW_LOOPBACK,
+      true,
+      2,
+    );
+    await expect.poll(saved).toBeDefined();
+    const { tab } = await openAt(2, page.context(), { "parley:notify": "all" });
+    await page.goto("about:blank");
+    const byTab = await hide(tab);
+    await write("@zoe pushed");
+    await deliver(await service.arrival("@zoe pushed"));
+    await expect.poll(shown).toEqual(["Yan Li in #porch: @zoe pushed"]);
+    await write("chatter");
+    await expect.poll(byTab).toEqual(["chatter"]);
+    service.answers.push(410);
+    await write("@zoe expired");
+    await expect.poll(saved).toBeUndefined();
+    await write("@zoe by the tab");
+    await expect.poll(byTab).toContain("@zoe by the tab");
+  });
+
+  test("without push, one of two tabs notifies", SLOW, async (context) => {
+    const { page, write, openAt } = await scene(context, ALLOW_LOOPBACK, false, 2);
+    const tabs = [await hide(page), await hide((await openAt(2)).tab)];
+    const shown = async () => (await Promise.all(tabs.map((one) => one()))).flat().sort();
+    const texts = ["@zoe 1", "@zoe 2", "@zoe 3"];
+    for (const text of texts) {
+      await write(text);
+      await context.expect.poll(shown).toContain(text);
+    }
+    context.expect(await shown()).toEqual(texts);
+    const burst = Array.from({ length: 10 }, (_, n) => `@zoe burst ${n}`);
+    await Promise.all(burst.map(write));
+    await context.expect.poll(shown).toEqual([...texts, ...burst]);
+  });
+});

@@ -6,6 +6,7 @@ import { reasonOf } from "../platform/errors.ts";
 import type { PushSender } from "./sender.ts";
 
 const TICK_MS = 1_000;
+const PROBE_EVERY_MS = 10 * 60_000;
 
 export interface PushParts {
   readonly config: PushConfig;
@@ -22,6 +23,7 @@ export class WebPush implements PushPort {
   readonly #parts: PushParts;
   #sender: PushSender | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #probeAtMs = 0;
 
   constructor(parts: PushParts) {
     this.#parts = parts;
@@ -42,9 +44,7 @@ export class WebPush implements PushPort {
 
   start(node: Node): void {
     this.#timer = setTimeout(async () => {
-      await this.#tick(node).catch((cause: unknown) => {
-        this.#parts.logger.warn({ event: "push" }, `pushes are delayed: ${reasonOf(cause)}`);
-      });
+      await this.#tick(node).catch((cause) => this.#warn(`pushes are delayed: ${reasonOf(cause)}`));
       this.#timer?.refresh();
     }, TICK_MS).unref();
   }
@@ -62,9 +62,33 @@ export class WebPush implements PushPort {
     this.#sender = undefined;
     if (replica === undefined || replica.accessCache.pushSessions.size === 0) return;
     const { leaderId, hasQuorum, term } = replica.view();
-    if (leaderId !== this.#parts.nodeId || !hasQuorum) return;
+    if (leaderId === 0 || !hasQuorum) return;
+    if (leaderId !== this.#parts.nodeId) return await this.#probe();
     const { PushSender } = await import("./sender.ts");
     const nowMs = () => Date.now() - (node.metrics()?.clockAheadMs ?? 0);
     this.#sender = new PushSender({ ...this.#parts, replica, term, nowMs, counts: this.counts });
+  }
+
+  /** Tells the operator that a follower has no way out, before it leads and pushes are lost. */
+  async #probe(): Promise<void> {
+    if (performance.now() < this.#probeAtMs) return;
+    this.#probeAtMs = performance.now() + PROBE_EVERY_MS;
+    const { PushService } = await import("./service.ts");
+    const { store, config } = this.#parts;
+    const range = { afterRevision: 0, upToRevision: 0, sinceMs: 0 };
+    const answer = await store.read({ kind: "push", sessionId: 0, ...range });
+    if (answer.kind !== "push") return;
+    for (const url of answer.services?.flatMap((origin) => URL.parse(origin) ?? []) ?? []) {
+      // Not awaited, since this node may have to send before a probe times out.
+      void new PushService(config, answer.keys).probe(url).then((failure) => {
+        if (failure?.problem === undefined) return;
+        this.counts[failure.kind] += 1;
+        this.#warn(failure.problem);
+      });
+    }
+  }
+
+  #warn(problem: string): void {
+    this.#parts.logger.warn({ event: "push" }, problem);
   }
 }

@@ -49,16 +49,18 @@ export class PushService {
     if (url === null || sealed === undefined) {
       return { kind: "gone", problem: "dropped a push subscription with invalid keys" };
     }
-    try {
-      return outcomeOf(url, await this.#post(url, sealed.headers, sealed.body));
-    } catch (cause) {
-      if (cause instanceof PrivateAddressError) {
-        return { kind: "refused", problem: `the push service ${cause.message}` };
-      }
-      const why = codeOf(cause) === "ABORT_ERR" ? "timed out" : codeOf(cause);
-      const problem = `can't reach the push service ${url.host} (${why}). Allow outgoing DNS and HTTPS from this node, or set push.enabled to false.`;
-      return { kind: "unreachable", problem, retryAfterMs: 0 };
-    }
+    return await this.#request("POST", url, sealed.headers, sealed.body).then(
+      (response) => outcomeOf(url, response),
+      (cause) => failureOf(url, cause),
+    );
+  }
+
+  /** Undefined if the service answers at all. */
+  probe(url: URL): Promise<Outcome | undefined> {
+    return this.#request("HEAD", url, {}).then(
+      () => undefined,
+      (cause) => failureOf(url, cause),
+    );
   }
 
   async #seal({ to, messageId, payload }: DuePush) {
@@ -83,15 +85,15 @@ export class PushService {
     return { headers, body };
   }
 
-  async #post(url: URL, headers: OutgoingHttpHeaders, body: Uint8Array): Promise<IncomingMessage> {
+  async #request(method: string, url: URL, headers: OutgoingHttpHeaders, body?: Uint8Array) {
     const checked = await checkedAddresses(url, this.#config.allowed);
     // Resolving again could give another answer.
     const addresses = checked.map((address) => ({ address, family: isIP(address) }));
     const lookup: LookupFunction = (_host, _options, found) => setImmediate(found, null, addresses);
     const signal = AbortSignal.timeout(this.#config.timeoutMs);
     const connection = { agent: this.#agent, autoSelectFamily: true, lookup, signal };
-    return await new Promise((resolve, reject) => {
-      request(url, { ...connection, method: "POST", headers }, (response) => {
+    return await new Promise<IncomingMessage>((resolve, reject) => {
+      request(url, { ...connection, method, headers }, (response) => {
         resolve(response);
         // Only the status matters, and a body could be endless.
         response.once("data", () => response.destroy());
@@ -101,6 +103,15 @@ export class PushService {
         .end(body);
     });
   }
+}
+
+function failureOf({ host }: URL, cause: unknown): Outcome {
+  if (cause instanceof PrivateAddressError) {
+    return { kind: "refused", problem: `the push service ${cause.message}` };
+  }
+  const why = codeOf(cause) === "ABORT_ERR" ? "timed out" : codeOf(cause);
+  const problem = `can't reach the push service ${host} (${why}). Allow outgoing DNS and HTTPS from this node, or set push.enabled to false.`;
+  return { kind: "unreachable", problem, retryAfterMs: 0 };
 }
 
 function outcomeOf({ host }: URL, { statusCode: status = 0, headers }: IncomingMessage): Outcome {

@@ -1,6 +1,7 @@
 import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type NotifiedChat, notifyOf } from "./notifications.ts";
+import type { Chat } from "./chat.ts";
+import { notifyOf } from "./notifications.ts";
 import { chooseHiddenText, keepQuiet } from "./notify-choice.ts";
 import { ANSWER_MS } from "./tab-agreement.ts";
 
@@ -39,7 +40,7 @@ function setUp(choice: string, worker: "active" | "none"): void {
   const chat = {
     accountId: ME,
     scope: "c:1",
-    client: { state: { clockOffsetMs: 0 } },
+    client: { state: { clockOffsetMs: 0, pages: [] } },
     people: { lookUp: async () => "" },
     blocked: { getSnapshot: () => new Set([BLOCKED]) },
     sync: {
@@ -49,7 +50,7 @@ function setUp(choice: string, worker: "active" | "none"): void {
         return () => {};
       },
     },
-  } as unknown as NotifiedChat;
+  } as unknown as Chat;
   stop = notifyOf(chat, {
     wordsOf: ({ body }) => body,
     pathOf: ({ roomId, seq }) => `/r/${roomId}/${seq}`,
@@ -64,7 +65,9 @@ beforeEach(() => {
   pageIsSeen = false;
   vi.stubGlobal("isSecureContext", true);
   vi.stubGlobal("BroadcastChannel", undefined);
+  vi.stubGlobal("location", { hostname: "localhost" });
   vi.stubGlobal("document", {
+    cookie: "",
     get visibilityState() {
       return pageIsSeen ? "visible" : "hidden";
     },

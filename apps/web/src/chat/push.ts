@@ -1,5 +1,8 @@
 // Keeps this browser's push subscription, and the servers' copy of it, in line with the settings.
-import { Consistency, type ParleyClient, ParleyError, PEOPLE_SINCE } from "@parley/client/browser";
+// A browser has one subscription for all nodes' addresses. The address that was shown last has it.
+
+import { Consistency, type Notify, ParleyError, PEOPLE_SINCE } from "@parley/client/browser";
+import type { Chat } from "./chat.ts";
 import {
   canNotify,
   choosePush,
@@ -8,6 +11,7 @@ import {
   pushChoice,
   quietUntil,
 } from "./notify-choice.ts";
+import { sharedCookie } from "./shared-cookie.ts";
 import { Store } from "./store.ts";
 
 export type PushState =
@@ -26,6 +30,11 @@ export type PushState =
 /** A browser that can't reach its push service may never answer. */
 const SUBSCRIBE_MS_MAX = 30_000;
 const RETRY_MS = 30_000;
+const ASK_MS_MAX = 2_000;
+const YEAR_SECONDS = 365 * 24 * 60 * 60;
+
+/** Names a subscription rather than a browser, so that a copied profile stays a separate device. */
+const latestId = (chat: Chat) => sharedCookie(chat, "push", YEAR_SECONDS);
 
 class PushStatus extends Store {
   #state: PushState = "unknown";
@@ -39,7 +48,8 @@ class PushStatus extends Store {
 export const pushStatus = new PushStatus();
 
 /** Returns how to stop it. */
-export function keepPushing(client: ParleyClient): () => void {
+export function keepPushing(chat: Chat): () => void {
+  const { client } = chat;
   if (!canNotify() || !("PushManager" in globalThis) || !navigator.serviceWorker) return () => {};
   const stopping = new AbortController();
   const { signal } = stopping;
@@ -53,7 +63,7 @@ export function keepPushing(client: ParleyClient): () => void {
       // Tabs share the subscription, so they take turns.
       await navigator.locks.request("parley:push", { signal }, async () => {
         isQueued = false;
-        pushStatus.set(await reconcile(client, pushManager));
+        pushStatus.set(await reconcile(chat, pushManager));
       });
     } catch {
       if (signal.aborted) return;
@@ -70,7 +80,8 @@ export function keepPushing(client: ParleyClient): () => void {
   });
   // It fires at once, and then for every notification setting.
   const stopSettings = quietUntil.subscribe(update);
-  document.addEventListener("visibilitychange", () => pushChoice() && update(), { signal });
+  const onShown = () => !document.hidden && pushChoice() && update();
+  document.addEventListener("visibilitychange", onShown, { signal });
   return () => {
     stopping.abort();
     clearTimeout(retry);
@@ -80,23 +91,38 @@ export function keepPushing(client: ParleyClient): () => void {
   };
 }
 
-async function reconcile(client: ParleyClient, browser: PushManager): Promise<PushState> {
+/** What this browser is pushed through another address. In doubt, nothing. */
+export async function pushedElsewhere(chat: Chat, atMs: number): Promise<Notify> {
+  const siblingId = latestId(chat).get();
+  if (siblingId === "") return "none";
+  const asked = chat.client.call("getPush", { siblingId }, { deadlineMs: ASK_MS_MAX });
+  const { available, sibling } = (await asked.catch(() => undefined)) ?? {};
+  if (!available || !sibling || sibling.failing || atMs < sibling.quietUntilMs) return "none";
+  return sibling.allMessages ? "all" : "mentions";
+}
+
+async function reconcile(chat: Chat, browser: PushManager): Promise<PushState> {
+  const { client } = chat;
   const level = notifyChoice();
-  const isWanted = pushChoice() && level !== "none" && Notification.permission === "granted";
+  const isWanted = pushChoice() && level !== "none";
   let own = pushChoice() === undefined ? null : await browser.getSubscription();
   // Turning off works without the servers.
   if (!isWanted) await own?.unsubscribe();
   if (client.account === undefined) return "unknown";
   if (client.stateVersion < PEOPLE_SINCE) return "unavailable";
   // Another tab may have subscribed through another node a moment ago.
-  const fresh = own === null ? {} : { consistency: Consistency.CONSISTENCY_LINEARIZABLE };
-  const known = await client.call("getPush", fresh);
-  const { available, subscription: saved } = known;
+  const fresh = own || isWanted ? { consistency: Consistency.CONSISTENCY_LINEARIZABLE } : {};
+  const siblingId = latestId(chat).get();
+  const known = await client.call("getPush", { ...fresh, siblingId });
+  const { available, sibling, subscription: saved } = known;
   if (!isWanted || !available) {
     if (saved !== undefined) await client.call("setPush", {});
     if (!available) return "unavailable";
     return pushStatus.getSnapshot() === "refused" ? "refused" : "ready";
   }
+  // A closing tab can't be trusted on this. After a real denial, the push service says "gone".
+  if (Notification.permission !== "granted") return "ready";
+  if (sibling && !saved && document.hidden) return "ready";
   if (own === null || own.endpoint !== saved?.endpoint) {
     // One that the servers don't know has expired, or belongs to an earlier sign-in.
     await own?.unsubscribe();
@@ -110,13 +136,17 @@ async function reconcile(client: ParleyClient, browser: PushManager): Promise<Pu
     hideText: hidesText(),
     quietUntilMs: quietUntil.getSnapshot(),
   };
-  if (saved && Object.entries(settings).every(([key, now]) => Reflect.get(saved, key) === now)) {
+  const isSame = Object.entries(settings).every(([key, now]) => Object(saved)[key] === now);
+  if (saved?.id && isSame && !sibling) {
+    latestId(chat).set(saved.id);
     return known.failing ? "failing" : "ready";
   }
   const key = (name: PushEncryptionKeyName) => new Uint8Array(own.getKey(name) ?? []);
-  const subscription = { ...settings, p256dh: key("p256dh"), auth: key("auth") };
+  const id = crypto.randomUUID();
+  const subscription = { ...settings, id, p256dh: key("p256dh"), auth: key("auth") };
   try {
-    await client.call("setPush", { subscription });
+    await client.call("setPush", { subscription, siblingId: sibling && siblingId });
+    latestId(chat).set(id);
     return "ready";
   } catch (cause) {
     if (ParleyError.from(cause).reason !== "INVALID_ARGUMENT") throw cause;

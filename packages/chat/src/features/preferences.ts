@@ -1,9 +1,11 @@
 // An account's settings, shared by its devices.
+
 import { ParleyError } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
 import { write } from "../operation.ts";
 import { historyFloor, membershipOf } from "../state/access.ts";
 import { accountView, roomPreferenceEvent } from "../state/views.ts";
+import { noteUnmute } from "./push.ts";
 
 /** Nobody else learns of it. */
 export const setRoomPreference = write("setRoomPreference", {
@@ -31,6 +33,7 @@ export const setRoomPreference = write("setRoomPreference", {
     if (isMarked && (markedSeq <= historyFloor(room, member) || markedSeq > room.lastSeq)) {
       throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${markedSeq} in this room.`);
     }
+    if (member.muted && !muted) noteUnmute(context, account.id);
     if (starred !== member.starred || muted !== member.muted || markedSeq !== member.markedSeq) {
       state.saveMember(member, { starred, muted, markedSeq, preferenceRevision: revision });
       context.toMember(member, roomPreferenceEvent(revision, room.id, member));

@@ -1,17 +1,17 @@
 // Finds the pushes that are due. It reads stored messages, so a send does no work for it.
+
 import type { Message } from "@parley/protocol";
 import { blockedIds, isDirect, isGroup } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
+import { scalar } from "../state/database.ts";
 import { messagesWhere } from "../state/queries.ts";
-import { MEMBERS, type MemberRow, type RoomRow, SESSIONS } from "../state/tables.ts";
+import { MEMBERS } from "../state/tables.ts";
 import type { QueryOf } from "../types.ts";
-import { PUSH_KEY, PUSH_SUBSCRIPTIONS } from "./push.ts";
+import { isSignedIn, PUSH_KEY, PUSH_SUBSCRIPTIONS, type PushRow } from "./push.ts";
 import { activeFollow } from "./threads.ts";
 
-type Subscription = typeof PUSH_SUBSCRIPTIONS.blank;
-
 export interface DuePush {
-  readonly to: Subscription;
+  readonly to: PushRow;
   readonly messageId: number;
   /** JSON for the web app's service worker. */
   readonly payload: string;
@@ -22,16 +22,11 @@ export interface DuePushes {
   /** Oldest first, and complete up to `upToRevision`. */
   readonly pushes: readonly DuePush[];
   readonly upToRevision: number;
+  /** The origins of the most used push services. Only a query up to revision 0 gets them. */
+  readonly services?: readonly string[];
 }
 
-interface Subscriber {
-  readonly to: Subscription;
-  readonly member: MemberRow;
-  readonly room: RoomRow;
-  readonly blocked: readonly number[];
-  /** Earlier messages are done, or were sent under other settings. */
-  readonly afterRevision: number;
-}
+type Subscriber = ReturnType<typeof subscribersOf>[number];
 
 /** A page ends with the message that reaches either limit. */
 const PAGE_REVISIONS = 5_000;
@@ -45,6 +40,10 @@ const SENT = messagesWhere(
 const IN_ROOM = "ON p.account_id = m.account_id WHERE m.room_id = ? AND m.role <> 0";
 const ALL_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, IN_ROOM);
 const ONE_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, `${IN_ROOM} AND p.session_id = ?`);
+const SERVICES = scalar<string>(
+  `SELECT substr(endpoint, 1, 7 + instr(substr(endpoint, 9) || '/', '/'))
+   FROM push_subscriptions GROUP BY 1 ORDER BY count(DISTINCT account_id) DESC, 1 LIMIT 4`,
+);
 
 export function duePushes(context: ReadContext, query: QueryOf<"push">): DuePushes {
   const { db, revision } = context;
@@ -53,6 +52,7 @@ export function duePushes(context: ReadContext, query: QueryOf<"push">): DuePush
   const keys = db.get(PUSH_KEY.byKey, 1) ?? PUSH_KEY.blank;
   const byRoom = new Map<number, Subscriber[]>();
   const pushes: DuePush[] = [];
+  if (upToRevision === 0) return { keys, pushes, upToRevision, services: db.all(SERVICES) };
   for (const { row, message } of db.iterate(SENT, afterRevision, upToRevision, sinceMs)) {
     const subscribers = byRoom.get(row.roomId) ?? subscribersOf(context, row.roomId, sessionId);
     byRoom.set(row.roomId, subscribers);
@@ -65,17 +65,16 @@ export function duePushes(context: ReadContext, query: QueryOf<"push">): DuePush
   return { keys, pushes, upToRevision };
 }
 
-function subscribersOf(context: ReadContext, roomId: number, sessionId: number): Subscriber[] {
-  const { db, time } = context;
+function subscribersOf(context: ReadContext, roomId: number, sessionId: number) {
+  const { db } = context;
   const room = context.room(roomId);
   if (room === undefined || room.deleted) return [];
   const rows = sessionId ? db.all(ONE_IN_ROOM, roomId, sessionId) : db.all(ALL_IN_ROOM, roomId);
   return rows.flatMap(([member, to]) => {
     const account = context.account(to.accountId);
-    const expiresAtMs = db.get(SESSIONS.byKey, to.sessionId)?.expiresAtMs ?? 0;
-    if (account === undefined || expiresAtMs <= time.ageMs) return [];
-    const changes = [member.joinedRevision, member.preferenceRevision, account.blockedRevision];
-    const afterRevision = Math.max(to.doneRevision, ...changes);
+    if (account === undefined || !isSignedIn(context, to)) return [];
+    // Earlier messages are done, or were sent under other settings.
+    const afterRevision = Math.max(to.doneRevision, member.joinedRevision, account.blockedRevision);
     return { to, member, room, blocked: blockedIds(account), afterRevision };
   });
 }
@@ -87,7 +86,9 @@ function wants(context: ReadContext, subscriber: Subscriber, message: Message): 
   if (authorId === to.accountId || blocked.includes(authorId)) return false;
   if (message.sentAtMs < to.quietUntilMs) return false;
   const isNamed = message.mentions.includes(to.accountId);
-  const wantsAll = !member.muted && (to.allMessages || isDirect(room));
+  // Unmuting a room moves both revisions. Starring it moves only one.
+  const wasMuted = message.id < Math.min(member.preferenceRevision, to.unmutedRevision);
+  const wantsAll = !member.muted && !wasMuted && (to.allMessages || isDirect(room));
   if (!wantsAll && !isNamed && !message.mentionsRoom) return false;
   if (threadRootSeq === 0) return seq > member.readSeq;
   const follow = activeFollow(context, member, threadRootSeq);

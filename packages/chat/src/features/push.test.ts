@@ -56,14 +56,46 @@ test("mentions, direct messages and group messages are pushed by default", () =>
   expect(texts()).toEqual([]);
 });
 
-test("a muted room needs a mention, and unmuting pushes nothing old", () => {
+test("a muted room needs a mention, and unmuting pushes nothing that was muted", () => {
   const { bob, roomId, run, say, texts } = pair({ allMessages: true });
   run(bob, "setRoomPreference", { roomId, muted: true });
   for (const body of ["muted", "@bob hi"]) say(body);
   expect(texts()).toEqual(["@bob hi"]);
   run(bob, "setRoomPreference", { roomId, muted: false });
   say("chatter");
+  expect(texts()).toEqual(["@bob hi", "chatter"]);
+});
+
+test("starring or marking a room keeps its unsent pushes, and so does unmuting another", () => {
+  const { world, bob, roomId, run, say, texts } = pair({ allMessages: true });
+  const other = world.room(bob, "other");
+  for (const muted of [true, false]) run(bob, "setRoomPreference", { roomId, muted });
+  const { seq } = say("chatter");
+  run(bob, "setRoomPreference", { roomId, starred: true, markedSeq: seq });
   expect(texts()).toEqual(["chatter"]);
+  say("more");
+  for (const muted of [true, false]) run(bob, "setRoomPreference", { roomId: other, muted });
+  expect(texts()).toContain("more");
+});
+
+test("a subscription replaces only the one that it names, within its account", () => {
+  const { world, anna, bob, run, due } = pair({ id: "laptop" });
+  const [phone, secondAddress] = [world.login(bob), world.login(bob)];
+  const subscribe = (actor: Actor, siblingId: string) => {
+    const { sessionId } = actor;
+    const endpoint = `https://push.invalid/s${sessionId}`;
+    const subscription = messageOf(PushSubscription, { ...ADDRESS, endpoint });
+    run(actor, "setPush", { sessionId, subscription, siblingId });
+    return world.accessCache.pushSessions;
+  };
+  subscribe(phone, "");
+  subscribe(anna, "laptop");
+  expect(subscribe(secondAddress, "").size).toBe(4);
+  expect(subscribe(secondAddress, "laptop")).toEqual(
+    new Set([phone, anna, secondAddress].map(({ sessionId }) => sessionId)),
+  );
+  expect(() => subscribe(phone, "x".repeat(65))).toThrow("too long");
+  expect(due({ upToRevision: 0 }).services).toEqual(["https://push.invalid"]);
 });
 
 test("a thread needs following or a mention", () => {

@@ -1,15 +1,24 @@
 // Web Push: the cluster's key, and at most one subscription per login session.
-import { LIMITS, PEOPLE_SINCE, type PushSubscription, RecordPushesCommand } from "@parley/protocol";
+
+import {
+  encode,
+  LIMITS,
+  PEOPLE_SINCE,
+  PushSubscription,
+  RecordPushesCommand,
+} from "@parley/protocol";
 import { denied, ensure, invalid, isId, isWhole, sessionEnded } from "../checks.ts";
 import { logged, NO_BYTES, read, write } from "../operation.ts";
 import type { PushPort } from "../server/ports.ts";
 import type { Server } from "../server/server.ts";
-import type { ApplyContext } from "../state/context.ts";
+import type { ApplyContext, ReadContext } from "../state/context.ts";
 import type { Connection } from "../state/database.ts";
 import { blob, bool, int, onlyRow, rowId, Table, text } from "../state/table.ts";
+import { SESSIONS } from "../state/tables.ts";
 import type { AccessChange } from "../types.ts";
 
 const RESULTS_MAX = 1_000;
+const ID_LENGTH_MAX = 64;
 
 /** The VAPID key pair (RFC 8292). Subscriptions are tied to it, so it never changes. */
 export const PUSH_KEY = new Table("push_key", {
@@ -22,6 +31,7 @@ export const PUSH_SUBSCRIPTIONS = new Table("push_subscriptions", {
   columns: {
     sessionId: rowId,
     accountId: int,
+    id: text,
     endpoint: text,
     p256dh: blob,
     auth: blob,
@@ -30,21 +40,27 @@ export const PUSH_SUBSCRIPTIONS = new Table("push_subscriptions", {
     quietUntilMs: int,
     /** Messages up to this revision need no push. */
     doneRevision: int,
+    /** When the account last unmuted a room. */
+    unmutedRevision: int,
     failing: bool,
   },
   indexes: { push_by_account: "(account_id)" },
 });
+export type PushRow = typeof PUSH_SUBSCRIPTIONS.blank;
 const OF_ACCOUNT = PUSH_SUBSCRIPTIONS.where("account_id = ? ORDER BY session_id");
 const ALL = PUSH_SUBSCRIPTIONS.where("session_id > 0");
 
 export const getPush = read("getPush", {
-  answer({ db, meta }, _account, _request, sessionId) {
+  answer(context, account, { siblingId }, sessionId) {
+    const { db, meta } = context;
+    const named = db.all(OF_ACCOUNT, account.id).filter(({ id }) => id && id === siblingId);
     const subscription = db.get(PUSH_SUBSCRIPTIONS.byKey, sessionId);
     return {
       available: meta.stateVersion >= PEOPLE_SINCE,
       publicKey: db.get(PUSH_KEY.byKey, 1)?.publicKey ?? NO_BYTES,
       subscription,
       failing: subscription?.failing ?? false,
+      sibling: named.find((one) => one.sessionId !== sessionId && isSignedIn(context, one)),
     };
   },
   complete(response, { parts }) {
@@ -77,23 +93,23 @@ export const setPush = write("setPush", {
     }
     return await server.write("setPush", { ...request, sessionId }, caller);
   },
-  check({ sessionId, subscription }) {
+  check({ sessionId, subscription, siblingId = "" }) {
     ensure(isId(sessionId), "A session's id is a positive number.");
+    ensure(siblingId.length <= ID_LENGTH_MAX, "A subscription's id is too long.");
     if (subscription !== undefined) checkSubscription(subscription);
   },
-  retryKey: ({ subscription: to }) =>
-    to ? [to.endpoint, to.p256dh, to.auth, to.allMessages, to.hideText, to.quietUntilMs] : [],
-  apply(context, { id: accountId }, { sessionId, subscription }) {
+  retryKey: ({ subscription: to, siblingId }) => [siblingId, to && encode(PushSubscription, to)],
+  apply(context, { id: accountId }, { sessionId, subscription, siblingId = "" }) {
     const { db, state, revision: doneRevision } = context;
     if (state.session(sessionId)?.accountId !== accountId) throw sessionEnded();
     ensure(!subscription || db.get(PUSH_KEY.byKey, 1) !== undefined, "Create the push key first.");
     for (const old of db.all(OF_ACCOUNT, accountId)) {
       const isReplaced = old.sessionId === sessionId || old.endpoint === subscription?.endpoint;
-      if (isReplaced) dropPush(context, old.sessionId);
+      if (isReplaced || (old.id && old.id === siblingId)) dropPush(context, old.sessionId);
     }
     if (subscription === undefined) return;
-    const row = { ...subscription, sessionId, accountId, doneRevision, failing: false };
-    db.insert(PUSH_SUBSCRIPTIONS, row);
+    const row = { ...subscription, id: subscription.id ?? "", sessionId, accountId, doneRevision };
+    db.insert(PUSH_SUBSCRIPTIONS, { ...PUSH_SUBSCRIPTIONS.blank, ...row });
     context.changes.push({ kind: "push", sessionId, isOn: true });
   },
 });
@@ -126,6 +142,14 @@ export function dropPush({ db, changes }: ApplyContext, sessionId: number): void
   changes.push({ kind: "push", sessionId, isOn: false });
 }
 
+export function noteUnmute({ db, revision: unmutedRevision }: ApplyContext, id: number): void {
+  for (const row of db.all(OF_ACCOUNT, id)) db.update(PUSH_SUBSCRIPTIONS, row, { unmutedRevision });
+}
+
+export function isSignedIn({ db, time }: ReadContext, { sessionId }: PushRow): boolean {
+  return (db.get(SESSIONS.byKey, sessionId)?.expiresAtMs ?? 0) > time.ageMs;
+}
+
 /** Tells an empty access cache which sessions are subscribed. */
 export function pushChanges(db: Connection): AccessChange[] {
   return db.all(ALL).map(({ sessionId }) => ({ kind: "push", sessionId, isOn: true }));
@@ -136,12 +160,13 @@ function portOf({ parts }: Server): PushPort {
   throw denied("Push notifications are turned off on this server.");
 }
 
-function checkSubscription({ endpoint, p256dh, auth, quietUntilMs }: PushSubscription): void {
+function checkSubscription({ id, endpoint, p256dh, auth, quietUntilMs }: PushSubscription): void {
   const max = LIMITS.pushEndpointBytesMax;
   ensure(
     endpoint.length <= max && /^https:\/\/[!-~]+$/.test(endpoint),
     `A push address must be an https:// URL of at most ${max} characters.`,
   );
   ensure(p256dh.length === 65 && auth.length === 16, "Push keys must have 65 and 16 bytes.");
+  ensure((id ?? "").length <= ID_LENGTH_MAX, "A subscription's id is too long.");
   ensure(isWhole(quietUntilMs), "The end of the quiet time is out of bounds.");
 }

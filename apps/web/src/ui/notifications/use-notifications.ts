@@ -11,7 +11,7 @@ export function useNotifications(): void {
   const chat = useChat();
   const { value: part } = useLoaded(() => retryImport(() => import("../../chat/notifications.ts")));
   useEffect(() => part?.notifyOf(chat, OPTIONS), [chat, part]);
-  useEffect(() => part?.keepPushing(chat.client), [chat, part]);
+  useEffect(() => part?.keepPushing(chat), [chat, part]);
 }
 
 const OPTIONS: NotifyOptions = {

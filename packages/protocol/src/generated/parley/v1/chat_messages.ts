@@ -1082,7 +1082,8 @@ export interface OpenDirectResponse {
 /**
  * The one direct room of 3 to 10 people, made if it is not there. Its members are fixed. A new one
  * can't include a deactivated account, or one that has blocked the caller (BLOCKED). Inside it,
- * blocks work as in other rooms. An account can be in 500 groups.
+ * blocks work as in other rooms. An account can be in 500 groups, up to 100 of them opened by any
+ * one other person.
  */
 export interface OpenGroupRequest {
   /** In any order. The caller and repeated names are ignored. */
@@ -1491,11 +1492,15 @@ export interface PushSubscription {
   hideText: boolean;
   /** "Do not disturb" until this time, in milliseconds since the Unix epoch. */
   quietUntilMs: number;
+  /** Random, up to 64 characters. It names the subscription to the same browser's other sign-ins. */
+  id?: string | undefined;
 }
 
 export interface GetPushRequest {
   consistency: Consistency;
   minRevision: number;
+  /** The id of the subscription that this browser made last, at any node's address. */
+  siblingId: string;
 }
 
 export interface GetPushResponse {
@@ -1511,6 +1516,14 @@ export interface GetPushResponse {
   failing: boolean;
   revision: number;
   staleMs: number;
+  /** Set if `sibling_id` names the subscription of another of the account's sessions. */
+  sibling: PushSibling | undefined;
+}
+
+export interface PushSibling {
+  allMessages: boolean;
+  quietUntilMs: number;
+  failing: boolean;
 }
 
 /** Creates the cluster's VAPID key, unless there is one. */
@@ -1527,6 +1540,8 @@ export interface CreatePushKeyResponse {
 export interface SetPushRequest {
   subscription: PushSubscription | undefined;
   requestId: string;
+  /** Also ends the account's subscription with this id. */
+  siblingId?: string | undefined;
 }
 
 export interface SetPushResponse {
@@ -12472,6 +12487,7 @@ function createBasePushSubscription(): PushSubscription {
     allMessages: false,
     hideText: false,
     quietUntilMs: 0,
+    id: undefined,
   };
 }
 
@@ -12494,6 +12510,9 @@ export const PushSubscription: MessageFns<PushSubscription> = {
     }
     if (message.quietUntilMs !== 0) {
       writeUint64(writer.uint32(48), message.quietUntilMs);
+    }
+    if (message.id !== undefined) {
+      writer.uint32(58).string(message.id);
     }
     return writer;
   },
@@ -12559,6 +12578,14 @@ export const PushSubscription: MessageFns<PushSubscription> = {
             message.quietUntilMs = readUint64(reader);
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12573,7 +12600,7 @@ export const PushSubscription: MessageFns<PushSubscription> = {
 };
 
 function createBaseGetPushRequest(): GetPushRequest {
-  return { consistency: 0, minRevision: 0 };
+  return { consistency: 0, minRevision: 0, siblingId: "" };
 }
 
 export const GetPushRequest: MessageFns<GetPushRequest> = {
@@ -12583,6 +12610,9 @@ export const GetPushRequest: MessageFns<GetPushRequest> = {
     }
     if (message.minRevision !== 0) {
       writeUint64(writer.uint32(16), message.minRevision);
+    }
+    if (message.siblingId !== "") {
+      writer.uint32(26).string(message.siblingId);
     }
     return writer;
   },
@@ -12616,6 +12646,14 @@ export const GetPushRequest: MessageFns<GetPushRequest> = {
             message.minRevision = readUint64(reader);
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.siblingId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12637,6 +12675,7 @@ function createBaseGetPushResponse(): GetPushResponse {
     failing: false,
     revision: 0,
     staleMs: 0,
+    sibling: undefined,
   };
 }
 
@@ -12659,6 +12698,9 @@ export const GetPushResponse: MessageFns<GetPushResponse> = {
     }
     if (message.staleMs !== 0) {
       writeUint64(writer.uint32(48), message.staleMs);
+    }
+    if (message.sibling !== undefined) {
+      PushSibling.encode(message.sibling, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -12722,6 +12764,82 @@ export const GetPushResponse: MessageFns<GetPushResponse> = {
             }
 
             message.staleMs = readUint64(reader);
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.sibling = PushSibling.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePushSibling(): PushSibling {
+  return { allMessages: false, quietUntilMs: 0, failing: false };
+}
+
+export const PushSibling: MessageFns<PushSibling> = {
+  encode(message: PushSibling, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.allMessages !== false) {
+      writer.uint32(8).bool(message.allMessages);
+    }
+    if (message.quietUntilMs !== 0) {
+      writeUint64(writer.uint32(16), message.quietUntilMs);
+    }
+    if (message.failing !== false) {
+      writer.uint32(24).bool(message.failing);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PushSibling {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePushSibling();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.allMessages = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.quietUntilMs = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.failing = reader.bool();
             continue;
           }
         }
@@ -12841,7 +12959,7 @@ export const CreatePushKeyResponse: MessageFns<CreatePushKeyResponse> = {
 };
 
 function createBaseSetPushRequest(): SetPushRequest {
-  return { subscription: undefined, requestId: "" };
+  return { subscription: undefined, requestId: "", siblingId: undefined };
 }
 
 export const SetPushRequest: MessageFns<SetPushRequest> = {
@@ -12851,6 +12969,9 @@ export const SetPushRequest: MessageFns<SetPushRequest> = {
     }
     if (message.requestId !== "") {
       writer.uint32(18).string(message.requestId);
+    }
+    if (message.siblingId !== undefined) {
+      writer.uint32(26).string(message.siblingId);
     }
     return writer;
   },
@@ -12882,6 +13003,14 @@ export const SetPushRequest: MessageFns<SetPushRequest> = {
             }
 
             message.requestId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.siblingId = reader.string();
             continue;
           }
         }

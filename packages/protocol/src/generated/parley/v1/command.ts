@@ -280,6 +280,7 @@ export interface CreatePushKeyCommand {
 export interface SetPushCommand {
   sessionId: number;
   subscription: PushSubscription | undefined;
+  siblingId?: string | undefined;
 }
 
 /** The leader records what it has pushed, so that the next leader continues from there. */
@@ -3156,7 +3157,7 @@ export const CreatePushKeyCommand: MessageFns<CreatePushKeyCommand> = {
 };
 
 function createBaseSetPushCommand(): SetPushCommand {
-  return { sessionId: 0, subscription: undefined };
+  return { sessionId: 0, subscription: undefined, siblingId: undefined };
 }
 
 export const SetPushCommand: MessageFns<SetPushCommand> = {
@@ -3166,6 +3167,9 @@ export const SetPushCommand: MessageFns<SetPushCommand> = {
     }
     if (message.subscription !== undefined) {
       PushSubscription.encode(message.subscription, writer.uint32(18).fork()).join();
+    }
+    if (message.siblingId !== undefined) {
+      writer.uint32(26).string(message.siblingId);
     }
     return writer;
   },
@@ -3197,6 +3201,14 @@ export const SetPushCommand: MessageFns<SetPushCommand> = {
             }
 
             message.subscription = PushSubscription.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.siblingId = reader.string();
             continue;
           }
         }
