@@ -276,14 +276,9 @@ function passwordSecretOf(link: string): string {
 }
 
 export function registrationText(mode: RegistrationMode): string {
-  switch (mode) {
-    case RegistrationMode.REGISTRATION_MODE_CLOSED:
-      return "Registration is closed: no one can sign up.";
-    case RegistrationMode.REGISTRATION_MODE_INVITE_ONLY:
-      return "Registration is invite-only: you need an invite link to sign up.";
-    default:
-      return "Registration is open: anyone can sign up.";
-  }
+  if (mode === MODES.closed) return "Registration is closed: no one can sign up.";
+  if (mode !== MODES["invite-only"]) return "Registration is open: anyone can sign up.";
+  return "Registration is invite-only: you need an invite link to sign up.";
 }
 
 export function sessionTable(sessions: readonly LoginSession[]): readonly string[] {

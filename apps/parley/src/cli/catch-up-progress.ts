@@ -7,29 +7,22 @@ const CLOSE_ENTRIES = 100;
 /** Weight of the newest sample in the rate. */
 const SMOOTHING = 0.3;
 
-/** A smoothed rate of decrease. */
-class Rate {
-  #last: { readonly toGo: number; readonly atMs: number } | undefined;
-  #perSecond = 0;
-
-  note(toGo: number, nowMs: number): void {
-    const last = this.#last;
-    this.#last = { toGo, atMs: nowMs };
-    if (last === undefined || nowMs <= last.atMs) return;
+/** The result takes what is left to go, and returns its smoothed decrease per second. */
+function rateMeter(): (toGo: number, nowMs: number) => number {
+  let last = { toGo: 0, atMs: Number.POSITIVE_INFINITY };
+  let rate = 0;
+  return (toGo, atMs) => {
     // A net rate: entries appended meanwhile slow it down.
-    const sample = Math.max(0, ((last.toGo - toGo) * 1_000) / (nowMs - last.atMs));
-    this.#perSecond =
-      this.#perSecond === 0 ? sample : this.#perSecond + SMOOTHING * (sample - this.#perSecond);
-  }
-
-  get perSecond(): number {
-    return Math.round(this.#perSecond);
-  }
+    const sample = Math.max(0, ((last.toGo - toGo) * 1_000) / (atMs - last.atMs));
+    if (atMs > last.atMs) rate = rate === 0 ? sample : rate + SMOOTHING * (sample - rate);
+    last = { toGo, atMs };
+    return Math.round(rate);
+  };
 }
 
 export class CatchUp {
-  readonly #entries = new Rate();
-  readonly #bytes = new Rate();
+  readonly #entries = rateMeter();
+  readonly #bytes = rateMeter();
   #toGo = Number.POSITIVE_INFINITY;
 
   get isCaughtUp(): boolean {
@@ -42,20 +35,13 @@ export class CatchUp {
     const name = `server ${id}`;
     if (matchIndex === 0 && !healthy) return `${name}: not in contact with the leader yet`;
     this.#toGo = Math.max(0, commit - matchIndex);
-    this.#entries.note(this.#toGo, nowMs);
+    const entryRate = this.#entries(this.#toGo, nowMs);
     // 0 can mean unknown, as on a follower without a leader, so it is no sample.
-    if (bytesToGo > 0) this.#bytes.note(bytesToGo, nowMs);
+    const rate = bytesToGo > 0 ? this.#bytes(bytesToGo, nowMs) : entryRate;
     if (this.isCaughtUp) return `${name}: has caught up (${this.#toGo} entries behind)`;
     const toGo = `${this.#toGo} of ${commit} entries`;
-    if (bytesToGo === 0) {
-      const rate = this.#entries.perSecond;
-      return `${name}: ${toGo} to go, ${rate} a second${timeLeft(this.#toGo, rate)}`;
-    }
-    const rate = this.#bytes.perSecond;
-    return `${name}: ${toGo} (${size(bytesToGo)}) to go, ${size(rate)} a second${timeLeft(bytesToGo, rate)}`;
+    const [bytes, speed] = bytesToGo > 0 ? [` (${size(bytesToGo)})`, size(rate)] : ["", rate];
+    const left = rate === 0 ? "" : `, ${Math.ceil((bytesToGo || this.#toGo) / rate)} s left`;
+    return `${name}: ${toGo}${bytes} to go, ${speed} a second${left}`;
   }
-}
-
-function timeLeft(toGo: number, perSecond: number): string {
-  return perSecond === 0 ? "" : `, ${Math.ceil(toGo / perSecond)} s left`;
 }

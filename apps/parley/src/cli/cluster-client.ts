@@ -69,13 +69,9 @@ export async function askAnyStatus(
   addresses: readonly string[],
   options: AskOptions,
 ): Promise<StatusResponse> {
-  try {
-    return await Promise.any(addresses.map((address) => askStatus(address, options)));
-  } catch (error) {
-    const first = error instanceof AggregateError ? error.errors[0] : error;
-    if (addresses.length > 1 && !(first instanceof ParleyError)) {
-      throw new NoAnswerError(`can't reach any node: ${addresses.join(", ")}`);
-    }
-    throw first instanceof Error ? first : new Error(String(first));
-  }
+  const answers = addresses.map((address) => askStatus(address, options));
+  return await Promise.any(answers).catch(({ errors: [first] }: AggregateError) => {
+    if (addresses.length === 1 || first instanceof ParleyError) throw first;
+    throw new NoAnswerError(`can't reach any node: ${addresses.join(", ")}`);
+  });
 }

@@ -1,29 +1,20 @@
 // A client that lives as long as one command.
+
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { type ClientOptions, type ClientState, ParleyClient } from "@parley/client";
 import { LIMITS, ParleyError } from "@parley/protocol";
-import type { Action } from "./entry.ts";
+import type { Action, Values } from "./entry.ts";
 import { chatJson, type Print, printer } from "./json.ts";
+import type { ACCOUNT_OPTIONS } from "./kinds.ts";
 import { ask, askHidden, isInteractive } from "./prompt.ts";
 import { type SavedSignIn, savedSignIns } from "./saved-sign-ins.ts";
 import { noServerAt, resolveServers, whereSignedIn } from "./servers.ts";
 import { distrustOf, resolveTrust, type Trust } from "./trust.ts";
 import { UsageError } from "./usage-error.ts";
 
-export interface CommonFlags {
-  readonly server?: readonly string[];
-  readonly username?: string;
-  readonly password?: string;
-  readonly json: boolean;
-  /** Seconds. */
-  readonly timeout: number;
-  /** Files. */
-  readonly ca?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  readonly insecure?: boolean;
-}
+type AllFlags = Values<typeof ACCOUNT_OPTIONS>;
+export type CommonFlags = Partial<AllFlags> & Pick<AllFlags, "json" | "timeout">;
 
 /** How long to wait for a session, or half of --timeout if that is longer. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -55,11 +46,21 @@ export function serverTime(client: ParleyClient): number {
   return Date.now() + client.state.clockOffsetMs;
 }
 
-/** An old server's own refusal doesn't say what to do. */
-export function explainOldServer(cause: unknown): never {
-  if (!(cause instanceof ParleyError) || cause.reason !== "UNKNOWN_OPERATION") throw cause;
-  throw new ParleyError(cause.reason, "This isn't available until the servers are upgraded.");
+/** For `catch`: handles one kind of refusal, and passes on all else. */
+export function onRefusal<T>(reason: ParleyError["reason"], handle: (error: ParleyError) => T) {
+  return (cause: unknown): T => {
+    if (cause instanceof ParleyError && cause.reason === reason) return handle(cause);
+    throw cause;
+  };
 }
+
+/** For `catch`: replaces a server's message with one that says what to do here. */
+export function reworded(reason: ParleyError["reason"], text: (error: ParleyError) => string) {
+  return onRefusal(reason, (error) => Promise.reject<never>(new ParleyError(reason, text(error))));
+}
+
+const NEEDS_UPGRADE = "This isn't available until the servers are upgraded.";
+export const explainOldServer = reworded("UNKNOWN_OPERATION", () => NEEDS_UPGRADE);
 
 function unreachable(servers: readonly string[], state: ClientState): ParleyError {
   // The first address's problem, without the address, which is listed anyway.
@@ -182,9 +183,8 @@ export async function withAccount(given: CommonFlags, action: Action<Connected>)
   const isSameUser = username === saved?.username && password === undefined;
   if (saved !== undefined && (username === undefined || isSameUser)) {
     const run = (one: Connected) => action(one).then(() => rememberSeen(saved, one.client));
-    return withGuest(flags, run, resumed(saved)).catch((cause: unknown) => {
-      throw endedSignIn(saved, cause, flags !== given);
-    });
+    const explain = reworded("UNAUTHENTICATED", () => endedText(saved, flags !== given));
+    return withGuest(flags, run, resumed(saved)).catch(explain);
   }
   if (username === undefined) {
     const message = "You're not signed in. Run `parley login`, or use --username and --password.";
@@ -208,14 +208,9 @@ export function resumed(saved: SavedSignIn) {
 }
 
 /** Explains a refused sign-in. `isElsewhere`: only the sign-in knows its servers. */
-function endedSignIn(saved: SavedSignIn, cause: unknown, isElsewhere: boolean): unknown {
-  if (!(cause instanceof ParleyError) || cause.reason !== "UNAUTHENTICATED") return cause;
-  const { username, servers, ca } = saved;
-  const where = isElsewhere
-    ? ` --server ${servers[0]}${ca === undefined ? "" : ` --ca ${ca}`}`
-    : "";
-  const message = `The session for ${username} has ended. Run \`parley login${where}\` again.`;
-  return new ParleyError("UNAUTHENTICATED", message);
+function endedText({ username, servers, ca }: SavedSignIn, isElsewhere: boolean): string {
+  const where = isElsewhere ? ` --server ${servers[0]}${ca ? ` --ca ${ca}` : ""}` : "";
+  return `The session for ${username} has ended. Run \`parley login${where}\` again.`;
 }
 
 /** The next command sees nothing older than this one did (P4). */

@@ -1,8 +1,10 @@
 // Uploading and saving attachments.
+
 import { createHash, randomUUID } from "node:crypto";
-import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join, parse } from "node:path";
-import { type Attachment, fileNameOf, type OutboxFile, type ParleyClient } from "@parley/client";
+import { type Attachment, fileNameOf, type ParleyClient } from "@parley/client";
 import { downloadFile, type FileToUpload, uploadFile } from "@parley/client/files";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { codeOf } from "../platform/errors.ts";
@@ -12,10 +14,22 @@ import { messageOf } from "./rooms.ts";
 /** Files with the same name are numbered up to this. */
 const NAMESAKES_MAX = 1_000;
 
-export function unreadable(path: string) {
-  return (cause: unknown): never => {
+/** Stops one byte past `bytesMax`, since the input may never end. */
+export async function readUpTo(input: AsyncIterable<Buffer>, bytesMax: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size > bytesMax) break;
+  }
+  return Buffer.concat(chunks).subarray(0, bytesMax + 1);
+}
+
+export function readFileUpTo(path: string, bytesMax: number): Promise<Buffer> {
+  return readUpTo(createReadStream(path), bytesMax).catch((cause: unknown) => {
     throw new ParleyError("INVALID_ARGUMENT", `${path} can't be read (${codeOf(cause)})`);
-  };
+  });
 }
 
 /** The same `key` and file give the same id. A retried message must name the same files (P2). */
@@ -29,19 +43,11 @@ export function uploadOnce(
 }
 
 /** Rejects as `uploadFile` does, or with INVALID_ARGUMENT if the file can't be read. */
-export async function uploadPath(
-  client: ParleyClient,
-  path: string,
-  key: string = randomUUID(),
-): Promise<OutboxFile> {
-  // Check the size first, so that a huge file is never read into memory.
-  const { size } = await stat(path).catch(unreadable(path));
-  if (size > LIMITS.fileBytesMax) {
-    const mebibytes = LIMITS.fileBytesMax / 1024 / 1024;
-    throw new ParleyError("TOO_LARGE", `${path} is larger than ${mebibytes} MiB`);
-  }
-  const bytes = new Uint8Array(await readFile(path).catch(unreadable(path)));
-  return uploadOnce(client, key, { name: path, bytes });
+export async function uploadPath(client: ParleyClient, path: string, key: string = randomUUID()) {
+  const { fileBytesMax } = LIMITS;
+  const bytes = new Uint8Array(await readFileUpTo(path, fileBytesMax));
+  if (bytes.length <= fileBytesMax) return uploadOnce(client, key, { name: path, bytes });
+  throw new ParleyError("TOO_LARGE", `${path} is larger than ${fileBytesMax / 2 ** 20} MiB`);
 }
 
 /** Rejects with FILE_NOT_FOUND where the message has none, or there is no such message. */

@@ -49,12 +49,7 @@ let dayFormat: Intl.DateTimeFormat | undefined;
 
 /** Thursday 26 November 2026, where the reader is. */
 export function dayName(ms: number): string {
-  dayFormat ??= new Intl.DateTimeFormat("en-GB", {
-    weekday: "long",
-    day: "numeric",
-    month: "long",
-    year: "numeric",
-  });
+  dayFormat ??= new Intl.DateTimeFormat("en-GB", { dateStyle: "full" });
   return dayFormat.format(ms).replace(",", "");
 }
 
@@ -65,24 +60,18 @@ export function authorText(authorId: number, author: string): string {
   return colour(printable(author));
 }
 
+const FENCE_CODE_OR_BOLD = /^```[\s\S]*?^```|`([^`\n]+)`|\*\*(\S(?:[^\n]*?\S)?)\*\*/gm;
+
 /** Shows bold and inline code if there are colours. Fenced code stays as it is. */
 export function emphasised(
   text: string,
   colours: Pick<typeof pc, "isColorSupported" | "bold" | "cyan"> = pc,
 ): string {
   if (!colours.isColorSupported) return text;
-  return text
-    .split(/(^```[\s\S]*?^```)/m)
-    .map((piece, at) =>
-      at % 2 === 1
-        ? piece
-        : piece.replace(
-            /`([^`\n]+)`|\*\*(\S(?:[^\n]*?\S)?)\*\*/g,
-            (_, code?: string, strong = "") =>
-              code === undefined ? colours.bold(strong) : colours.cyan(code),
-          ),
-    )
-    .join("");
+  return text.replace(FENCE_CODE_OR_BOLD, (fence, code?: string, strong?: string) => {
+    if (code !== undefined) return colours.cyan(code);
+    return strong === undefined ? fence : colours.bold(strong);
+  });
 }
 
 export function bodyText(message: Message): string {

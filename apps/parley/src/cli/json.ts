@@ -32,44 +32,27 @@ function snakeCase(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
-function convert(value: unknown, key: string, enums: ReadonlyMap<string, Enum>): unknown {
+function convert(value: unknown, enums: ReadonlyMap<string, Enum>, kind?: Enum): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
-  if (Array.isArray(value)) return value.map((item) => convert(item, key, enums));
-  if (typeof value === "object" && value !== null) return convertObject(value, enums);
-  const kind = enums.get(key);
-  return kind !== undefined && typeof value === "number" ? nameOf(kind, value) : value;
-}
-
-function convertObject(value: object, enums: ReadonlyMap<string, Enum>): object {
-  // ts-proto's union of a oneof: its case becomes the field, as in the .proto file.
-  if ("$case" in value && "value" in value && typeof value.$case === "string") {
-    return { [snakeCase(value.$case)]: convert(value.value, value.$case, enums) };
-  }
-  const converted: Record<string, unknown> = {};
-  for (const [key, field] of Object.entries(value)) {
-    if (field === undefined) continue;
-    if (typeof field === "object" && field !== null && "$case" in field) {
-      Object.assign(converted, convertObject(field, enums));
-    } else converted[snakeCase(key)] = convert(field, key, enums);
-  }
-  return converted;
+  if (Array.isArray(value)) return value.map((item) => convert(item, enums, kind));
+  if (typeof value === "number" && kind !== undefined) return nameOf(kind, value);
+  if (typeof value !== "object" || value === null) return value;
+  const fields = Object.entries(value).map(([key, field]) => {
+    // ts-proto's union of a oneof: its case becomes the field, as in the .proto file.
+    const [name, inner] = field?.$case ? [field.$case, field.value] : [key, field];
+    return [snakeCase(name), convert(inner, enums, enums.get(name))];
+  });
+  return Object.fromEntries(fields);
 }
 
 /** Terminals obey some characters that JSON leaves as they are. */
-function jsonOf(message: object, enums: ReadonlyMap<string, Enum>): string {
-  return JSON.stringify(convertObject(message, enums)).replace(
-    /[\u007f-\u009f]/g,
-    (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
-  );
+function jsonWith(enums: ReadonlyMap<string, Enum>): (message: object) => string {
+  const escaped = (character: string) => `\\u00${character.charCodeAt(0).toString(16)}`;
+  return (message) => JSON.stringify(convert(message, enums)).replace(/[\u007f-\u009f]/g, escaped);
 }
 
-export function chatJson(message: object): string {
-  return jsonOf(message, CHAT_ENUMS);
-}
-
-export function clusterJson(message: object): string {
-  return jsonOf(message, CLUSTER_ENUMS);
-}
+export const chatJson = jsonWith(CHAT_ENUMS);
+export const clusterJson = jsonWith(CLUSTER_ENUMS);
 
 /** Prints the reply with --json, and the lines without. */
 export type Print = (reply: object, ...lines: Lines) => void;

@@ -36,7 +36,7 @@ const SERVER_OPTIONS = {
 
 export const SAFER = "- reads it from standard input, hidden from other users";
 
-const ACCOUNT_OPTIONS = {
+export const ACCOUNT_OPTIONS = {
   ...SERVER_OPTIONS,
   username: option(
     "--username <name>",

@@ -7,7 +7,7 @@ import { NODE_ID_MAX, nodeNumber, wholeNumber } from "./arguments.ts";
 import { CatchUp } from "./catch-up-progress.ts";
 import { askNode, type Method, type RequestTo } from "./cluster-client.ts";
 import { type Asked, asked, bestStatus, leaderStatus } from "./cluster-commands.ts";
-import type { CommonFlags } from "./connection.ts";
+import { type CommonFlags, onRefusal } from "./connection.ts";
 import { argument, type Commands, flag, option, printLines, rest } from "./entry.ts";
 import type { Print } from "./json.ts";
 import { asOperator } from "./kinds.ts";
@@ -58,34 +58,19 @@ export const commands: Commands = {
   promote: asOperator({
     help: "turn a caught-up learner into a voter",
     takes: { args: ONE_SERVER },
-    async run(flags, print) {
-      const { from, args } = splitArguments(flags, 1, 1, "promote [host:port] <id>");
-      const id = idOf(args[0]);
-      await change(from, "promoteServer", { id });
-      await report(from, print, `server ${id} is a voter`);
-    },
+    run: changeOne("promote", "promoteServer", "a voter"),
   }),
 
   demote: asOperator({
     help: "turn a voter into a learner, which serves clients but doesn't vote",
     takes: { args: ONE_SERVER, force: FORCE },
-    async run(flags, print) {
-      const { from, args } = splitArguments(flags, 1, 1, "demote [host:port] <id>");
-      const id = idOf(args[0]);
-      await change(from, "demoteServer", { id, force: flags.force });
-      await report(from, print, `server ${id} is a learner`);
-    },
+    run: changeOne("demote", "demoteServer", "a learner"),
   }),
 
   "remove-server": asOperator({
     help: "remove a server, whether or not it is running",
     takes: { args: ONE_SERVER, force: FORCE },
-    async run(flags, print) {
-      const { from, args } = splitArguments(flags, 1, 1, "remove-server [host:port] <id>");
-      const id = idOf(args[0]);
-      await change(from, "removeServer", { id, force: flags.force });
-      await report(from, print, `server ${id} is removed`);
-    },
+    run: changeOne("remove-server", "removeServer", "removed"),
   }),
 
   "replace-server": asOperator({
@@ -100,10 +85,13 @@ export const commands: Commands = {
       const [oldId, newId, address] = [idOf(args[0]), idOf(args[1]), args[2]];
       if (address !== undefined) {
         const request = { id: newId, address: addressOf(address), learner: true };
-        await add(from, request, WAIT_SECONDS_DEFAULT, flags.json).catch(async (cause) => {
-          // The command may be a repeat of one that succeeded. The cluster decides that.
-          if (!(await isVotingAt(from, newId, address, cause))) throw cause;
+        // The command may be a repeat of one that succeeded. The cluster decides that.
+        const unlessVoting = onRefusal("ID_EXISTS", async (error) => {
+          const { members } = await bestStatus(from, ATTEMPT_TIMEOUT_MS);
+          const known = members.find((one) => one.id === newId && one.address === address);
+          if (known === undefined || known.role === MemberRole.MEMBER_ROLE_LEARNER) throw error;
         });
+        await add(from, request, WAIT_SECONDS_DEFAULT, flags.json).catch(unlessVoting);
       }
       await change(from, "replaceServer", { oldId, newId, force: flags.force });
       await report(from, print, `server ${newId} has taken the place of server ${oldId}`);
@@ -122,6 +110,15 @@ export const commands: Commands = {
     },
   }),
 };
+
+function changeOne(name: string, method: `${"promote" | "demote" | "remove"}Server`, role: string) {
+  return async (flags: ChangeFlags & { readonly force?: boolean }, print: Print) => {
+    const { from, args } = splitArguments(flags, 1, 1, `${name} [host:port] <id>`);
+    const id = idOf(args[0]);
+    await change(from, method, { id, force: flags.force ?? false });
+    await report(from, print, `server ${id} is ${role}`);
+  };
+}
 
 function idOf(text = ""): number {
   const id = attempt(() => nodeNumber(text));
@@ -263,14 +260,6 @@ async function follow(from: Asked, { id, learner }: Newcomer, say: (text: string
     }
     say(text);
   }
-}
-
-/** Whether adding failed only because the server already votes at that address. */
-async function isVotingAt(from: Asked, id: number, address: string, cause: unknown) {
-  if (!(cause instanceof ParleyError) || cause.reason !== "ID_EXISTS") return false;
-  const { members } = await bestStatus(from, ATTEMPT_TIMEOUT_MS);
-  const member = members.find((one) => one.id === id);
-  return member?.address === address && member.role !== MemberRole.MEMBER_ROLE_LEARNER;
 }
 
 /** Warns if a voter with a higher priority will take the lead back. */

@@ -7,27 +7,26 @@ import { ACCOUNT, signedIn, unconnected } from "./kinds.ts";
 import { ask, isInteractive } from "./prompt.ts";
 import { UsageError } from "./usage-error.ts";
 
+export const IMPORT_INPUTS = {
+  file: argument("<file>", "usernames, names or emails (- for standard input)", givenPath),
+  out: option("--out <file>", "add the links to this private CSV file instead", givenPath),
+  links: option("--links <kind>", "password: one link each; invite: one shared sign-up link")
+    .oneOf(["password", "invite"])
+    .or("password"),
+  days: option(
+    "--days <n>",
+    "how long the links last",
+    wholeNumber(1, LIMITS.firstLinkTtlMsMax / UNIT_MS.d),
+  ).or(LIMITS.firstLinkTtlMsDefault / UNIT_MS.d),
+  renew: flag("--renew", "create new links for people who haven't set a password yet"),
+  dryRun: flag("--dry-run", "preview the import without changing anything"),
+};
+
 export const ownerCommands: Commands = {
   import: unconnected({
     help: "create accounts from a CSV file, and print a link for each person",
-    takes: {
-      file: argument("<file>", "usernames, names or emails (- for standard input)", givenPath),
-      out: option("--out <file>", "add the links to this private CSV file instead", givenPath),
-      links: option("--links <kind>", "password: one link each; invite: one shared sign-up link")
-        .oneOf(["password", "invite"])
-        .or("password"),
-      days: option(
-        "--days <n>",
-        "how long the links last",
-        wholeNumber(1, LIMITS.firstLinkTtlMsMax / UNIT_MS.d),
-      ).or(LIMITS.firstLinkTtlMsDefault / UNIT_MS.d),
-      renew: flag("--renew", "create new links for people who haven't set a password yet"),
-      dryRun: flag("--dry-run", "preview the import without changing anything"),
-    },
-    async run(flags) {
-      const { importPeople } = await import("./people-import.ts");
-      await importPeople(flags);
-    },
+    takes: IMPORT_INPUTS,
+    run: async (flags) => (await import("./people-import.ts")).importPeople(flags),
   }),
 
   deactivate: activation(false, "deactivate an account, keeping its messages"),

@@ -6,33 +6,21 @@ import { newSecret, passwordPath } from "@parley/client";
 import { type CreateAccountResponse, ParleyError, RegistrationMode } from "@parley/protocol";
 import { codeOf } from "../platform/errors.ts";
 import { UNIT_MS } from "./arguments.ts";
-import { type CommonFlags, type Connected, withAccount } from "./connection.ts";
-import { printLines } from "./entry.ts";
+import { type CommonFlags, type Connected, onRefusal, withAccount } from "./connection.ts";
+import { printLines, type Values } from "./entry.ts";
 import { ExitCode } from "./exit-codes.ts";
+import { readUpTo } from "./files.ts";
 import { linkOf, makeInvite } from "./invite-commands.ts";
 import { chatJson } from "./json.ts";
+import type { IMPORT_INPUTS } from "./owner-commands.ts";
 import { type PeopleFile, type Person, readPeople } from "./people-file.ts";
 import { csvLine } from "./spreadsheet.ts";
 import { UsageError } from "./usage-error.ts";
 
-interface ImportFlags extends CommonFlags {
-  readonly file: string;
-  readonly out?: string;
-  readonly links: "password" | "invite";
-  readonly days: number;
-  readonly renew: boolean;
-  readonly dryRun: boolean;
-}
+type ImportFlags = CommonFlags & Values<typeof IMPORT_INPUTS>;
 
 interface Result extends Person {
-  readonly status:
-    | "read"
-    | "created"
-    | "renewed"
-    | "invited"
-    | "pending"
-    | "existing"
-    | "deactivated";
+  readonly status: "read" | "invited" | ReturnType<typeof statusOf>;
   readonly link?: string;
   readonly expires?: string;
 }
@@ -67,18 +55,11 @@ export async function importPeople(flags: ImportFlags): Promise<void> {
 }
 
 async function readBounded(path: string): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  try {
-    for await (const chunk of path === "-" ? process.stdin : createReadStream(path)) {
-      chunks.push(chunk);
-      size += chunk.length;
-      if (size > FILE_MIB_MAX * 2 ** 20) break;
-    }
-  } catch (cause) {
+  const input = path === "-" ? process.stdin : createReadStream(path);
+  const bytes = await readUpTo(input, FILE_MIB_MAX * 2 ** 20).catch((cause: unknown) => {
     throw new UsageError(`${path} can't be read (${codeOf(cause)}).`);
-  }
-  if (size <= FILE_MIB_MAX * 2 ** 20) return Buffer.concat(chunks);
+  });
+  if (bytes.length <= FILE_MIB_MAX * 2 ** 20) return bytes;
   throw new UsageError(`${path} is larger than ${FILE_MIB_MAX} MiB. Split it.`);
 }
 
@@ -88,14 +69,10 @@ function openOutput(
   delimiter: string,
 ): (result: Result) => void {
   let header = csvLine(COLUMNS, delimiter);
-  const lineOf = (result: Result) =>
-    csvLine(
-      COLUMNS.map((key) => result[key] ?? ""),
-      delimiter,
-    );
+  const cellsOf = (result: Result) => COLUMNS.map((key) => result[key] ?? "");
   if (out === undefined || out === "-" || dryRun) {
     return (result) => {
-      if (!json) process.stdout.write(header + lineOf(result));
+      if (!json) process.stdout.write(header + csvLine(cellsOf(result), delimiter));
       header = "";
     };
   }
@@ -112,7 +89,7 @@ function openOutput(
   }
   append(target?.size ? "" : BOM + header);
   return (result) => {
-    if (result.link) append(lineOf(result));
+    if (result.link) append(csvLine(cellsOf(result), delimiter));
   };
 }
 
@@ -147,7 +124,7 @@ async function* create(
   }
 }
 
-function statusOf(reply: CreateAccountResponse): Result["status"] {
+function statusOf(reply: CreateAccountResponse) {
   if (reply.expiresAtMs > 0) return reply.created ? "created" : "renewed";
   if (reply.account?.deactivated) return "deactivated";
   return reply.hasPassword ? "existing" : "pending";
@@ -176,12 +153,7 @@ async function* invite(
   for (const person of newcomers) yield { ...person, status: "invited", ...link };
 }
 
-function expected(reason: ParleyError["reason"]): (cause: unknown) => ParleyError {
-  return (cause) => {
-    if (cause instanceof ParleyError && cause.reason === reason) return cause;
-    throw cause;
-  };
-}
+const expected = (reason: ParleyError["reason"]) => onRefusal(reason, (error) => error);
 
 function linkTo({ client, trust }: Connected, path: string, expiresAtMs: number) {
   const link = linkOf(client, path, trust !== undefined) ?? path;

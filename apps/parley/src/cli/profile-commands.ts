@@ -1,13 +1,11 @@
 // What others see of a person: display name, status and picture.
-import { createReadStream } from "node:fs";
-import { buffer } from "node:stream/consumers";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { givenPath } from "../config/paths.ts";
 import { splitEmoji, withEmoji } from "../terminal/emoji.ts";
 import { duration, UNIT_MS } from "./arguments.ts";
-import { serverTime } from "./connection.ts";
+import { reworded, serverTime } from "./connection.ts";
 import { argument, type Commands, flag, option, rest } from "./entry.ts";
-import { unreadable } from "./files.ts";
+import { readFileUpTo } from "./files.ts";
 import { personLine, personStatus, printable } from "./format.ts";
 import { ACCOUNT, signedIn } from "./kinds.ts";
 import { UsageError } from "./usage-error.ts";
@@ -70,24 +68,13 @@ export const commands: Commands = {
       if (remove === (file !== undefined)) throw new UsageError("Give either a file or --remove.");
     },
     async run({ file }, { call, print }) {
-      const request = file === undefined ? {} : { data: await readPicture(file) };
-      const reply = await call("setAvatar", request).catch(adviseResizing);
+      const data = file === undefined ? undefined : await readFileUpTo(file, avatarBytesMax);
+      // Sending no bytes would remove the current picture.
+      if (data?.length === 0) throw new ParleyError("INVALID_ARGUMENT", `${file} is empty.`);
+      const advice = "Resize it, or let the web app do that for you.";
+      const advise = reworded("TOO_LARGE", ({ message }) => `${message} ${advice}`);
+      const reply = await call("setAvatar", data ? { data } : {}).catch(advise);
       print(reply, file === undefined ? "Picture removed." : "Picture updated.");
     },
   }),
 };
-
-/** Stops one byte past the limit, which is enough for the server to refuse it. */
-async function readPicture(path: string): Promise<Uint8Array> {
-  const stream = createReadStream(path, { end: avatarBytesMax });
-  const bytes = await buffer(stream).catch(unreadable(path));
-  // Sending no bytes would remove the current picture.
-  if (bytes.length === 0) throw new ParleyError("INVALID_ARGUMENT", `${path} is empty.`);
-  return bytes;
-}
-
-function adviseResizing(cause: unknown): never {
-  const { reason, message } = ParleyError.from(cause);
-  if (reason !== "TOO_LARGE") throw cause;
-  throw new ParleyError(reason, `${message} Resize it, or let the web app do that for you.`);
-}

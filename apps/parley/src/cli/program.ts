@@ -21,14 +21,9 @@ const FILES = [
   () => import("./file-commands.ts"),
 ];
 
-/** Whether `word` is one of the commands so far, or an option of the program itself. */
-function has(program: Command, word: string | undefined): boolean {
-  if (word === undefined) return false;
-  return (
-    program.options.some(({ short, long }) => word === short || word === long) ||
-    program.commands.some((command) => command.name() === word)
-  );
-}
+const EXIT_CODES = `
+Exit codes: 0 success · 1 refused or failed · 2 bad usage or configuration · 3 address in use ·
+            4 no server reachable in time · 5 not signed in or not allowed`;
 
 /** With the commands that `argv` needs. The help needs all of them. */
 export async function buildProgram(argv: readonly string[] = []): Promise<Command> {
@@ -37,16 +32,10 @@ export async function buildProgram(argv: readonly string[] = []): Promise<Comman
     .version(VERSION)
     .showHelpAfterError("(see `parley --help`, or `parley <command> --help`)")
     .exitOverride()
-    .addHelpText(
-      "after",
-      [
-        "",
-        "Exit codes: 0 success · 1 refused or failed · 2 bad usage or configuration · 3 address in use ·",
-        "            4 no server reachable in time · 5 not signed in or not allowed",
-      ].join("\n"),
-    );
+    .addHelpText("after", EXIT_CODES);
   for (const load of FILES) {
-    if (has(program, argv[0])) break;
+    const known = ["-V", "--version", ...program.commands.map((command) => command.name())];
+    if (known.includes(argv[0] ?? "")) break;
     addCommands(program, (await load()).commands);
   }
   return program;

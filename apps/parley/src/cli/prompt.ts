@@ -32,30 +32,14 @@ export async function ask(question: string): Promise<string> {
 
 /** Like `ask`, without echo. Rejects with a UsageError if cancelled. */
 export function askHidden(question: string): Promise<string> {
-  const { stdin, stderr } = process;
-  return new Promise((resolve, reject) => {
-    let typed = "";
-    stderr.write(question);
-    stdin.setRawMode(true);
-    stdin.setEncoding("utf8");
-    stdin.resume();
-    const finish = (error?: Error) => {
-      stdin.removeListener("data", onData);
-      stdin.setRawMode(false);
-      stdin.pause();
-      stderr.write("\n");
-      if (error === undefined) resolve(typed);
-      else reject(error);
-    };
-    const onData = (text: string) => {
-      for (const key of text) {
-        if (key === "\r" || key === "\n") return finish();
-        if (key === "\u0003" || key === "\u0004") return finish(new UsageError("Cancelled."));
-        if (key === "\u007f" || key === "\b") typed = [...typed].slice(0, -1).join("");
-        else if (key >= " ") typed += key;
-      }
-    };
-    stdin.on("data", onData);
+  const terminal = createInterface({ input: process.stdin, terminal: true });
+  process.stderr.write(question);
+  return new Promise<string>((resolve, reject) => {
+    terminal.on("line", resolve).on("SIGTSTP", () => suspendJob(process.stdin));
+    terminal.on("close", () => reject(new UsageError("Cancelled.")));
+  }).finally(() => {
+    terminal.close();
+    process.stderr.write("\n");
   });
 }
 

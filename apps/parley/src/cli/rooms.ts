@@ -1,7 +1,7 @@
 // How people name rooms on the command line and in the chat.
-import { inviteSecretIn, othersIn } from "@parley/client";
-import { type Message, ParleyError, type Room, RoomVisibility } from "@parley/protocol";
-import type { Caller } from "./connection.ts";
+import { type CallOptions, inviteSecretIn, othersIn } from "@parley/client";
+import { ParleyError, type Room, RoomVisibility } from "@parley/protocol";
+import { type Caller, reworded } from "./connection.ts";
 
 const PAGES_MAX = 20;
 
@@ -86,19 +86,12 @@ export async function openDirect(caller: Caller, people: string): Promise<Room> 
     const message = "Separate usernames with commas and no spaces, like ann,bob.";
     throw new ParleyError("INVALID_ARGUMENT", message);
   }
-  try {
-    const { room } =
-      others.length > 0
-        ? await caller.call("openGroup", { usernames })
-        : await caller.call("openDirect", { username });
-    if (room !== undefined) return room;
-  } catch (cause) {
-    if (!(cause instanceof ParleyError) || cause.reason !== "ACCOUNT_NOT_FOUND") throw cause;
-    throw new ParleyError(
-      "ACCOUNT_NOT_FOUND",
-      `There's no user "${cause.named || username}". \`accounts\` lists everyone.`,
-    );
-  }
+  const explain = ({ named }: ParleyError) =>
+    `There's no user "${named || username}". \`accounts\` lists everyone.`;
+  const operation = others.length > 0 ? "openGroup" : "openDirect";
+  const opening = caller.call(operation, others.length > 0 ? { usernames } : { username });
+  const { room } = await opening.catch(reworded("ACCOUNT_NOT_FOUND", explain));
+  if (room !== undefined) return room;
   throw new ParleyError("INTERNAL", "the server sent no room");
 }
 
@@ -113,12 +106,8 @@ export async function joinByReference(caller: Caller, reference: string) {
   throw new ParleyError("ROOM_NOT_FOUND", `There is no public room "${reference}".`);
 }
 
-export async function messageOf(
-  caller: Caller,
-  roomId: number,
-  seq: number,
-): Promise<Message | undefined> {
+export async function messageOf(caller: Caller, roomId: number, seq: number, limits?: CallOptions) {
   const range = { roomId, beforeSeq: seq + 1, limit: 1 };
-  const { messages } = await caller.call("history", range);
+  const { messages } = await caller.call("history", range, limits);
   return messages.find((message) => message.seq === seq);
 }

@@ -8,42 +8,29 @@ import { ExitCode } from "./exit-codes.ts";
 import { NoAnswerError } from "./no-answer-error.ts";
 import { UsageError } from "./usage-error.ts";
 
+const BY_STATUS: Readonly<Record<number, number>> = {
+  [StatusCode.UNAUTHENTICATED]: ExitCode.notAllowed,
+  [StatusCode.PERMISSION_DENIED]: ExitCode.notAllowed,
+  [StatusCode.UNAVAILABLE]: ExitCode.unavailable,
+  [StatusCode.DEADLINE_EXCEEDED]: ExitCode.unavailable,
+};
+
 export function exitCodeOf(error: unknown): number {
   if (error instanceof UsageError || error instanceof ConfigError) return ExitCode.usage;
   if (error instanceof NoAnswerError) return ExitCode.unavailable;
-  if (!(error instanceof ParleyError)) return ExitCode.failure;
-  switch (error.code) {
-    case StatusCode.UNAUTHENTICATED:
-    case StatusCode.PERMISSION_DENIED:
-      return ExitCode.notAllowed;
-    case StatusCode.UNAVAILABLE:
-    case StatusCode.DEADLINE_EXCEEDED:
-      return ExitCode.unavailable;
-    default:
-      return ExitCode.failure;
-  }
+  return (error instanceof ParleyError && BY_STATUS[error.code]) || ExitCode.failure;
 }
 
 /** One sentence, never a stack. With `--json` on the command line, an object for programs. */
 export function describeError(error: unknown, asJson: boolean): string {
   const message = reasonOf(error);
-  if (asJson) {
-    return JSON.stringify({ error: { reason: jsonReason(error), message } });
-  }
-  const reason = error instanceof ParleyError ? errorColours.dim(` [${error.reason}]`) : "";
-  return `${errorColours.red("parley:")} ${message}${waitRemark(error)}${reason}`;
-}
-
-function jsonReason(error: unknown): string {
-  if (error instanceof ParleyError) return error.reason;
-  const isUsage =
-    error instanceof UsageError || error instanceof ConfigError || error instanceof CommanderError;
-  return isUsage ? "USAGE" : "FAILED";
-}
-
-function waitRemark(error: unknown): string {
-  if (!(error instanceof ParleyError) || error.retryAfterMs < 1_000) return "";
-  return ` (try again in ${Math.ceil(error.retryAfterMs / 1_000)} s)`;
+  const refusal = error instanceof ParleyError ? error : undefined;
+  const reason = refusal?.reason ?? (exitCodeOf(error) === ExitCode.usage ? "USAGE" : "FAILED");
+  if (asJson) return JSON.stringify({ error: { reason, message } });
+  const seconds = (refusal?.retryAfterMs ?? 0) / 1_000;
+  const wait = seconds < 1 ? "" : ` (try again in ${Math.ceil(seconds)} s)`;
+  const tag = refusal ? errorColours.dim(` [${reason}]`) : "";
+  return `${errorColours.red("parley:")} ${message}${wait}${tag}`;
 }
 
 /** Commander's complaint is printed as JSON instead. */

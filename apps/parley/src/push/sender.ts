@@ -128,7 +128,11 @@ export class PushSender {
   async #deliver(job: Job): Promise<Outcome | undefined> {
     const { service } = job;
     for (let attempt = 0; ; attempt += 1) {
-      const outcome = await service.limit(() => this.#limit(() => this.#attempt(job)));
+      const trying = service.limit(() => this.#limit(() => this.#attempt(job)));
+      const outcome = await trying.catch((cause: unknown): Outcome => {
+        const problem = `pushes are delayed: ${reasonOf(cause)}`;
+        return { kind: "refused", problem, retryAfterMs: 0 };
+      });
       if (outcome?.problem && performance.now() - service.loggedAtMs > LOG_PAUSE_MS) {
         service.loggedAtMs = performance.now();
         this.#parts.logger.warn({ event: "push" }, outcome.problem);
@@ -142,15 +146,9 @@ export class PushSender {
 
   async #attempt(job: Job): Promise<Outcome | undefined> {
     if (!this.isInCharge) return undefined;
-    let push: DuePush | undefined = job;
-    if (performance.now() - job.readAtMs > FRESH_MS) {
-      try {
-        [push] = (await this.#read(job.messageId - 1, job.messageId, job.to.sessionId)).pushes;
-      } catch (cause) {
-        const problem = `pushes are delayed: ${reasonOf(cause)}`;
-        return { kind: "refused", problem, retryAfterMs: 0 };
-      }
-    }
+    const { messageId: id, to, readAtMs } = job;
+    const isFresh = performance.now() - readAtMs <= FRESH_MS;
+    const [push] = isFresh ? [job] : (await this.#read(id - 1, id, to.sessionId)).pushes;
     const outcome = push && (await job.service.send(push));
     if (outcome !== undefined) this.#parts.counts[outcome.kind] += 1;
     return outcome;

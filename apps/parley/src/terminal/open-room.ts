@@ -41,11 +41,6 @@ export function threadNews({ threads }: Room): readonly string[] {
     .map((one) => `${one.unreadCount} new in a thread: /thread ${one.threadRootSeq}`);
 }
 
-interface Early {
-  readonly message: Message;
-  readonly suffix: string;
-}
-
 export class OpenRoom {
   readonly #parts: OpenRoomParts;
   #room: Room | undefined;
@@ -56,8 +51,8 @@ export class OpenRoom {
   #newsAbove: { readonly from: number; readonly shownTo: number } | undefined;
   /** The day of the message that was shown last. */
   #day = "";
-  /** Messages held back while history or a quote is loading. */
-  #early: Early[] | undefined;
+  /** Shows the messages that are held back while history or a quote is loading. */
+  #early: (() => void)[] | undefined;
   readonly quotes: Quotes;
   #markTimer: NodeJS.Timeout | undefined;
 
@@ -100,8 +95,7 @@ export class OpenRoom {
     this.#newestShown = 0;
     this.#newsAbove = undefined;
     this.#day = dayName(Date.now());
-    const early: Early[] = [];
-    this.#early = early;
+    const release = this.#holdBack();
     this.quotes.reset(room.id);
     this.#parts.onChange();
     print(pc.bold(this.heading));
@@ -109,15 +103,19 @@ export class OpenRoom {
       const status = personStatus(person, serverTime(client));
       if (status !== "") print(`-- ${printable(person.username)}'s status: ${status}`);
     }
-    await this.#showNewest().finally(() => this.#showEarly(early));
+    await this.#showNewest().finally(release);
     this.#markReadSoon();
   }
 
-  /** Does nothing if another room has been opened since. */
-  #showEarly(early: readonly Early[]): void {
-    if (this.#early !== early) return;
-    this.#early = undefined;
-    for (const { message, suffix } of early) this.show(message, suffix);
+  /** Returns how to release new messages. That does nothing once another room was opened. */
+  #holdBack(): () => void {
+    const early: (() => void)[] = [];
+    this.#early = early;
+    return () => {
+      if (this.#early !== early) return;
+      this.#early = undefined;
+      for (const show of early) show();
+    };
   }
 
   close(): void {
@@ -133,14 +131,11 @@ export class OpenRoom {
   show(message: Message, suffix: string): void {
     if (message.roomId !== this.id || message.seq <= this.#newestShown) return;
     if (message.threadRootSeq > 0) return;
-    if (this.#early !== undefined) {
-      this.#early.push({ message, suffix });
-      return;
+    if (this.#early === undefined && this.quotes.lacks(message)) {
+      void this.quotes.lookUp([message]).then(this.#holdBack());
     }
-    if (this.quotes.lacks(message)) {
-      const early = [{ message, suffix }];
-      this.#early = early;
-      void this.quotes.lookUp([message]).then(() => this.#showEarly(early));
+    if (this.#early !== undefined) {
+      this.#early.push(() => this.show(message, suffix));
       return;
     }
     if (this.#oldestShown === 0) this.#oldestShown = message.seq;
@@ -181,18 +176,12 @@ export class OpenRoom {
     const isCut = (messages[0]?.seq ?? 0) > from + 1;
     const above = isCut ? Math.max(0, unread - newHere.length) : 0;
     if (above > 0) this.#newsAbove = { from, shownTo: from };
-    let isNew = false;
-    let isMarked = marked === 0 || isFurtherUp;
+    const firstMarked = marked > 0 && !isFurtherUp && messages.find(({ seq }) => seq >= marked);
+    const firstNew = messages.find((one) => one.seq > readSeq && (above > 0 || !isOwn(one)));
+    const further = above > 0 ? `, the first ${above} further up: /history new` : "";
     for (const message of messages) {
-      if (!isMarked && message.seq >= marked) {
-        isMarked = true;
-        print(pc.yellow(MARKED));
-      }
-      if (unread > 0 && !isNew && message.seq > readSeq && (above > 0 || !isOwn(message))) {
-        isNew = true;
-        const further = above > 0 ? `, the first ${above} further up: /history new` : "";
-        print(pc.yellow(`── ${unread} new${further} ──`));
-      }
+      if (message === firstMarked) print(pc.yellow(MARKED));
+      if (message === firstNew && unread > 0) print(pc.yellow(`── ${unread} new${further} ──`));
       this.#print(message);
     }
     // If this fails, the mark stays for next time.

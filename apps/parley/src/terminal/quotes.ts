@@ -1,6 +1,8 @@
 // The messages that replies quote: remembered from the screen, or fetched from a node.
+
 import type { ParleyClient } from "@parley/client";
 import type { Message } from "@parley/protocol";
+import { messageOf } from "../cli/rooms.ts";
 
 const KEPT_MAX = 500;
 /** Per page of history. Further replies go without a quote. */
@@ -56,17 +58,11 @@ export class Quotes {
     const roomId = this.#roomId;
     const lacking = messages.filter((message) => this.lacks(message));
     const seqs = [...new Set(lacking.map(({ replyToSeq }) => replyToSeq))];
-    const found = await Promise.all(
-      seqs.slice(-LOOKED_UP_MAX).map((seq) => this.#fetch(roomId, seq)),
-    );
+    const fetch = (seq: number) =>
+      messageOf(this.#client, roomId, seq, { deadlineMs: DEADLINE_MS }).catch(() => undefined);
+    const found = await Promise.all(seqs.slice(-LOOKED_UP_MAX).map(fetch));
     if (roomId !== this.#roomId) return;
     for (const seq of seqs) this.#put(seq, undefined);
     for (const message of found) if (message !== undefined) this.keep(message);
-  }
-
-  async #fetch(roomId: number, seq: number): Promise<Message | undefined> {
-    const request = { roomId, afterSeq: seq - 1, beforeSeq: seq + 1, limit: 1 };
-    const page = this.#client.call("history", request, { deadlineMs: DEADLINE_MS });
-    return (await page.catch(() => undefined))?.messages[0];
   }
 }

@@ -1,19 +1,15 @@
 // Signs in to the chat: with a saved token, a password, or a new account.
 import { createHash } from "node:crypto";
-import { type CallOptions, type ParleyClient, QUORUM_PATIENCE_MS } from "@parley/client";
+import { QUORUM_PATIENCE_MS } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
-import {
-  type LoginResponse,
-  ParleyError,
-  type RegisterResponse,
-  RegistrationMode,
-  StatusCode,
-} from "@parley/protocol";
-import { registrationText } from "../cli/account-commands.ts";
+import { ParleyError, StatusCode } from "@parley/protocol";
+import { MODES, registrationText } from "../cli/account-commands.ts";
 import {
   type CommonFlags,
+  type Connected,
   deviceName,
   newPassword,
+  onRefusal,
   passwordFor,
   resumed,
   withGuest,
@@ -25,11 +21,7 @@ import { resolveServers, whereSignedIn } from "../cli/servers.ts";
 import { resolveTrust } from "../cli/trust.ts";
 import { UsageError } from "../cli/usage-error.ts";
 
-export interface ChatSignIn {
-  readonly token: string;
-  readonly tokenRevision: number;
-  readonly clusterId: string;
-  readonly seenRevision: number;
+export interface ChatSignIn extends ReturnType<typeof resumed> {
   readonly servers: readonly string[];
   /** Names the cluster and account in the files for drafts and unsent messages. */
   readonly key: string;
@@ -47,8 +39,11 @@ export interface ChatFlags extends CommonFlags {
 }
 
 const ATTEMPTS_MAX = 5;
+const FIXABLE: readonly number[] = [StatusCode.INVALID_ARGUMENT, StatusCode.ALREADY_EXISTS];
 
-function tell(sentence: string): void {
+const isDialog = ({ password }: ChatFlags) => isInteractive() && password === undefined;
+
+function tell(sentence: string): undefined {
   process.stderr.write(`${sentence}\n`);
 }
 
@@ -68,113 +63,62 @@ async function chooseUsername(flags: ChatFlags, saved: string | undefined): Prom
 async function patiently<T>(action: () => Promise<T>): Promise<T> {
   const notice = "Can't sign in yet: too many servers are down. Retrying; press Ctrl-C to cancel.";
   const timer = setTimeout(() => tell(notice), QUORUM_PATIENCE_MS);
-  const retry = (cause: unknown): Promise<T> => {
-    if (ParleyError.from(cause).reason !== "DEADLINE_EXCEEDED") throw cause;
-    return action().catch(retry);
-  };
-  const result = action().catch(retry);
-  return await result.finally(() => clearTimeout(timer));
+  const attempt = (): Promise<T> => action().catch(onRefusal("DEADLINE_EXCEEDED", attempt));
+  return await attempt().finally(() => clearTimeout(timer));
 }
 
-type Reply = LoginResponse | RegisterResponse;
-
-function authAt(client: ParleyClient, flags: ChatFlags, options: CallOptions) {
+/** One try. Undefined if it failed and the user may try again. */
+async function authenticate(flags: ChatFlags, username: string, connected: Connected) {
+  const { client, deadlineMs, call } = connected;
+  const { PARLEY_PASSWORD, PARLEY_SETUP_TOKEN: setupToken = "" } = process.env;
   const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
-  const setupToken = process.env.PARLEY_SETUP_TOKEN ?? "";
-  return {
-    isInvited: inviteSecret !== "",
-    mode: async () => (await client.call("getRegistration", {}, options)).mode,
-    logIn(username: string, password: string): Promise<Reply> {
-      const logIn = () => client.login({ username, password, device: deviceName() }, options);
-      return isInteractive() ? patiently(logIn) : logIn();
-    },
-    register(username: string, password: string): Promise<Reply> {
-      const fields = { username, password, displayName: username, setupToken, inviteSecret };
-      return client.register(fields, options);
-    },
-  };
-}
-
-type Auth = ReturnType<typeof authAt>;
-
-async function enter(flags: ChatFlags, username: string): Promise<ChatSignIn> {
-  return await withGuest(flags, async ({ client, deadlineMs, trust }) => {
-    const auth = authAt(client, flags, { deadlineMs });
-    const isDialog = isInteractive() && flags.password === undefined;
-    const reply = await (isDialog ? enterByDialog : enterAtOnce)(flags, username, auth);
-    const { clusterId, revision, nodes } = client.state;
-    return {
-      token: reply.token,
-      tokenRevision: reply.revision,
-      clusterId,
-      seenRevision: revision,
-      servers: nodes,
-      key: `${clusterId}-${(reply.account?.username ?? username).toLowerCase()}`,
-      isOwn: true,
-      tls: trust?.tls,
-    };
-  });
-}
-
-async function enterAtOnce(flags: ChatFlags, username: string, auth: Auth): Promise<Reply> {
-  if (!flags.register) return await auth.logIn(username, await passwordFor(flags));
-  const given = flags.password ?? process.env.PARLEY_PASSWORD;
-  return await auth.register(username, await newPassword(given, "--password"));
-}
-
-/** Asks again after a wrong password or a taken username. */
-async function enterByDialog(flags: ChatFlags, suggested: string, auth: Auth): Promise<Reply> {
-  let username = suggested;
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      const password = await passwordFor(flags);
-      const reply = flags.register
-        ? await registerTwiceTyped(username, password, auth)
-        : await logInOrRegister(username, password, auth);
-      if (reply !== undefined) return reply;
-    } catch (cause) {
-      const { code, message } = ParleyError.from(cause);
-      const isFixable = code === StatusCode.INVALID_ARGUMENT || code === StatusCode.ALREADY_EXISTS;
-      if (!(cause instanceof ParleyError) || !isFixable || attempt >= ATTEMPTS_MAX) throw cause;
-      tell(message);
+  const password = await (flags.register && !isDialog(flags)
+    ? newPassword(flags.password ?? PARLEY_PASSWORD, "--password")
+    : passwordFor(flags));
+  const register = async () => {
+    const isTyped = isDialog(flags) && PARLEY_PASSWORD === undefined;
+    if (isTyped && (await askHidden("Confirm password: ")) !== password) {
+      return tell("The passwords don't match.");
     }
-    if (attempt >= ATTEMPTS_MAX) throw new UsageError("Couldn't sign in.");
-    username = flags.username ?? ((await ask(`Username [${username}]: `)) || username);
-  }
+    const fields = { username, password, displayName: username, setupToken, inviteSecret };
+    const reply = await client.register(fields, { deadlineMs });
+    const isFirst = isDialog(flags) && reply.account?.owner;
+    if (isFirst) tell("You're the first user, so you own this instance.");
+    return reply;
+  };
+  const offerToRegister = async (refusal: ParleyError) => {
+    if (!isDialog(flags)) throw refusal;
+    tell("Wrong username or password.");
+    const { mode } = await call("getRegistration");
+    const mayRegister = mode === MODES.open || (mode === MODES["invite-only"] && inviteSecret);
+    if (!mayRegister) return tell(registrationText(mode));
+    const answer = await ask(`Create the account "${username}"? [y/N] `);
+    return /^y(es)?$/i.test(answer) ? await register() : undefined;
+  };
+  if (flags.register) return await register();
+  const logIn = () => client.login({ username, password, device: deviceName() }, { deadlineMs });
+  const reply = isInteractive() ? patiently(logIn) : logIn();
+  return await reply.catch(onRefusal("WRONG_CREDENTIALS", offerToRegister));
 }
 
-/** Undefined if it failed and the user may try again. */
-type Attempt = Promise<Reply | undefined>;
-
-async function logInOrRegister(username: string, password: string, auth: Auth): Attempt {
-  try {
-    return await auth.logIn(username, password);
-  } catch (cause) {
-    const wrong = cause instanceof ParleyError && cause.reason === "WRONG_CREDENTIALS";
-    if (!wrong) throw cause;
+/** In a dialog, it asks again after a wrong password or a taken username. */
+async function enter(flags: ChatFlags, suggested: string, connected: Connected) {
+  let username = suggested;
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    if (attempt > 1 && !flags.username)
+      username = (await ask(`Username [${username}]: `)) || username;
+    const reply = await authenticate(flags, username, connected).catch((cause: unknown) => {
+      const isFixable = cause instanceof ParleyError && FIXABLE.includes(cause.code);
+      if (!isFixable || !isDialog(flags) || attempt === ATTEMPTS_MAX) throw cause;
+      return tell(cause.message);
+    });
+    if (reply === undefined) continue;
+    const { clusterId, revision: seenRevision, nodes: servers } = connected.client.state;
+    const { token, revision: tokenRevision, account } = reply;
+    const key = `${clusterId}-${(account?.username ?? username).toLowerCase()}`;
+    return { token, tokenRevision, clusterId, seenRevision, servers, key, isOwn: true };
   }
-  tell("Wrong username or password.");
-  const mode = await auth.mode();
-  const { REGISTRATION_MODE_OPEN, REGISTRATION_MODE_INVITE_ONLY } = RegistrationMode;
-  const mayRegister =
-    mode === REGISTRATION_MODE_OPEN || (mode === REGISTRATION_MODE_INVITE_ONLY && auth.isInvited);
-  if (!mayRegister) {
-    tell(registrationText(mode));
-    return undefined;
-  }
-  if (!/^y(es)?$/i.test(await ask(`Create the account "${username}"? [y/N] `))) return undefined;
-  return await registerTwiceTyped(username, password, auth);
-}
-
-async function registerTwiceTyped(username: string, password: string, auth: Auth): Attempt {
-  const isFromTheEnvironment = process.env.PARLEY_PASSWORD !== undefined;
-  if (!isFromTheEnvironment && (await askHidden("Confirm password: ")) !== password) {
-    tell("The passwords don't match.");
-    return undefined;
-  }
-  const reply = await auth.register(username, password);
-  if (reply.account?.owner === true) tell("You're the first user, so you own this instance.");
-  return reply;
+  throw new UsageError("Couldn't sign in.");
 }
 
 /** Rejects with a UsageError or ParleyError when nobody could be signed in. */
@@ -191,7 +135,9 @@ export async function signInToChat(given: ChatFlags): Promise<ChatSignIn> {
   const saved = savedSignIns().find(servers);
   const username = await chooseUsername(flags, saved?.username);
   const wantsNewSignIn = flags.register || flags.password !== undefined;
-  if (wantsNewSignIn || saved?.username !== username) return await enter(flags, username);
+  if (wantsNewSignIn || saved?.username !== username) {
+    return { ...(await withGuest(flags, (connected) => enter(flags, username, connected))), tls };
+  }
   return {
     ...resumed(saved),
     servers: [...new Set([...servers, ...saved.servers])],

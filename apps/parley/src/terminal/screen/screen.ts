@@ -1,9 +1,11 @@
 // Where the chat prints and reads lines: a terminal with a status line, or plain streams.
+
 import { createInterface, type Interface, type Key } from "node:readline";
 import { Writable } from "node:stream";
 import { BODY_INDENT } from "../../cli/format.ts";
 import { suspendJob } from "../../cli/prompt.ts";
 import { pc } from "../../platform/colours.ts";
+import { attempt } from "../../platform/errors.ts";
 import { commonBeginning } from "../completion.ts";
 import { Footer } from "./footer.ts";
 import { ASK_FOR_BRACKETS, NO_MORE_BRACKETS, PasteFilter, withLineBreaks } from "./paste.ts";
@@ -72,12 +74,8 @@ export class TerminalScreen implements ChatScreen {
     this.#input = input;
     this.#output = output;
     this.#footer = new Footer(output);
-    this.#keys = new PasteFilter((on) => {
-      // Fails when the window was closed.
-      try {
-        input.setRawMode(on);
-      } catch {}
-    });
+    // Raw mode fails when the window was closed.
+    this.#keys = new PasteFilter((on) => attempt(() => input.setRawMode(on)));
     // Readline treats the end of input as Enter, so closing the window would send the draft.
     input.pipe(this.#keys, { end: false });
     input.once("end", () => events.onEnd());
