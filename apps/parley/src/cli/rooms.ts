@@ -107,7 +107,7 @@ export async function joinByReference(caller: Caller, reference: string) {
 }
 
 export async function messageOf(caller: Caller, roomId: number, seq: number, limits?: CallOptions) {
-  const range = { roomId, beforeSeq: seq + 1, limit: 1 };
+  const range = { roomId, afterSeq: seq - 1, beforeSeq: seq + 1, limit: 1 };
   const { messages } = await caller.call("history", range, limits);
   return messages.find((message) => message.seq === seq);
 }
