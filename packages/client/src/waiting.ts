@@ -41,7 +41,8 @@ export function coalesced(action: () => void): () => void {
     action();
   };
   return () => {
-    if (!isQueued) queueMicrotask(run);
+    // Node's queueMicrotask costs several times as much.
+    if (!isQueued) void Promise.resolve().then(run);
     isQueued = true;
   };
 }

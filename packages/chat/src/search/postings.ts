@@ -53,16 +53,16 @@ export function find(bucket: Uint8Array, lookup: Lookup, found: (text: number) =
   }
 }
 
+/** Kept, because megabytes of new arrays would bring on a full garbage collection. */
+let dictionary: Dictionary | undefined;
+
 /** The buckets for texts, by their numbers below 65,536. Their UTF-8 fits in `byteLength`. */
 export function invert(texts: ReadonlyMap<number, string>, byteLength: number): Uint8Array[] {
-  const bytes = Buffer.alloc(byteLength + texts.size);
-  const dictionary = new Dictionary(bytes);
-  let start = 0;
-  for (const [number, text] of texts) {
-    const end = start + bytes.write(text, start);
-    dictionary.addText(number, start, end);
-    start = end + 1;
-  }
+  const needed = byteLength + texts.size;
+  if (dictionary === undefined || dictionary.capacity < needed)
+    dictionary = new Dictionary(2 * needed);
+  dictionary.clear();
+  for (const [number, text] of texts) dictionary.add(number, text);
   return dictionary.buckets();
 }
 
@@ -74,33 +74,47 @@ const CHAIN_MAX = 8;
 
 /** A hash table in typed arrays, since a string for each word would cost more than all the rest. */
 class Dictionary {
-  readonly #bytes: Uint8Array;
+  readonly capacity: number;
+  /** The texts, folded, each with a 0 after it. */
+  readonly #bytes: Buffer;
   readonly #slots = new Int32Array(2 ** SLOT_BITS);
   readonly #terms: Int32Array;
   /** For each posting, its text and the term's posting before it. Links of 0 end a list. */
   readonly #texts: Uint16Array;
   readonly #earlier: Int32Array;
+  #length = 0;
   #lastTerm = 0;
   #lastPosting = 0;
 
-  constructor(bytes: Uint8Array) {
-    const most = Math.ceil(bytes.length / 2) + 1;
-    this.#bytes = bytes;
+  constructor(capacity: number) {
+    const most = Math.ceil(capacity / 2) + 1;
+    this.capacity = capacity;
+    this.#bytes = Buffer.alloc(capacity);
     this.#terms = new Int32Array(most * FIELDS);
     this.#texts = new Uint16Array(most);
     this.#earlier = new Int32Array(most);
   }
 
-  /** Folds the text in place. The byte at `end` is 0. */
-  addText(text: number, start: number, end: number): void {
+  clear(): void {
+    this.#slots.fill(0);
+    this.#length = 0;
+    this.#lastTerm = 0;
+    this.#lastPosting = 0;
+  }
+
+  add(number: number, text: string): void {
     const bytes = this.#bytes;
+    const start = this.#length;
+    const end = start + bytes.write(text, start);
+    bytes[end] = 0;
+    this.#length = end + 1;
     for (let at = start, from = start, hash = 0; at <= end; at++) {
       const byte = FOLDED[bytes[at] as number] as number;
       bytes[at] = byte;
       hash = mix(hash, byte);
       if (byte !== 0) continue;
       if (at > from)
-        this.#post(this.#intern(from, Math.min(at - from, TERM_BYTES_MAX), hash), text);
+        this.#post(this.#intern(from, Math.min(at - from, TERM_BYTES_MAX), hash), number);
       from = at + 1;
       hash = 0;
     }
@@ -120,6 +134,7 @@ class Dictionary {
     term = this.#lastTerm;
     terms[term + START] = start;
     terms[term + LENGTH] = length;
+    terms[term + HEAD] = 0;
     terms[term + NEXT] = this.#slots[slot] as number;
     this.#slots[slot] = term;
     return term;
