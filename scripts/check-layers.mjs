@@ -27,6 +27,7 @@ const LAYERS = {
     "@parley/client/files",
     "react",
     "react-dom",
+    "@radix-ui/react-dialog",
     "@radix-ui/react-dropdown-menu",
     "@radix-ui/react-popover",
     "@radix-ui/react-tabs",

@@ -91,7 +91,7 @@ async function jump(page: Page, at: number, times: Times): Promise<void> {
   await page.getByRole("dialog").waitFor();
   const digits = [...String(at).padStart(3, "0")];
   for (const key of digits.slice(0, -1)) await page.keyboard.press(key);
-  const chosen = `dialog [role="option"][aria-selected="true"]`;
+  const chosen = `.modal [role="option"][aria-selected="true"]`;
   const letter = await fromKey(page, digits.at(-1) ?? "", chosen);
   times.note("Ctrl-K among 1,000 rooms: a key → the matches", 50, letter);
   const there = await fromKey(page, "Enter", `.room-page[aria-label="${nameOf(at)}"] .scroller`);
@@ -122,11 +122,11 @@ async function search(page: Page, at: number, times: Times): Promise<void> {
   await page.getByRole("dialog").waitFor();
   // The dialog remembers the last search, whose hits must not count.
   await page.getByRole("dialog").getByRole("combobox").fill("");
-  await page.locator("dialog mark").first().waitFor({ state: "detached" });
+  await page.locator(".modal mark").first().waitFor({ state: "detached" });
   // In quotes nothing is found before the last key.
   const words = `"${at % 2 === 0 ? RARE : "news"}"`;
   await page.keyboard.type(words.slice(0, -1));
-  const found = await fromKey(page, words.at(-1) ?? "", "dialog mark");
+  const found = await fromKey(page, words.at(-1) ?? "", ".modal mark");
   const there = await fromKey(page, "Enter", ".message.target");
   times.note("search: the last key → hits", 300, found);
   times.note("search: the last key → hits, and Enter → the message", 300, found + there);

@@ -135,14 +135,14 @@ export class SearchIndex {
     );
   }
 
-  appended({ body }: MessageRow): void {
-    this.#lagCharacters += body.length;
+  appended(characters: number): void {
+    this.#lagCharacters += characters;
   }
 
   replaced(before: MessageRow, after: MessageRow): void {
     if (before.body === after.body && before.deleted === after.deleted) return;
     if (before.id > this.#indexed) {
-      this.appended(after);
+      this.appended(after.body.length);
       return;
     }
     const [firstId = 0, lastId = 0] = this.#db.get(SEGMENTS, before.id) ?? [];

@@ -66,7 +66,7 @@ export class MessageStore {
     this.#db.insert(MESSAGES, message);
     this.#author(message.authorId).rooms.set(message.clientMessageId, message.roomId);
     this.#count += 1;
-    this.#search.appended(message);
+    this.#search.appended(message.body.length);
   }
 
   update(before: MessageRow, change: Partial<MessageRow>): MessageRow {
