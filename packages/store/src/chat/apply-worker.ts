@@ -4,7 +4,7 @@ import { StorageError } from "../errors.ts";
 import { serve } from "../thread.ts";
 import { packBatch, unpackApplyRequest } from "./codec.ts";
 import { ChatFile, type OpenOptions } from "./file.ts";
-import { ChatFileDamage, loadChat, markSuspect } from "./verify.ts";
+import { ChatFileDamage, loadChat, markSuspect, passes, structureOf } from "./verify.ts";
 
 /** Answers precede the commit. It follows at the first of these limits, or before a read. */
 const COMMIT_AFTER_MS = 100;
@@ -25,6 +25,7 @@ let commitTimer: NodeJS.Timeout | undefined;
 let nextSlice: NodeJS.Immediate | undefined;
 
 const api = {
+  isWellFormed: (file: string) => passes(file, (db) => structureOf(db) === "ok"),
   open,
   bare: apply,
   commit: () => usable().machine.commit(),
@@ -80,7 +81,7 @@ function apply(packed: ArrayBuffer): ArrayBuffer {
 }
 
 function afterAnswer(file: ChatFile): void {
-  // Index as many messages as have come, so that no load gets further ahead of the index (P11).
+  // Index as many revisions as have come, so that no load gets further ahead of the index (P11).
   let left = answered ?? 0;
   while (left > 0 && file.machine.indexingOverdue) left -= file.machine.indexSlice() || left;
   if (uncommittedEntries >= COMMIT_ENTRIES || uncommittedBytes >= COMMIT_BYTES) commit(file);

@@ -2,22 +2,20 @@
  * The chat file on the apply thread. It may lose its last transactions, because the log still has
  * them. It may never be wrong.
  */
-import { existsSync, rmSync, statSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import type { ChatMachine } from "@parley/chat/machine";
 import type { Erasure, Membership } from "@parley/cluster/ports";
 import { decodeConfState, encodeConfState } from "../conf-state-codec.ts";
 import { suspectPath, syncDirectoryOf } from "../files.ts";
-import { ChatFileDamage, type ChatModule, damageOf, openVerified } from "./verify.ts";
+import { CACHE_KIB, ChatFileDamage, type ChatModule, damageOf, openVerified } from "./verify.ts";
 
 export interface OpenOptions {
-  /** Larger files are checked only if they are suspect. */
-  readonly verifyBytesMax?: number | undefined;
   /** The membership for a file that has none and is as of `logBeginsAfter`: new, or restored. */
   readonly initial?: Membership | undefined;
   readonly logBeginsAfter?: number;
-  /** It is a snapshot that has just been verified. */
-  readonly isVerified?: boolean;
+  /** It has just been checked, or is too large for that. */
+  readonly skipsCheck?: boolean;
 }
 
 /** Of the WAL's `log` frames, `checkpointed` are in the main file. */
@@ -27,8 +25,6 @@ type WalState = Record<"busy" | "log" | "checkpointed", number>;
 const CHECKPOINT_FRAMES = 4_000;
 /** Above this, a checkpoint briefly waits for readers that keep the WAL from restarting. */
 const WAL_FRAMES_MAX = 16_000;
-const VERIFY_BYTES_MAX = 256 * 1024 * 1024;
-const CACHE_KIB = 32_768;
 const BUSY_TIMEOUT_MS = 1_000;
 
 export class ChatFile {
@@ -45,12 +41,9 @@ export class ChatFile {
 
   /** Opens or creates the file. Throws {@link ChatFileDamage} if it must be rebuilt. */
   constructor(path: string, module: ChatModule, options: OpenOptions = {}) {
-    const { initial, logBeginsAfter, isVerified, verifyBytesMax = VERIFY_BYTES_MAX } = options;
+    const { initial, logBeginsAfter, skipsCheck } = options;
     const existed = existsSync(path);
-    const needsCheck =
-      existed &&
-      !isVerified &&
-      (statSync(path).size <= verifyBytesMax || existsSync(suspectPath(path)));
+    const needsCheck = existed && !skipsCheck;
     this.db = new DatabaseSync(path, { timeout: BUSY_TIMEOUT_MS });
     try {
       this.db.exec(`

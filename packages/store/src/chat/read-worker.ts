@@ -5,7 +5,7 @@ import type { ChatQuery } from "@parley/chat";
 import { opened, StorageError } from "../errors.ts";
 import { serve } from "../thread.ts";
 import { packAnswer } from "./codec.ts";
-import { markSuspect, READ_ONLY, withDatabase } from "./verify.ts";
+import { markSuspect, passes, READ_ONLY, withDatabase } from "./verify.ts";
 
 const CACHE_KIB = 16_384;
 
@@ -18,6 +18,11 @@ let db: DatabaseSync | undefined;
 let reader: InstanceType<typeof ChatReader> | undefined;
 
 const api = {
+  fitsHash: (file: string) =>
+    passes(file, (db) => {
+      const answer = new ChatReader(db).read({ kind: "recompute-hash" });
+      return answer.kind === "hash" && answer.hash === answer.keptHash;
+    }),
   open(next: string): void {
     api.close();
     path = next;

@@ -20,6 +20,7 @@ import type { ApplyApi } from "./apply-worker.ts";
 import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
 import type { OpenOptions } from "./file.ts";
 import type { ReadApi } from "./read-worker.ts";
+import { needsCheck } from "./verify.ts";
 
 const APPLY_WORKER = new URL("./apply-worker.ts", import.meta.url);
 const READ_WORKER = new URL("./read-worker.ts", import.meta.url);
@@ -28,11 +29,13 @@ const CHECKPOINT_ROUNDS = 3;
 /** With a WAL this long, apply waits for the checkpoint (P11). */
 const WAL_FRAMES_WAIT = 8_000;
 
-export interface SqliteChatStoreOptions extends Pick<OpenOptions, "verifyBytesMax"> {
+export interface SqliteChatStoreOptions {
   readonly dbPath: string;
   /** Knows the current generation. It must be open before this store is opened. */
   readonly owner: DiskLogStore;
   readonly logger: Logger;
+  /** For tests: larger files are checked only if they are suspect. */
+  readonly verifyBytesMax?: number;
   /** For tests: a module that stands in for `ChatMachine` and `ChatReader`. */
   readonly module?: string;
   /** For tests: a snapshot with more pages finds the disk full. */
@@ -75,7 +78,8 @@ export class SqliteChatStore implements ChatStore {
   async open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
     try {
       removeLeftovers(this.options.dbPath, this.options.owner.chatGeneration);
-      return await this.openCurrent({ initial, logBeginsAfter }, true);
+      const skipsCheck = await this.isSound();
+      return await this.openCurrent({ initial, logBeginsAfter, skipsCheck }, true);
     } catch (cause) {
       await this.close().catch(() => {});
       throw cause;
@@ -167,7 +171,7 @@ export class SqliteChatStore implements ChatStore {
       const generation = owner.chatGeneration + 1;
       await this.copies.moveTo(head, chatPath(dbPath, generation));
       const log = await owner.install({ generation, position: { index, term }, hardState });
-      const chat = await this.openCurrent({ isVerified: true }, false);
+      const chat = await this.openCurrent({ skipsCheck: true }, false);
       removeWithSidecars(before);
       return { log, chat };
     } catch (cause) {
@@ -185,11 +189,23 @@ export class SqliteChatStore implements ChatStore {
     await this.applier.close();
   }
 
-  private async openCurrent(how: OpenOptions, mayRebuild: boolean): Promise<ChatStoreState> {
+  /** Runs the two halves of the full check side by side. False = opening must repeat it. */
+  private async isSound(): Promise<boolean> {
     const { dbPath, owner, verifyBytesMax } = this.options;
     const path = chatPath(dbPath, owner.chatGeneration);
+    if (!needsCheck(path, verifyBytesMax)) return true;
+    const halves = [
+      this.applier.call("isWellFormed", path),
+      this.readers.first.call("fitsHash", path),
+    ];
+    return !(await Promise.all(halves)).includes(false);
+  }
+
+  private async openCurrent(how: OpenOptions, mayRebuild: boolean): Promise<ChatStoreState> {
+    const { dbPath, owner } = this.options;
+    const path = chatPath(dbPath, owner.chatGeneration);
     this.path = path;
-    const found = await this.applier.call("open", path, { ...how, verifyBytesMax });
+    const found = await this.applier.call("open", path, how);
     if (typeof found === "string") {
       if (!mayRebuild) throw StorageError.at("corrupt", path, found);
       await this.setAside(found);

@@ -1,5 +1,5 @@
 /** The full check of a chat file. SQLite has no page checksums, so it reads every row. */
-import { writeFileSync } from "node:fs";
+import { existsSync, statSync, writeFileSync } from "node:fs";
 import { DatabaseSync, type DatabaseSyncOptions } from "node:sqlite";
 import type { ChatMachine } from "@parley/chat/machine";
 import { StorageError } from "../errors.ts";
@@ -11,6 +11,9 @@ export interface ChatModule {
 }
 
 export const READ_ONLY: DatabaseSyncOptions = { readOnly: true, timeout: 5_000 };
+
+export const CACHE_KIB = 32_768;
+const VERIFY_BYTES_MAX = 256 * 1024 * 1024;
 
 export class ChatFileDamage extends Error {
   override readonly name = "ChatFileDamage";
@@ -33,18 +36,34 @@ export function withDatabase<Result>(
   }
 }
 
+/** A large file is checked only if it is suspect. */
+export function needsCheck(path: string, bytesMax = VERIFY_BYTES_MAX): boolean {
+  return existsSync(path) && (statSync(path).size <= bytesMax || existsSync(suspectPath(path)));
+}
+
+/** Runs one half of the check. If it fails for any reason, `openVerified` has to decide. */
+export function passes(path: string, check: (db: DatabaseSync) => boolean): boolean {
+  try {
+    return withDatabase(path, READ_ONLY, check);
+  } catch {
+    return false;
+  }
+}
+
 /** Throws {@link ChatFileDamage}. An older program's file gets the tables that it lacks. */
 export function openVerified(db: DatabaseSync, module: ChatModule): ChatMachine {
-  verifyStructure(db);
+  const found = structureOf(db);
+  if (found !== "ok") throw new ChatFileDamage(`its structure: ${found}`);
   const machine = module.ChatMachine.open(db);
   verifyHash(machine.recomputeHash(), machine.stateHash(0)?.hash, machine.appliedIndex);
   return machine;
 }
 
-function verifyStructure(db: DatabaseSync): void {
+/** "ok", or the first flaw. */
+export function structureOf(db: DatabaseSync): unknown {
+  db.exec(`PRAGMA cache_size = -${CACHE_KIB}`);
   // Not quick_check: an index that misses a row would let a message be stored twice (P2).
-  const found = db.prepare("PRAGMA integrity_check(1)").get()?.integrity_check;
-  if (found !== "ok") throw new ChatFileDamage(`its structure: ${found}`);
+  return db.prepare("PRAGMA integrity_check(1)").get()?.integrity_check;
 }
 
 function verifyHash(ofRows: string, kept: string | undefined, index: number): void {
