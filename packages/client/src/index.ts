@@ -34,6 +34,7 @@ export * from "./chat/completion.ts";
 export * from "./chat/emoji-names.ts";
 export { fileNameOf } from "./chat/file-name.ts";
 export * from "./chat/links.ts";
+export { searchLocalDays } from "./chat/local-days.ts";
 export { isToldOf, type Noticed, type Notify } from "./chat/notify.ts";
 export { type SearchFields, type SnippetPart, snippetOf } from "./chat/search.ts";
 export { type ClientOptions, type ClientState, ParleyClient, type Phase } from "./client.ts";

@@ -399,3 +399,22 @@ async function olderNode(): Promise<string | undefined> {
   }
   return undefined;
 }
+
+it("search uses the reader's days, and UTC days with --json", {
+  ...SLOW,
+  tags: "slow",
+}, async () => {
+  const as = "traveller";
+  await json(["register", "--username", as, "--password", "a long password"], { as });
+  await json(["create-room", "dateline"], { as });
+  const { message } = await json(["send", "dateline", "jetlag"], { as });
+  const sent = new Date(message.sent_at_ms);
+  // In one of these zones, it was sent on another day.
+  const [TZ, filter] = sent.getUTCHours() < 12 ? ["Etc/GMT+12", "before"] : ["Etc/GMT-12", "after"];
+  const query = `jetlag ${filter}:${sent.toISOString().slice(0, 10)}`;
+  const abroad = { as, env: { TZ } };
+  const hit = "[dateline] #1 traveller: jetlag";
+  expect((await run(["search", query], abroad)).out).toContain(hit);
+  expect((await run(["chat"], { ...abroad, input: `/search ${query}\n` })).out).toContain(hit);
+  expect((await json(["search", query], abroad)).hits).toEqual([]);
+});

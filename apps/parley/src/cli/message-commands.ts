@@ -1,4 +1,5 @@
 // Reading, changing and following messages.
+import { type SearchFields, searchLocalDays } from "@parley/client";
 import {
   Consistency,
   type Event,
@@ -89,15 +90,18 @@ export const commands: Commands = {
     takes: {
       words: rest(
         "<query...>",
-        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (UTC) has:link|mention|reaction|pin',
+        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (local days; UTC with --json) has:link|mention|reaction|pin',
       ),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
     },
     async run({ words, pageSize, pageToken, json }, { client, deadlineMs, call, print }) {
-      const request = { query: words.join(" "), pageSize, pageToken };
-      const reply = await client.search(request, { deadlineMs });
-      const titles = titlesOf(json ? [] : (await listRooms({ call })).rooms);
+      const query = words.join(" ");
+      const search = (page: SearchFields) => client.search({ ...page, pageSize }, { deadlineMs });
+      // Programs get the API's days, wherever they run.
+      if (json) return print(await search({ query, pageToken }));
+      const reply = await searchLocalDays(search, query, pageToken);
+      const titles = titlesOf((await listRooms({ call })).rooms);
       print(reply, searchLines(reply, titles, process.stdout.isTTY));
     },
   }),

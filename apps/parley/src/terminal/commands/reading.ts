@@ -1,4 +1,5 @@
 // Commands that find messages and keep track of what was read.
+import { type SearchFields, searchLocalDays } from "@parley/client";
 import {
   BODY_INDENT,
   mentionsText,
@@ -28,7 +29,8 @@ export const READING_COMMANDS = [
     "filters: from:@name in:#room before: after: has:link",
     async (chat, args) => {
       const page = args.all === "" ? (chat.nextSearch ?? args.fail()) : { query: args.all };
-      const { hits, nextPageToken } = await chat.client.search({ ...page, pageSize: SEARCH_PAGE });
+      const search = (one: SearchFields) => chat.client.search({ ...one, pageSize: SEARCH_PAGE });
+      const { hits, nextPageToken } = await searchLocalDays(search, page.query, page.pageToken);
       chat.nextSearch = nextPageToken === "" ? undefined : { ...page, pageToken: nextPageToken };
       if (hits.length === 0) chat.note("no results");
       // The newest hit comes last, next to the input.

@@ -1,4 +1,10 @@
-import { type Room, type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
+import {
+  type Room,
+  type SearchHit,
+  type SnippetPart,
+  searchLocalDays,
+  snippetOf,
+} from "@parley/client/browser";
 import { memo, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { type PlainKey, t } from "../../text/t.ts";
@@ -13,7 +19,6 @@ import { useWhileTyping } from "../common/while-typing.ts";
 import { lineOf } from "../markdown/blocks.ts";
 import { Excerpt } from "../messages/excerpt.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
-import { searchLocalDays } from "./local-days.ts";
 
 const FILTERS: readonly (readonly [filter: string, what: PlainKey])[] = [
   ["from:@", "search.from"],

@@ -1,8 +1,8 @@
-// Servers read `before:` and `after:` as UTC days. To give readers their own days, the page widens
+// Servers read `before:` and `after:` as UTC days. To give readers their own days, this widens
 // each filter by a day where needed and drops the extra hits.
-import type { CallResult } from "@parley/client/browser";
-import { DAY_MS } from "../common/format.ts";
+import type { CallResult } from "../session/calls.ts";
 
+const DAY_MS = 86_400_000;
 /** Phrases are matched too, so that a filter inside quotes is left alone. */
 const PHRASE_OR_DATE = /"[^"]*"|(?<!\S)(before|after):("?)(\d{4}-\d\d-\d\d)\2(?!\S)/gi;
 /** After this many pages without a hit, the reader has to ask for more. */
@@ -26,9 +26,13 @@ function widen(typed: string) {
 }
 
 type Results = Pick<CallResult<"search">, "hits" | "nextPageToken">;
-type Search = (request: { query: string; pageToken: string }) => Promise<Results>;
+type Search<R> = (request: { query: string; pageToken: string }) => Promise<R>;
 
-export async function searchLocalDays(search: Search, typed: string, pageToken = "") {
+export async function searchLocalDays<R extends Results>(
+  search: Search<R>,
+  typed: string,
+  pageToken = "",
+) {
   const { query, sinceMs, beforeMs } = widen(typed);
   for (let pages = 1; ; pages += 1) {
     const page = await search({ query, pageToken });
@@ -37,6 +41,6 @@ export async function searchLocalDays(search: Search, typed: string, pageToken =
     );
     pageToken = page.nextPageToken;
     const isSkipped = hits.length === 0 && page.hits.length > 0 && pageToken !== "";
-    if (!isSkipped || pages === PAGES_MAX) return { query: typed, hits, pageToken };
+    if (!isSkipped || pages === PAGES_MAX) return { ...page, query: typed, hits, pageToken };
   }
 }
