@@ -56,10 +56,9 @@ test.each([-9_000, 9_000])(
       world.nowMs += ms;
       return world.events(raiseStateVersionCommand(1)).map(({ event }) => event.event?.value);
     };
-    expect(pass(2 * HOUR_MS)).toEqual([]);
+    expect(pass(2 * HOUR_MS)).toMatchObject([{ username: "bob", status: undefined }]);
     expect(pass(hours * HOUR_MS)).toMatchObject([
       { username: "ann", status: { untilMs: world.nowMs + HOUR_MS } },
-      { username: "bob", status: undefined },
     ]);
   },
 );
@@ -83,4 +82,17 @@ test("a status is refused until the upgrade, of which open sessions are told", a
   const views = client.frames.flatMap(({ welcome, cluster }) => welcome?.cluster ?? cluster ?? []);
   expect(views.map(({ stateVersion }) => stateVersion)).toEqual([1, PEOPLE_SINCE]);
   await ann.call("setStatus", AWAY);
+});
+
+test("an ended status is gone from reads at once, and from the state with the next write", async () => {
+  const { world, bob, cy } = await team();
+  await bob.call("setStatus", { ...AWAY, durationMs: 2_000 });
+  const told = await cy.listen("accountChanged");
+  const read = async () => (await cy.call("getAccount", { username: "bob" })).account?.status;
+  expect(await read()).toBeDefined();
+  await world.clock.advance(2_000);
+  expect(await read()).toBeUndefined();
+  const { account } = await world.call("login", { username: "bob", password: "bob-password" });
+  expect(account).toMatchObject({ status: undefined });
+  expect(await told()).toMatchObject([{ username: "bob", status: undefined }]);
 });

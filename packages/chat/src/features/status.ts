@@ -34,17 +34,24 @@ export const setStatus = write("setStatus", {
   retryKey: ({ emoji, text, durationMs }) => [emoji, text, durationMs],
   apply(context, account, { emoji: statusEmoji, text: statusText, durationMs }) {
     const statusUntilMs = statusEmoji + statusText === "" ? 0 : context.dateMs + durationMs;
+    context.state.statusDueMs = 0;
     if (statusUntilMs !== 0 || account.statusUntilMs !== 0)
       context.publishAccount(account, { statusEmoji, statusText, statusUntilMs });
     return { account: accountView(account) };
   },
 });
 
-/** The clocks were set. A status keeps its remaining length, and one that has ended goes. */
-export function moveStatuses(context: ApplyContext, byMs: number): void {
-  const accounts = [...context.state.usernameKeys.values()].filter((one) => one.statusUntilMs > 0);
+/** Removes the statuses that have ended. If the clocks were set, the others keep their length. */
+export function expireStatuses(context: ApplyContext, setByMs: number): void {
+  const { state, dateMs } = context;
+  const accounts = [...state.usernameKeys.values()].filter((one) => one.statusUntilMs > 0);
+  state.statusDueMs = Number.POSITIVE_INFINITY;
   for (const account of accounts.sort((x, y) => x.id - y.id)) {
-    const statusUntilMs = account.statusUntilMs + byMs;
-    context.publishAccount(account, statusUntilMs > context.dateMs ? { statusUntilMs } : NO_STATUS);
+    const statusUntilMs = account.statusUntilMs + setByMs;
+    if (statusUntilMs <= dateMs) context.publishAccount(account, NO_STATUS);
+    else {
+      if (setByMs !== 0) context.publishAccount(account, { statusUntilMs });
+      state.statusDueMs = Math.min(state.statusDueMs, statusUntilMs);
+    }
   }
 }

@@ -152,6 +152,9 @@ export class Server {
   markOnline(accounts: readonly (Account | undefined)[]): void {
     for (const account of accounts) {
       if (account) account.online = !account.deleted && this.parts.replica.isOnline(account.id);
+      // An idle chat has no command that would remove it.
+      if (account?.status && account.status.untilMs <= this.parts.clock.wallMs())
+        account.status = undefined;
     }
   }
 

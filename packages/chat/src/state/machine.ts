@@ -13,7 +13,7 @@ import {
 } from "../commands.ts";
 import { moveMutes } from "../features/muting.ts";
 import { pushChanges } from "../features/push.ts";
-import { moveStatuses } from "../features/status.ts";
+import { expireStatuses } from "../features/status.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
 import type { AnyCommandRules, RetryKey } from "../operation.ts";
 import { SearchIndex } from "../search/segments.ts";
@@ -266,10 +266,8 @@ function passTime(context: ApplyContext, stampMs: number): void {
   const isNews = Math.floor(time.dateMs / 1000) !== Math.floor(before.dateMs / 1000);
   if (isNews) changes.push({ kind: "time", time });
   const setByMs = dateShift(time) - dateShift(before);
-  if (setByMs !== 0) {
-    moveMutes(context, setByMs);
-    moveStatuses(context, setByMs);
-  }
+  if (setByMs !== 0) moveMutes(context, setByMs);
+  if (setByMs !== 0 || time.dateMs >= state.statusDueMs) expireStatuses(context, setByMs);
   state.requests.purge();
 }
 

@@ -46,6 +46,8 @@ export class ChatState implements Rows {
   time: ChatTime;
   /** 0 = the instance has no owner. */
   instanceOwnerId = 0;
+  /** No status ends before this date. */
+  statusDueMs = 0;
 
   readonly #tables;
   readonly #accounts = new Map<number, AccountRow>();

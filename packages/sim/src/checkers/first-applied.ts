@@ -17,6 +17,8 @@ export interface AppliedCommand {
   readonly ageMs: number;
   /** The clocks jumped, so the ends of timed mutes are announced again. */
   readonly isClockSet: boolean;
+  /** How many statuses ran out. Each gives one change and one event. */
+  readonly endedStatuses: number;
 }
 
 /** Several checkers look at the same bytes. */
@@ -33,6 +35,7 @@ export function commandOf(bytes: Uint8Array): Command {
 
 /** Stateful, so each checker needs its own. */
 export class FirstApplied {
+  readonly #statusEnds = new Map<number, number>();
   #index = 0;
   #time: ChatTime = { dateMs: 0, ageMs: 0 };
   #stateVersion = STATE_VERSION_FIRST;
@@ -47,12 +50,15 @@ export class FirstApplied {
       const decoded = commandOf(command);
       const before = this.#time;
       this.#time = timeAfter(before, decoded.stampMs, this.#stateVersion);
+      const ended = [...this.#statusEnds.values()].filter((ms) => ms <= this.#time.dateMs);
       for (const change of applied.changes) {
+        if (change.kind === "account")
+          this.#statusEnds.set(change.accountId, change.status?.untilMs ?? Infinity);
         if (change.kind === "state-version") this.#stateVersion = change.stateVersion;
       }
       const { dateMs, ageMs } = this.#time;
       const isClockSet = dateMs - ageMs !== before.dateMs - before.ageMs;
-      yield { command: decoded, applied, ageMs, isClockSet };
+      yield { command: decoded, applied, ageMs, isClockSet, endedStatuses: ended.length };
     }
   }
 }

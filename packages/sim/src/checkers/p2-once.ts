@@ -25,7 +25,7 @@ export class P2Once implements Checker {
   }
 
   onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
-    for (const { command, applied, isClockSet } of this.#first.of(batch, entries)) {
+    for (const { command, applied, isClockSet, endedStatuses } of this.#first.of(batch, entries)) {
       if (applied.outcome.kind !== "ok") continue;
       // A read position is a maximum: moving it again to the same place is harmless by nature.
       if (command.op?.$case === "markRead") continue;
@@ -43,7 +43,7 @@ export class P2Once implements Checker {
       this.repeated += 1;
       // Time passes with a retry, too.
       const changes = applied.changes.filter(({ kind }) => kind !== "time");
-      if (!isClockSet && applied.deliveries.length + changes.length > 0) {
+      if (!isClockSet && applied.deliveries.length + changes.length > 2 * endedStatuses) {
         this.#report({
           property: PROPERTY,
           detail: `${key} (${command.op?.$case}) was executed at index ${first.index} and again at ${applied.index}`,

@@ -33,9 +33,9 @@ export class Personal implements Checker {
   }
 
   onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
-    for (const { command, applied, ageMs, isClockSet } of this.#first.of(batch, entries)) {
+    for (const { command, applied, ageMs } of this.#first.of(batch, entries)) {
       const { index, outcome } = applied;
-      for (const [id, endMs] of isClockSet ? this.#statusEndAges : [])
+      for (const [id, endMs] of this.#statusEndAges)
         if (endMs <= ageMs) this.#set(`status of ${id}`, "", index);
       const key = `${command.accountId} ${command.requestId || index}`;
       if (outcome.kind !== "ok" || this.#done.has(key)) continue;

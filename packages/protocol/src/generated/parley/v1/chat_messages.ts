@@ -153,7 +153,7 @@ export interface Account {
   avatarVersion?:
     | number
     | undefined;
-  /** Absent without one. No event tells of its end, so clients compare that with the time. */
+  /** Absent without one. The event for its end waits for the next write, so compare the time too. */
   status?: AccountStatus | undefined;
 }
 
