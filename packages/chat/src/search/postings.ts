@@ -68,7 +68,7 @@ export function invert(texts: ReadonlyMap<number, string>, byteLength: number): 
 
 /** A term's fields in `#terms`. HEAD is its newest posting, NEXT the next term of its slot. */
 const [START, LENGTH, HEAD, NEXT, FIELDS] = [0, 1, 2, 3, 4];
-const SLOT_BITS = 15;
+const SLOT_BITS = 14;
 /** A crowded slot lists a term twice rather than search on. So no text can make indexing slow. */
 const CHAIN_MAX = 8;
 

@@ -37,11 +37,11 @@ const TEXTS = query<[number, number, number, string, Uint8Array | null]>(
 
 /** A segment is full at either of these. Building it holds up apply for some milliseconds. */
 export const SEGMENT_REVISIONS = 4_096;
-const SEGMENT_BYTES = 256 * 1024;
+const SEGMENT_BYTES = 64 * 1024;
 /** In a quiet moment, so many new revisions are worth building the last segment again. */
 const DUE_REVISIONS = 256;
 /** So many dropped segments may wait for a quiet moment (P11). */
-const GAPS_MAX = 4;
+const GAPS_MAX = 16;
 
 const LINK = /https?:\/\/\S/i;
 

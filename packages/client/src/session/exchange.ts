@@ -48,7 +48,7 @@ const FRAME_BYTES_TARGET = LIMITS.clientFrameBytesMax / 2;
 
 export class Exchange extends Part {
   readonly #pending = new Map<number, Pending>();
-  readonly #unsent = new Set<Pending>();
+  #unsent = new Set<Pending>();
   /** One timer serves all requests. It fires when the oldest could be overdue. */
   readonly #alarm = new Alarm(this.clock);
   #nextId = 1;
@@ -144,7 +144,8 @@ export class Exchange extends Part {
     const link = this.#link;
     if (!link?.settled) return;
     const batch = [...this.#unsent];
-    this.#unsent.clear();
+    // Clearing a long-lived set would keep its old members alive until a full garbage collection.
+    this.#unsent = new Set();
     for (const pending of batch) pending.primary = this.#transmission(link);
     this.#send(link, batch);
     this.#watch(TIMING.unansweredMs);

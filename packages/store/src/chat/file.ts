@@ -21,8 +21,8 @@ export interface OpenOptions {
 /** Of the WAL's `log` frames, `checkpointed` are in the main file. */
 type WalState = Record<"busy" | "log" | "checkpointed", number>;
 
-/** High, because a page is moved only once, however often it was written. */
-const CHECKPOINT_FRAMES = 4_000;
+/** Larger checkpoints would move fewer pages, but hold up the log's syncs for longer. */
+const CHECKPOINT_FRAMES = 1_000;
 /** Above this, a checkpoint briefly waits for readers that keep the WAL from restarting. */
 const WAL_FRAMES_MAX = 16_000;
 const BUSY_TIMEOUT_MS = 1_000;

@@ -13,7 +13,7 @@ export interface ChatModule {
 export const READ_ONLY: DatabaseSyncOptions = { readOnly: true, timeout: 5_000 };
 
 export const CACHE_KIB = 32_768;
-const VERIFY_BYTES_MAX = 256 * 1024 * 1024;
+const VERIFY_BYTES_MAX = 512 * 1024 * 1024;
 
 export class ChatFileDamage extends Error {
   override readonly name = "ChatFileDamage";
