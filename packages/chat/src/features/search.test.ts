@@ -313,6 +313,7 @@ test("pages continue where the last one ended, whatever is written meanwhile; a 
 test("P11: a page looks at so many messages and no more, and the search goes on with the next one", () => {
   const { world, anna, bob, roomId } = trio();
   const alone = world.room(bob, "Alone");
+  for (let n = 0; n < 70; n += 1) world.room(anna, `Room ${n}`);
   world.send(anna, roomId, "needle");
   const bytes = world.sendOf(bob, alone, "hay 🌾");
   for (let n = 0; n < 5_100; n += 1)
@@ -431,12 +432,46 @@ test("an index that Node made with another version of Unicode is made anew", () 
   expect(bodiesOf(world, anna, "newer")).toEqual(["newer"]);
 });
 
-test("a damaged segment hides no message", () => {
+test.for([
+  "UPDATE search_buckets SET terms = zeroblob(length(terms))",
+  "DELETE FROM search_buckets",
+  "UPDATE search_segments SET first_id = first_id + 1",
+  "UPDATE search_segments SET first_id = 1e9",
+  "UPDATE search_segments SET last_id = 1",
+  "UPDATE search_segments SET last_id = 1e9",
+])("a damaged index hides no message and keeps no deleted word: %s", (damage) => {
   const { world, anna, roomId } = trio();
+  world.db.exec("PRAGMA secure_delete = ON");
   world.send(anna, roomId, "needle");
   world.machine.index();
-  world.db.exec("UPDATE search_buckets SET terms = zeroblob(length(terms))");
+  world.db.exec(damage);
   expect(bodiesOf(world, anna, "needle")).toEqual(["needle"]);
+  world.reopen();
+  while (world.machine.indexingDue) world.machine.index();
+  expect(bodiesOf(world, anna, "needle")).toEqual(["needle"]);
+  world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
+  expect(Buffer.from(world.db.serialize()).includes("needle")).toBe(false);
+});
+
+test("P11: edits before every slice do not keep new messages out of the index", () => {
+  const { world, anna, roomId } = trio();
+  for (let seq = 1; seq <= 40; seq += 1) {
+    world.send(anna, roomId, "hay ".repeat(4_000));
+    const edit = {
+      roomId,
+      seq: 1,
+      body: `v${seq}`,
+      expectedVersion: seq - 1,
+      requestId: world.id(),
+    };
+    world.ok(editCommand(edit, anna));
+    world.machine.index();
+  }
+  const lag = world.db.prepare(
+    "SELECT count(*) AS n FROM messages m, meta WHERE m.id > search_indexed",
+  );
+  expect(lag.get()?.n).toBeLessThan(6);
+  expect(bodiesOf(world, anna, "hay")).toHaveLength(39);
 });
 
 test("P11: edits all over the history are found at once, and their segments are built again", () => {
@@ -517,7 +552,9 @@ test("every word of an ASCII text leaves the index, also before its slice was co
   const command = Command.encode({ ...deletion, stampMs: world.nowMs }).finish();
   world.machine.apply([{ index: world.revision + 1, term: 1, command }]);
   world.machine.index();
-  expect(world.db.prepare("SELECT * FROM search_buckets").all()).toEqual([]);
+  expect(world.db.prepare("SELECT * FROM search_buckets WHERE length(terms) > 0").all()).toEqual(
+    [],
+  );
 });
 
 test("a copy carries the index, and goes on from it", () => {

@@ -3,7 +3,7 @@
 import { LIMITS, ParleyError, type SearchHit, type TextRange } from "@parley/protocol";
 import { read } from "../operation.ts";
 import { findPhrases, lookupsOf } from "../search/phrases.ts";
-import { lookupOf } from "../search/postings.ts";
+import { type Lookup, lookupOf } from "../search/postings.ts";
 import { parseSearch, type SearchQuery } from "../search/query.ts";
 import { followedTo, matchesIn, SEGMENTS, tagsOf } from "../search/segments.ts";
 import {
@@ -24,8 +24,9 @@ import { foldName } from "../text.ts";
 /** Candidates looked at for one page, and characters of their texts. */
 const LOOKED_AT_MAX = 5_000;
 const CHARACTERS_MAX = 1024 * 1024;
-/** With more rooms than this, the index is not asked for them; each candidate's room is checked. */
-const ROOMS_ASKED_MAX = 64;
+/** Segments asked for one page, and words that each is asked for. */
+const SEGMENTS_MAX = 8_192;
+const WORDS_ASKED_MAX = 8;
 /** Unindexed revisions sifted for a page. That is all of them, except during a rebuild. */
 const SIFTED_MAX = 131_072;
 /** SQLite's LIKE sifts ASCII texts up to this length quickly. All others are candidates. */
@@ -58,8 +59,8 @@ interface Search {
   readonly rooms: ReadonlyMap<number, number>;
   /** Empty = anybody. */
   readonly authorIds: readonly number[];
-  /** A message has one of each list, in the words of tagsOf. */
-  readonly tags: readonly (readonly string[])[];
+  /** A message has one tag of each; see `tagsOf`. */
+  readonly tags: readonly Lookup[];
   /** Blocked authors, whose mentions don't count. */
   readonly notBy: readonly number[];
   /** Ids of the messages in question: from the first up to, not including, the second. */
@@ -90,12 +91,13 @@ function lookUp(
 ): Search {
   const authorIds = query.from.map((name) => idOfName(context, name));
   const rooms = roomsToSearch(context, query, account);
-  const tags: string[][] = [];
-  if (authorIds.length > 0) tags.push(authorIds.map((id) => `§a${id}`));
-  if (rooms.size <= ROOMS_ASKED_MAX) tags.push([...rooms.keys()].map((id) => `§r${id}`));
-  if (query.has.has("link")) tags.push(["§link"]);
+  const tags: Lookup[] = [];
   const isOfMentions = query.has.has("mention");
-  if (isOfMentions) tags.push([`§m${account.id}`, "§m0"]);
+  if (isOfMentions) tags.push(anyOf("§m", [account.id, 0]));
+  if (query.has.has("link")) tags.push(anyOf("§link", [""]));
+  if (authorIds.length > 0) tags.push(anyOf("§a", authorIds));
+  // Where a page ends must tell nothing of other rooms.
+  tags.push(anyOf("§r", [...rooms.keys()]));
   const notBy = isOfMentions ? blockedIds(account) : [];
   const fromId = query.sinceMs === 0 ? 1 : firstSince(context, query.sinceMs);
   const endId =
@@ -103,6 +105,10 @@ function lookUp(
       ? beforeId
       : Math.min(beforeId, firstSince(context, query.beforeMs));
   return { query, rooms, authorIds, tags, notBy, fromId, beforeId: endId };
+}
+
+function anyOf(kind: string, values: readonly (number | string)[]): Lookup {
+  return lookupOf(kind, true, new Set(values.map((value) => kind + value)));
 }
 
 function idOfName(context: ReadContext, name: string): number {
@@ -204,22 +210,17 @@ function findPage(
 function* candidates(context: ReadContext, search: Search): Generator<number> {
   const { db, meta } = context;
   const { query, tags, fromId } = search;
-  const lists = [
-    // Long terms are rare, and a segment without one needs no further lookup.
-    ...query.phrases
-      .flatMap(lookupsOf)
-      .sort((x, y) => y.term.length - x.term.length)
-      .map((lookup) => [lookup]),
-    ...tags.map((any) => any.map((tag) => lookupOf(tag, false))),
-  ];
+  // Long terms are rare, and a segment without one needs no further lookup.
+  const words = query.phrases.flatMap(lookupsOf).sort((x, y) => y.term.length - x.term.length);
+  const lookups = [...words.slice(0, WORDS_ASKED_MAX), ...tags];
   const sift = sieve(context, search);
   let { beforeId } = search;
-  const isUsable = lists.length > 0 && meta.searchFollowed === followedTo(meta.appliedIndex);
-  for (const [firstId, lastId] of isUsable ? db.iterate(SEGMENTS, beforeId - 1) : []) {
+  const usable = meta.searchFollowed === followedTo(meta.appliedIndex) ? SEGMENTS_MAX : 0;
+  for (const [firstId, lastId] of db.iterate(SEGMENTS, beforeId - 1).take(usable)) {
     if (lastId < fromId) break;
     if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
     beforeId = Math.min(beforeId, lastId + 1);
-    const ids = matchesIn(db, [firstId, lastId], lists);
+    const ids = matchesIn(db, [firstId, lastId], lookups);
     if (ids === undefined) continue;
     yield* ids.filter((id) => id >= fromId && id < beforeId);
     beforeId = firstId;
@@ -260,7 +261,7 @@ function isEligible(context: ReadContext, id: number, { query, rooms }: Search):
 /** Where the phrases match; undefined if the message does not fit the search. */
 function matched(message: MessageRow, { query, tags, notBy }: Search): TextRange[] | undefined {
   if (notBy.includes(message.authorId)) return undefined;
-  const own = new Set(tagsOf(message).split(" "));
-  if (!tags.every((any) => any.some((tag) => own.has(tag)))) return undefined;
+  const own = tagsOf(message).split(" ");
+  if (!tags.every(({ among }) => own.some((tag) => among?.has(tag)))) return undefined;
   return findPhrases(message.body, query.phrases);
 }

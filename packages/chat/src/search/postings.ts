@@ -1,4 +1,4 @@
-// An inverted index of a few thousand texts, split into buckets by how the terms begin. So a term
+// An inverted index of up to a few thousand texts, split into buckets by how the terms begin. So a term
 // and all that it is a prefix of are found in one bucket. A bucket is a run of
 //
 //   u8 length, the term in UTF-8, u16 count, u16 × count: the texts that have it
@@ -11,17 +11,20 @@ const FOLDED = Uint8Array.from({ length: 256 }, (_, byte) => {
   if (byte >= 0x80) return byte;
   return /[a-z\d]/i.test(String.fromCharCode(byte)) ? byte | 0x20 : 0;
 });
+const utf8 = new TextDecoder();
 
 export interface Lookup {
   readonly bucket: number;
   readonly term: Uint8Array;
   readonly isPrefix: boolean;
+  /** Of the terms with the prefix, only these count. */
+  readonly among: ReadonlySet<string> | undefined;
 }
 
 /** A prefix has at least two characters, or three bytes. */
-export function lookupOf(text: string, isPrefix: boolean): Lookup {
+export function lookupOf(text: string, isPrefix: boolean, among?: Lookup["among"]): Lookup {
   const term = Buffer.from(text).subarray(0, TERM_BYTES_MAX);
-  return { bucket: bucketOf(term, 0, term.length), term, isPrefix };
+  return { bucket: bucketOf(term, 0, term.length), term, isPrefix, among };
 }
 
 function bucketOf(bytes: Uint8Array, start: number, length: number): number {
@@ -42,13 +45,14 @@ function sameBytes(a: Uint8Array, aAt: number, b: Uint8Array, bAt: number, count
 
 /** Calls `found` with the number of each text that has the term, in no order. */
 export function find(bucket: Uint8Array, lookup: Lookup, found: (text: number) => void): void {
-  const { term, isPrefix } = lookup;
+  const { term, isPrefix, among } = lookup;
   const view = new DataView(bucket.buffer, bucket.byteOffset, bucket.length);
   for (let at = 0, end = 0; at < bucket.length; at = end) {
     const length = view.getUint8(at++);
     end = at + length + 2 + 2 * view.getUint16(at + length);
     const mayFit = isPrefix ? length >= term.length : length === term.length;
     if (!mayFit || !sameBytes(bucket, at, term, 0, term.length)) continue;
+    if (among?.has(utf8.decode(bucket.subarray(at, at + length))) === false) continue;
     for (at += length + 2; at < end; at += 2) found(view.getUint16(at));
   }
 }

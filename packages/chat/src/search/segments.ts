@@ -14,15 +14,15 @@ import { ASCII, termsOf, wordsOf } from "./words.ts";
 /** A change of tags, terms or their layout needs tables of other names. */
 export const SEARCH_TABLES = {
   search_segments:
-    "first_id INTEGER PRIMARY KEY, last_id INTEGER NOT NULL, is_full INTEGER NOT NULL",
-  // id = first_id × BUCKETS + the bucket's number. Empty buckets have no row.
+    "first_id INTEGER PRIMARY KEY, last_id INTEGER NOT NULL, is_full INTEGER NOT NULL, checksum INTEGER NOT NULL",
+  // id = first_id × BUCKETS + the bucket's number.
   search_buckets: "id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, terms BLOB NOT NULL",
 };
 /** The indexes of older programs. They rebuild theirs when they find none. */
 const OLD_TABLES = ["search_index", "search_words", "search_changed"];
 
 type Range = [firstId: number, lastId: number];
-type Segment = [...Range, isFull: number];
+type Segment = [...Range, isFull: number, checksum: number];
 
 /** From the one that may cover an id, back to the oldest. */
 export const SEGMENTS = query<Segment>(
@@ -67,24 +67,21 @@ export function followedTo(appliedIndex: number): number {
 }
 
 /**
- * The ids of a segment's messages that have a term of each list, the newest first.
+ * The ids of a segment's messages that fit all lookups, the newest first.
  * Undefined if the segment is damaged.
  */
 export function matchesIn(
   db: Connection,
   [firstId, lastId]: Range,
-  lists: readonly (readonly Lookup[])[],
+  lookups: readonly Lookup[],
 ): number[] | undefined {
   let matches: Set<number> | undefined;
-  for (const any of lists) {
+  for (const lookup of lookups) {
+    const id = firstId * BUCKETS + lookup.bucket;
+    const [checksum, terms] = db.get(BUCKET, id) ?? [];
+    if (terms === undefined || checksum !== contentHash([id, lastId, terms])) return undefined;
     const left = new Set<number>();
-    const found = (offset: number) => matches?.has(offset) !== false && left.add(offset);
-    for (const [bucket, lookups] of Map.groupBy(any, ({ bucket }) => bucket)) {
-      const [checksum, terms] = db.get(BUCKET, firstId * BUCKETS + bucket) ?? [];
-      if (terms === undefined) continue;
-      if (checksum !== contentHash([lastId, terms])) return undefined;
-      for (const lookup of lookups) find(terms, lookup, found);
-    }
+    find(terms, lookup, (offset) => matches?.has(offset) !== false && left.add(offset));
     if (left.size === 0) return [];
     matches = left;
   }
@@ -103,10 +100,12 @@ export class SearchIndex {
 
   constructor(db: Connection, { searchFollowed, appliedIndex }: MetaRow) {
     this.#db = db;
-    const isFollowed = searchFollowed === followedTo(appliedIndex);
-    const segments = isFollowed ? db.all(SEGMENTS, appliedIndex).reverse() : [];
-    this.#isStale = segments.length === 0;
-    for (const [firstId, lastId] of segments) {
+    const segments = db.all(SEGMENTS, Number.MAX_VALUE).reverse();
+    this.#isStale =
+      searchFollowed !== followedTo(appliedIndex) ||
+      segments.length === 0 ||
+      segments.some((segment) => segment[3] !== contentHash(segment.slice(0, 3)));
+    for (const [firstId, lastId] of this.#isStale ? [] : segments) {
       if (firstId > this.#indexed + 1) this.#gaps.push([this.#indexed + 1, firstId - 1]);
       this.#indexed = lastId;
     }
@@ -127,11 +126,12 @@ export class SearchIndex {
 
   /** Whether searches have too much to scan (P11). */
   isOverdue(appliedIndex: number): boolean {
+    return this.#isStale || this.#gaps.length > GAPS_MAX || this.#lagsBySegment(appliedIndex);
+  }
+
+  #lagsBySegment(appliedIndex: number): boolean {
     return (
-      this.#isStale ||
-      this.#gaps.length > GAPS_MAX ||
-      appliedIndex - this.#indexed >= SEGMENT_REVISIONS ||
-      this.#lagCharacters >= SEGMENT_BYTES
+      appliedIndex - this.#indexed >= SEGMENT_REVISIONS || this.#lagCharacters >= SEGMENT_BYTES
     );
   }
 
@@ -151,24 +151,25 @@ export class SearchIndex {
     this.#gaps.push([firstId, lastId]);
   }
 
-  /** Builds one segment. Returns by how many revisions the index's end has moved. */
+  /** Builds one segment. Returns how many revisions that makes up for: a gap came from one. */
   advance(appliedIndex: number): number {
     if (this.#isStale) {
       for (const name of OLD_TABLES) this.#db.run(`DROP TABLE IF EXISTS ${name}`);
       for (const name of Object.keys(SEARCH_TABLES)) this.#db.run(`DELETE FROM ${name}`);
       this.#isStale = false;
     }
-    const gap = this.#gaps.pop();
+    const gap = this.#lagsBySegment(appliedIndex) ? undefined : this.#gaps.pop();
     if (gap !== undefined) {
       const lastId = this.#build(gap);
       if (lastId < gap[1]) this.#gaps.push([lastId + 1, gap[1]]);
-      return 0;
+      return 1;
     }
     const before = this.#indexed;
     if (before < appliedIndex) {
-      const [firstId = 0, , isFull = 1] = this.#db.get(SEGMENTS, before) ?? [];
-      if (!isFull) this.#drop(firstId);
-      this.#indexed = this.#build([isFull ? before + 1 : firstId, appliedIndex]);
+      const [firstId = 0, lastId, isFull] = this.#db.get(SEGMENTS, before) ?? [];
+      const grows = lastId === before && !isFull;
+      if (grows) this.#drop(firstId);
+      this.#indexed = this.#build([grows ? firstId : before + 1, appliedIndex]);
     }
     if (this.#indexed === appliedIndex) this.#lagCharacters = 0;
     return this.#indexed - before;
@@ -192,11 +193,16 @@ export class SearchIndex {
       lastId = id;
       break;
     }
-    const isFull = lastId === fullId || bytes >= SEGMENT_BYTES;
-    this.#db.run("INSERT INTO search_segments VALUES (?, ?, ?)", firstId, lastId, Number(isFull));
+    const segment = [firstId, lastId, Number(lastId === fullId || bytes >= SEGMENT_BYTES)];
+    this.#db.run(
+      "INSERT INTO search_segments VALUES (?, ?, ?, ?)",
+      ...segment,
+      contentHash(segment),
+    );
     for (const [bucket, terms] of invert(texts, bytes).entries()) {
-      const row = [firstId * BUCKETS + bucket, contentHash([lastId, terms]), terms];
-      if (terms.length > 0) this.#db.run("INSERT INTO search_buckets VALUES (?, ?, ?)", ...row);
+      const id = firstId * BUCKETS + bucket;
+      const checksum = contentHash([id, lastId, terms]);
+      this.#db.run("REPLACE INTO search_buckets VALUES (?, ?, ?)", id, checksum, terms);
     }
     return lastId;
   }

@@ -163,8 +163,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
       {
         file: "packages/chat/src/features/search.ts",
-        search: "if (rooms.size <= ROOMS_ASKED_MAX) ",
-        replacement: "if (rooms.size < 0) ",
+        search: 'tags.push(anyOf("§r", [...rooms.keys()]));',
+        replacement: "",
       },
     ],
     caughtBy: ["search"],
