@@ -13,7 +13,7 @@ export function sharedCookie({ scope, client }: Chat, subject: string, seconds: 
     // Browsers refuse a public suffix or a part of an IP address. This host alone is then left.
     for (const where of [domain(), ""]) {
       // biome-ignore lint/suspicious/noDocumentCookie: older browsers have no Cookie Store API
-      document.cookie = `${prefix()}${value}; domain=${where}; path=/; max-age=${seconds}; samesite=strict`;
+      document.cookie = `${prefix()}${value};domain=${where};path=/;max-age=${seconds};samesite=strict`;
       if (get() === value) return;
     }
   };

@@ -215,9 +215,9 @@ function* candidates(context: ReadContext, search: Search): Generator<number> {
   const lookups = [...words.slice(0, WORDS_ASKED_MAX), ...tags];
   const sift = sieve(context, search);
   let { beforeId } = search;
-  const usable = meta.searchFollowed === followedTo(meta.appliedIndex) ? SEGMENTS_MAX : 0;
-  for (const [firstId, lastId] of db.iterate(SEGMENTS, beforeId - 1).take(usable)) {
-    if (lastId < fromId) break;
+  let usable = meta.searchFollowed === followedTo(meta.appliedIndex) ? SEGMENTS_MAX : 0;
+  for (const [firstId, lastId] of db.iterate(SEGMENTS, beforeId - 1)) {
+    if (usable-- === 0 || lastId < fromId) break;
     if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
     beforeId = Math.min(beforeId, lastId + 1);
     const ids = matchesIn(db, [firstId, lastId], lookups);

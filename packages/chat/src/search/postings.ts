@@ -1,5 +1,5 @@
-// An inverted index of up to a few thousand texts, split into buckets by how the terms begin. So a term
-// and all that it is a prefix of are found in one bucket. A bucket is a run of
+// An inverted index of up to a few thousand texts, split into buckets by how the terms begin. So a
+// term and all that it is a prefix of are found in one bucket. A bucket is a run of
 //
 //   u8 length, the term in UTF-8, u16 count, u16 × count: the texts that have it
 
