@@ -11,7 +11,7 @@ lint:
     - RPC_RESPONSE_STANDARD_NAME
     - RPC_REQUEST_RESPONSE_UNIQUE
   ignore:
-    # Not ours to name.
+    # We don't control these names.
     - proto/grpc
 breaking:
   use:

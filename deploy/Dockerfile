@@ -12,7 +12,7 @@ USER 7400:7400
 WORKDIR /var/lib/parley
 VOLUME /var/lib/parley
 EXPOSE 7400 8400
-# A node speaks HTTPS or HTTP, on the container's address or on loopback.
+# A node may serve HTTPS or HTTP, on the container's address or on loopback.
 HEALTHCHECK --interval=10s --start-period=60s \
   CMD curl -ks --max-time 5 "{https,http}://{$(hostname),localhost}:$HEALTH_PORT/livez" | grep '"live"'
 ENTRYPOINT ["parley"]

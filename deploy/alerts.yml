@@ -3,14 +3,14 @@ groups:
   - name: parley
     rules:
       - alert: ParleyNoLeader
-        # Starts from `up`, so that it also fires when no node answers.
+        # Based on `up`, so that it also fires when no node responds.
         expr: >-
           count by (job) (up{job=~"parley.*"})
           unless on (job) (parley_leader_id > 0 and parley_quorum == 1)
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} has no leader, so nobody can send."
+          summary: "{{ $labels.job }} has no leader, so no one can send."
           description: >-
             Start or reconnect nodes until a majority runs.
             If the majority is gone for good, see `parley recover --help`.
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} stops if one more node fails."
           description: >-
-            Restart no healthy node. Find the missing ones with `parley status`,
+            Don't restart healthy nodes. Find the missing ones with `parley status`,
             and bring them back or use `parley replace-server`.
 
       - alert: ParleyNodeDown
@@ -38,15 +38,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer."
           description: >-
-            Read the end of its log and start it again.
-            If it runs, check its certificate and `http.metrics_for`.
+            Check the end of its log, then restart it.
+            If it is running, check its certificate and `http.metrics_for`.
 
       - alert: ParleyNodeCutOff
         expr: (up == 1 unless parley_quorum == 1) and on (job) parley_quorum == 1
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} runs but does not reach the majority."
+          summary: "{{ $labels.instance }} runs but can't reach a majority."
           description: Read its log, and check the network and the certificates between the nodes.
 
       - alert: ParleyFrequentElections
@@ -58,7 +58,7 @@ groups:
           summary: "{{ $labels.job }} keeps electing new leaders."
           description: >-
             Look for a busy processor, a slow disk or packet loss.
-            If they can't be helped, raise `timing.election_ms` on all nodes.
+            If you can't fix that, raise `timing.election_ms` on all nodes.
 
       - alert: ParleyMemberLagging
         expr: >-
@@ -73,16 +73,16 @@ groups:
           summary: "Node {{ $labels.member }} of {{ $labels.job }} is far behind the leader."
           description: >-
             Check its disk and its network.
-            If it is fetching a copy of the chat, raise `compaction.copy_bytes_per_second`.
+            If it is fetching a snapshot, raise `compaction.copy_bytes_per_second`.
 
       - alert: ParleyDiskLow
-        # Backups and new members need room for a copy of the chat file.
+        # Backups and new members need space for a snapshot.
         expr: parley_disk_free_bytes < ignoring (file) (parley_file_bytes{file="chat"} + 2^30)
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk left."
-          description: Make room or enlarge the disk. Delete none of the node's own files.
+          description: Free up space or enlarge the disk. Don't delete the node's own files.
 
       - alert: ParleyCertificateExpiring
         expr: parley_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -92,7 +92,7 @@ groups:
           summary: "The certificate of {{ $labels.instance }} expires within two weeks."
           description: >-
             Run `parley certs node ID --host HOST --replace` and copy the new pair to the node.
-            It needs no restart.
+            No restart is needed.
 
       - alert: ParleyClockOff
         expr: abs(parley_clock_ahead_seconds) > 60
@@ -100,7 +100,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}."
-          description: Turn on time synchronisation there, such as with `timedatectl set-ntp true`.
+          description: Turn on time synchronisation there, e.g. with `timedatectl set-ntp true`.
 
       - alert: ParleyBackupOld
         # Silent unless the configuration has a `backup` section.
@@ -110,6 +110,6 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} has made no backup for {{ $value | humanizeDuration }}."
+          summary: "{{ $labels.job }} has had no backup for {{ $value | humanizeDuration }}."
           description: >-
             `parley status` says why. Check that `backup.to` is reachable, writable and not full.

@@ -6,6 +6,7 @@ import { parseSync, Visitor } from "rolldown/utils";
 
 const root = join(import.meta.dirname, "..");
 const CODE = "{packages,apps,tests,bench,scripts}/**/*.{ts,tsx,mjs}";
+const SCHEMAS_AND_YAML = ["*.yaml", "{proto,config,deploy}/**/*.{proto,yaml,yml}"];
 const NOT_OURS = ["**/node_modules", "**/generated", "**/dist"];
 const PRODUCT = /^(?!packages\/sim\/|.*\/test\/|.*\.test\.)(packages|apps)\//;
 
@@ -18,6 +19,13 @@ const longConstructors = rule("constructors with over 6 arguments", 0);
 function inspect(file) {
   const text = readFileSync(join(root, file), "utf8");
   const lines = text.trimEnd().split("\n");
+  if (/\.(proto|ya?ml)$/.test(file)) {
+    const isWide = (line) => /(^|\s)(\/\/|#)/.test(line) && [...line].length > 100;
+    wideComments.found.push(
+      ...lines.flatMap((line, at) => (isWide(line) ? `${file}:${at + 1}` : [])),
+    );
+    return;
+  }
   const lineAt = (offset) => text.slice(0, offset).split("\n").length;
   const { program, comments } = parseSync(file, text);
   for (const { start, end } of comments) {
@@ -44,7 +52,7 @@ function inspect(file) {
 
 const paths = process.argv.slice(2);
 const isWhole = paths.length === 0;
-for (const file of globSync(CODE, { cwd: root, exclude: NOT_OURS })) {
+for (const file of globSync([CODE, ...SCHEMAS_AND_YAML], { cwd: root, exclude: NOT_OURS })) {
   if (isWhole || paths.some((path) => file.startsWith(path))) inspect(file);
 }
 for (const { what, allowed, found } of [wideComments, longFiles, longFunctions, longConstructors]) {

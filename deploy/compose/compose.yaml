@@ -17,7 +17,7 @@ x-node: &node
     PARLEY_SERVER: node1:7400,node2:7400,node3:7400
 
 services:
-  # Renews the certificates at each `up`. Only its own volume has the authority's key.
+  # Renews the certificates on each `up`. Only its own volume holds the CA's key.
   certs:
     <<: *container
     entrypoint: [sh, -ec]

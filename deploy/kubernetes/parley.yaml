@@ -4,11 +4,11 @@ kind: ConfigMap
 metadata:
   name: parley
 data:
-  # Any setting but `nodes` and `join`. Name your ingress's network in http.trusted_proxies.
+  # Any setting except `nodes` and `join`. Add your ingress's network to http.trusted_proxies.
   settings.yaml: |
     data_dir: /var/lib/parley
     tls: { dir: /etc/parley/certs }
-  # Pod parley-N is node N. The first three found the cluster, and later ones join it.
+  # Pod parley-N is node N. The first three form the cluster, and later ones join it.
   start.sh: |
     id=${POD_NAME##*-}
     members="1 2 3"
@@ -114,7 +114,7 @@ spec:
           ports:
             - { name: grpc, containerPort: 7400 }
             - { name: https, containerPort: 8400 }
-          # /livez ignores the majority: a restart would not bring it back, and would end reading.
+          # /livez ignores the majority: a restart wouldn't restore it, and would stop reads.
           startupProbe:
             httpGet: { scheme: HTTPS, port: 8400, path: /livez }
             periodSeconds: 2

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Adds the user, the folders and the unit. Safe to run again. --no-unit is for packages that ship it.
+# Adds the user, folders and unit. Safe to rerun. --no-unit is for packages that ship the unit.
 set -eu
 
 if [ "$(id -u)" != 0 ]; then

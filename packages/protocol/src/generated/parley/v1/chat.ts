@@ -150,8 +150,8 @@ import {
 import { ClientFrame, ServerFrame } from "./session.ts";
 
 /**
- * The chat. Every node serves it; the bearer token travels as `authorization: Bearer <token>`.
- * Errors are gRPC status codes with the metadata `parley-reason`, and where they apply
+ * The chat API, served by every node. Send the token as `authorization: Bearer <token>`. Errors are
+ * gRPC status codes with the metadata `parley-reason` and, where they apply,
  * `parley-retry-after-ms`, `parley-leader` and `parley-error-bin` (an encoded parley.v1.Error).
  */
 export type ChatDefinition = typeof ChatDefinition;
@@ -656,7 +656,7 @@ export const ChatDefinition = {
       responseStream: true,
       options: {},
     },
-    /** Events alone, for tools that can't use Session. */
+    /** Events only, for tools that can't use Session. */
     subscribe: {
       name: "Subscribe",
       requestType: SubscribeRequest as typeof SubscribeRequest,
@@ -669,8 +669,8 @@ export const ChatDefinition = {
 } as const;
 
 /**
- * The chat. Every node serves it; the bearer token travels as `authorization: Bearer <token>`.
- * Errors are gRPC status codes with the metadata `parley-reason`, and where they apply
+ * The chat API, served by every node. Send the token as `authorization: Bearer <token>`. Errors are
+ * gRPC status codes with the metadata `parley-reason` and, where they apply,
  * `parley-retry-after-ms`, `parley-leader` and `parley-error-bin` (an encoded parley.v1.Error).
  */
 export type ChatService = typeof ChatService;
@@ -1266,7 +1266,7 @@ export const ChatService = {
     responseSerialize: (value: ServerFrame): Buffer => Buffer.from(ServerFrame.encode(value).finish()),
     responseDeserialize: (value: Buffer): ServerFrame => ServerFrame.decode(value),
   },
-  /** Events alone, for tools that can't use Session. */
+  /** Events only, for tools that can't use Session. */
   subscribe: {
     path: "/parley.v1.Chat/Subscribe" as const,
     requestStream: false as const,
@@ -1342,7 +1342,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   setPush: handleUnaryCall<SetPushRequest, SetPushResponse>;
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
-  /** Events alone, for tools that can't use Session. */
+  /** Events only, for tools that can't use Session. */
   subscribe: handleServerStreamingCall<SubscribeRequest, Event>;
 }
 
@@ -2257,7 +2257,7 @@ export interface ChatClient extends Client {
   session(): ClientDuplexStream<ClientFrame, ServerFrame>;
   session(options: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
   session(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
-  /** Events alone, for tools that can't use Session. */
+  /** Events only, for tools that can't use Session. */
   subscribe(request: SubscribeRequest, options?: Partial<CallOptions>): ClientReadableStream<Event>;
   subscribe(
     request: SubscribeRequest,

@@ -11,11 +11,11 @@ import { readUint64, writeUint64 } from "../../../wire.ts";
 /** Who can find and join a room. */
 export const RoomVisibility = {
   ROOM_VISIBILITY_UNSPECIFIED: 0,
-  /** ROOM_VISIBILITY_PUBLIC - Listed in the directory; anybody may join. */
+  /** ROOM_VISIBILITY_PUBLIC - Listed in the directory; anyone can join. */
   ROOM_VISIBILITY_PUBLIC: 1,
-  /** ROOM_VISIBILITY_PRIVATE - Known to its members only; joined by invitation. */
+  /** ROOM_VISIBILITY_PRIVATE - Visible only to its members; joining needs an invite. */
   ROOM_VISIBILITY_PRIVATE: 2,
-  /** ROOM_VISIBILITY_DIRECT - A fixed set of accounts; made by OpenDirect or OpenGroup. */
+  /** ROOM_VISIBILITY_DIRECT - A fixed set of accounts, created by OpenDirect or OpenGroup. */
   ROOM_VISIBILITY_DIRECT: 3,
   UNRECOGNIZED: -1,
 } as const;
@@ -30,10 +30,10 @@ export namespace RoomVisibility {
   export type UNRECOGNIZED = typeof RoomVisibility.UNRECOGNIZED;
 }
 
-/** What whoever enters a private room sees of what was said in it before. */
+/** How much earlier history a new member of a private room sees. */
 export const RoomHistory = {
   ROOM_HISTORY_UNSPECIFIED: 0,
-  /** ROOM_HISTORY_FROM_JOINING - Nothing: history begins with their joining. */
+  /** ROOM_HISTORY_FROM_JOINING - None: history starts when they join. */
   ROOM_HISTORY_FROM_JOINING: 1,
   /** ROOM_HISTORY_OPEN - All of it. */
   ROOM_HISTORY_OPEN: 2,
@@ -72,7 +72,7 @@ export namespace RoomRole {
 export const Consistency = {
   /** CONSISTENCY_UNSPECIFIED - Same as CONSISTENCY_LOCAL. */
   CONSISTENCY_UNSPECIFIED: 0,
-  /** CONSISTENCY_LOCAL - What the asked node has applied, at least min_revision. */
+  /** CONSISTENCY_LOCAL - Whatever this node has applied, and at least min_revision. */
   CONSISTENCY_LOCAL: 1,
   /** CONSISTENCY_LINEARIZABLE - At least everything acknowledged anywhere before the read began (ReadIndex). */
   CONSISTENCY_LINEARIZABLE: 2,
@@ -88,7 +88,7 @@ export namespace Consistency {
   export type UNRECOGNIZED = typeof Consistency.UNRECOGNIZED;
 }
 
-/** Why a room left a person's list. */
+/** Why a room was removed from a user's list. */
 export const RoomRemovalReason = {
   ROOM_REMOVAL_REASON_UNSPECIFIED: 0,
   ROOM_REMOVAL_REASON_LEFT: 1,
@@ -109,14 +109,14 @@ export namespace RoomRemovalReason {
   export type UNRECOGNIZED = typeof RoomRemovalReason.UNRECOGNIZED;
 }
 
-/** Who may make an account. */
+/** Who can sign up. */
 export const RegistrationMode = {
   REGISTRATION_MODE_UNSPECIFIED: 0,
-  /** REGISTRATION_MODE_OPEN - Everybody who reaches a node. */
+  /** REGISTRATION_MODE_OPEN - Anyone who can reach a node. */
   REGISTRATION_MODE_OPEN: 1,
-  /** REGISTRATION_MODE_INVITE_ONLY - Whoever has an invite. */
+  /** REGISTRATION_MODE_INVITE_ONLY - Anyone with an invite. */
   REGISTRATION_MODE_INVITE_ONLY: 2,
-  /** REGISTRATION_MODE_CLOSED - Nobody. */
+  /** REGISTRATION_MODE_CLOSED - No one. */
   REGISTRATION_MODE_CLOSED: 3,
   UNRECOGNIZED: -1,
 } as const;
@@ -143,22 +143,22 @@ export interface Account {
   owner: boolean;
   /** A deleted account keeps its id; its names read "deleted account". */
   deleted: boolean;
-  /** Nobody is told how far it has read, and it is told of nobody; see SetReadReceipts. */
+  /** It neither sends nor sees read receipts; see SetReadReceipts. */
   readsHidden: boolean;
   /** It can't sign in; see SetAccountActive. Absent for an active account. */
   deactivated?:
     | boolean
     | undefined;
-  /** Rises with each new picture; see GetAvatar. Absent without one. */
+  /** Increases with each new picture; see GetAvatar. Absent if there is none. */
   avatarVersion?:
     | number
     | undefined;
-  /** Absent without one. The event for its end waits for the next write, so compare the time too. */
+  /** Absent if there is none. Its expiry event waits for the next write, so check the time too. */
   status?: AccountStatus | undefined;
 }
 
 export interface AccountStatus {
-  /** One of the two may be empty. */
+  /** Either may be empty, but not both. */
   emoji: string;
   text: string;
   /** Milliseconds since the Unix epoch, by the servers' clocks. */
@@ -167,20 +167,20 @@ export interface AccountStatus {
 
 export interface Room {
   id: number;
-  /** For a direct room: empty; clients show the other member's name. */
+  /** Empty for a direct room; clients show the other member's name. */
   name: string;
   visibility: RoomVisibility;
   /** The newest message's sequence number; 0 = none yet. */
   lastSeq: number;
   memberCount: number;
   topic: string;
-  /** The asking account's role; unspecified when it is not a member. */
+  /** The caller's role; unspecified for a non-member. */
   role: RoomRole;
-  /** The asking account's read position (sequence number). */
+  /** The caller's read position (sequence number). */
   readSeq: number;
   /**
-   * For a direct room: the other account (oneself in a room with oneself). In a group it is a
-   * stand-in for older clients, with id 0 and a name such as "ann,ben".
+   * For a direct room: the other account, or the caller in a room with themselves. In a group it is
+   * a placeholder for older clients, with id 0 and a name such as "ann,ben".
    */
   peer: Account | undefined;
   createdAtMs: number;
@@ -207,11 +207,11 @@ export interface Room {
   writeForbiddenUntilMs: number;
   /** The caller joined after this message, and sees only later ones; 0 = sees all. */
   hiddenUpToSeq: number;
-  /** Newcomers see this private room's earlier messages. In other rooms they always do. */
+  /** New members see this private room's earlier messages. In other rooms they always do. */
   historyOpen: boolean;
   /**
-   * When the history was last opened to all members; 0 = never. If it rises, the member has no
-   * hidden messages any more.
+   * When the history was last opened to all members; 0 = never. Once it increases, no messages are
+   * hidden from the member.
    */
   historyOpenedRevision: number;
   /** The first message that the caller marked as unread; 0 = none. See SetRoomPreference. */
@@ -220,12 +220,12 @@ export interface Room {
   group?:
     | Group
     | undefined;
-  /** Absent if there are none that the caller may know. */
+  /** Absent if the caller can't see any. */
   former?: FormerNames | undefined;
 }
 
 export interface Group {
-  /** Everybody but the caller, in id order. Deleted accounts stay listed. */
+  /** Everyone but the caller, in id order. Deleted accounts stay listed. */
   others: Account[];
 }
 
@@ -243,17 +243,17 @@ export interface FormerName {
   untilMs: number;
 }
 
-/** Somebody's place in a thread that they follow: replies up to it count as read. */
+/** A user's read position in a thread they follow. */
 export interface FollowedThread {
-  /** The message that the thread is about. */
+  /** The thread's root message. */
   threadRootSeq: number;
   readSeq: number;
-  /** Others' replies after it that are not deleted, and those of them that mention the account. */
+  /** Others' undeleted replies after it, and how many of them mention the account. */
   unreadCount: number;
   mentionCount: number;
 }
 
-/** What a message shows of the thread under it. */
+/** A summary of a message's thread. */
 export interface ThreadSummary {
   /** Replies that are not deleted. */
   replyCount: number;
@@ -261,7 +261,7 @@ export interface ThreadSummary {
   lastReplySeq: number;
   /** Milliseconds since the Unix epoch. */
   lastReplyAtMs: number;
-  /** The first 3 accounts that replied, in the order in which they did. */
+  /** The first 3 accounts to reply, in order. */
   participantIds: number[];
 }
 
@@ -269,7 +269,7 @@ export interface Message {
   /** Unique in the cluster: the revision that created it. */
   id: number;
   roomId: number;
-  /** 1, 2, 3 … without a gap, for each room (P3). */
+  /** 1, 2, 3 … per room, without gaps (P3). */
   seq: number;
   /** The revision of its latest change. */
   revision: number;
@@ -278,19 +278,19 @@ export interface Message {
   author: string;
   /** UTF-8; empty when deleted. */
   body: string;
-  /** Milliseconds since the Unix epoch. Rises with `seq`, unless the clocks were set back. */
+  /** Milliseconds since the Unix epoch. Increases with `seq`, unless the clocks were set back. */
   sentAtMs: number;
-  /** Made by the sender; a retry with the same id is stored once (P2). */
+  /** Chosen by the sender; a retry with the same id is stored once (P2). */
   clientMessageId: string;
   deleted: boolean;
-  /** The message that this one answers; 0 = none. */
+  /** The message this one replies to; 0 = none. */
   replyToSeq: number;
-  /** How often it was edited, and when last; 0 = as it was sent. */
+  /** The number of edits, and the time of the last one; 0 = never edited. */
   version: number;
   editedAtMs: number;
   /** In order of first use; none once deleted. A reaction is not an edit, and makes nothing unread. */
   reactions: Reaction[];
-  /** One of the messages that ListPins gives. */
+  /** Whether ListPins includes it. */
   pinned: boolean;
   /**
    * Members mentioned by `@name` when it was sent, at most 50. Edits add none. A deleted message
@@ -298,8 +298,8 @@ export interface Message {
    */
   mentions: number[];
   /**
-   * It mentions everybody by `@room`; in a thread, the followers. Above 50 members, only admins and
-   * owners can do that.
+   * It mentions everyone with `@room`, or a thread's followers. In rooms of over 50 members, only
+   * admins and owners can do that.
    */
   mentionsRoom: boolean;
   /**
@@ -311,29 +311,29 @@ export interface Message {
   thread:
     | ThreadSummary
     | undefined;
-  /** In the order in which the author gave them, at most 8. A deleted message has none. */
+  /** Up to 8, in the author's order. A deleted message has none. */
   attachments: Attachment[];
 }
 
-/** A file of a message; Download gives its bytes. */
+/** A file attached to a message. Use Download to get its bytes. */
 export interface Attachment {
   /** Unique in the cluster. */
   fileId: number;
-  /** For people, without a path: 1–255 bytes of UTF-8. It says nothing of what the file is. */
+  /** The display name, without a path: 1–255 bytes of UTF-8. Don't infer the file's type from it. */
   name: string;
   /** Bytes, 1–8,388,608. */
   size: number;
-  /** SHA-256 of the bytes, as whoever uploaded it said; 32 bytes. */
+  /** SHA-256 of the bytes, as declared by the uploader; 32 bytes. */
   sha256: Uint8Array;
-  /** Bytes of its preview, at most 24,576; 0 = it has none. */
+  /** The preview's size in bytes, at most 24,576; 0 = no preview. */
   previewSize: number;
 }
 
-/** One emoji on a message, and who gave it. */
+/** One emoji on a message, and who reacted with it. */
 export interface Reaction {
   emoji: string;
   count: number;
-  /** The first 50 of them, in the order in which they gave it. */
+  /** The first 50, in the order they reacted. */
   accountIds: number[];
 }
 
@@ -346,20 +346,20 @@ export interface RoomMember {
    * up to 50, if both sides have read receipts on.
    */
   readSeq: number;
-  /** An admin has forbidden it to write; see Room. */
+  /** An admin has muted this member; see Room. */
   writeForbidden: boolean;
   writeForbiddenUntilMs: number;
 }
 
 /**
- * A room appeared in the subscriber's list (joined, invited, created): drop what was cached of it
- * and load earlier history with History. Later events of the room follow.
+ * A room was added to the subscriber's list (joined, invited, created). Drop its cache and load
+ * earlier messages with History. Its later events follow.
  */
 export interface RoomReset {
   room: Room | undefined;
 }
 
-/** A room left the subscriber's list; nothing of it follows until a RoomReset. */
+/** A room was removed from the subscriber's list. It gets no more events until a RoomReset. */
 export interface RoomRemoved {
   roomId: number;
   reason: RoomRemovalReason;
@@ -367,7 +367,7 @@ export interface RoomRemoved {
   byAccountId: number;
 }
 
-/** Somebody else's membership of a room that the subscriber is in. */
+/** Another user's membership in one of the subscriber's rooms. */
 export interface MembershipChanged {
   roomId: number;
   account:
@@ -382,7 +382,7 @@ export interface MembershipChanged {
 export interface ReadMarker {
   roomId: number;
   seq: number;
-  /** What is unread after it, as of the event's revision; see Room. */
+  /** The unread counts after it, as of the event's revision; see Room. */
   unreadCount: number;
   mentionCount: number;
 }
@@ -391,30 +391,30 @@ export interface ReadMarker {
 export interface ThreadMarker {
   roomId: number;
   following: boolean;
-  /** As of the event's revision. Whoever does not follow has nothing unread there. */
+  /** As of the event's revision. An unfollowed thread has nothing unread. */
   thread: FollowedThread | undefined;
 }
 
-/** Whether the subscriber may write in a room, as its admins have it; see Room. */
+/** Whether an admin has muted the subscriber in a room; see Room. */
 export interface RoomWriting {
   roomId: number;
   forbidden: boolean;
   untilMs: number;
 }
 
-/** Whom the subscriber has blocked, all of them. */
+/** The full list of accounts that the subscriber has blocked. */
 export interface BlockList {
   /** Ascending. */
   accountIds: number[];
 }
 
-/** All messages that the subscriber has saved, including any that are now out of reach. */
+/** All of the subscriber's saved messages, including any they can no longer access. */
 export interface SavedList {
-  /** Message.id, the latest saved first. */
+  /** Message.id, most recently saved first. */
   messageIds: number[];
 }
 
-/** What the subscriber wants of a room, set by one of their devices. */
+/** The subscriber's preferences for a room, set from one of their devices. */
 export interface RoomPreference {
   roomId: number;
   starred: boolean;
@@ -433,51 +433,51 @@ export interface Event {
      */
     { $case: "message"; value: Message }
     | //
-    /** A message that existed is now like this (edited, deleted). */
+    /** An existing message was edited or deleted; this is its new form. */
     { $case: "messageChanged"; value: Message }
     | //
-    /** Name, topic or visibility of a room changed. */
+    /** A room's name, topic or visibility changed. */
     { $case: "roomChanged"; value: Room }
     | { $case: "roomReset"; value: RoomReset }
     | { $case: "roomRemoved"; value: RoomRemoved }
     | { $case: "membershipChanged"; value: MembershipChanged }
     | { $case: "readMarker"; value: ReadMarker }
     | //
-    /** Profile or deletion of an account. */
+    /** An account's profile changed, or it was deleted. */
     { $case: "accountChanged"; value: Account }
     | { $case: "threadMarker"; value: ThreadMarker }
     | { $case: "roomPreference"; value: RoomPreference }
     | { $case: "roomWriting"; value: RoomWriting }
     | //
-    /** The subscriber has blocked somebody or taken a block back, on one of their devices. */
+    /** The subscriber blocked or unblocked someone from one of their devices. */
     { $case: "blocked"; value: BlockList }
     | { $case: "saved"; value: SavedList }
     | undefined;
 }
 
 /**
- * Who may register; needs no sign-in.
+ * Returns who can sign up.
  * Needs no token.
  */
 export interface GetRegistrationRequest {
   consistency: Consistency;
   minRevision: number;
-  /** The secret of an invite that is to be looked at; empty = none. */
+  /** The secret of an invite to look up; empty = none. */
   inviteSecret: string;
 }
 
 export interface GetRegistrationResponse {
   /** Never unspecified. The default is open on loopback, and invite-only otherwise. */
   mode: RegistrationMode;
-  /** Nobody owns the instance yet, and whoever shows the set-up token can, whatever the mode. */
+  /** The instance has no owner yet. Anyone with the set-up token can claim it, in any mode. */
   setupTokenNeeded: boolean;
   revision: number;
   staleMs: number;
-  /** The requested invite, without its maker's status and last-seen time. Absent if it is not valid. */
+  /** The requested invite, without its creator's status and last-seen time. Absent if invalid. */
   invite: Invite | undefined;
 }
 
-/** For the instance's owner: who may register from now on. */
+/** For the instance owner: sets who can sign up. */
 export interface SetRegistrationRequest {
   mode: RegistrationMode;
   requestId: string;
@@ -489,25 +489,25 @@ export interface SetRegistrationResponse {
 }
 
 /**
- * For the instance's owner: limits the total size of all files. The default is 8 GiB. Lowering it
+ * For the instance owner: limits the total size of all files. The default is 8 GiB. Lowering it
  * deletes nothing.
  */
 export interface SetFileQuotaRequest {
-  /** 8,388,608, which is one file of the largest size, up to 2^50. */
+  /** From 8,388,608 (one file of the maximum size) to 2^50. */
   bytes: number;
   requestId: string;
 }
 
 export interface SetFileQuotaResponse {
   bytes: number;
-  /** What they take now. */
+  /** Current usage. */
   usedBytes: number;
   revision: number;
 }
 
 /**
- * The account's name is compared after NFKC and case folding. `request_id` (UUIDv7) makes a retry
- * harmless; when empty the node makes one and a retry may be refused with USERNAME_TAKEN.
+ * Usernames are compared after NFKC and case folding. `request_id` (UUIDv7) makes retries safe. If
+ * it is empty, the node generates one, and a retry may fail with USERNAME_TAKEN.
  * Needs no token.
  */
 export interface RegisterRequest {
@@ -532,7 +532,7 @@ export interface RegisterResponse {
   token: string;
   tokenExpiresAtMs: number;
   revision: number;
-  /** Where the invite led. */
+  /** The invite's room. */
   room: Room | undefined;
 }
 
@@ -548,7 +548,7 @@ export interface LoginRequest {
 export interface LoginResponse {
   account: Account | undefined;
   token: string;
-  /** Over all rooms; UnreadResponse has it per room. */
+  /** Across all rooms; UnreadResponse has the counts per room. */
   unreadCount: number;
   tokenExpiresAtMs: number;
   unread: RoomUnread[];
@@ -569,7 +569,7 @@ export interface LoginSession {
   device: string;
   createdAtMs: number;
   expiresAtMs: number;
-  /** The session that asks. */
+  /** The calling session. */
   current: boolean;
 }
 
@@ -604,7 +604,7 @@ export interface ChangePasswordResponse {
   revision: number;
 }
 
-/** For the instance's owner: sets another account's password and ends its sessions. */
+/** For the instance owner: sets another account's password and ends its sessions. */
 export interface ResetPasswordRequest {
   username: string;
   newPassword: string;
@@ -616,14 +616,14 @@ export interface ResetPasswordResponse {
 }
 
 /**
- * For the instance's owner: a one-time link that sets an account's password. A newer link or a
- * password change ends it.
+ * For the instance owner: creates a one-time link that sets an account's password. A newer link or
+ * a password change revokes it.
  */
 export interface CreatePasswordLinkRequest {
   username: string;
-  /** Made by the client, as that of an invite. */
+  /** Generated by the client, as for an invite. */
   secret: string;
-  /** Milliseconds that it counts for, at most 7 days; 0 = a day. */
+  /** Lifetime in milliseconds, at most 7 days; 0 = one day. */
   ttlMs: number;
   requestId: string;
 }
@@ -634,7 +634,7 @@ export interface CreatePasswordLinkResponse {
 }
 
 /**
- * Needs no sign-in, and ends all sign-ins of the account.
+ * Sets the password and ends all of the account's sessions.
  * Needs no token.
  */
 export interface UsePasswordLinkRequest {
@@ -644,7 +644,7 @@ export interface UsePasswordLinkRequest {
 }
 
 export interface UsePasswordLinkResponse {
-  /** Whose password it is. */
+  /** The account whose password was set. */
   username: string;
   revision: number;
 }
@@ -660,8 +660,8 @@ export interface DeleteAccountResponse {
 }
 
 /**
- * For the instance's owner, in any registration mode: creates an account without a password, and
- * the link that sets its first one (UsePasswordLink). An existing account is left as it is.
+ * For the instance owner, in any registration mode: creates an account without a password, and a
+ * link to set one (UsePasswordLink). An existing account is left unchanged.
  */
 export interface CreateAccountRequest {
   username: string;
@@ -669,7 +669,7 @@ export interface CreateAccountRequest {
   displayName: string;
   /** Picked by the client, as for an invite. */
   secret: string;
-  /** The link's life in milliseconds, at most 90 days; 0 = 30 days. */
+  /** The link's lifetime in milliseconds, at most 90 days; 0 = 30 days. */
   ttlMs: number;
   /** Replaces the link of an active account that has this display name and no password yet. */
   renewLink: boolean;
@@ -680,16 +680,16 @@ export interface CreateAccountResponse {
   account:
     | Account
     | undefined;
-  /** False if it existed before. */
+  /** False if it already existed. */
   created: boolean;
   hasPassword: boolean;
-  /** 0 = no link was made. */
+  /** 0 = no link was created. */
   expiresAtMs: number;
   revision: number;
 }
 
 /**
- * For the instance's owner. Deactivating ends the account's sessions, invites, status and password
+ * For the instance owner. Deactivating ends the account's sessions, invites, status and password
  * link, and its logins fail with PERMISSION_DENIED. Its name, password, messages and memberships
  * stay. A room left without an active owner gets one, as when its owner leaves. Idempotent.
  */
@@ -705,8 +705,8 @@ export interface SetAccountActiveResponse {
 }
 
 /**
- * For the instance's owner: hands the instance to an active account that has a password. That
- * account's password link ends, and so do invites that lead to no room.
+ * For the instance owner: transfers ownership to an active account that has a password. This
+ * revokes that account's password link, and all invites without a room.
  */
 export interface TransferOwnershipRequest {
   username: string;
@@ -720,7 +720,7 @@ export interface TransferOwnershipResponse {
 }
 
 export interface ListAccountsRequest {
-  /** Glob over usernames: `*` any run, `?` one character; empty = all. */
+  /** Glob over usernames: `*` matches any characters, `?` exactly one; empty = all. */
   pattern: string;
   /** 1–200; 0 = 50. */
   pageSize: number;
@@ -737,7 +737,7 @@ export interface ListAccountsResponse {
 }
 
 export interface GetAccountRequest {
-  /** Empty and id 0 = oneself. */
+  /** Empty, with id 0 = the caller. */
   username: string;
   accountId: number;
   consistency: Consistency;
@@ -748,9 +748,9 @@ export interface GetAccountResponse {
   account: Account | undefined;
   revision: number;
   staleMs: number;
-  /** For one's own account: bytes used of its 256 MiB. Each file counts as at least 64 KiB. */
+  /** For the caller's account: bytes used of its 256 MiB. Each file counts as at least 64 KiB. */
   fileBytes: number;
-  /** For the instance's owner's own account: the size of all files, and the quota. See SetFileQuota. */
+  /** For the instance owner's own account: the size of all files, and the quota. See SetFileQuota. */
   allFileBytes: number;
   allFileBytesMax: number;
 }
@@ -766,7 +766,7 @@ export interface UpdateProfileResponse {
   revision: number;
 }
 
-/** Sets or removes the caller's picture. The instance's owner may also remove anybody's. */
+/** Sets or removes the caller's picture. The instance owner can also remove anyone's. */
 export interface SetAvatarRequest {
   /** A PNG, JPEG or WebP of at most 65,536 bytes and 512 pixels a side; empty = remove. */
   data: Uint8Array;
@@ -803,7 +803,7 @@ export interface SetStatusRequest {
   emoji: string;
   /** One line of at most 256 bytes. */
   text: string;
-  /** Milliseconds until it ends: more than 0, and at most 365 days. */
+  /** Milliseconds until it expires: more than 0, and at most 365 days. */
   durationMs: number;
   requestId: string;
 }
@@ -814,14 +814,14 @@ export interface SetStatusResponse {
 }
 
 /**
- * Blocks or unblocks somebody, without telling anyone. Idempotent; at most 500 blocks. A blocked
+ * Blocks or unblocks someone, without telling anyone. Idempotent; at most 500 blocks. A blocked
  * account can't message the blocker directly, or add them to a room (BLOCKED). Its mentions of the
  * blocker look normal but don't count, and neither sees the other's read receipts. Clients hide its
  * messages in rooms.
  */
 export interface BlockRequest {
   username: string;
-  /** False takes it back. */
+  /** False unblocks. */
   blocked: boolean;
   requestId: string;
 }
@@ -831,7 +831,7 @@ export interface BlockResponse {
   revision: number;
 }
 
-/** In the order of their ids. */
+/** In id order. */
 export interface ListBlockedRequest {
   consistency: Consistency;
   minRevision: number;
@@ -855,12 +855,12 @@ export interface CreateRoomResponse {
   revision: number;
 }
 
-/** For admins and owners of the room. Empty fields stay as they are. */
+/** For room admins and owners. Empty fields are left unchanged. */
 export interface UpdateRoomRequest {
   roomId: number;
   name: string;
   topic: string;
-  /** For its owners alone: a private room that becomes public shows everybody what was said in it. */
+  /** For room owners only. Making a private room public reveals its history to everyone. */
   visibility: RoomVisibility;
   requestId: string;
   /**
@@ -869,7 +869,7 @@ export interface UpdateRoomRequest {
    * history, only an owner who can may open it.
    */
   history: RoomHistory;
-  /** Leaves the room without a topic; an empty `topic` changes nothing. */
+  /** Clears the topic; an empty `topic` changes nothing. */
   clearTopic: boolean;
 }
 
@@ -887,7 +887,7 @@ export interface DeleteRoomResponse {
   revision: number;
 }
 
-/** One's own rooms, and with `public` set the directory of public rooms one is not in. */
+/** Lists the caller's rooms or, with `public`, the public rooms they haven't joined. */
 export interface ListRoomsRequest {
   public: boolean;
   /** Glob over room names; empty = all. */
@@ -906,12 +906,12 @@ export interface ListRoomsResponse {
   staleMs: number;
 }
 
-/** A public room, or with an invite the one that it leads to. */
+/** Joins a public room, or an invite's room. */
 export interface JoinRoomRequest {
-  /** With an invite it may be 0. */
+  /** May be 0 with an invite. */
   roomId: number;
   requestId: string;
-  /** Its secret; empty = none. Who is in the room already uses nothing up. */
+  /** The invite's secret; empty = none. An existing member doesn't use it up. */
   inviteSecret: string;
 }
 
@@ -929,7 +929,7 @@ export interface LeaveRoomResponse {
   revision: number;
 }
 
-/** Makes somebody a member of a room (any member of a private room may; of a public one too). */
+/** Adds someone to a room. Any member can, whether the room is public or private. */
 export interface InviteMemberRequest {
   roomId: number;
   username: string;
@@ -948,9 +948,9 @@ export interface InviteMemberResponse {
 export interface MuteMemberRequest {
   roomId: number;
   username: string;
-  /** False lifts it. */
+  /** False unmutes. */
   muted: boolean;
-  /** Up to 365 days of milliseconds; 0 = until it is lifted. */
+  /** In milliseconds, at most 365 days; 0 = until unmuted. */
   durationMs: number;
   requestId: string;
 }
@@ -984,25 +984,25 @@ export interface SetRoleResponse {
   revision: number;
 }
 
-/** A way in for whoever knows its secret, which is in no answer and in no server. */
+/** Admits anyone who knows its secret, which servers never store or return. */
 export interface Invite {
   id: number;
-  /** 0 = it leads into the instance alone. */
+  /** 0 = for signing up only. */
   roomId: number;
   roomName: string;
-  /** Who made it. It counts while they may make one like it. */
+  /** Its creator. The invite is valid only while they are allowed to create one like it. */
   maker: Account | undefined;
   createdAtMs: number;
   /** 0 = never. */
   expiresAtMs: number;
-  /** How many it admits; 0 = any number. */
+  /** Maximum uses; 0 = no limit. */
   usesMax: number;
   useCount: number;
 }
 
 /**
  * For members of a public room, admins and owners of a private one, or, without a room, the
- * instance's owner. At most 50 per account and 100 per room, not counting spent ones.
+ * instance owner. At most 50 per account and 100 per room, not counting spent ones.
  */
 export interface CreateInviteRequest {
   roomId: number;
@@ -1011,9 +1011,9 @@ export interface CreateInviteRequest {
    * a retry creates the same invite.
    */
   secret: string;
-  /** Milliseconds that it counts for, at most 365 days; 0 = until it is revoked. */
+  /** Lifetime in milliseconds, at most 365 days; 0 = until revoked. */
   ttlMs: number;
-  /** At most 100,000; 0 = any number. */
+  /** At most 100,000; 0 = no limit. */
   usesMax: number;
   requestId: string;
 }
@@ -1023,9 +1023,9 @@ export interface CreateInviteResponse {
   revision: number;
 }
 
-/** One's own; of a room of which one is an admin or owner, everybody's. The newest last. */
+/** Lists the caller's invites, oldest first. A room's admins and owners see all of its invites. */
 export interface ListInvitesRequest {
-  /** 0 = of all rooms, one's own alone. */
+  /** 0 = the caller's own invites, across all rooms. */
   roomId: number;
   consistency: Consistency;
   minRevision: number;
@@ -1037,7 +1037,7 @@ export interface ListInvitesResponse {
   staleMs: number;
 }
 
-/** For its maker, admins and owners of its room, and the instance's owner. */
+/** For its creator, its room's admins and owners, and the instance owner. */
 export interface RevokeInviteRequest {
   inviteId: number;
   requestId: string;
@@ -1068,7 +1068,7 @@ export interface ListMembersResponse {
   staleMs: number;
 }
 
-/** The one room of two accounts, made if it is not there. For older clients, "ann,ben" is a group. */
+/** Finds or creates the direct room of two accounts. For older clients, "ann,ben" is a group. */
 export interface OpenDirectRequest {
   username: string;
   requestId: string;
@@ -1080,10 +1080,10 @@ export interface OpenDirectResponse {
 }
 
 /**
- * The one direct room of 3 to 10 people, made if it is not there. Its members are fixed. A new one
- * can't include a deactivated account, or one that has blocked the caller (BLOCKED). Inside it,
- * blocks work as in other rooms. An account can be in 500 groups, up to 100 of them opened by any
- * one other person.
+ * Finds or creates the direct room of 3 to 10 people. Its members are fixed. A new one can't
+ * include a deactivated account, or one that has blocked the caller (BLOCKED). Inside it, blocks
+ * work as in other rooms. An account can be in 500 groups, up to 100 of them opened by any one
+ * other person.
  */
 export interface OpenGroupRequest {
   /** In any order. The caller and repeated names are ignored. */
@@ -1102,7 +1102,7 @@ export interface SendRequest {
   body: string;
   /** 1–64 bytes, unique per author, such as a UUIDv7. A retry must reuse it (P2). */
   clientMessageId: string;
-  /** The message that this one answers; 0 = none. */
+  /** The message this one replies to; 0 = none. */
   replyToSeq: number;
   /**
    * If set, the send is refused (PREDECESSOR_MISSING) unless this message of the same author is
@@ -1119,7 +1119,7 @@ export interface SendResponse {
   message:
     | Message
     | undefined;
-  /** How many members held it on disk when this was sent. */
+  /** How many members had it on disk when this response was sent. */
   replicas: number;
 }
 
@@ -1130,13 +1130,13 @@ export interface SendResponse {
  * (SetFileQuota).
  */
 export interface UploadRequest {
-  /** 1–64 bytes, unique for the account (a UUIDv7 is a good one). */
+  /** 1–64 bytes, unique per account, such as a UUIDv7. */
   clientFileId: string;
-  /** Of the file, the same in every part; see Attachment. */
+  /** These describe the whole file, and are the same in every chunk; see Attachment. */
   name: string;
   size: number;
   sha256: Uint8Array;
-  /** Where `data` belongs. 0 begins the file. */
+  /** The offset of `data`; 0 starts the file. */
   offset: number;
   /** 1–65,536 bytes. */
   data: Uint8Array;
@@ -1145,7 +1145,7 @@ export interface UploadRequest {
 }
 
 export interface UploadResponse {
-  /** So many of its first bytes are stored; all of them: it may be sent. */
+  /** How many bytes are stored so far. Once all are, the file can be sent. */
   received: number;
   revision: number;
 }
@@ -1156,20 +1156,20 @@ export interface DownloadRequest {
   offset: number;
   consistency: Consistency;
   minRevision: number;
-  /** The preview in the place of the file. */
+  /** Returns the preview instead of the file. */
   preview: boolean;
 }
 
 export interface DownloadResponse {
-  /** From the offset on, at most 262,144 bytes; none at or after the end. */
+  /** Up to 262,144 bytes from the offset; empty at or past the end. */
   data: Uint8Array;
-  /** Of the whole file, or preview. */
+  /** The size of the whole file or preview. */
   size: number;
   revision: number;
   staleMs: number;
 }
 
-/** Deletes messages: one's own, or anybody's for admins and owners of the room. At most 100. */
+/** Deletes up to 100 of the caller's messages. Room admins and owners can delete anyone's. */
 export interface DeleteRequest {
   roomId: number;
   seqs: number[];
@@ -1182,8 +1182,8 @@ export interface DeleteResponse {
 }
 
 /**
- * Edits one's own message if it still has the expected version (0 = as sent), so that an edit from
- * another device is never lost.
+ * Edits the caller's message if it still has the expected version (0 = as sent), so that an edit
+ * from another device is never lost.
  */
 export interface EditRequest {
   roomId: number;
@@ -1198,19 +1198,19 @@ export interface EditResponse {
   revision: number;
 }
 
-/** Adds or removes one's reaction. Idempotent; at most 20 different emoji per message. */
+/** Adds or removes the caller's reaction. Idempotent; at most 20 different emoji per message. */
 export interface ReactRequest {
   roomId: number;
   seq: number;
-  /** 1–32 bytes of UTF-8 without spaces and control characters. */
+  /** 1–32 bytes of UTF-8, without spaces or control characters. */
   emoji: string;
-  /** False takes it back. */
+  /** False removes it. */
   add: boolean;
   requestId: string;
 }
 
 export interface ReactResponse {
-  /** All that the message has now. */
+  /** All of the message's current reactions. */
   reactions: Reaction[];
   revision: number;
 }
@@ -1231,7 +1231,7 @@ export interface PinResponse {
   revision: number;
 }
 
-/** A room's pinned messages, the one pinned last first. */
+/** A room's pinned messages, most recently pinned first. */
 export interface ListPinsRequest {
   roomId: number;
   /** 1–50; 0 = 50. */
@@ -1249,8 +1249,8 @@ export interface ListPinsResponse {
 }
 
 /**
- * Adds a message of one's rooms to one's private list, or removes it. Idempotent; at most 500. A
- * full list first drops the messages that are out of reach.
+ * Saves a message from the caller's rooms to their private list, or removes it. Idempotent; at most
+ * 500. A full list first drops the messages they can no longer access.
  */
 export interface SaveMessageRequest {
   roomId: number;
@@ -1265,14 +1265,14 @@ export interface SaveMessageResponse {
 }
 
 /**
- * Saved messages, the latest saved first. It skips those out of reach: deleted, hidden, or in a
- * room that the caller is no longer in.
+ * Saved messages, most recently saved first. Skips those that are deleted, hidden, or in a room
+ * that the caller is no longer in.
  */
 export interface ListSavedRequest {
   /** 1–50; 0 = 50. */
   pageSize: number;
   pageToken: string;
-  /** Answers with `message_ids` instead of a page. */
+  /** Returns `message_ids` instead of a page. */
   idsOnly: boolean;
   consistency: Consistency;
   minRevision: number;
@@ -1293,9 +1293,9 @@ export interface ListSavedResponse {
  */
 export interface HistoryRequest {
   roomId: number;
-  /** 0 = not given. */
+  /** 0 = unset. */
   beforeSeq: number;
-  /** 0 = not given: the room's beginning is asked for with `from_start`. */
+  /** 0 = unset. Use `from_start` to read from the beginning. */
   afterSeq: number;
   /** 1–200; 0 = 50. */
   limit: number;
@@ -1308,7 +1308,7 @@ export interface HistoryRequest {
 export interface HistoryResponse {
   messages: Message[];
   revision: number;
-  /** Age of the data when the node is not in touch with a quorum; 0 otherwise. */
+  /** Age of the data if the node can't reach a quorum; 0 otherwise. */
   staleMs: number;
   lastSeq: number;
 }
@@ -1347,11 +1347,11 @@ export interface SearchHit {
   message:
     | Message
     | undefined;
-  /** What of the body the words matched, in ascending order, without overlaps: the first 64. */
+  /** The first 64 matches in the body, in ascending order and without overlaps. */
   ranges: TextRange[];
 }
 
-/** A part of a text, in UTF-16 code units: from `start` up to, not including, `end`. */
+/** A range of text in UTF-16 code units, from `start` (inclusive) to `end` (exclusive). */
 export interface TextRange {
   start: number;
   end: number;
@@ -1361,9 +1361,9 @@ export interface TextRange {
 export interface ThreadRequest {
   roomId: number;
   threadRootSeq: number;
-  /** 0 = not given. */
+  /** 0 = unset. */
   beforeSeq: number;
-  /** 0 = not given. All replies come after `thread_root_seq`: with that the first ones are given. */
+  /** 0 = unset. Pass `thread_root_seq` to get the first replies. */
   afterSeq: number;
   /** 1–200; 0 = 50. */
   limit: number;
@@ -1382,7 +1382,7 @@ export interface ThreadResponse {
   staleMs: number;
   /** The newest reply, deleted or not; 0 = none. */
   lastSeq: number;
-  /** Absent when the asking account does not follow it. */
+  /** Absent if the caller doesn't follow the thread. */
   followed: FollowedThread | undefined;
 }
 
@@ -1392,15 +1392,15 @@ export interface ThreadResponse {
  */
 export interface FollowThreadRequest {
   roomId: number;
-  /** The message that the thread is about; it need not have replies yet. */
+  /** The thread's root message, which doesn't need replies yet. */
   seq: number;
-  /** False follows it no more. */
+  /** False unfollows. */
   follow: boolean;
   requestId: string;
 }
 
 export interface FollowThreadResponse {
-  /** Absent when the account does not follow it now. */
+  /** Absent if the caller doesn't follow the thread now. */
   followed: FollowedThread | undefined;
   revision: number;
 }
@@ -1410,7 +1410,7 @@ export interface MarkReadRequest {
   roomId: number;
   seq: number;
   requestId: string;
-  /** The position in this thread instead of the one in the room; 0 = in the room. */
+  /** Moves the position in this thread instead; 0 = the room's position. */
   threadRootSeq: number;
 }
 
@@ -1434,11 +1434,11 @@ export interface SetReadReceiptsResponse {
 /** Sets the caller's private preferences for a room, on all devices. Unset fields don't change. */
 export interface SetRoomPreferenceRequest {
   roomId: number;
-  /** It stands first in lists. */
+  /** Lists the room first. */
   starred?:
     | boolean
     | undefined;
-  /** Its messages are counted, but clients show and notify of those only that mention the account. */
+  /** Its messages are still counted, but clients show counts and notify only for mentions. */
   muted?: boolean | undefined;
   requestId: string;
   /** Marks the room as unread from this visible message; 0 = no mark. The read position stays. */
@@ -1451,11 +1451,11 @@ export interface SetRoomPreferenceResponse {
 
 export interface RoomUnread {
   roomId: number;
-  /** With what is unread in threads that the account follows. */
+  /** Includes unread replies in followed threads. */
   unreadCount: number;
   readSeq: number;
   lastSeq: number;
-  /** Of those, the ones that mention the account. */
+  /** How many of those mention the account. */
   mentionCount: number;
 }
 
@@ -1492,14 +1492,14 @@ export interface PushSubscription {
   hideText: boolean;
   /** "Do not disturb" until this time, in milliseconds since the Unix epoch. */
   quietUntilMs: number;
-  /** Random, up to 64 characters. It names the subscription to the same browser's other sign-ins. */
+  /** Random, up to 64 characters. Identifies the subscription to the same browser's other sign-ins. */
   id?: string | undefined;
 }
 
 export interface GetPushRequest {
   consistency: Consistency;
   minRevision: number;
-  /** The id of the subscription that this browser made last, at any node's address. */
+  /** The id of this browser's latest subscription, at any node's address. */
   siblingId: string;
 }
 
@@ -1526,7 +1526,7 @@ export interface PushSibling {
   failing: boolean;
 }
 
-/** Creates the cluster's VAPID key, unless there is one. */
+/** Creates the cluster's VAPID key if there is none. */
 export interface CreatePushKeyRequest {
   requestId: string;
 }

@@ -41,10 +41,7 @@ import {
   WatchRequest,
 } from "./cluster_messages.ts";
 
-/**
- * The cluster, for operators. Status and StateHash answer without a login on a server that listens
- * on loopback only.
- */
+/** The operator API. Status and StateHash need no sign-in on a server that listens only on loopback. */
 export type ClusterDefinition = typeof ClusterDefinition;
 export const ClusterDefinition = {
   name: "Cluster",
@@ -58,7 +55,7 @@ export const ClusterDefinition = {
       responseStream: false,
       options: {},
     },
-    /** The status now, and again whenever roles, terms or contacts change. */
+    /** Streams the current status, then every change of role, term or contact. */
     watch: {
       name: "Watch",
       requestType: WatchRequest as typeof WatchRequest,
@@ -75,7 +72,7 @@ export const ClusterDefinition = {
       responseStream: false,
       options: {},
     },
-    /** A consistent copy of the chat state, while the node goes on. */
+    /** Streams a consistent snapshot of the chat while the node keeps running. */
     backup: {
       name: "Backup",
       requestType: BackupRequest as typeof BackupRequest,
@@ -84,7 +81,7 @@ export const ClusterDefinition = {
       responseStream: true,
       options: {},
     },
-    /** Changes of the membership, through any node; one at a time (P8). */
+    /** Membership changes go through any node, one at a time (P8). */
     addServer: {
       name: "AddServer",
       requestType: AddServerRequest as typeof AddServerRequest,
@@ -136,10 +133,7 @@ export const ClusterDefinition = {
   },
 } as const;
 
-/**
- * The cluster, for operators. Status and StateHash answer without a login on a server that listens
- * on loopback only.
- */
+/** The operator API. Status and StateHash need no sign-in on a server that listens only on loopback. */
 export type ClusterService = typeof ClusterService;
 export const ClusterService = {
   status: {
@@ -151,7 +145,7 @@ export const ClusterService = {
     responseSerialize: (value: StatusResponse): Buffer => Buffer.from(StatusResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): StatusResponse => StatusResponse.decode(value),
   },
-  /** The status now, and again whenever roles, terms or contacts change. */
+  /** Streams the current status, then every change of role, term or contact. */
   watch: {
     path: "/parley.v1.Cluster/Watch" as const,
     requestStream: false as const,
@@ -170,7 +164,7 @@ export const ClusterService = {
     responseSerialize: (value: StateHashResponse): Buffer => Buffer.from(StateHashResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): StateHashResponse => StateHashResponse.decode(value),
   },
-  /** A consistent copy of the chat state, while the node goes on. */
+  /** Streams a consistent snapshot of the chat while the node keeps running. */
   backup: {
     path: "/parley.v1.Cluster/Backup" as const,
     requestStream: false as const,
@@ -180,7 +174,7 @@ export const ClusterService = {
     responseSerialize: (value: BackupResponse): Buffer => Buffer.from(BackupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): BackupResponse => BackupResponse.decode(value),
   },
-  /** Changes of the membership, through any node; one at a time (P8). */
+  /** Membership changes go through any node, one at a time (P8). */
   addServer: {
     path: "/parley.v1.Cluster/AddServer" as const,
     requestStream: false as const,
@@ -245,12 +239,12 @@ export const ClusterService = {
 
 export interface ClusterServer extends UntypedServiceImplementation {
   status: handleUnaryCall<StatusRequest, StatusResponse>;
-  /** The status now, and again whenever roles, terms or contacts change. */
+  /** Streams the current status, then every change of role, term or contact. */
   watch: handleServerStreamingCall<WatchRequest, StatusResponse>;
   stateHash: handleUnaryCall<StateHashRequest, StateHashResponse>;
-  /** A consistent copy of the chat state, while the node goes on. */
+  /** Streams a consistent snapshot of the chat while the node keeps running. */
   backup: handleServerStreamingCall<BackupRequest, BackupResponse>;
-  /** Changes of the membership, through any node; one at a time (P8). */
+  /** Membership changes go through any node, one at a time (P8). */
   addServer: handleUnaryCall<AddServerRequest, AddServerResponse>;
   promoteServer: handleUnaryCall<PromoteServerRequest, PromoteServerResponse>;
   demoteServer: handleUnaryCall<DemoteServerRequest, DemoteServerResponse>;
@@ -275,7 +269,7 @@ export interface ClusterClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: StatusResponse) => void,
   ): ClientUnaryCall;
-  /** The status now, and again whenever roles, terms or contacts change. */
+  /** Streams the current status, then every change of role, term or contact. */
   watch(request: WatchRequest, options?: Partial<CallOptions>): ClientReadableStream<StatusResponse>;
   watch(
     request: WatchRequest,
@@ -297,14 +291,14 @@ export interface ClusterClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: StateHashResponse) => void,
   ): ClientUnaryCall;
-  /** A consistent copy of the chat state, while the node goes on. */
+  /** Streams a consistent snapshot of the chat while the node keeps running. */
   backup(request: BackupRequest, options?: Partial<CallOptions>): ClientReadableStream<BackupResponse>;
   backup(
     request: BackupRequest,
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<BackupResponse>;
-  /** Changes of the membership, through any node; one at a time (P8). */
+  /** Membership changes go through any node, one at a time (P8). */
   addServer(
     request: AddServerRequest,
     callback: (error: ServiceError | null, response: AddServerResponse) => void,

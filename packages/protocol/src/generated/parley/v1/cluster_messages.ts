@@ -28,7 +28,7 @@ export namespace MemberRole {
 }
 
 export const MemberState = {
-  /** MEMBER_STATE_UNSPECIFIED - Not in contact, so not known. */
+  /** MEMBER_STATE_UNSPECIFIED - Unknown, because the member is unreachable. */
   MEMBER_STATE_UNSPECIFIED: 0,
   MEMBER_STATE_FOLLOWER: 1,
   MEMBER_STATE_CANDIDATE: 2,
@@ -53,48 +53,48 @@ export interface Member {
   raftId: number;
   role: MemberRole;
   state: MemberState;
-  /** host:port of gRPC. */
+  /** The gRPC host:port. */
   address: string;
   /** For browsers: host:port, or an origin such as https://chat.example.org; empty = none. */
   httpAddress: string;
   commitIndex: number;
   appliedIndex: number;
-  /** What the leader knows this member to have on disk. */
+  /** The last index that the leader knows is on this member's disk. */
   matchIndex: number;
-  /** Since the answering node last heard of it; 0 for itself. */
+  /** Time since the responding node last heard from it; 0 for itself. */
   lastContactMs: number;
   healthy: boolean;
   term: number;
   /** Entries behind the leader's commit index. */
   lag: number;
-  /** Of the server's disk; another one under the same id is another server (P9). */
+  /** Identifies the server's disk. A new disk under the same id is a new server (P9). */
   serverUuid: string;
   /** Its intended role. A learner is promoted to it after catching up. */
   targetRole: MemberRole;
   storage:
     | MemberStorage
     | undefined;
-  /** The newest state version that its program knows; 0 = not known. */
+  /** The newest state version that it supports; 0 = unknown. */
   stateVersion: number;
-  /** How much the operator prefers it as leader; 0 = not more than others. */
+  /** Its leadership priority, set by the operator; 0 = no preference. */
   priority: number;
   /** An estimate of the snapshot and log bytes that it still needs; 0 = none, or unknown. */
   bytesToGo: number;
-  /** What its own clock says, milliseconds since the Unix epoch; 0 = not known. */
+  /** Its own clock, in milliseconds since the Unix epoch; 0 = unknown. */
   clockMs: number;
 }
 
-/** What a member has on its disk; told about once a second. */
+/** A member's disk usage, reported about once a second. */
 export interface MemberStorage {
-  /** The log begins after this index: everything up to it is in the chat file alone. */
+  /** The log starts after this index. Everything up to it is only in the chat file. */
   compactedIndex: number;
   logBytes: number;
   chatBytes: number;
-  /** Copies of the chat file for others, their bytes, and the age of the oldest. */
+  /** Snapshots kept for others: their number, their size, and the age of the oldest. */
   copies: number;
   copyBytes: number;
   copyAgeMs: number;
-  /** The log is kept from here, because a voting data node has no more; 0 without witnesses. */
+  /** The log is kept from here for a voting data node that still needs it; 0 without witnesses. */
   dataFloor: number;
   /** Free space is below the reserve. It would refuse writes, so it leads only if no other can. */
   diskLow: boolean;
@@ -102,15 +102,15 @@ export interface MemberStorage {
   backup: BackupReport | undefined;
 }
 
-/** A member's part in the scheduled backups. */
+/** A member's scheduled backup status. */
 export interface BackupReport {
   intervalMs: number;
   /** The cluster's last backup that it knows of, in milliseconds since the Unix epoch; 0 = none. */
   lastAtMs: number;
-  /** It can make the next one. */
+  /** It can take the next backup. */
   ready: boolean;
   running: boolean;
-  /** Its failed attempts at the backup that is due. */
+  /** Its failed attempts at the backup now due. */
   failures: number;
   /** What went wrong, and what to do; empty = nothing. */
   problem: string;
@@ -125,14 +125,14 @@ export interface StatusResponse {
   leaderId: number;
   term: number;
   members: Member[];
-  /** The node that answers. */
+  /** The responding node. */
   nodeId: number;
   hasQuorum: boolean;
-  /** Age of the answering node's data when there is no quorum; 0 otherwise. */
+  /** Age of the responding node's data if there is no quorum; 0 otherwise. */
   staleMs: number;
-  /** The answering node has been removed from the cluster and serves no more. */
+  /** The responding node was removed from the cluster and has stopped serving. */
   removed: boolean;
-  /** A change of several members is being carried out: the old and the new majority are both needed. */
+  /** A joint membership change is in progress, so both the old and the new majority are needed. */
   joint: boolean;
   /**
    * The version of the replicated state. Newer operations fail with NOT_YET_SUPPORTED until every
@@ -147,9 +147,9 @@ export interface WatchRequest {
 }
 
 export interface StateHashRequest {
-  /** Wait (at most the deadline) until this index is applied and answer for it; 0 = now. */
+  /** Waits, up to the deadline, until this index is applied, and returns its hash; 0 = the latest. */
   atIndex: number;
-  /** Also compute it from the tables, whole: finds damage on the disk. Takes about 10 ms a MiB. */
+  /** Also recomputes the hash from the tables, to find disk damage. Takes about 10 ms per MiB. */
   deep: boolean;
 }
 
@@ -166,18 +166,18 @@ export interface StateHashResponse {
 export interface BackupRequest {
 }
 
-/** What a backup is; the first answer. */
+/** Describes a backup. It comes first in the stream. */
 export interface BackupHead {
-  /** Of the layout of backups and of the chat file in them. */
+  /** The format version of the backup and the chat file in it. */
   formatVersion: number;
   clusterId: string;
-  /** Everything up to this revision is in it, and nothing after it. */
+  /** The backup contains everything up to this revision, and nothing later. */
   revision: number;
   term: number;
   bytes: number;
   sha256: Uint8Array;
   stateHash: string;
-  /** By the clock of the node that made it. */
+  /** By the clock of the node that took it. */
   madeAtMs: number;
 }
 
@@ -197,7 +197,7 @@ export interface BackupResponse {
 export interface AddServerRequest {
   id: number;
   address: string;
-  /** Leave it a read replica: it serves clients and never votes. */
+  /** Keeps it as a read replica, which serves clients and never votes. */
   learner: boolean;
 }
 
@@ -205,7 +205,7 @@ export interface AddServerResponse {
   member: Member | undefined;
 }
 
-/** Makes a learner that has caught up a voter. */
+/** Promotes a caught-up learner to voter. */
 export interface PromoteServerRequest {
   id: number;
 }
@@ -213,10 +213,10 @@ export interface PromoteServerRequest {
 export interface PromoteServerResponse {
 }
 
-/** Makes a voter a learner. */
+/** Demotes a voter to learner. */
 export interface DemoteServerRequest {
   id: number;
-  /** Even if fewer voters than a majority are left alive. */
+  /** Proceeds even if no majority of voters would be left running. */
   force: boolean;
 }
 
@@ -225,18 +225,18 @@ export interface DemoteServerResponse {
 
 export interface RemoveServerRequest {
   id: number;
-  /** Even if fewer voters than a majority are left alive. */
+  /** Proceeds even if no majority of voters would be left running. */
   force: boolean;
 }
 
 export interface RemoveServerResponse {
 }
 
-/** Removes one server and makes a learner that has caught up a voter in its place, in one change. */
+/** Replaces a server with a caught-up learner, which becomes a voter, in a single change. */
 export interface ReplaceServerRequest {
   oldId: number;
   newId: number;
-  /** Even if fewer voters than a majority are left alive. */
+  /** Proceeds even if no majority of voters would be left running. */
   force: boolean;
 }
 
@@ -244,7 +244,7 @@ export interface ReplaceServerResponse {
 }
 
 export interface TransferLeadershipRequest {
-  /** 0 = whoever has the most. */
+  /** 0 = the most up-to-date server. */
   toId: number;
 }
 

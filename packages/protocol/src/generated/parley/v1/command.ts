@@ -30,11 +30,11 @@ export interface RegisterCommand {
   tokenHash: Uint8Array;
   tokenTtlMs: number;
   device: string;
-  /** No set-up token was shown where one is needed: refused while the instance has no owner. */
+  /** A required set-up token was missing, so this is refused while the instance has no owner. */
   notOwner: boolean;
-  /** Other machines can reach the instance, so it takes an invite unless the owner chose a mode. */
+  /** Other machines can reach the instance, so an invite is needed unless the owner chose a mode. */
   inviteOnlyByDefault: boolean;
-  /** SHA-256 of the secret of an invite; empty = none. */
+  /** SHA-256 of an invite's secret; empty = none. */
   inviteHash: Uint8Array;
 }
 
@@ -74,7 +74,7 @@ export interface CreatePasswordLinkCommand {
   ttlMs: number;
 }
 
-/** By nobody: the secret says whose it is. */
+/** Has no actor: the secret identifies the account. */
 export interface UsePasswordLinkCommand {
   secretHash: Uint8Array;
   passwordHash: string;
@@ -135,7 +135,7 @@ export interface DeleteRoomCommand {
 
 export interface JoinRoomCommand {
   roomId: number;
-  /** SHA-256 of the secret of an invite; empty = none. */
+  /** SHA-256 of an invite's secret; empty = none. */
   inviteHash: Uint8Array;
 }
 
@@ -177,7 +177,7 @@ export interface OpenDirectCommand {
 }
 
 export interface OpenGroupCommand {
-  /** Everybody including the actor, ascending. */
+  /** Everyone, including the actor, in ascending order. */
   accountIds: number[];
 }
 
@@ -194,7 +194,7 @@ export interface SendCommand {
   clientMessageId: string;
   replyToSeq: number;
   afterClientMessageId: string;
-  /** Found in the body where the send was proposed; apply keeps those who are members. */
+  /** Parsed from the body by the proposing node. Apply keeps only the room's members. */
   mentionIds: number[];
   mentionsRoom: boolean;
   threadRootSeq: number;
@@ -222,7 +222,7 @@ export interface MarkReadCommand {
   threadRootSeq: number;
 }
 
-/** The leader's own, when every member knows commands of this version: from here on they may follow. */
+/** Proposed by the leader once every member supports this version. Enables its commands. */
 export interface RaiseStateVersionCommand {
   stateVersion: number;
 }
@@ -262,7 +262,7 @@ export interface MuteMemberCommand {
 
 export interface SetRoomPreferenceCommand {
   roomId: number;
-  /** Unset = as it is. */
+  /** Unset = unchanged. */
   starred?: boolean | undefined;
   muted?: boolean | undefined;
   markedSeq?: number | undefined;
@@ -296,20 +296,20 @@ export interface PushResult {
   gone: boolean;
 }
 
-/** How a message's row keeps its files; no command. */
+/** Not a command: how a message's row stores its files. */
 export interface AttachmentList {
   attachments: Attachment[];
 }
 
-/** How it keeps its mentions. */
+/** Not a command: how a message's row stores its mentions. */
 export interface MentionList {
   accountIds: number[];
   room: boolean;
-  /** Those of them for whom it does not count, since they have blocked the author. Nobody is told. */
+  /** Mentioned accounts that have blocked the author, so it doesn't count. No one is told. */
   silentIds: number[];
 }
 
-/** How a message's row keeps its reactions; no command. */
+/** Not a command: how a message's row stores its reactions. */
 export interface ReactionList {
   reactions: Reaction[];
 }
@@ -322,7 +322,7 @@ export interface Command {
   version: number;
   /** The cluster's time when the leader accepted it, in milliseconds since the Unix epoch. */
   stampMs: number;
-  /** Who does it; 0 for Register, and where the leader does it. */
+  /** The acting account; 0 for Register and the leader's own commands. */
   accountId: number;
   /** The session it came through; 0 = none. */
   sessionId: number;

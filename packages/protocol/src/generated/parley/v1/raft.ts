@@ -19,8 +19,8 @@ import {
 import { CopyFrame, CopyProgress, PeerFrame } from "./raft_messages.ts";
 
 /**
- * Peers. Each node dials every other: frames of consensus flow from the dialler on the stream it
- * opened; the answering direction carries only the hello and a refusal.
+ * The peer service. Each node dials every other, and sends its Raft frames on the stream it opened.
+ * The reverse direction carries only the hello and a refusal.
  */
 export type RaftDefinition = typeof RaftDefinition;
 export const RaftDefinition = {
@@ -51,8 +51,8 @@ export const RaftDefinition = {
 } as const;
 
 /**
- * Peers. Each node dials every other: frames of consensus flow from the dialler on the stream it
- * opened; the answering direction carries only the hello and a refusal.
+ * The peer service. Each node dials every other, and sends its Raft frames on the stream it opened.
+ * The reverse direction carries only the hello and a refusal.
  */
 export type RaftService = typeof RaftService;
 export const RaftService = {

@@ -143,18 +143,18 @@ export interface Error {
   code: number;
   reason: string;
   message: string;
-  /** A retry can help after this delay; 0 = a retry does not help. */
+  /** How long to wait before retrying; 0 = retrying won't help. */
   retryAfterMs: number;
-  /** The leader's node id where it is known and matters. */
+  /** The leader's node id, if known and relevant. */
   leaderId: number;
-  /** The node's applied revision where it matters (BEHIND). */
+  /** The node's applied revision, if relevant (BEHIND). */
   revision: number;
   /**
    * What the error is about, such as "password"; may be empty. The list can grow: see SUBJECTS in
    * packages/protocol.
    */
   subject: string;
-  /** The bound that would have been passed, in the subject's unit; 0 = not said. */
+  /** The limit that would have been exceeded, in the subject's unit; 0 = not given. */
   limit: number;
   /** The username, room name or search filter concerned; may be empty. */
   named: string;
@@ -162,36 +162,36 @@ export interface Error {
 
 export interface NodeAddress {
   id: number;
-  /** host:port of gRPC. */
+  /** The gRPC host:port. */
   address: string;
   /** For browsers: host:port, or an origin such as https://chat.example.org; empty = none. */
   httpAddress: string;
 }
 
-/** What the node knows of a member, for people. */
+/** What the node knows about a member, for display. */
 export interface MemberView {
   nodeId: number;
   role: MemberRole;
-  /** It is this node, or in touch with it. Changes are reported at least a few seconds apart. */
+  /** It is this node, or reachable from it. Changes are reported at least a few seconds apart. */
   heard: boolean;
   /** Its clock differs from the others' by a minute or more. */
   clockDiffers: boolean;
 }
 
-/** What a client needs to know of the cluster; pushed whenever it changes. */
+/** What a client needs to know about the cluster; pushed on every change. */
 export interface ClusterView {
   clusterId: string;
   nodes: NodeAddress[];
   /** 0 = no leader known. */
   leaderId: number;
   term: number;
-  /** Whether this node is in touch with a leader that has a quorum. */
+  /** Whether this node can reach a leader that has a quorum. */
   hasQuorum: boolean;
-  /** Age of this node's data when it is not; 0 otherwise. */
+  /** Age of this node's data if it can't; 0 otherwise. */
   staleMs: number;
-  /** All members, witnesses and learners too; empty: the node's program is older. */
+  /** All members, including witnesses and learners; empty from older nodes. */
   members: MemberView[];
-  /** Says which operations work. It rises once every server is upgraded. Absent from older nodes. */
+  /** Determines which operations work. Increases once all servers are upgraded. Older nodes omit it. */
   stateVersion?: number | undefined;
 }
 
@@ -220,12 +220,12 @@ export interface Welcome {
     | undefined;
   /** What the node has applied. */
   revision: number;
-  /** What the servers' clocks say together, for showing times; milliseconds since the Unix epoch. */
+  /** Cluster time, for displaying times; milliseconds since the Unix epoch. */
   serverTimeMs: number;
 }
 
 export interface Request {
-  /** Chosen by the client, unique among its unanswered requests of the session; never 0. */
+  /** Chosen by the client; unique among the session's pending requests, and never 0. */
   id: number;
   /** How long the node may take, in milliseconds; 0 = the node's default. */
   timeoutMs: number;
@@ -363,7 +363,7 @@ export interface Reply {
     | undefined;
 }
 
-/** How far a member has the log on its disk, as far as the node knows. */
+/** How much of the log is on a member's disk, as far as the node knows. */
 export interface NodePosition {
   nodeId: number;
   revision: number;
@@ -386,7 +386,7 @@ export interface Typing {
 }
 
 /**
- * Somebody is typing in one of the subscriber's rooms. It ends with their next message, or after
+ * Someone is typing in one of the subscriber's rooms. It ends with their next message, or after
  * about 6 s. Handle it before the frame's events, which may contain that message.
  */
 export interface Typist {
@@ -439,23 +439,23 @@ export interface Pong {
 }
 
 /**
- * The cursor is foreign or too old: drop the cache (never the outbox), load rooms and history anew;
- * events follow from `revision`.
+ * The cursor is from another cluster or too old. Drop the cache (never the outbox), and reload
+ * rooms and history. Events follow from `revision`.
  */
 export interface Resync {
   reason: string;
   revision: number;
 }
 
-/** The node ends the session; reconnect (elsewhere), resume from `cursor`. */
+/** The node is ending the session. Reconnect (elsewhere) and resume from `cursor`. */
 export interface GoAway {
   reason: string;
-  /** The last revision that was sent whole; 0 = the session had no subscription. */
+  /** The last revision sent in full; 0 = the session had no subscription. */
   cursor: number;
   retryAfterMs: number;
 }
 
-/** Any fields may stand together; they are handled in the order of their numbers. */
+/** Fields may be combined, and are handled in field order. */
 export interface ClientFrame {
   hello: Hello | undefined;
   requests: Request[];
@@ -471,8 +471,8 @@ export interface ServerFrame {
   replies: Reply[];
   events: Event[];
   /**
-   * Everything visible up to this revision has been sent (moves a cursor past invisible revisions);
-   * 0 = says nothing.
+   * Everything visible up to this revision has been sent, so the cursor can skip invisible
+   * revisions; 0 = unset.
    */
   cursor: number;
   cluster: ClusterView | undefined;
