@@ -137,8 +137,8 @@ describe("copies of the chat file", () => {
     damageMessagesPage(running.node(leader).db_path);
     await running.restart(away);
     await running.waitDead(leader);
-    expect(logOf(running, leader)).toMatch(/this node stops: .*the chat file is damaged/);
-    expect(logOf(running, leader)).toContain("handing leadership over");
+    expect(logOf(running, leader)).toMatch(/this node is stopping: .*the chat file is damaged/);
+    expect(logOf(running, leader)).toContain("handing over leadership");
     await until(
       () => logOf(running, away).includes("a copy of the chat file was installed"),
       "another leader's copy to be installed",
@@ -275,7 +275,7 @@ describe("copies of the chat file", () => {
     const restored = parley("restore", file, "--config", config);
     expect(restored.text).toMatch(new RegExp(`revision ${revision}`));
     const again = parley("restore", file, "--config", config);
-    expect(again.text).toMatch(/there is data of a node already/);
+    expect(again.text).toMatch(/a node's data already exists/);
 
     cluster = await DevCluster.start(3, fresh);
     const now = cluster;

@@ -69,7 +69,7 @@ test("an election, a lost node, its return and a full disk are sentences", SLOW,
   await said(`WARN  n${other} lost contact with n${first}: check its process and the network`);
   await said(new RegExp(`n[^${first}] is elected leader`));
   await start(first);
-  await said(`INFO  n${other} is in contact with n${first} again`);
+  await said(`INFO  n${other} regained contact with n${first}`);
 
   three.leaveFree(first, 256 * 1024);
   await said(`WARN  n${first} the disk is nearly full`);
@@ -83,6 +83,6 @@ test("an election, a lost node, its return and a full disk are sentences", SLOW,
     await client.send(room?.id ?? 0, "filler ".repeat(500));
     return !three.servers[first].isRunning;
   }, "the disk to fill");
-  await said(/FATAL .*The disk is full: make room, then start the node again/);
+  await said(/FATAL .*The disk is full\. Free up space and restart the node/);
   expect(lines().filter((line) => !TEXT.test(line))).toEqual([]);
 });

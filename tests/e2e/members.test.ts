@@ -280,7 +280,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     for (const args of [replace, [...replace, address4]]) {
       const again = await parley(...args);
       expect(again, again.output).toMatchObject({ code: 0 });
-      expect(again.output).toContain(`server 4 has taken the place of server ${old}: voters`);
+      expect(again.output).toContain(`server 4 replaced server ${old}: voters`);
     }
     const elsewhere = await parley(...replace, `127.0.0.1:${await freePort()}`);
     expect(elsewhere, elsewhere.output).toMatchObject({ code: 1 });

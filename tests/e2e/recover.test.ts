@@ -75,7 +75,7 @@ test("P6: a new cluster from one survivor's disk", { tags: "slow", timeout: 300_
   for (const id of [1, 3, 4]) rmSync(join(dir, `n${id}`), { recursive: true });
 
   const onto = await recover(disk, "--yes");
-  expect(onto.stderr).toContain("there is data of a node already");
+  expect(onto.stderr).toContain("a node's data already exists");
   renameSync(join(dir, `n${SURVIVOR}`), join(dir, "old"));
   const kept = join(dir, "old/parley.db");
   const looked = await recover(kept, "--dry-run", "--json");

@@ -125,7 +125,7 @@ test.skipIf(!CAN_MOUNT)(
     const before = backups().length;
     await eventually("a backup elsewhere", () => backups().length > before);
     expect((await parley("status", "--server", others[1].address)).out).toMatch(
-      /n1: .*is full. Make room/,
+      /n1: .*is full. It needs space/,
     );
     const made = first.output.flatMap(
       (line) => /backed up to \S+\/([\w.-]+)/.exec(line)?.[1] ?? [],

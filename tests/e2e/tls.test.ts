@@ -181,7 +181,7 @@ describe("a cluster with certificates", () => {
     client.close();
     expect(error).toMatchObject({
       reason: "CERTIFICATE_REFUSED",
-      message: "the certificate is node 2's, but node 3 says that it speaks",
+      message: "the certificate is for node 2, but the peer claims to be node 3",
     });
   });
 
@@ -208,7 +208,7 @@ describe("a cluster with certificates", () => {
     // An unusable certificate is only logged.
     writePair(certs, "node-1", await lab.sign("node", "1", { validity: EXPIRED }), true);
     // The node may first complain of a half-written pair.
-    const complaint = /the old ones stay in use: .*node-1\.crt: the certificate expired on/;
+    const complaint = /keeping the old ones: .*node-1\.crt: the certificate expired on/;
     await until(() => complaint.test(logOf(1)), "the node to complain");
     expect(await shownAt(grpc)).toBe(issued.certificate);
     expect(cluster.node(1).pid).toBe(pid);

@@ -111,7 +111,7 @@ test("a newer program comes to one server after the other; what it brings is the
   await servers[4]?.stop();
   servers[4]?.run(args(4), OLDER_PROGRAM);
   await until(() => servers[4]?.isRunning === false, "the older program to refuse");
-  expect(servers[4]?.says("it is too old, start the newer one")).toBe(true);
+  expect(servers[4]?.says("run a newer Parley")).toBe(true);
   // It must not set newer files aside as damaged, or downgrading all servers would lose the chat.
   expect(readdirSync(join(dir, "n5")).filter((name) => name.includes("corrupt"))).toEqual([]);
   servers[4]?.run(args(4));
@@ -123,7 +123,7 @@ test("a newer program comes to one server after the other; what it brings is the
   const refused = await parley(...add, "--wait", "120");
   expect(refused, refused.output).toMatchObject({ code: 1 });
   expect(refused.output).toContain("TOO_OLD");
-  expect(refused.output).toContain("start the newer Parley there");
+  expect(refused.output).toContain("upgrade Parley on that server");
   expect((await statusOf(addresses[0] ?? ""))?.members).toHaveLength(SIZE);
   await late.stop();
   late.start(addresses);

@@ -56,13 +56,13 @@ export function badInputTests(): void {
     const shell = new Shell("owner");
     await configure(shell, 1);
     const script = `mkdir n1; setpriv --reuid=65534 ${serverCommand(1)}`;
-    await expectRefusal(shell, script, 1, /may not read and write .*n1/);
+    await expectRefusal(shell, script, 1, /can't read and write .*n1/);
   });
 
   asRoot("a full disk is named", async () => {
     const shell = new Shell("full");
     await configure(shell, 1);
     const script = `mount -t tmpfs -o size=16k none n1 && ${serverCommand(1)}`;
-    await expectRefusal(shell, `mkdir n1; unshare --mount sh -c "${script}"`, 1, /make room/i);
+    await expectRefusal(shell, `mkdir n1; unshare --mount sh -c "${script}"`, 1, /free up space/i);
   });
 }

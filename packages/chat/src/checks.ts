@@ -22,12 +22,12 @@ export function accountGone(): ParleyError {
 }
 
 export function accountDeactivated({ username: named }: { username: string }): ParleyError {
-  const message = `The account ${named} is deactivated. The instance's owner can reactivate it.`;
+  const message = `The account ${named} is deactivated. The instance owner can reactivate it.`;
   return new ParleyError("PERMISSION_DENIED", message, { subject: "account", named });
 }
 
 export function sessionEnded(): ParleyError {
-  return new ParleyError("UNAUTHENTICATED", "The session has ended; log in again.");
+  return new ParleyError("UNAUTHENTICATED", "Your session has ended. Sign in again.");
 }
 
 /** Throws INVALID_ARGUMENT unless the condition holds. */
@@ -44,7 +44,7 @@ export function isId(value: number): boolean {
 }
 
 export function checkId(id: number, owner: "A room" | "An account"): void {
-  if (!isId(id)) throw invalid(`${owner}'s id is a positive number.`);
+  if (!isId(id)) throw invalid(`${owner}'s id must be a positive number.`);
 }
 
 export function checkRoomId({ roomId }: { readonly roomId: number }): void {
@@ -56,7 +56,7 @@ export function checkAccountId({ accountId }: { readonly accountId: number }): v
 }
 
 export function checkSeq(seq: number, min: 0 | 1): void {
-  ensure(isWhole(seq) && seq >= min, "A sequence number is out of bounds.");
+  ensure(isWhole(seq) && seq >= min, "A sequence number is out of range.");
 }
 
 export function checkRoomAndSeq(command: { readonly roomId: number; readonly seq: number }): void {
@@ -65,5 +65,5 @@ export function checkRoomAndSeq(command: { readonly roomId: number; readonly seq
 }
 
 export function checkSecretHash(hash: Uint8Array): void {
-  ensure(hash.length === 32, "A secret's hash has 32 bytes.");
+  ensure(hash.length === 32, "A secret's hash must be 32 bytes.");
 }

@@ -24,7 +24,7 @@ export type CheckedCommand = Command & { readonly op: Op };
 export function rulesOf(op: Pick<Op, "$case"> | undefined): AnyCommandRules {
   const rules = op && ENTRIES.get(op.$case)?.command;
   if (rules !== undefined) return rules;
-  throw new ParleyError("UNKNOWN_OPERATION", "The command names no known operation.");
+  throw new ParleyError("UNKNOWN_OPERATION", "The command's operation is unknown.");
 }
 
 export function versionOf(op: Op): number {
@@ -75,7 +75,7 @@ export function decodeCommand(bytes: Uint8Array): Command | number {
     // What follows the version may be beyond this program.
     const version = versionNeeded(bytes);
     if (version > STATE_VERSION) return version;
-    throw new ParleyError("MALFORMED", "The command is not readable.");
+    throw new ParleyError("MALFORMED", "The command is malformed.");
   }
 }
 
@@ -86,22 +86,22 @@ export function checkBounds(command: Command): asserts command is CheckedCommand
   if (version !== versionOf(op)) {
     throw new ParleyError(
       "PROTOCOL_VERSION",
-      `This command is not known here in version ${version}.`,
+      `This server doesn't support this command in version ${version}.`,
     );
   }
-  ensure(isWhole(stampMs, STAMP_MS_MAX), "The command's time stamp is out of bounds.");
+  ensure(isWhole(stampMs, STAMP_MS_MAX), "The command's timestamp is out of range.");
   const hasRightActor = "apply" in rules ? isId(accountId) : accountId === 0;
-  ensure(hasRightActor, "The command names no account, or one where none belongs.");
-  ensure(isWhole(sessionId), "The session's id is out of bounds.");
+  ensure(hasRightActor, "The command's account is missing or not allowed.");
+  ensure(isWhole(sessionId), "The session id is out of range.");
   const hasRightId = rules.retryKey === "idempotent" ? requestId.length <= 64 : isUuidV7(requestId);
-  ensure(hasRightId, "A request id is a UUID of version 7 in lower case.");
+  ensure(hasRightId, "A request id must be a lowercase UUIDv7.");
   rules.check?.(op.value);
 }
 
 /** Why a command that another node built must not be proposed. Never throws. */
 export function checkCommand(given: Uint8Array | Command): ParleyError | undefined {
   if (given instanceof Uint8Array && given.length > COMMAND_BYTES_MAX) {
-    return new ParleyError("TOO_LARGE", `A command has at most ${COMMAND_BYTES_MAX} bytes.`);
+    return new ParleyError("TOO_LARGE", `A command can be at most ${COMMAND_BYTES_MAX} bytes.`);
   }
   try {
     const command = given instanceof Uint8Array ? decodeCommand(given) : given;
@@ -124,7 +124,7 @@ function checkNormalised(op: Op): void {
   const normal = normalise?.(op.value) ?? op.value;
   if (normal === op.value) return;
   for (const [field, value] of Object.entries(normal)) {
-    ensure(Reflect.get(op.value, field) === value, `${normalised} is not in its normalised form.`);
+    ensure(Reflect.get(op.value, field) === value, `${normalised} is not normalised.`);
   }
 }
 

@@ -12,7 +12,7 @@ export class ProgramTooOldError extends Error {
   readonly code = "ERR_PROGRAM_TOO_OLD";
 
   constructor(found: string) {
-    super(`${found}: it is too old, start the newer one`);
+    super(`${found}: run a newer Parley`);
   }
 }
 

@@ -57,7 +57,7 @@ test.each([
   ["...", "a letter or a digit"],
   ["a".repeat(65), "64 bytes"],
   ["€".repeat(30), "64 bytes"],
-  ["\ud800", "well-formed"],
+  ["\ud800", "valid Unicode"],
 ])("%j is no username: %s", (username, why) => {
   expect(() => validateUsername(username)).toThrow(why);
 });

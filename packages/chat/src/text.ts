@@ -42,7 +42,7 @@ export const LINES = {
 
 export function checkLine({ what, subject, bytesMax }: Line, text: string, bytesMin = 1): void {
   if (!text.isWellFormed())
-    throw new ParleyError("MALFORMED", `${what} is not well-formed text.`, { subject });
+    throw new ParleyError("MALFORMED", `${what} is not valid Unicode.`, { subject });
   if (text.length < bytesMin) throw invalid(`${what} must not be empty.`, subject);
   if (longerThan(text, bytesMax))
     throw tooLarge(`${what} is longer than ${bytesMax} bytes.`, subject, bytesMax);
@@ -79,7 +79,7 @@ export function validateUsername(username: string): string {
 /** Refuses what could pass for another name. */
 function checkLook({ what }: Line, shown: string): void {
   if (mixesConfusables(shown)) {
-    const why = "mixes letters of alphabets that look alike";
+    const why = "mixes alphabets that look alike";
     throw invalid(`${what} ${why}: use only one in each word.`, "look_alikes");
   }
   ensure(!stacksMarks(shown), `${what} has too many marks on one letter.`, "marks");
@@ -142,7 +142,7 @@ function checkPasswordSize(password: string): void {
 /** Passwords are compared in NFKC, so that any keyboard can type them. */
 export function validatePassword(password: string): string {
   if (!password.isWellFormed()) {
-    throw new ParleyError("MALFORMED", "The password is not well-formed text.");
+    throw new ParleyError("MALFORMED", "The password is not valid Unicode.");
   }
   checkPasswordSize(password);
   const typed = password.normalize("NFKC");
@@ -163,5 +163,5 @@ const SECRET = /^[A-Za-z0-9_-]+$/;
 export function validateSecret(secret: string): string {
   const { secretCharactersMin: min, secretCharactersMax: max } = LIMITS;
   if (secret.length >= min && secret.length <= max && SECRET.test(secret)) return secret;
-  throw invalid(`A secret has ${min}–${max} characters of base64url.`);
+  throw invalid(`A secret must be ${min}–${max} base64url characters.`);
 }

@@ -131,7 +131,7 @@ export class ParleyClient {
       stopListening();
       result.settle(why === undefined ? undefined : new ParleyError("CANCELLED", why));
     };
-    const onAbort = () => finish("the waiting was given up");
+    const onAbort = () => finish("the wait was cancelled");
     const result = deferred<void>(signal, onAbort);
     const stopListening = this.onState(({ phase }) => {
       if (phase === "online") finish();
@@ -268,7 +268,7 @@ export class ParleyClient {
   ): Promise<CallResult<N>> {
     if (this.#session.phase === "closed") return Promise.reject(closed());
     if (this.#session.signIn.token === "" && OPERATIONS[name].auth === "account") {
-      return Promise.reject(new ParleyError("UNAUTHENTICATED", "nobody is signed in"));
+      return Promise.reject(new ParleyError("UNAUTHENTICATED", "not signed in"));
     }
     return this.#session.calls.call(name, fields, options);
   }

@@ -110,7 +110,7 @@ export class FileOutbox implements OutboxStore {
   async #load(handle: FileHandle): Promise<void> {
     const { size } = await handle.stat();
     if (size > FILE_BYTES_MAX) {
-      throw new ParleyError("LIMIT_REACHED", `${this.#path} has ${size} bytes, more than it may`);
+      throw new ParleyError("LIMIT_REACHED", `${this.#path} is too large (${size} bytes)`);
     }
     const content = await handle.readFile();
     const whole = content.lastIndexOf(0x0a) + 1;

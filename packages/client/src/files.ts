@@ -45,7 +45,7 @@ export async function uploadFile(
   if (size === 0)
     throw new ParleyError("INVALID_ARGUMENT", "an empty file can't be sent", { subject: "file" });
   if (size > LIMITS.fileBytesMax) {
-    const message = `a file has at most ${LIMITS.fileBytesMax / 1024 / 1024} MiB`;
+    const message = `a file can be at most ${LIMITS.fileBytesMax / 1024 / 1024} MiB`;
     throw new ParleyError("TOO_LARGE", message, { subject: "file", limit: LIMITS.fileBytesMax });
   }
   const file = { clientFileId, name: fileNameOf(name), size, sha256: await hash(bytes) };
@@ -57,7 +57,7 @@ export async function uploadFile(
     // An explicit deadline exempts the chunk from `quorumPatienceMs`.
     const deadlineMs = TIMING.writeDeadlineMs;
     const { received } = await client.call("upload", part, { signal, deadlineMs });
-    if (received <= offset) throw new ParleyError("INTERNAL", "the node takes nothing of the file");
+    if (received <= offset) throw new ParleyError("INTERNAL", "the upload made no progress");
     offset = received;
     onProgress?.({ done: offset, size });
   }
@@ -99,5 +99,5 @@ export async function downloadPreview(
 }
 
 function corrupt(): ParleyError {
-  return new ParleyError("CORRUPT", "the file is not what was promised");
+  return new ParleyError("CORRUPT", "the downloaded file doesn't match the attachment");
 }

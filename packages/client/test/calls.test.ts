@@ -154,7 +154,7 @@ test("a read has a deadline of 10 s, a write of 30 s, and a write says that it m
   node(1).mode = "up";
   node(1).onRequest = () => {};
   await clock.advance(6_000);
-  expect((sent.error as Error).message).toContain("not known");
+  expect((sent.error as Error).message).toContain("outcome is unknown");
 });
 
 test("P2, P6: who would rather be told hears that there is no majority, and nothing was sent that may still happen", async () => {

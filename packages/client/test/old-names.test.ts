@@ -14,5 +14,5 @@ test("a transport still works under the names of 0.1.0", async () => {
 });
 
 test("a client without a transport is refused at once", () => {
-  expect(() => new ParleyClient({ servers: "one:1" })).toThrow("needs the option `transport`");
+  expect(() => new ParleyClient({ servers: "one:1" })).toThrow("needs the `transport` option");
 });

@@ -160,7 +160,7 @@ test("closing ends the iteration, tells the node, and makes room for another sub
   const { clock, client, node } = await startedWorld(1);
   const subscription = client.subscribe({ afterRevision: 10 });
   await clock.advance(1);
-  expect(() => client.subscribe()).toThrow("subscription already");
+  expect(() => client.subscribe()).toThrow("already subscribed");
   node(1).session.send({ events: [messageEvent(11), messageEvent(12)] });
   await clock.advance(1);
   const seen: number[] = [];

@@ -8,8 +8,8 @@ export class StartupError extends Error {
 /** The disk holds less than this node acknowledged (P9). `found` describes the evidence. */
 export function wipedDisk(found: string): StartupError {
   return new StartupError(
-    `${found}, so this node counts as wiped and may not vote. If the newest disk can be brought back, bring it back. Else move the node's files ` +
-      "away and start it again: with an empty disk it asks its cluster to take it back under the same id.",
+    `${found}, so this node counts as wiped and can't vote. Restore its latest disk if you can. Otherwise, move the node's files ` +
+      "away and restart it: it will rejoin the cluster under the same id.",
   );
 }
 
@@ -17,7 +17,7 @@ export function wipedDisk(found: string): StartupError {
 export function outOfTheCluster(): ParleyError {
   return new ParleyError(
     "NOT_READY",
-    "this server has been removed from its cluster: to add it again, empty its data directory first",
+    "this server was removed from its cluster: empty its data directory before adding it again",
   );
 }
 
@@ -26,7 +26,7 @@ export function shuttingDown(): ParleyError {
 }
 
 export function cancelled(): ParleyError {
-  return new ParleyError("CANCELLED", "the caller gave up");
+  return new ParleyError("CANCELLED", "the caller cancelled");
 }
 
 export function detailOf(error: unknown): string {

@@ -396,7 +396,7 @@ export class Server {
       },
       info: (fields, message) => {
         this.#count(message);
-        if ("from" in fields && message === "a copy was sent" && fields.from !== 0) {
+        if ("from" in fields && message === "sent a snapshot" && fields.from !== 0) {
           coverage.add("copies-resumed");
         }
         add("info")(fields, message);
@@ -411,16 +411,16 @@ export class Server {
 
   #count(message: string): void {
     const { coverage } = this.#world;
-    if (message === "a copy was made") coverage.add("copies-made");
-    else if (message === "a copy was sent") coverage.add("copies-sent");
-    else if (message === "sending a copy broke off") coverage.add("copies-broken-off");
-    else if (message.startsWith("the leader's process is gone")) coverage.add("death-notices");
+    if (message === "created a snapshot") coverage.add("copies-made");
+    else if (message === "sent a snapshot") coverage.add("copies-sent");
+    else if (message === "failed to send a snapshot") coverage.add("copies-broken-off");
+    else if (message.startsWith("the leader's process has exited")) coverage.add("death-notices");
     else if (message.startsWith("this server has been removed"))
       coverage.add("servers-told-of-removal");
     else if (message.includes("another server is preferred")) {
       coverage.add("leadership-to-the-preferred");
-    } else if (message.startsWith("handing leadership over")) coverage.add("hand-overs");
-    else if (message.includes("votes in the place of")) coverage.add("dead-voters-replaced");
+    } else if (message.startsWith("handing over leadership")) coverage.add("hand-overs");
+    else if (message.includes("replaces voter")) coverage.add("dead-voters-replaced");
   }
 }
 

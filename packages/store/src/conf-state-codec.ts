@@ -41,7 +41,7 @@ export function decodeConfState(bytes: Uint8Array): Membership {
   if (reader === undefined) throw new TypeError("the stored membership is damaged");
   const version = reader.u8();
   if (version !== VERSION && version !== VERSION_WITHOUT_SERVERS) {
-    throw new TypeError(`a membership of the unknown layout ${version}`);
+    throw new TypeError(`unknown membership layout ${version}`);
   }
   const confState = {
     voters: readIds(reader),

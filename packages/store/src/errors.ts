@@ -70,14 +70,14 @@ export function opened<Handle>(handle: Handle | undefined, file: string): Handle
 
 const ADVICE: Readonly<Record<StorageErrorKind, string>> = {
   wiped: "This node counts as wiped: it must not vote under its old identity.",
-  corrupt: "The file is damaged; the node stops instead of serving it.",
+  corrupt: "The file is damaged, so the node is stopping rather than serving it.",
   newer: "Nothing was changed.",
-  locked: "Stop the other process, or give this node a db_path of its own.",
+  locked: "Stop the other process, or give this node its own db_path.",
   "disk-full":
-    "The disk is full: make room, then start the node again; nothing acknowledged is lost.",
-  io: "The node stops and does not retry: after a failed write or sync the disk's state is unknown.",
-  invalid: "This is a defect of the program.",
-  defect: "This is a defect of the program; the node stops.",
+    "The disk is full. Free up space and restart the node; nothing acknowledged is lost.",
+  io: "The node is stopping without a retry: the disk's state is unknown after a failed write or sync.",
+  invalid: "This is a bug in Parley.",
+  defect: "This is a bug in Parley; the node is stopping.",
   closed: "",
 };
 

@@ -77,7 +77,7 @@ export function makeFolder(folder: string): void {
     // Another process may have made it meanwhile.
     if (isFolder(path)) return;
     if ((cause as NodeJS.ErrnoException).code !== "ENOENT") throw cause;
-    throw new Error(`the folder ${path} can't be made`, { cause });
+    throw new Error(`can't create the folder ${path}`, { cause });
   }
   syncDirectoryOf(path);
 }
@@ -126,5 +126,5 @@ export function readAt(fd: number, position: number, length: number): Uint8Array
 
 export function writeAll(fd: number, bytes: Uint8Array, position: number): void {
   if (writeSync(fd, bytes, 0, bytes.length, position) === bytes.length) return;
-  throw Object.assign(new Error("there was no room for all of it"), { code: "ENOSPC" });
+  throw Object.assign(new Error("not enough space for the whole write"), { code: "ENOSPC" });
 }

@@ -15,7 +15,7 @@ export function preparePlace(dbPath: string): void {
     const found = statSync(dbPath, { throwIfNoEntry: false });
     if (found?.isDirectory()) {
       const file = join(dbPath, "parley.db");
-      throw unusable(dbPath, `it is a folder, and db_path names a file, such as ${file}`);
+      throw unusable(dbPath, `it is a folder, but db_path must be a file, such as ${file}`);
     }
     if (found !== undefined) accessSync(dbPath, USABLE);
   } catch (cause) {
@@ -31,8 +31,8 @@ export function mustBeEmpty(dbPath: string): void {
   const [suffix] = suffixesOf(dbPath);
   if (suffix === undefined) return;
   const what =
-    `there is data of a node already (${basename(dbPath)}${suffix}). A new cluster begins with ` +
-    "empty folders: move the data away, or name another db_path.";
+    `a node's data already exists (${basename(dbPath)}${suffix}). A new cluster needs ` +
+    "empty folders: move the data away, or choose another db_path.";
   throw StorageError.at("invalid", dbPath, what);
 }
 
@@ -46,12 +46,12 @@ function reasonOf(cause: unknown): string | undefined {
   switch (cause.code) {
     case "EACCES":
     case "EPERM":
-      return `user ${process.geteuid?.()}, who runs this, may not read and write ${cause.path}; run as its owner, or chown it`;
+      return `the current user (${process.geteuid?.()}) can't read and write ${cause.path}; run as its owner, or chown it`;
     case "EROFS":
-      return `${cause.path} is on a file system that is mounted read-only`;
+      return `${cause.path} is on a read-only file system`;
     case "ENOTDIR":
     case "EEXIST":
-      return "a file stands where a folder must be on the way to it";
+      return "part of its path is a file, not a folder";
     default:
       return undefined;
   }
@@ -61,7 +61,7 @@ function reasonOf(cause: unknown): string | undefined {
 export function foreignFile(cause: unknown, dbPath: string): StorageError | undefined {
   const isOwn = existsSync(highWaterPath(dbPath)) || segmentNumbers(dbPath).length > 0;
   if (isOwn || !(cause instanceof StorageError) || cause.kind !== "corrupt") return undefined;
-  return unusable(dbPath, "the file there is nothing that Parley wrote. Name another db_path");
+  return unusable(dbPath, "Parley didn't write the file there. Choose another db_path");
 }
 
 /** By `statfs` type. SQLite's WAL needs shared memory, which these can't give. */

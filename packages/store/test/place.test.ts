@@ -18,18 +18,18 @@ const opening = (dbPath: string) => () => LogEngine.open(dbPath).close();
 test("a folder, a path below a file, and somebody else's file are named", () => {
   const { dbPath, path } = scratch;
   mkdirSync(dbPath);
-  expect(opening(dbPath)).toThrow(`it is a folder, and db_path names a file, such as ${dbPath}/`);
+  expect(opening(dbPath)).toThrow(`it is a folder, but db_path must be a file, such as ${dbPath}/`);
   const text = join(path, "config.yaml");
   writeFileSync(text, "nodes: []\n".repeat(100));
-  expect(opening(join(text, "n1.db"))).toThrow("a file stands where a folder must be");
-  expect(opening(text)).toThrow("nothing that Parley wrote");
+  expect(opening(join(text, "n1.db"))).toThrow("is a file, not a folder");
+  expect(opening(text)).toThrow("Parley didn't write the file");
   const foreign = join(path, "places.sqlite");
   const db = new DatabaseSync(foreign);
   db.exec("CREATE TABLE place (name TEXT)");
   db.close();
   chmodSync(foreign, 0o644);
   const before = readFileSync(foreign);
-  expect(opening(foreign)).toThrow("nothing that Parley wrote");
+  expect(opening(foreign)).toThrow("Parley didn't write the file");
   expect(readFileSync(foreign)).toEqual(before);
   expect(statSync(foreign).mode & 0o777).toBe(0o644);
 });
@@ -41,7 +41,7 @@ test("a folder that this user may not write to is named, with the user", () => {
   if (own === 0) process.seteuid?.(65_534);
   try {
     const user = process.geteuid?.();
-    expect(opening(scratch.dbPath)).toThrow(`user ${user}, who runs this, may not read and write`);
+    expect(opening(scratch.dbPath)).toThrow(`the current user (${user}) can't read and write`);
   } finally {
     process.seteuid?.(own);
     chmodSync(scratch.path, 0o700);

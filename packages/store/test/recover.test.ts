@@ -43,7 +43,7 @@ async function leaveDisk(storeAt: (dbPath: string) => SegmentLogStore | SqliteLo
   await chat.apply({ entries: entries.slice(0, COUNT / 2), confState: undefined });
   // What was read is in the file.
   await chat.read({ kind: "credentials", usernameKey: "nobody" });
-  expect(() => surveyDisk(dbPath)).toThrow(/its server is running\. Stop it first/);
+  expect(() => surveyDisk(dbPath)).toThrow(/its server is still running\. Stop it first/);
   cpSync(running.path, killed.path, { recursive: true });
   await chat.close();
   await log.close();

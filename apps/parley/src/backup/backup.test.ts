@@ -90,5 +90,5 @@ test("credentials come from the configured file, else from the environment", asy
   const shared = { AWS_SHARED_CREDENTIALS_FILE: file, AWS_PROFILE: "work" };
   expect(await findCredentials(undefined, shared)).toEqual(keys("work"));
   await expect(findCredentials(file, { AWS_PROFILE: "none" })).rejects.toThrow(/Set both/);
-  await expect(findCredentials(`${file}-gone`, env)).rejects.toThrow(/no credentials/);
+  await expect(findCredentials(`${file}-gone`, env)).rejects.toThrow(/No credentials/);
 });

@@ -92,8 +92,8 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "
     onTestFinished(() => server.stop());
     const count = (text: string) => server.log.filter((line) => line.includes(text)).length;
     const status = async () => (await parley("status", "--server", server.address)).out;
-    await eventually("a failure", () => count("the backup failed") > 0);
-    expect(await status()).toMatch(/no backup yet.*\nn1: the backup failed.*can't be reached/);
+    await eventually("a failure", () => count("backup failed") > 0);
+    expect(await status()).toMatch(/no backup yet.*\nn1: backup failed.*can't be reached/);
     swift.fault = undefined;
     await eventually("four backups", () => count("backed up to") >= 4);
     expect(await status()).toMatch(/last backup .* ago · one every 2 s\nnode/);

@@ -22,7 +22,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/InvalidAccessKeyId|SignatureDoesNotMatch/, "Check the access key and its secret."],
   [/AuthorizationHeaderMalformed|^30/, "Check backup.region and backup.endpoint."],
   [/NoSuchBucket/, "Create the bucket, or correct its name."],
-  [/Quota|StorageFull|EntityTooLarge|^(413|507)/, "Make room in the bucket, or raise its quota."],
+  [/Quota|StorageFull|EntityTooLarge|^(413|507)/, "Free up bucket space, or raise its quota."],
   [/^40[13]/, "Allow this key to list, read, write and delete there."],
 ];
 
@@ -54,7 +54,7 @@ export class Bucket implements Destination {
   private constructor(url: string, access: BucketAccess, credentials: Credentials) {
     const { env } = process;
     const [, bucket, ...folders] = url.split("/").filter((part) => part !== "");
-    if (bucket === undefined) throw new Error(`${url} names no bucket. Write s3://bucket/prefix.`);
+    if (bucket === undefined) throw new Error(`${url} has no bucket name. Use s3://bucket/prefix.`);
     const region = access.region || env.AWS_REGION || env.AWS_DEFAULT_REGION || "us-east-1";
     const named = access.endpoint || env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL;
     const origin = named?.replace(/\/$/, "") || `https://s3.${region}.amazonaws.com`;
@@ -155,7 +155,7 @@ export class Bucket implements Destination {
     if (!(cause instanceof S3ServiceError)) {
       const code = codeOf(cause).slice(0, 100);
       const advice = /CERT|LEAF/.test(code)
-        ? "Check its certificate and this machine's clock; name a private CA in NODE_EXTRA_CA_CERTS."
+        ? "Check its certificate and this machine's clock; for a private CA, set NODE_EXTRA_CA_CERTS."
         : "Check backup.endpoint, the service and the network.";
       return `${where} can't be reached (${code}). ${advice}`;
     }

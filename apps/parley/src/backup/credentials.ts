@@ -16,7 +16,7 @@ export async function findCredentials(file?: string, env = process.env): Promise
   const path = file ?? (env.AWS_SHARED_CREDENTIALS_FILE || join(homedir(), ".aws/credentials"));
   const text = await readFile(path, "utf8").catch((cause) => {
     throw new Error(
-      `There are no credentials for the bucket (${path}: ${codeOf(cause)}). Name a readable file in backup.credentials_file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.`,
+      `No credentials for the bucket (${path}: ${codeOf(cause)}). Point backup.credentials_file at a readable file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.`,
     );
   });
   const profile = env.AWS_PROFILE || "default";
@@ -31,7 +31,7 @@ function keysIn(values: NodeJS.Dict<string>, where: string): Credentials {
   const accessKeyId = values.AWS_ACCESS_KEY_ID?.trim();
   const secretAccessKey = values.AWS_SECRET_ACCESS_KEY?.trim();
   if (!accessKeyId || !secretAccessKey) {
-    throw new Error(`${where} lacks AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY. Set both.`);
+    throw new Error(`${where} is missing AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY. Set both.`);
   }
   if (values.AWS_SESSION_TOKEN) {
     throw new Error(`${where} has a session token, which Parley can't use. Use a permanent key.`);

@@ -18,7 +18,7 @@ export async function writeKey(path: string): Promise<string> {
     const code = codeOf(cause);
     const why =
       code === "EEXIST" ? "exists, and backups may need it" : `can't be written (${code})`;
-    throw new UsageError(`${path} ${why}. Name another file.`);
+    throw new UsageError(`${path} ${why}. Choose another file.`);
   }
   return recipient;
 }
@@ -51,7 +51,7 @@ export function decrypterFor(keyFile: string): Decrypter {
     const isUnread = cause instanceof Error && "syscall" in cause;
     const why = isUnread ? `can't be read (${codeOf(cause)})` : "holds no valid private key";
     throw new UsageError(
-      `The --identity file ${why}. Name the one that \`parley backup-key\` wrote.`,
+      `The --identity file ${why}. Use the one that \`parley backup-key\` wrote.`,
     );
   }
   return decrypter;
@@ -69,7 +69,7 @@ export async function* decrypt(
   } catch (cause) {
     throw new Error(
       reasonOf(cause).includes("no identity matched")
-        ? `${name} was encrypted for another key. Name that one with --identity.`
+        ? `${name} was encrypted for another key. Pass that key with --identity.`
         : `${name} is damaged (${reasonOf(cause)}). Use another backup.`,
     );
   } finally {

@@ -48,8 +48,8 @@ export class Folder implements Destination {
     const code = codeOf(cause);
     throw new Error(
       code === "ENOSPC" || code === "EDQUOT"
-        ? `${this.#path} is full. Make room for one more backup than backup.keep.`
-        : `${this.#path} can't be used (${code}). Make it a folder that this user may write to; under systemd, add it to ReadWritePaths=.`,
+        ? `${this.#path} is full. It needs space for one more backup than backup.keep.`
+        : `${this.#path} can't be used (${code}). It must be a folder this user can write to; under systemd, add it to ReadWritePaths=.`,
     );
   };
 }

@@ -39,7 +39,7 @@ export async function withBackup(
     let path = content === undefined ? location : await spool(fetched, content);
     if (await isEncrypted(path)) {
       if (decrypter === undefined) {
-        throw new UsageError(`${name} is encrypted. Name its private key with --identity FILE.`);
+        throw new UsageError(`${name} is encrypted. Pass its private key with --identity FILE.`);
       }
       path = await spool(decrypted, decrypt(path, name, decrypter));
       rmSync(fetched, { force: true });
@@ -49,7 +49,7 @@ export async function withBackup(
     return { location, revision: head.revision };
   } catch (cause) {
     if (codeOf(cause) !== "ENOSPC") throw cause;
-    throw new Error("The disk is full. Make room for twice the backup's size, and restore again.");
+    throw new Error("The disk is full. Free up twice the backup's size, and restore again.");
   } finally {
     for (const path of [fetched, decrypted]) rmSync(path, { force: true });
   }
@@ -96,6 +96,6 @@ async function newestIn(place: Destination): Promise<string> {
   if (names.length === 1) return name;
   const choices = names.map((one) => `\n  ${place.locate(one)}`).join("");
   throw new UsageError(
-    `Several clusters have backups there. Name one; the newest of each:${choices}`,
+    `Several clusters have backups there. Choose one. The newest of each:${choices}`,
   );
 }

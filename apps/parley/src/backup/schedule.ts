@@ -125,7 +125,7 @@ export class BackupSchedule {
     const { to, timeout } = this.#config;
     if (performance.now() - this.#progressMs < HUNG_TIMEOUTS * timeout * 1_000) return;
     this.#progressMs = Number.POSITIVE_INFINITY;
-    this.#fail(`Writing to ${to} hangs. Check the disk or mount, or raise backup.timeout.`);
+    this.#fail(`Writing to ${to} is stuck. Check the disk or mount, or raise backup.timeout.`);
   }
 
   #fail(reason: string): void {
@@ -134,7 +134,7 @@ export class BackupSchedule {
     this.#pausedUntilMs = performance.now() + pauseMs;
     this.#ticksAsNext = 0;
     this.#announce({ ready: false, running: false, failures: failures + 1 });
-    this.#complain(`the backup failed, and will be tried again: ${reason}`);
+    this.#complain(`backup failed, will retry: ${reason}`);
   }
 
   #complain(problem: string): void {

@@ -239,7 +239,7 @@ export const commands: Commands = {
     help: "list the people you've blocked",
     async run(_, { call, print }) {
       const reply = await call("listBlocked");
-      print(reply, reply.accounts.length === 0 ? "Nobody." : reply.accounts.map(accountText));
+      print(reply, reply.accounts.length === 0 ? "No one." : reply.accounts.map(accountText));
     },
   }),
 };

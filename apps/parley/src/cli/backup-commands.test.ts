@@ -47,7 +47,7 @@ test("restore fills no folder when there is data in one of them", async () => {
     const words = ["restore", file, "--config", join(dir, "config.yaml")];
     // The first node's turn would come first, and with it what is wrong with this backup.
     await expect(program.parseAsync(words, { from: "user" })).rejects.toThrow(
-      /n2.parley\.db: there is data of a node already/,
+      /n2.parley\.db: a node's data already exists/,
     );
   } finally {
     rmSync(dir, { recursive: true, force: true });

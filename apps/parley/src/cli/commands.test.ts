@@ -132,7 +132,7 @@ describe("commands for scripts", () => {
       2,
       expect.stringContaining("--name, --topic, --visibility or --history"),
     ]);
-    expect((await run(["role", "hall", "ann", "member"], bob)).err).toMatch(/Only an owner/);
+    expect((await run(["role", "hall", "ann", "member"], bob)).err).toMatch(/Only room owners/);
     await json(["create-room", "cabinet", "--private"]);
     await run(["send", "cabinet", "between us"]);
     await json(["invite", "cabinet", "bob"]);

@@ -100,7 +100,7 @@ export function linkLine(client: ParleyClient, path: string, isSecure: boolean):
 }
 
 export function inviteTable(invites: readonly Invite[]): readonly string[] {
-  if (invites.length === 0) return ["None."];
+  if (invites.length === 0) return ["No invite links."];
   return formatTable(invites, [
     ["id", ({ id }) => id, "right"],
     ["to", ({ roomId, roomName }) => (roomId === 0 ? "the instance" : printable(roomName))],

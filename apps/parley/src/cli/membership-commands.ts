@@ -94,7 +94,7 @@ export const commands: Commands = {
         await add(from, request, WAIT_SECONDS_DEFAULT, flags.json).catch(unlessVoting);
       }
       await change(from, "replaceServer", { oldId, newId, force: flags.force });
-      await report(from, print, `server ${newId} has taken the place of server ${oldId}`);
+      await report(from, print, `server ${newId} replaced server ${oldId}`);
     },
   }),
 

@@ -120,7 +120,7 @@ test("whoever types the old cluster's id, after what may be lost was said, has t
   expect(terminal.asked).toHaveLength(1);
   expect(terminal.asked[0]).toContain("Type the old cluster's id");
   expect(written).toContain("voters n1, n2, n3: if any 2 of them come back, nothing is lost");
-  expect(written).toMatch(/You will lose anything the others acknowledged[\s\S]*made cluster/);
+  expect(written).toMatch(/You will lose anything the others acknowledged[\s\S]*created cluster/);
   expect(isMade()).toBe(true);
 });
 

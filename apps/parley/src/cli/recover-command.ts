@@ -55,7 +55,7 @@ export const commands: Commands = {
       recoverNode(dbPath, node.dbPath, founderIdentity(clusterId, node));
       print(
         { ...facts, clusterId },
-        `made cluster ${clusterId} with only n${id}, in ${node.dbPath}`,
+        `created cluster ${clusterId} with only n${id}, in ${node.dbPath}`,
         `Start it: parley server --id ${id} --config ${config}`,
         `Then add the others, each with an empty disk: parley server --id N --join ${node.address} --data DIR,`,
         `and parley add-server ${node.address} N HOST:PORT. Clients will reload their history and deliver unsent messages.`,

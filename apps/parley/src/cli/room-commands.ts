@@ -132,7 +132,7 @@ export const commands: Commands = {
       const reply = banned
         ? { members: await bannedFrom(client, roomId, { deadlineMs }) }
         : await call("listMembers", { roomId, pageSize: 200 });
-      print(reply, reply.members.length === 0 ? "Nobody." : memberLines(client, reply.members));
+      print(reply, reply.members.length === 0 ? "No one." : memberLines(client, reply.members));
     },
   }),
 };

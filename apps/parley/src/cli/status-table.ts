@@ -108,14 +108,14 @@ function backupLines({ members, timeMs }: StatusResponse): readonly string[] {
 /** Without the HTTP addresses the table fits in 80 columns. */
 export function statusLines(status: StatusResponse, { withHttp = true } = {}): readonly string[] {
   const quorum = status.hasQuorum
-    ? pc.green("a majority answers")
+    ? pc.green("majority reachable")
     : pc.yellow(`no majority; data is ${formatAge(status.staleMs)} old`);
   const leader = status.leaderId === 0 ? pc.yellow("no leader") : `leader n${status.leaderId}`;
   const members = [...status.members].sort((a, b) => a.id - b.id);
   const columns = COLUMNS.filter(([title]) => withHttp || title !== "http");
   const removed = `n${status.nodeId} has been removed from the cluster; ask another server`;
   return [
-    `${leader} · term ${status.term} · ${quorum} · as n${status.nodeId} sees it`,
+    `${leader} · term ${status.term} · ${quorum} · as seen by n${status.nodeId}`,
     pc.dim(`cluster ${status.clusterId}`),
     ...(status.removed ? [pc.red(removed)] : []),
     ...clockLines(status),

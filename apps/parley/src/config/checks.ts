@@ -56,7 +56,7 @@ function checkWitnesses(source: Source, nodes: readonly ServerNode[]): void {
   source.problemAt(
     ["nodes", nodes.findIndex(({ isWitness }) => isWitness), "role"],
     `${witnesses} witnesses and ${dataNodes} other nodes: witnesses keep no messages, so there must be fewer witnesses ` +
-      "than other nodes (three nodes and two witnesses are a good choice)",
+      "than other nodes (three nodes and two witnesses work well)",
   );
 }
 
@@ -64,7 +64,7 @@ function checkWitnesses(source: Source, nodes: readonly ServerNode[]): void {
 function checkFiles(source: Source, nodes: readonly ServerNode[]): void {
   nodes.forEach(({ dbPath }, at) => {
     if (!statSync(dbPath, { throwIfNoEntry: false })?.isDirectory()) return;
-    const message = `${dbPath} is a folder; name a file in it, such as ${join(dbPath, "parley.db")}`;
+    const message = `${dbPath} is a folder; use a file in it, such as ${join(dbPath, "parley.db")}`;
     source.problemAt(["nodes", at, "db_path"], message);
   });
 }
@@ -78,7 +78,7 @@ function checkPublicUrls(source: Source, file: ConfigFile): void {
   const scheme = (url = "") => new URL(url).protocol;
   for (const { id, public_url, at } of served) {
     if (public_url === undefined) {
-      const message = `node ${id} has no public_url, and node ${first.id} has one; set it on all nodes or none`;
+      const message = `node ${id} has no public_url, but node ${first.id} does; set it on all nodes or none`;
       source.problemAt(["nodes", at], message);
     } else if (scheme(public_url) !== scheme(first.public_url)) {
       const message = `${public_url} and ${first.public_url} mix http and https; all public URLs need the same scheme`;

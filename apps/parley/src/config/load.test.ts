@@ -98,7 +98,7 @@ describe("a mistake in a configuration is told with its line and what to do", ()
     [
       "a public URL for some",
       "nodes:\n  - {id: 1, host: 127.0.0.1, port: 1, db_path: a, public_url: 'https://a'}\n  - {id: 2, host: 127.0.0.1, port: 2, db_path: b}",
-      /:3:5: node 2 has no public_url, and node 1 has one; set it on all nodes or none/,
+      /:3:5: node 2 has no public_url, but node 1 does; set it on all nodes or none/,
     ],
     [
       "public URLs of two schemes",

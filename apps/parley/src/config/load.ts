@@ -145,7 +145,7 @@ function tuningOf(file: ConfigFile, source: Source): NodeTuning {
     source.problemAt(
       ["timing"],
       `the election timeout (${electionTicks * tickMs} ms) is less than three heartbeats (${heartbeatTicks * tickMs} ms each); ` +
-        "a single late heartbeat would unseat the leader: raise election_ms",
+        "a single late heartbeat would trigger an election: raise election_ms",
     );
   }
   return {

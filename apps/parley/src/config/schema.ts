@@ -100,7 +100,7 @@ const networks = list(network, 0, "addresses and networks such as 10.0.0.7 and 1
 /** Never repeats the value, which may be a private key. */
 const publicKey = v.custom<string>(
   (value) => typeof value === "string" && /^age1[a-z0-9]{58,4000}$/.test(value),
-  "this is not a public key (age1…); make one with `parley backup-key FILE`",
+  "this is not a public key (age1…); create one with `parley backup-key FILE`",
 );
 
 function destinationIn(value: unknown): string | undefined {
@@ -120,7 +120,7 @@ const backup = section({
       v.unknown(),
       v.transform((value) => [value].flat()),
       v.array(publicKey),
-      v.check((keys) => keys.length > 0 && keys.length <= LISTED_MAX, `name 1–${LISTED_MAX} keys`),
+      v.check((keys) => keys.length > 0 && keys.length <= LISTED_MAX, `list 1–${LISTED_MAX} keys`),
     ),
   ),
   endpoint: v.optional(written(originIn, "an origin such as https://s3.example.org")),
@@ -199,7 +199,7 @@ const entries = {
   log: optionalSection({ level: oneOf(...LOG_LEVELS) }),
 };
 
-const nodes = list(node, 1, "nodes, {id, host, port, db_path} each");
+const nodes = list(node, 1, "nodes, each with {id, host, port, db_path}");
 
 export const fileSchema = section({ nodes, ...entries });
 export const joiningFileSchema = section({ nodes: v.optional(nodes), ...entries });

@@ -113,7 +113,7 @@ test.each([
   ],
   ["no size", "1000000000", "a lot", /:12:23: .*"a lot" is not a size from .* such as/],
   ["two documents", "limits:", "---\nlimits:", /:12:1: a second document begins here/],
-  ["a folder for a file", '"n1/parley.db"', ".", /:6:14: .* is a folder; name a file in it/],
+  ["a folder for a file", '"n1/parley.db"', ".", /:6:14: .* is a folder; use a file in it/],
 ])("%s is refused with its line and the fix", (_name, plain, written, expected) => {
   expect(() => load(CLEAN.replace(plain, written))).toThrow(expected);
 });

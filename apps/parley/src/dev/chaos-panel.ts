@@ -51,7 +51,7 @@ export async function openPanel(handle: ControlHandler, checker: LiveChecker) {
       const { name, type } = file;
       response.writeHead(200, { "content-type": `${type}; charset=utf-8` });
       response.end(readFileSync(new URL(`./panel/${name}`, import.meta.url)));
-    } else json(response, 404, { ok: false, error: "nothing here" });
+    } else json(response, 404, { ok: false, error: "not found" });
   };
 
   server.on("request", (request, response) => {

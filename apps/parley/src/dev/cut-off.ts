@@ -64,7 +64,7 @@ export class CutOff implements PeerTransport {
     events: OutgoingLinkEvents,
     dial: (seen: OutgoingLinkEvents) => OutgoingLink,
   ): OutgoingLink {
-    const onGone = () => events.onEnd("closed", "the network was gone");
+    const onGone = () => events.onEnd("closed", "the network was down");
     const line = new Line(this.#lines, this.#isCut, onGone);
     const link = line.isBroken
       ? undefined

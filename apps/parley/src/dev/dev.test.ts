@@ -180,7 +180,7 @@ describe("what a person sees of the logs", () => {
     const lost = { role: "follower", leader: 0, term: 2, quorum: false };
     expect(read(reader, role(lost))).toBe("has no leader (term 2)");
     expect(read(reader, role({ ...lost, term: 3 }))).toBeUndefined();
-    expect(read(reader, role({ ...lost, role: "candidate" }))).toBe("stands for election (term 2)");
+    expect(read(reader, role({ ...lost, role: "candidate" }))).toBe("starts an election (term 2)");
     const leads = { role: "leader", leader: 1, term: 4, quorum: true };
     expect(read(reader, role(leads))).toBe("is elected leader (term 4)");
   });

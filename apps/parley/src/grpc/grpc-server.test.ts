@@ -581,7 +581,7 @@ describe("beyond loopback (P10)", () => {
       return reason === "" ? "ok" : `${reason}: ${message}`;
     };
     try {
-      expect(await status({})).toMatch(/^UNAUTHENTICATED: .*operator's certificate/);
+      expect(await status({})).toMatch(/^UNAUTHENTICATED: .*operator certificate/);
       expect(await status({ own: await lab.sign("operator", "ops") })).toBe("ok");
       expect(await status({ own: await lab.sign("client", "ann") })).toMatch(
         /^PERMISSION_DENIED: .*names client ann/,

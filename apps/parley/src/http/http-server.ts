@@ -155,7 +155,7 @@ export class HttpServer {
     if (request.method !== "GET" && request.method !== "HEAD") {
       response.setHeader("allow", "GET, HEAD");
       response.setHeader("connection", "close");
-      answer(response, 405, { error: "only GET is served here" });
+      answer(response, 405, { error: "only GET is supported" });
       return;
     }
     // Idle connections must not keep people out.
@@ -200,7 +200,7 @@ export class HttpServer {
       if (error === undefined) webApp.answer(request, response, path, origins.connectSources());
       else answer(response, 421, { error });
     } else if (webApp === undefined && path === "/") {
-      const error = "the web app is not built on this machine: `npm start` builds it";
+      const error = "the web app isn't built on this machine: run `npm start` to build it";
       answer(response, 404, { error });
     } else {
       const error = "not found; try /livez, /readyz, /metrics or the WebSocket /session";

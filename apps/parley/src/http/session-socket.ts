@@ -46,7 +46,7 @@ export class SessionSockets {
     const session = services.chat.openSession(new SocketSink(socket), caller);
     socket.on("message", (data: Buffer, isBinary: boolean) => {
       if (isBinary) session.onFrame(data);
-      else socket.close(UNACCEPTABLE_TYPE, "frames are binary");
+      else socket.close(UNACCEPTABLE_TYPE, "frames must be binary");
     });
     let hasAnswered = true;
     socket.on("pong", () => {

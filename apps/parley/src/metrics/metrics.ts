@@ -42,7 +42,7 @@ export class Metrics {
       { metricName: `${SYNC}_sum`, labels: {}, value: this.#syncSeconds },
       { metricName: `${SYNC}_count`, labels: {}, value: this.#syncs },
     ];
-    const help = "Time that a group of log entries took to reach the disk, sync included";
+    const help = "Time to write and sync a batch of log entries";
     return { name: SYNC, help, type: "histogram", values };
   }
 }

@@ -94,7 +94,7 @@ export class PeerSocket implements OutgoingLink {
       // Talking does not keep a closed link open.
       if (!socket.writable) return;
       silentTurns = 0;
-      if (!reader.read(chunk)) socket.destroy(new Error("a frame is too long"));
+      if (!reader.read(chunk)) socket.destroy(new Error("frame too large"));
     });
     socket.on("drain", () => {
       if (!this.#refusedSend) return;
@@ -183,7 +183,7 @@ export class PeerDialler {
     };
     void exchangePrefaces(socket, target).then((isTaken) => {
       if (state === "ended") return;
-      if (isRefusal(socket.errored)) own.onEnd("refused", "nothing listens there");
+      if (isRefusal(socket.errored)) own.onEnd("refused", "nothing is listening there");
       else if (!isTaken) {
         socket.destroy();
         link = new GrpcLink(target, "peer", own);

@@ -135,7 +135,7 @@ describe("P10: between nodes with certificates", () => {
     const dialled = one.dial(two.address, 2);
     await eventually("the end", () => dialled.end !== undefined);
     expect([dialled.end, two.links.length]).toEqual(["rejected", 0]);
-    expect(dialled.detail).toBe("it speaks TLS, and this node has no certificates");
+    expect(dialled.detail).toBe("it uses TLS, but this node has no certificates");
     expect(two.lines.join("\n")).toMatch(/refused a connection without TLS/);
   });
 });

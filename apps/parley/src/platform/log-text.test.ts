@@ -29,7 +29,7 @@ it.for([
   [{ quorum: false }, "can't reach a majority"],
   [{ role: "follower", leader: 2 }, "follows n2"],
   [{ role: "follower", leader: 0 }, "has no leader"],
-  [{ role: "candidate", leader: 0 }, "stands for election"],
+  [{ role: "candidate", leader: 0 }, "starts an election"],
 ] as const)("a role event with %j reads: %s", ([fields, sentence]) => {
   const event = { event: "role", role: "leader", leader: 3, term: 7, quorum: true, ...fields };
   expect(shown(event, "role")).toBe(`WARN  n3 ${sentence} (term 7)\n`);

@@ -28,7 +28,7 @@ export function escapeControls(text: string): string {
 
 /** What a role event says, without its term. */
 export function roleText({ role, leader, quorum, witness }: LogEvent): string {
-  if (role === "candidate") return "stands for election";
+  if (role === "candidate") return "starts an election";
   if (leader === 0) return "has no leader";
   if (!quorum) return "can't reach a majority";
   if (role !== "leader") return `follows n${leader}`;

@@ -32,7 +32,7 @@ class Semaphore {
   async run<T>(task: () => Promise<T>): Promise<T> {
     if (this.#running >= this.#concurrency) {
       if (this.#waiting.length >= WAITING_MAX) {
-        throw new ParleyError("OVERLOADED", "Too many logins at once; try again in a moment.", {
+        throw new ParleyError("OVERLOADED", "Too many sign-ins at once; try again in a moment.", {
           retryAfterMs: RETRY_AFTER_MS,
         });
       }

@@ -102,7 +102,7 @@ test("where the first node is a witness, the next one makes the cluster and prin
   const { logs } = await start(config);
   const printed = /the set-up token ([\w-]{20,}) /.exec(logs[1]?.join("") ?? "")?.[1];
   expect(printed).toBeDefined();
-  const hint = "the set-up token that node 2 has printed";
+  const hint = "the set-up token that node 2 printed";
   await eventually("the others name it", () => logs[2]?.join("").includes(hint) === true);
   const address = config.nodes[2]?.address ?? "";
   expect(await registering(address, "mallory")).toBe("SETUP_TOKEN_REQUIRED");

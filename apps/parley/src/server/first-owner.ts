@@ -42,7 +42,7 @@ export function announceSetup(
   if (isOwn) {
     logger.info(
       { event: "setup", file: own.path },
-      `nobody owns this instance yet; its first account needs the set-up token ${own.token} ` +
+      `this instance has no owner yet; its first account needs the set-up token ${own.token} ` +
         `(parley register --setup-token ${own.token} …)`,
     );
   }
@@ -57,7 +57,7 @@ export function announceSetup(
       say("the instance has an owner; the set-up token is no longer valid");
     } else if (!isOver && !isTold) {
       say(
-        `nobody owns this instance yet; its first account needs the set-up token that node ${founderOf(nodes)} has printed`,
+        `this instance has no owner yet; its first account needs the set-up token that node ${founderOf(nodes)} printed`,
       );
     }
     isTold = true;

@@ -23,7 +23,7 @@ function logContacts(replica: Replica, logger: Logger): void {
     for (const { nodeId, heard } of known) {
       if (heard === (before.get(nodeId) ?? true)) continue;
       const fields = { event: "member", peer: nodeId, reachable: heard };
-      if (heard) logger.info(fields, `is in contact with n${nodeId} again`);
+      if (heard) logger.info(fields, `regained contact with n${nodeId}`);
       else logger.warn(fields, `lost contact with n${nodeId}: check its process and the network`);
     }
     before = new Map(known.map(({ nodeId, heard }) => [nodeId, heard]));

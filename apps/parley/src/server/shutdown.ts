@@ -40,7 +40,7 @@ export function watchProcess(logger: ProcessLogger) {
   };
   const stop = async (server: ParleyServer, why: string) => {
     isStopping = true;
-    logger.info({ event: "signal", why }, `asked to stop: ${why}`);
+    logger.info({ event: "signal", why }, `shutting down: ${why}`);
     setTimeout(() => {
       logger.fatal({ event: "fatal" }, "shutdown took too long; exiting now");
       process.exit(ExitCode.failure);

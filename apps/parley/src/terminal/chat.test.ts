@@ -106,7 +106,7 @@ it("P6: without a majority a change is refused soon, and not made later", SLOW, 
   // A request in flight to a dying node may have been executed, so it can't be refused quickly.
   await says(talk, /-- read-only/);
   talk.type("/react 1 🎉");
-  await says(talk, /no majority is in touch; nothing was sent/);
+  await says(talk, /can't reach a majority; nothing was sent/);
   // A conversation that is there opens all the same, and what is written in it waits.
   talk.type("/dm gus");
   talk.type("between us");

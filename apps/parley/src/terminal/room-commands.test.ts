@@ -267,7 +267,7 @@ it("a muted member's message fails and says why; their admin mutes and unmutes b
   chat.enter("may I?");
   await shows(/An admin of this room has muted you until/);
   chat.enter("/mute-member bob");
-  await shows(/Only admins and owners/);
+  await shows(/Only room admins and owners/);
   const made = await ann.call("createRoom", {
     name: "study",
     visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC,
@@ -287,7 +287,7 @@ it("a muted member's message fails and says why; their admin mutes and unmutes b
 it("an admin finds whom they have banned, and lets them in again", async () => {
   const { ann, bob, chat, lines, shows } = await annAndBob();
   chat.enter("/banned");
-  await shows(/Only admins and owners of the room may see who is banned/);
+  await shows(/Only room admins and owners can see who is banned/);
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   const { room } = await ann.call("createRoom", { name: "study", visibility });
   const roomId = room?.id ?? 0;

@@ -40,7 +40,7 @@ export function callerCertificate(socket: TLSSocket, cluster: string): CallerCer
     return { kind: "refused", why: "it is not a Parley certificate" };
   }
   if (name.cluster !== cluster) {
-    const why = `the certificate is for cluster ${name.cluster}, and this is ${cluster}`;
+    const why = `the certificate is for cluster ${name.cluster}, not ${cluster}`;
     return { kind: "refused", why };
   }
   return { kind: "trusted", role: name.role, name: name.name };

@@ -17,7 +17,7 @@ function nodeMismatch(certificate: X509Certificate, cluster: string, nodeId: num
     return new Error(`its certificate names ${whose}`);
   }
   if (name.cluster !== cluster) {
-    return new Error(`its certificate is for cluster ${name.cluster}, and this is ${cluster}`);
+    return new Error(`its certificate is for cluster ${name.cluster}, not ${cluster}`);
   }
   if (nodeId === 0 || name.name === String(nodeId)) return undefined;
   return new Error(`its certificate belongs to node ${name.name}`);
@@ -64,7 +64,7 @@ export async function inspectNode(peer: DialledPeer, tls: NodeTls | undefined, t
   const outcome = await handshake(peer.address, options ?? {}, timeoutMs);
   if (outcome === "unreachable") return undefined;
   if (outcome === "no-tls") return tls && "it does not use TLS";
-  if (tls === undefined) return "it speaks TLS, and this node has no certificates";
+  if (tls === undefined) return "it uses TLS, but this node has no certificates";
   const { certificate, errorCode } = outcome;
   if (certificate === undefined) return "it presented no certificate";
   if (errorCode !== undefined) return verdictText(errorCode, certificate);

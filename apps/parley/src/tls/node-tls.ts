@@ -107,7 +107,7 @@ export class NodeTls {
     } catch (cause) {
       this.#logger.error(
         { event: "certificates" },
-        `the certificates have changed but cannot be used, so the old ones stay in use: ${reasonOf(cause)}`,
+        `the certificates have changed but cannot be used, keeping the old ones: ${reasonOf(cause)}`,
       );
       return;
     }

@@ -67,7 +67,7 @@ describe("P10: a node's certificate", () => {
     writeFileSync(files.key, "nothing");
     expect(problem()).toMatch(/no usable private key/);
     writeFileSync(files.cert, "nothing");
-    expect(problem()).toMatch(/no certificate in it/);
+    expect(problem()).toMatch(/no certificate found/);
     rmSync(files.cert);
     expect(problem()).toMatch(/cannot be read/);
   });
@@ -122,9 +122,7 @@ describe("P10: changed files", () => {
     writeFileSync(files.cert, issued.certificate);
     await tls.look();
     expect([changes, tls.material.cert]).toEqual([0, first]);
-    expect(lines.at(-1)).toMatch(
-      /cannot be used, so the old ones stay in use: .*the key does not match/,
-    );
+    expect(lines.at(-1)).toMatch(/cannot be used, keeping the old ones: .*the key does not match/);
 
     writeFileSync(files.key, issued.key);
     await tls.look();

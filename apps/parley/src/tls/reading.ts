@@ -37,7 +37,7 @@ const CERTIFICATES_MAX = 32;
 function readPem(file: string, what: string): string {
   try {
     const { size } = statSync(file);
-    if (size > FILE_BYTES_MAX) throw new Error(`it has ${size} bytes`);
+    if (size > FILE_BYTES_MAX) throw new Error(`it is ${size} bytes`);
     return readFileSync(file, "utf8");
   } catch (cause) {
     throw new CertificateError(`${file}: ${what} cannot be read (${reasonOf(cause)})`);
@@ -46,10 +46,10 @@ function readPem(file: string, what: string): string {
 
 function certificatesIn(file: string, pem: string): readonly X509Certificate[] {
   const parts = (pem.match(CERTIFICATE) ?? []).slice(0, CERTIFICATES_MAX);
-  if (parts.length === 0) throw new CertificateError(`${file}: there is no certificate in it`);
+  if (parts.length === 0) throw new CertificateError(`${file}: no certificate found`);
   const certificates = attempt(() => parts.map((part) => new X509Certificate(part)));
   if (certificates !== undefined) return certificates;
-  throw new CertificateError(`${file}: a certificate in it is damaged`);
+  throw new CertificateError(`${file}: contains a damaged certificate`);
 }
 
 export function day(date: Date): string {
@@ -112,18 +112,18 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   const authorities = certificatesIn(files.ca, ca);
   const chain = certificatesIn(files.cert, cert);
   const own = chain[0];
-  if (own === undefined) throw new CertificateError(`${files.cert}: there is no certificate in it`);
+  if (own === undefined) throw new CertificateError(`${files.cert}: no certificate found`);
   const name = certifiedNameOf(own);
   if (name?.role !== "node" || name.name !== String(owner.nodeId)) {
     const whose = name === undefined ? "no Parley node" : describeName(name);
     throw new CertificateError(
-      `${files.cert}: it names ${whose}, but this is node ${owner.nodeId}; make one with \`parley certs node ${owner.nodeId}\``,
+      `${files.cert}: it names ${whose}, but this is node ${owner.nodeId}; create one with \`parley certs node ${owner.nodeId}\``,
     );
   }
   const late = untimely(own, nowMs);
   if (late !== undefined) {
     throw new CertificateError(
-      `${files.cert}: the certificate ${late}; make a new one with \`parley certs node ${owner.nodeId} --config FILE --replace\``,
+      `${files.cert}: the certificate ${late}; renew it with \`parley certs node ${owner.nodeId} --config FILE --replace\``,
     );
   }
   if (!isVouchedFor(chain, authorities)) {
@@ -134,7 +134,7 @@ export function readTlsMaterial(files: TlsFiles, owner: ExpectedOwner, nowMs: nu
   }
   const fits = attempt(() => own.checkPrivateKey(createPrivateKey(key)));
   if (fits === undefined) {
-    throw new CertificateError(`${files.key}: there is no usable private key in it`);
+    throw new CertificateError(`${files.key}: no usable private key found`);
   }
   if (!fits) throw new CertificateError(`${files.key}: the key does not match ${files.cert}`);
   const warnings = [...hostWarning(own, owner.host), ...keyWarning(files.key)];

@@ -51,7 +51,7 @@ export const deleteAccount = write("deleteAccount", {
     checkPasswordUnchanged(account, credentialsRevision);
     if (account.owner && state.usernameKeys.size > 1) {
       const message =
-        "The instance's owner can't be deleted while there are other accounts. Transfer the ownership first.";
+        "The instance owner can't be deleted while other accounts exist. Transfer ownership first.";
       throw new ParleyError("LAST_OWNER", message, { subject: "instance" });
     }
     for (const session of state.sessionsOf(account.id)) closeSession(context, session);

@@ -141,7 +141,7 @@ test("a transfer ends everybody's password links, and the heir can renew them", 
 test("an owner who wants to leave is told to transfer the ownership", async () => {
   const { world, ann } = await office();
   const leaving = world.call("deleteAccount", { password: "ann-password" }, ann);
-  await expect(leaving).rejects.toThrow("Transfer the ownership first.");
+  await expect(leaving).rejects.toThrow("Transfer ownership first.");
 });
 
 test("in a rush of logins, no hash is spent on one that would time out", async () => {

@@ -43,7 +43,7 @@ export const createAccount = write("createAccount", {
   apply(context, actor, command) {
     const { state, revision, dateMs } = context;
     const { username, usernameKey, displayName } = command;
-    if (!actor.owner) throw denied("Only the instance's owner creates accounts.", "instance");
+    if (!actor.owner) throw denied("Only the instance owner can create accounts.", "instance");
     const existing = state.usernameKeys.get(usernameKey);
     if (existing !== undefined) {
       const hasPassword = existing.passwordHash !== "";
@@ -69,10 +69,10 @@ export const setAccountActive = write("setAccountActive", {
   apply(context, actor, { accountId, active }) {
     const { state } = context;
     if (!actor.owner)
-      throw denied("Only the instance's owner deactivates and reactivates accounts.", "instance");
+      throw denied("Only the instance owner can deactivate or reactivate accounts.", "instance");
     const account = accountOf(context, accountId);
     if (account.deactivated !== active) return { account: accountView(account) };
-    ensure(!account.owner, "The owner can't be deactivated. Transfer the ownership first.");
+    ensure(!account.owner, "The owner can't be deactivated. Transfer ownership first.");
     for (const session of state.sessionsOf(accountId)) closeSession(context, session);
     dropInvitesBy(context, accountId);
     context.publishAccount(account, { ...NO_LINK, ...NO_STATUS, deactivated: !active });
@@ -90,7 +90,7 @@ export const transferOwnership = write("transferOwnership", {
   retryKey: ({ accountId }) => [accountId],
   apply(context, actor, { accountId }) {
     const { state } = context;
-    if (!actor.owner) throw denied("Only the instance's owner can hand it over.", "instance");
+    if (!actor.owner) throw denied("Only the instance owner can transfer ownership.", "instance");
     const heir = accountOf(context, accountId);
     if (heir.deactivated) throw accountDeactivated(heir);
     ensure(!heir.owner, "You already own this instance.");

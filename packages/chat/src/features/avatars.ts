@@ -30,7 +30,7 @@ export const setAvatar = write("setAvatar", {
   normalised: "The picture's type",
   check({ data, accountId, mediaType }) {
     checkBytes(data);
-    ensure(isWhole(accountId), "An account's id is out of bounds.");
+    ensure(isWhole(accountId), "The account id is out of range.");
     ensure(data.length === 0 || Object.hasOwn(FORMATS, mediaType), NO_PICTURE, "avatar");
   },
   retryKey: ({ data, accountId }) => [accountId, contentHash([data])],
@@ -39,7 +39,7 @@ export const setAvatar = write("setAvatar", {
     const version = data.length === 0 ? 0 : context.revision;
     if (account !== actor && version !== 0) throw denied("You can only set your own picture.");
     if (account !== actor && !actor.owner)
-      throw denied("Only the instance's owner can remove someone else's picture.", "instance");
+      throw denied("Only the instance owner can remove someone else's picture.", "instance");
     if (version === 0) dropAvatar(context, account);
     else context.db.put(AVATARS, { accountId: account.id, version, mediaType, data });
     if (version !== account.avatarVersion)

@@ -22,7 +22,7 @@ export const block = write("block", {
     const { blockedPerAccountMax: max } = LIMITS;
     if (accountIds.length > max)
       throw limitReached(
-        `You can block at most ${max} accounts: unblock one first.`,
+        `You can block at most ${max} accounts. Unblock one first.`,
         "blocks",
         max,
       );

@@ -60,7 +60,7 @@ export const openGroup = write("openGroup", {
     if (ids.length < LIMITS.groupMembersMin || ids.length > LIMITS.groupMembersMax)
       throw wrongSize();
     const isAscending = ids.every((id, at) => isId(id) && id > (ids[at - 1] ?? 0));
-    ensure(isAscending, "A group's account ids must ascend.");
+    ensure(isAscending, "A group's account ids must be in ascending order.");
   },
   retryKey: ({ accountIds }) => accountIds,
   apply(context, account, { accountIds }) {

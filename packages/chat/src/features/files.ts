@@ -51,7 +51,7 @@ export const upload = write("upload", {
   serve(server, request, caller, actor) {
     const command = server.command("upload", request, actor);
     if (server.pendingUploads >= UPLOADS_PENDING_MAX) {
-      throw new ParleyError("RATE_LIMITED", "many files are on their way through this node", {
+      throw new ParleyError("RATE_LIMITED", "too many uploads in progress on this node", {
         retryAfterMs: UPLOAD_RETRY_MS,
       });
     }
@@ -68,17 +68,15 @@ export const upload = write("upload", {
     const end = offset + data.length;
     checkLine(LINES.fileId, clientFileId);
     checkLine(LINES.fileName, name);
-    ensure(sha256.length === 32, "A file's SHA-256 has 32 bytes.");
+    ensure(sha256.length === 32, "A file's SHA-256 must be 32 bytes.");
     ensure(isId(size), "An empty file can't be sent.", "file");
     if (size > max) throw tooLarge(`A file can be at most ${max / 2 ** 20} MiB.`, "file", max);
     if (data.length > fileChunkBytesMax)
-      throw tooLarge(`At most ${fileChunkBytesMax} bytes at once.`);
+      throw tooLarge(`A chunk can be at most ${fileChunkBytesMax} bytes.`);
     ensure(isWhole(offset) && data.length > 0 && end <= size, "The chunk doesn't fit the file.");
-    if (preview.length > previewMax) throw tooLarge(`A preview has at most ${previewMax} bytes.`);
-    ensure(
-      preview.length === 0 || end === size,
-      "A preview comes with the last bytes of its file.",
-    );
+    if (preview.length > previewMax)
+      throw tooLarge(`A preview can be at most ${previewMax} bytes.`);
+    ensure(preview.length === 0 || end === size, "Send the preview with the file's last chunk.");
   },
   retryKey: "idempotent",
   apply(context, account, command) {
@@ -108,7 +106,7 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
   }
   if (unsentFiles(context, account).length >= LIMITS.unsentFilesPerAccountMax) {
     throw limitReached(
-      `At most ${LIMITS.unsentFilesPerAccountMax} files can wait to be sent. Send some first.`,
+      `You can have at most ${LIMITS.unsentFilesPerAccountMax} unsent files. Send some first.`,
       "unsent_files",
       LIMITS.unsentFilesPerAccountMax,
     );
@@ -116,7 +114,7 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
   if (db.number(FILE_BYTES_OF_ACCOUNT, account.id) + charge > LIMITS.fileBytesPerAccountMax) {
     const mebibytes = LIMITS.fileBytesPerAccountMax / 1024 / 1024;
     throw limitReached(
-      `Your files would take more than ${mebibytes} MiB: delete messages with files first.`,
+      `Your files would exceed ${mebibytes} MiB. Delete messages with files first.`,
       "own_files",
       LIMITS.fileBytesPerAccountMax,
     );
@@ -125,7 +123,7 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
   if (bytes + charge > quotaBytes) {
     const gibibytes = Number((quotaBytes / 2 ** 30).toFixed(2));
     throw limitReached(
-      `File storage is full (${gibibytes} GiB). Ask the instance's owner to allow more, or delete messages with files.`,
+      `File storage is full (${gibibytes} GiB). Ask the instance owner to allow more, or delete messages with files.`,
       "all_files",
       quotaBytes,
     );
@@ -154,7 +152,7 @@ export const setFileQuota = write("setFileQuota", {
   retryKey: ({ bytes }) => [bytes],
   apply({ state }, account, { bytes }) {
     if (!account.owner) {
-      throw denied("Only the instance's owner can set the file quota.", "instance");
+      throw denied("Only the instance owner can set the file quota.", "instance");
     }
     state.files.setQuota(bytes);
     return { bytes, usedBytes: state.files.use.bytes };
@@ -180,7 +178,7 @@ export const download = read("download", {
 
 export function checkFileIds(ids: readonly string[]): void {
   const { filesPerMessageMax: max } = LIMITS;
-  if (ids.length > max) throw tooLarge(`At most ${max} files in a message.`, "files", max);
+  if (ids.length > max) throw tooLarge(`You can attach at most ${max} files.`, "files", max);
   ensure(new Set(ids).size === ids.length, "The same file is attached twice.");
   for (const id of ids) checkLine(LINES.fileId, id);
 }

@@ -393,5 +393,5 @@ test("the history of a room is its owners' to open, and of a private one only", 
   expect(world.reason(update(bob, { visibility: 1 }))).toBe("PERMISSION_DENIED");
   expect(world.reason(update(bob, { visibility: 2 }))).toBe("ok");
   expect(world.reason(update(anna, { visibility: 1, history: OPEN }))).toBe("INVALID_ARGUMENT");
-  expect(() => update(anna, { history: 9 as never })).toThrow("open, or begins with joining");
+  expect(() => update(anna, { history: 9 as never })).toThrow("open or start at joining");
 });

@@ -232,7 +232,7 @@ test("P11: so many of an account and to a room, so long, so often; the spent one
   const carol = house.register("carol");
   house.ok(joinRoomCommand({ roomId: house.lobby, requestId: house.id() }, carol));
   const full = house.apply(house.inviting(carol, house.lobby)).outcome;
-  expect(full).toMatchObject({ error: { message: expect.stringContaining("A room has") } });
+  expect(full).toMatchObject({ error: { message: expect.stringContaining("A room is limited") } });
   const absurd: Terms[] = [
     { ttlMs: LIMITS.inviteTtlMsMax + 1 },
     { usesMax: LIMITS.inviteUsesMax + 1 },

@@ -56,7 +56,7 @@ export const createInvite = write("createInvite", {
   check({ secretHash, roomId, ttlMs, usesMax }) {
     const { inviteTtlMsMax, inviteUsesMax } = LIMITS;
     checkSecretHash(secretHash);
-    ensure(isWhole(roomId), "A room's id is out of bounds.");
+    ensure(isWhole(roomId), "The room id is out of range.");
     ensure(isWhole(ttlMs, inviteTtlMsMax), "An invite lasts at most 365 days.");
     ensure(
       isWhole(usesMax, inviteUsesMax),
@@ -71,7 +71,7 @@ export const createInvite = write("createInvite", {
     if (!mayInvite(state, account.id, roomId)) {
       if (roomId !== 0)
         throw denied("Only admins and owners can create invites to a private room.", "room");
-      throw denied("Only the instance's owner can create invites without a room.", "instance");
+      throw denied("Only the instance owner can create invites without a room.", "instance");
     }
     ensure(findInvite(state, hexOf(secretHash)) === undefined, "The secret is in use.");
     const ofMaker = dropSpent(context, db.all(OF_MAKER, account.id, ANY_ROOM));
@@ -95,7 +95,7 @@ export const createInvite = write("createInvite", {
 
 export const revokeInvite = write("revokeInvite", {
   since: 8,
-  check: ({ inviteId }) => ensure(isId(inviteId), "An invite's id is a positive number."),
+  check: ({ inviteId }) => ensure(isId(inviteId), "An invite id must be a positive number."),
   retryKey: ({ inviteId }) => [inviteId],
   apply({ state, db }, account, { inviteId }) {
     const invite = db.get(INVITES.byKey, inviteId);
@@ -174,5 +174,5 @@ function dropSpent({ db, ageMs }: ApplyContext, invites: readonly InviteRow[]): 
 
 function checkCount(holder: string, count: number, max: number): void {
   if (count < max) return;
-  throw limitReached(`${holder} has at most ${max} invites; revoke one first.`, "invites", max);
+  throw limitReached(`${holder} is limited to ${max} invites. Revoke one.`, "invites", max);
 }

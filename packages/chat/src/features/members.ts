@@ -82,7 +82,7 @@ export const joinRoom = write("joinRoom", {
   check(command) {
     if (command.inviteHash.length === 0) checkRoomId(command);
     else checkSecretHash(command.inviteHash);
-    ensure(isWhole(command.roomId), "A room's id is out of bounds.");
+    ensure(isWhole(command.roomId), "The room id is out of range.");
   },
   retryKey: ({ roomId, inviteHash }) => [roomId, inviteHash],
   apply(context, account, { roomId, inviteHash }) {
@@ -147,8 +147,7 @@ export const removeMember = write("removeMember", {
   retryKey: ({ roomId, accountId, ban }) => [roomId, accountId, ban],
   apply(context, account, { roomId, accountId, ban }) {
     const { room, member: actor } = namedRoomMembership(context, roomId, account);
-    if (!isAdmin(actor))
-      throw denied("Only admins and owners of the room may remove members.", "room");
+    if (!isAdmin(actor)) throw denied("Only room admins and owners can remove members.", "room");
     ensure(accountId !== account.id, "To remove yourself, leave the room.");
     const target = accountOf(context, accountId);
     const member = memberOrBlank(context, roomId, accountId);
@@ -165,14 +164,14 @@ export const setRole = write("setRole", {
   since: 1,
   check(command) {
     checkMemberIds(command);
-    ensure([1, 2, 3].includes(command.role), "A role is member, admin or owner.");
+    ensure([1, 2, 3].includes(command.role), "The role must be member, admin or owner.");
   },
   retryKey: ({ roomId, accountId, role }) => [roomId, accountId, role],
   apply(context, account, command) {
     const { state } = context;
     const { room, member: actor } = namedRoomMembership(context, command.roomId, account);
     if (!isOwner(actor)) {
-      throw denied("Only an owner of the room may change roles.", "room");
+      throw denied("Only room owners can change roles.", "room");
     }
     const target = accountOf(context, command.accountId);
     const member = state.member(room.id, target.id);
@@ -205,7 +204,7 @@ export const listMembers = read("listMembers", {
     const afterId = Number(positionOf(list, request.pageToken));
     const { room, role } = readableRoom(context, roomId, asker);
     if (banned && !isAdmin({ role }))
-      throw denied("Only admins and owners of the room may see who is banned.", "room");
+      throw denied("Only room admins and owners can see who is banned.", "room");
     const people = banned ? BANNED_PEOPLE : CURRENT_MEMBERS;
     const found = context.db.all(people, roomId, afterId, size + 1);
     const [page, nextPageToken] = cutPage(list, found, size, ([, account]) => account.id);

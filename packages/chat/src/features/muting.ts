@@ -21,7 +21,7 @@ export const muteMember = write("muteMember", {
     const { state, dateMs } = context;
     const { room, member: actor } = namedRoomMembership(context, command.roomId, account);
     if (!isAdmin(actor)) {
-      throw denied("Only admins and owners of the room may mute members.", "room");
+      throw denied("Only room admins and owners can mute members.", "room");
     }
     const target = accountOf(context, command.accountId);
     const row = state.memberRow(room.id, target.id);

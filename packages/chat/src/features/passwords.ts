@@ -43,7 +43,7 @@ export const resetPassword = served("resetPassword", async (server, request, cal
   validatePassword(request.newPassword);
   // Refused before the costly hash. Apply checks it again.
   if (!server.accessCache.account(actor.accountId)?.owner)
-    throw denied("only the instance's owner resets passwords");
+    throw denied("only the instance owner can reset passwords");
   const targetAccountId = await server.accountIdOf(request.username, caller);
   const passwordHash = await server.credentials.hash(request.newPassword, caller);
   const draft = { passwordHash, credentialsRevision: 0, targetAccountId, keepSessionId: 0 };
@@ -57,14 +57,13 @@ export const setPassword = logged("setPassword", ResetPasswordResponse, {
   check({ passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
     checkLine(LINES.passwordHash, passwordHash);
     for (const id of [keepSessionId, credentialsRevision, targetAccountId]) {
-      ensure(isWhole(id), "An id is out of bounds.");
+      ensure(isWhole(id), "An id is out of range.");
     }
   },
   retryKey: ({ targetAccountId }) => [targetAccountId],
   apply(context, actor, { passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
     if (targetAccountId === 0) checkPasswordUnchanged(actor, credentialsRevision);
-    else if (!actor.owner)
-      throw denied("Only the instance's owner may reset passwords.", "instance");
+    else if (!actor.owner) throw denied("Only the instance owner can reset passwords.", "instance");
     const target = accountOf(context, targetAccountId || actor.id);
     replacePassword(context, target, passwordHash, keepSessionId);
   },
@@ -93,7 +92,7 @@ export const createPasswordLink = write("createPasswordLink", {
   retryKey: ({ accountId, ttlMs, secretHash }) => [accountId, ttlMs, secretHash],
   apply(context, actor, command) {
     if (!actor.owner)
-      throw denied("Only the instance's owner can create password links.", "instance");
+      throw denied("Only the instance owner can create password links.", "instance");
     return { expiresAtMs: saveWithLink(context, accountOf(context, command.accountId), command) };
   },
 });
@@ -168,6 +167,6 @@ function replacePassword(
 export function refuseOversizedPassword(password: string): void {
   if (password.length > LIMITS.passwordBytesMax) {
     const { passwordBytesMax: limit } = LIMITS;
-    throw tooLarge(`a password has at most ${limit} bytes`, "password", limit);
+    throw tooLarge(`a password can be at most ${limit} bytes`, "password", limit);
   }
 }

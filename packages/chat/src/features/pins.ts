@@ -33,7 +33,7 @@ export const pin = write("pin", {
     const membership = membershipOf(context, roomId, account);
     const { room, member } = membership;
     if (!isDirect(room) && !isAdmin(member))
-      throw denied("Only admins and owners of the room may pin messages.", "room");
+      throw denied("Only room admins and owners can pin messages.", "room");
     if (context.state.stateVersion >= DISCRETION_SINCE) checkNotBlocked(context, membership);
     const row = visibleMessage(context, membership, seq);
     if (pinned === row.pinnedRevision > 0) return;
@@ -41,7 +41,7 @@ export const pin = write("pin", {
     // Only visible pins count, since the member could not unpin the others.
     if (pinned && context.db.number(PIN_COUNT, roomId, historyFloor(room, member)) >= max) {
       throw limitReached(
-        `A room can have at most ${max} pinned messages: unpin one first.`,
+        `A room can have at most ${max} pinned messages. Unpin one first.`,
         "pins",
         max,
       );

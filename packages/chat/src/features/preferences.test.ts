@@ -128,7 +128,7 @@ test("P11: marked is what there is and one may see; it goes with the membership"
   expect(world.reason(mark(bob, 1))).toBe("MESSAGE_NOT_FOUND");
   world.send(anna, roomId, "one");
   expect(world.reason(mark(bob, 2))).toBe("MESSAGE_NOT_FOUND");
-  expect(() => mark(bob, 0.5)).toThrow("out of bounds");
+  expect(() => mark(bob, 0.5)).toThrow("out of range");
   expect(world.reason(mark(world.register("eve"), 1))).toBe("NOT_A_MEMBER");
   world.ok(mark(bob, 1));
   world.ok(leaveRoomCommand({ roomId, requestId: world.id() }, bob));

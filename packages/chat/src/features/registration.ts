@@ -83,7 +83,7 @@ export const register = write("register", {
       ? { identity, token }
       : await signIn(server, { username, password, device: "" }, server.requestId(""), caller);
     if (signedIn.identity.accountId !== reply.account?.id) {
-      throw new ParleyError("ID_REUSED", "this request_id registered another account");
+      throw new ParleyError("ID_REUSED", "this request_id was used to register another account");
     }
     return RegisterResponse.encode({
       ...reply,
@@ -111,7 +111,7 @@ export const register = write("register", {
     if (owner && command.notOwner) {
       throw new ParleyError(
         "SETUP_TOKEN_REQUIRED",
-        "This instance has no owner yet: its first account needs the set-up token that the node printed at its first start.",
+        "This instance has no owner yet. The first account needs the set-up token that the node printed when it first started.",
       );
     }
     const account = {
@@ -176,11 +176,11 @@ function admit(context: ApplyContext, command: RegisterCommand): InviteRow | und
 export const setRegistration = write("setRegistration", {
   since: 6,
   check: ({ mode }) =>
-    ensure([1, 2, 3].includes(mode), "Registration is open, invite-only or closed."),
+    ensure([1, 2, 3].includes(mode), "Registration must be open, invite-only or closed."),
   retryKey: ({ mode }) => [mode],
   apply({ state }, account, { mode }) {
     if (!account.owner)
-      throw denied("Only the instance's owner can change who may register.", "instance");
+      throw denied("Only the instance owner can change who can sign up.", "instance");
     state.meta.registration = mode;
     return { mode };
   },

@@ -52,7 +52,7 @@ export const createRoom = write("createRoom", {
   normalised: LINES.roomName.what,
   check(command) {
     checkTexts(command, 1);
-    ensure([1, 2].includes(command.visibility), "A room is public or private.");
+    ensure([1, 2].includes(command.visibility), "A room must be public or private.");
   },
   retryKey: ({ name, visibility, topic }) => [name, visibility, topic],
   apply(context, account, { name, nameKey, visibility, topic }) {
@@ -76,9 +76,9 @@ export const updateRoom = write("updateRoom", {
     const { name, nameKey, visibility, history } = command;
     checkRoomId(command);
     checkTexts(command, 0);
-    ensure(!name === !nameKey, "The room's name and its normalised form go together.");
-    ensure([0, 1, 2].includes(visibility), "A room is public or private.");
-    ensure([0, 1, 2].includes(history), "A room's history is open, or begins with joining.");
+    ensure(!name === !nameKey, "Give both the room's name and its normalised form, or neither.");
+    ensure([0, 1, 2].includes(visibility), "A room must be public or private.");
+    ensure([0, 1, 2].includes(history), "A room's history must be open or start at joining.");
   },
   retryKey: (room) => [
     room.roomId,
@@ -92,7 +92,7 @@ export const updateRoom = write("updateRoom", {
     const { room, member } = membershipOf(context, command.roomId, account);
     if (isDirect(room))
       throw new ParleyError("DIRECT_ROOM", "A direct conversation has no name or topic.");
-    if (!isAdmin(member)) throw denied("Only admins and owners of the room may change it.", "room");
+    if (!isAdmin(member)) throw denied("Only room admins and owners can change the room.", "room");
     const next = {
       ...room,
       name: command.name || room.name,
@@ -130,7 +130,7 @@ export const deleteRoom = write("deleteRoom", {
     const { room, member: actor } = membershipOf(context, roomId, account);
     if (isDirect(room))
       throw new ParleyError("DIRECT_ROOM", "A direct conversation can't be deleted.");
-    if (!isOwner(actor)) throw denied("Only an owner of the room may delete it.", "room");
+    if (!isOwner(actor)) throw denied("Only room owners can delete the room.", "room");
     const reason = RoomRemovalReason.ROOM_REMOVAL_REASON_ROOM_DELETED;
     const removed = roomRemovedEvent(context.revision, roomId, reason, account.id);
     for (const member of context.state.membersOf(roomId)) {
@@ -193,7 +193,7 @@ function normalTexts<D extends Draft<Texts>>(draft: D, name: string): D & Texts 
   const nameKey = foldName(name);
   // A command from another node has a key already. A wrong one is reported before a bad topic.
   const isNormal = !("nameKey" in draft) || (draft.name === name && draft.nameKey === nameKey);
-  ensure(isNormal, "The room's name is not in its normalised form.");
+  ensure(isNormal, "The room's name is not normalised.");
   return { ...draft, name, nameKey, topic: validateTopic(draft.topic) };
 }
 
@@ -218,7 +218,7 @@ function checkReaders(
 ): void {
   const isTurned = visibility !== room.visibility && state.stateVersion >= FULL_CHAT_SINCE;
   if ((isTurned || history !== 0) && !isOwner(member)) {
-    const message = "Only owners of the room may change its visibility or history.";
+    const message = "Only room owners can change its visibility or history.";
     throw denied(message, "room");
   }
   const isOpening = history === ROOM_HISTORY_OPEN || (isTurned && isPublic({ visibility }));

@@ -61,7 +61,7 @@ export const createSession = logged("createSession", LoginResponse, {
   retryKey: ({ device }) => [device],
   repeat: repeatSignIn,
   apply(context, account, command) {
-    checkPasswordUnchanged(account, command.credentialsRevision, "log in again");
+    checkPasswordUnchanged(account, command.credentialsRevision, "sign in again");
     return openSession(context, account, command);
   },
 });
@@ -77,7 +77,7 @@ export const revokeSession = served("revokeSession", (server, request, caller) =
 /** Both operations have the same response on the wire. */
 export const endSession = logged("endSession", LogoutResponse, {
   since: 1,
-  check: ({ sessionId }) => ensure(isId(sessionId), "A session's id is a positive number."),
+  check: ({ sessionId }) => ensure(isId(sessionId), "A session id must be a positive number."),
   retryKey: ({ sessionId }) => [sessionId],
   apply(context, account, command) {
     const session = context.state.session(command.sessionId);
@@ -152,8 +152,8 @@ export function handOverToken(
 // ---- In apply
 
 export function checkToken({ tokenHash, tokenTtlMs }: HashedToken): void {
-  ensure(tokenHash.length === 32, "A token's hash has 32 bytes.");
-  ensure(isId(tokenTtlMs) && tokenTtlMs <= TOKEN_TTL_MS_MAX, "A token's life is out of bounds.");
+  ensure(tokenHash.length === 32, "A token's hash must be 32 bytes.");
+  ensure(isId(tokenTtlMs) && tokenTtlMs <= TOKEN_TTL_MS_MAX, "Invalid token lifetime.");
 }
 
 /** Also saves the account. Expired sessions go first, then the oldest ones above the limit. */

@@ -28,7 +28,7 @@ export const setStatus = write("setStatus", {
     checkLine(LINES.emoji, emoji, 0);
     checkLine(LINES.status, text, 0);
     if (emoji + text === "" || (isId(durationMs) && durationMs <= limit)) return;
-    const message = "A status needs an end, at most 365 days from now.";
+    const message = "A status must expire within 365 days.";
     throw new ParleyError("INVALID_ARGUMENT", message, { subject: "status_end", limit });
   },
   retryKey: ({ emoji, text, durationMs }) => [emoji, text, durationMs],

@@ -5,7 +5,7 @@ import { logged, NO_BYTES } from "../operation.ts";
 
 export const raiseStateVersion = logged("raiseStateVersion", RaiseStateVersionCommand, {
   since: 1,
-  check: ({ stateVersion }) => ensure(isId(stateVersion), "A version is a positive number."),
+  check: ({ stateVersion }) => ensure(isId(stateVersion), "A version must be a positive number."),
   retryKey: "idempotent",
   applyAnonymous({ state, changes }, { stateVersion }) {
     if (stateVersion > state.stateVersion) {

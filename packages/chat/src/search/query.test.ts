@@ -78,7 +78,7 @@ test("what makes no sense is refused with a sentence that says why", () => {
   expect(refusal("has:fire")).toContain("one of");
   expect(refusal("has:cake")).toContain("link, file, mention, reaction, pin");
   expect(refusal("a\u0000b")).toContain("control character");
-  expect(refusal("\ud800")).toContain("well-formed");
+  expect(refusal("\ud800")).toContain("valid Unicode");
 });
 
 test("P11: a query has a length, a number of terms, and beginnings that are not too short", () => {

@@ -73,7 +73,7 @@ export function unauthenticated(): ParleyError {
 export function usernameKeyOf(username: string): string {
   // A UTF-16 unit has at least one byte: this bounds the work of folding.
   if (username === "" || username.length > LIMITS.usernameBytesMax) {
-    throw invalid("that can't be a username", "username");
+    throw invalid("that isn't a valid username", "username");
   }
   return foldName(username);
 }

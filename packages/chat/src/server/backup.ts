@@ -89,7 +89,7 @@ async function roomIn(sink: FrameSink, clock: Clock, signal: AbortSignal): Promi
   const deadlineMs = clock.monotonicMs() + STALL_MS_MAX;
   while (!signal.aborted && sink.backlogBytes() > BACKLOG_BYTES_MAX) {
     if (clock.monotonicMs() > deadlineMs) {
-      throw new ParleyError("DEADLINE_EXCEEDED", "the backup is not taken fast enough");
+      throw new ParleyError("DEADLINE_EXCEEDED", "the client is reading the backup too slowly");
     }
     await sleep(clock, POLL_MS);
   }

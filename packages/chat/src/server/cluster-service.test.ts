@@ -260,8 +260,8 @@ describe("P10: what changes the cluster, or holds all of it, takes an operator, 
       else await done;
       expect(through).toEqual([action === "a backup" ? "backup" : action]);
       expect(lines).toEqual([
-        expect.stringMatching(new RegExp(`^owner owner asks for ${action}\\b`)),
-        expect.stringMatching(new RegExp(`^${action}\\b.* by owner owner (is done|failed)`)),
+        expect.stringMatching(new RegExp(`^owner owner requested ${action}\\b`)),
+        expect.stringMatching(new RegExp(`^${action}\\b.* by owner owner (succeeded|failed)`)),
       ]);
     });
   }

@@ -112,7 +112,7 @@ export class ClusterService {
     const make = async () => {
       if (this.#parts.isWitness === true) throw witnessError();
       if (this.#backups.size >= BACKUPS_MAX) {
-        throw new ParleyError("OVERLOADED", "this node makes backups already", {
+        throw new ParleyError("OVERLOADED", "too many backups in progress on this node", {
           retryAfterMs: 1_000,
         });
       }
@@ -158,7 +158,7 @@ export class ClusterService {
     if (found === undefined) {
       throw new ParleyError(
         "INVALID_ARGUMENT",
-        `the hash at ${atIndex} is not kept: ask for the newest (0; now ` +
+        `the hash at ${atIndex} is not available: ask for the newest (0; now ` +
           `${replica.appliedRevision}) or a recent round index`,
         { revision: replica.appliedRevision },
       );
@@ -272,8 +272,8 @@ export class ClusterService {
 }
 
 function checkNewServer({ id, address }: AddServerRequest): void {
-  ensure(isId(id) && id <= SERVER_ID_MAX, `an id is a whole number of 1–${SERVER_ID_MAX}`);
-  ensure(ADDRESS.test(address), "an address is host:port, as the other servers reach it");
+  ensure(isId(id) && id <= SERVER_ID_MAX, `an id must be an integer from 1 to ${SERVER_ID_MAX}`);
+  ensure(ADDRESS.test(address), "an address must be a host:port that the other servers can reach");
 }
 
 function decode<T>(codec: Decodable<T>, bytes: Uint8Array): T {

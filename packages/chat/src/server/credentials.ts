@@ -96,7 +96,7 @@ export class Credentials {
       this.throttle.succeeded(usernameKey);
       return current;
     }
-    throw new ParleyError("WRONG_CREDENTIALS", "the username or the password is wrong");
+    throw new ParleyError("WRONG_CREDENTIALS", "wrong username or password");
   }
 
   async #matches(
@@ -124,7 +124,7 @@ const WAITING_MAX = 256;
 const RESERVED_SHARE = 0.25;
 
 function overloaded(): ParleyError {
-  return new ParleyError("OVERLOADED", "too many logins at once", { retryAfterMs: 1_000 });
+  return new ParleyError("OVERLOADED", "too many sign-ins at once", { retryAfterMs: 1_000 });
 }
 
 /** Bounds how many hashes run and wait. Each takes tens of milliseconds and megabytes (P11). */

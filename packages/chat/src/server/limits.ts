@@ -66,7 +66,7 @@ export class SendRate {
     bucket.tokens = Math.min(this.#burst, grown);
     bucket.filledAtMs = nowMs;
     if (bucket.tokens < 1) {
-      throw new ParleyError("RATE_LIMITED", "this account sends too fast", {
+      throw new ParleyError("RATE_LIMITED", "this account is sending too fast", {
         retryAfterMs: Math.max(1, Math.ceil((1 - bucket.tokens) / this.#perMs)),
       });
     }
@@ -127,7 +127,7 @@ export class LoginThrottle {
     const retryAfterMs = Math.ceil(failures.lastAtMs + this.#pauseMs - this.#clock.monotonicMs());
     if (retryAfterMs <= 0) table.delete(key);
     else if (failures.count >= failuresMax) {
-      const message = "too many failed attempts; wait before the next one";
+      const message = "too many failed attempts; wait before trying again";
       throw new ParleyError("RATE_LIMITED", message, { retryAfterMs });
     }
   }

@@ -536,7 +536,7 @@ test("the instance's owner is told how much all files take, and the log when tha
     ...["ok", "all_files", "all_files"],
   ]);
   expect(warn).toHaveBeenCalledOnce();
-  expect(warn.mock.lastCall?.[1]).toContain("Ask the instance's owner to allow more");
+  expect(warn.mock.lastCall?.[1]).toContain("Ask the instance owner to allow more");
   expect(await world.call("getAccount", {}, ann.token)).toMatchObject({
     ...{ allFileBytes: most, allFileBytesMax: least },
   });

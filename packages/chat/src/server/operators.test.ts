@@ -55,7 +55,7 @@ describe("P10: an operator is", () => {
   }
 
   const refused: readonly [string, Partial<Evidence>, string, RegExp][] = [
-    ["a stranger", {}, "UNAUTHENTICATED", /operator's certificate.*owner.*operator token/],
+    ["a stranger", {}, "UNAUTHENTICATED", /operator certificate.*owner.*operator token/],
     ["another account", { account: account(false) }, "PERMISSION_DENIED", /ann does not own/],
     ["a deleted owner", { account: account(true, true) }, "UNAUTHENTICATED", /certificate/],
     ["a client", { certificate: CLIENT }, "PERMISSION_DENIED", /names client ann/],
@@ -112,8 +112,8 @@ test("P10: what is done is logged with who did it, and so is what is refused or 
   const result = await operators.perform("AddServer 4", context, async (who) => who.kind);
   expect(result).toBe("owner");
   expect(lines.map(({ message }) => message)).toEqual([
-    "owner owner asks for AddServer 4",
-    "AddServer 4 by owner owner is done",
+    "owner owner requested AddServer 4",
+    "AddServer 4 by owner owner succeeded",
   ]);
   expect(lines[0]?.fields).toMatchObject({ event: "operator", remote: "10.0.0.9" });
 

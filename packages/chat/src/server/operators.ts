@@ -28,7 +28,7 @@ export interface Evidence {
 }
 
 const HOW =
-  "This takes an operator's certificate (parley certs client --operator), the login of the instance's owner, " +
+  "This needs an operator certificate (parley certs client --operator), the instance owner's sign-in, " +
   "or, on the node's own machine, the operator token in its data directory.";
 
 /** The one rule. A refusal says what was shown and why it is not enough. */
@@ -51,7 +51,7 @@ export function decideOperator(evidence: Evidence): Operator | ParleyError {
       return new ParleyError("CERTIFICATE_REFUSED", `Not an operator: ${certificate.why}.`);
     case "trusted":
       return denied(
-        `The certificate names ${certificate.role} ${certificate.name}, who is no operator. ${HOW}`,
+        `The certificate names ${certificate.role} ${certificate.name}, not an operator. ${HOW}`,
       );
     case "none":
       return new ParleyError("UNAUTHENTICATED", HOW);
@@ -111,10 +111,10 @@ export class Operators {
       throw cause;
     }
     const who = describeOperator(operator);
-    logger.info({ ...fields, who }, `${who} asks for ${action}`);
+    logger.info({ ...fields, who }, `${who} requested ${action}`);
     try {
       const result = await work(operator);
-      logger.info({ ...fields, who }, `${action} by ${who} is done`);
+      logger.info({ ...fields, who }, `${action} by ${who} succeeded`);
       return result;
     } catch (cause) {
       const { reason, message } = ParleyError.from(cause);

@@ -36,10 +36,10 @@ export class Reads {
   query(query: ChatQuery, caller: Caller): Promise<ChatAnswer> {
     const { chatStore, clock, tuning } = this.#parts;
     if (this.pending >= tuning.pendingReadsMax)
-      throw new ParleyError("OVERLOADED", "too many reads are under way on this node", RETRY);
+      throw new ParleyError("OVERLOADED", "too many reads in progress on this node", RETRY);
     const isSearch = query.kind === "operation" && query.operation === "search";
     if (isSearch && this.#searches.get(query.accountId) === LIMITS.searchesPerAccountMax) {
-      throw new ParleyError("RATE_LIMITED", "this account has other searches under way", RETRY);
+      throw new ParleyError("RATE_LIMITED", "you have too many searches in progress", RETRY);
     }
     const count = (step: number) => {
       this.pending += step;
@@ -49,7 +49,7 @@ export class Reads {
     return new Promise((resolve, reject) => {
       const leftMs = Math.max(0, caller.deadlineMs - clock.monotonicMs());
       const timer = clock.after(leftMs, () => {
-        reject(new ParleyError("DEADLINE_EXCEEDED", "the read took longer than it may"));
+        reject(new ParleyError("DEADLINE_EXCEEDED", "the read timed out"));
       });
       // The slot is free when the store is done, not when the caller gave up.
       chatStore.read(query).then(

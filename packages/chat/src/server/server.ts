@@ -137,7 +137,7 @@ export class Server {
     if (this.#knownId(named) === undefined) await becomeCurrent(replica, clock, caller);
     const accountId = this.#knownId(named);
     if (accountId !== undefined) return accountId;
-    throw new ParleyError("ACCOUNT_NOT_FOUND", "nobody has this username", {
+    throw new ParleyError("ACCOUNT_NOT_FOUND", "there is no user with this name", {
       subject: "account",
       named,
     });

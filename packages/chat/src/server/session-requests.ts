@@ -39,7 +39,7 @@ export class SessionRequests {
   start(request: Request, caller: Caller): void {
     const { id, op } = request;
     if (op === undefined) {
-      this.refuse(id, new ParleyError("UNKNOWN_OPERATION", "this node knows no such operation"));
+      this.refuse(id, new ParleyError("UNKNOWN_OPERATION", "unsupported operation"));
       return;
     }
     if (this.#unanswered >= LIMITS.unansweredRequestsPerSessionMax) {

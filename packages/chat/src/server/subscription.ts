@@ -212,7 +212,7 @@ export class Subscription implements LiveSubscriber {
     const startedMs = clock.monotonicMs();
     while (this.outlet.backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {
       if (clock.monotonicMs() - startedMs > STALL_MS_MAX) {
-        throw new ParleyError("SLOW_SUBSCRIBER", "the subscriber does not take its events", {
+        throw new ParleyError("SLOW_SUBSCRIBER", "the subscriber is not reading its events", {
           retryAfterMs: 1_000,
         });
       }
@@ -257,7 +257,7 @@ export class EventStream implements Outlet {
     if (this.#ended) return;
     if (this.#sink.backlogBytes() > LIMITS.sessionBacklogBytesMax) {
       this.fail(
-        new ParleyError("SLOW_SUBSCRIBER", "events are not taken fast enough", {
+        new ParleyError("SLOW_SUBSCRIBER", "the client is reading events too slowly", {
           retryAfterMs: RETRY_AFTER_MS,
         }),
       );
@@ -287,7 +287,7 @@ export class EventStream implements Outlet {
 
   /** The reader is gone. */
   cancel(): void {
-    if (this.#release()) this.#sink.end(new ParleyError("CANCELLED", "the reader has gone"));
+    if (this.#release()) this.#sink.end(new ParleyError("CANCELLED", "the reader disconnected"));
   }
 
   #release(): boolean {

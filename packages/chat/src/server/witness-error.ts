@@ -5,7 +5,7 @@ const RETRY_AFTER_MS = 1_000;
 
 /** Another node has what is asked for here. */
 export function witnessError(): ParleyError {
-  return new ParleyError("WITNESS", "this node is a witness and keeps no chat: ask another one", {
+  return new ParleyError("WITNESS", "this node is a witness with no messages: use another", {
     retryAfterMs: RETRY_AFTER_MS,
   });
 }

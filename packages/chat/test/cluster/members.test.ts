@@ -383,7 +383,7 @@ describe("another version of the program", () => {
     cluster.start(4, [1]).catch(() => {});
     await expect(add(1, 4)).rejects.toMatchObject({
       reason: "TOO_OLD",
-      message: expect.stringMatching(/Server 4 .*start the newer Parley there/),
+      message: expect.stringMatching(/Server 4 .*upgrade Parley on that server/),
     });
     const wiped = (await cluster.leader()) === 3 ? 2 : 3;
     await cluster.kill(wiped);
@@ -391,7 +391,7 @@ describe("another version of the program", () => {
     cluster.stateVersions.set(wiped, STATE_VERSION - 1);
     cluster.start(wiped).catch(() => {});
     await until(
-      () => cluster.said(wiped).some((line) => line.includes("start the newer Parley there")),
+      () => cluster.said(wiped).some((line) => line.includes("upgrade Parley on that server")),
       "the refusal",
     );
     expect((await statusOf(1)).members.map(({ raftId }) => raftId)).toEqual([1, 2, 3]);
@@ -450,7 +450,7 @@ describe("P8: leaving", () => {
     const started = cluster.start(gone).catch(() => {});
     const line = () => cluster.said(gone).find((one) => one.includes('"event":"removed"'));
     await until(() => line() !== undefined, "its log");
-    expect(line()).toMatch(/has been removed from the cluster and serves no more: n\d says so/);
+    expect(line()).toMatch(/removed from the cluster and has stopped serving: reported by n\d/);
     await started;
   });
 
@@ -771,7 +771,7 @@ describe("P9: a wiped disk is a new server", () => {
     await cluster.start(3);
     await until(() => cluster.fatal.length > 0, "it to stop");
     expect(String(cluster.fatal)).toMatch(
-      /ends at index 2, but this node had acknowledged \d+, .*with an empty disk/,
+      /ends at index 2, but this node had acknowledged \d+, .*rejoin the cluster/,
     );
     cluster.nodes.delete(3);
     await chatter.progress();

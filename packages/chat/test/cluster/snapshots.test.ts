@@ -312,8 +312,8 @@ describe("copies of the chat file", () => {
     await cluster.start(away);
     await caughtUp(away);
     const says = (text: RegExp) => everything().some((line) => text.test(line));
-    await until("it says that it resumed", () => says(/a copy was sent.*"from":[1-9]/));
-    expect(says(/broke off.*is corrupt/)).toBe(true);
+    await until("it says that it resumed", () => says(/sent a snapshot.*"from":[1-9]/));
+    expect(says(/failed to send.*is corrupt/)).toBe(true);
     expect(await bodies(away, token, roomId, 0)).toEqual(said);
     expect(cluster.fatal).toEqual([]);
   });
@@ -355,9 +355,9 @@ describe("copies of the chat file", () => {
     cluster.start(away).catch(() => {});
     const says = (id: number, text: RegExp) => cluster.said(id).some((line) => text.test(line));
     await until("the leader hears why", () =>
-      says(leader, /sending a copy broke off .*does not fit: the disk has only \d+ left/),
+      says(leader, /failed to send a snapshot .*does not fit: the disk has only \d+ left/),
     );
-    expect(says(away, /error a copy could not be kept.*does not fit/)).toBe(true);
+    expect(says(away, /error failed to store a snapshot.*does not fit/)).toBe(true);
     await send(leader, token, roomId, "meanwhile");
     said.push("meanwhile");
     expect(logged(away, "was installed")).toBe(0);
@@ -385,7 +385,7 @@ describe("copies of the chat file", () => {
     };
     const third = [1, 2, 3].find((id) => id !== away && id !== leader) ?? 0;
     const starting = cluster.start(away);
-    await until("it says so", () => logged(away, "the chat file is lost") === 1);
+    await until("it says so", () => logged(away, "the state file is lost") === 1);
     await cluster.kill(third);
     await send(leader, token, roomId, "with its vote");
     said.push("with its vote");
@@ -408,8 +408,8 @@ describe("copies of the chat file", () => {
     await cluster.start(away);
     await until("the leader stops", () => cluster.fatal.length > 0);
     expect(cluster.fatal).toMatchObject([{ kind: "corrupt" }]);
-    expect(logged(leader, "handing leadership over")).toBe(1);
-    expect(logged(leader, "this node stops")).toBe(1);
+    expect(logged(leader, "handing over leadership")).toBe(1);
+    expect(logged(leader, "this node is stopping:")).toBe(1);
     await cluster.kill(leader);
     await damaged.log.close();
     const next = await cluster.leader();
@@ -438,12 +438,12 @@ describe("copies of the chat file", () => {
       ?.chatDisk.db.exec("UPDATE messages SET body = 'something else' WHERE seq = 60");
     await cluster.kill(third);
     cluster.start(away).catch(() => {});
-    await until("the attempt", () => logged(leader, "making a copy of the chat file failed") > 0);
-    expect(logged(leader, "this node stops")).toBe(0);
+    await until("the attempt", () => logged(leader, "failed to create a snapshot") > 0);
+    expect(logged(leader, "this node is stopping:")).toBe(0);
     expect(cluster.fatal).toEqual([]);
     await cluster.start(third);
     await until("the leader stops", () => cluster.fatal.length > 0);
-    expect(logged(leader, "handing leadership over")).toBe(1);
+    expect(logged(leader, "handing over leadership")).toBe(1);
     await cluster.kill(leader);
     await until("the copy is installed", () => logged(away, "was installed") > 0);
     expect(await bodies(third, token, roomId, 0)).toEqual(said);

@@ -432,8 +432,8 @@ describe("witnesses", () => {
         () => exchanged.said(id).some((line) => line.includes(what)),
         `${id} to be told: ${what}`,
       );
-    await told(data, `Server ${data} of this cluster is no witness`);
-    await told(5, "Server 5 is a witness of this cluster");
+    await told(data, `Server ${data} is not a witness in this cluster`);
+    await told(5, "Server 5 is a witness in this cluster");
     expect(await raftIds()).toEqual(before);
     await exchanged.close();
   });
@@ -445,6 +445,6 @@ describe("witnesses", () => {
     expect(log).toBeDefined();
     const asData = new LocalCluster(5, {}, cluster.network, 1, [5]);
     asData.disks.set(4, cluster.disks.get(4) as never);
-    await expect(asData.start(4)).rejects.toThrow(/a witness of its cluster/);
+    await expect(asData.start(4)).rejects.toThrow(/a witness in its cluster/);
   });
 });

@@ -9,7 +9,7 @@ export function storageError(cause: unknown): ParleyError {
   if (name === "QuotaExceededError") {
     return new ParleyError("STORAGE_FULL", `this browser's storage is full: ${detail}`);
   }
-  const message = `this browser does not let the page keep data: ${detail}`;
+  const message = `this browser doesn't let the page store data: ${detail}`;
   return new ParleyError("STORAGE_UNAVAILABLE", message);
 }
 

@@ -68,7 +68,7 @@ export function webSocketTransport(options: WebSocketTransportOptions = {}): Tra
       socket.onmessage = ({ data }: MessageEvent<unknown>) => {
         if (signal.aborted) return;
         if (data instanceof ArrayBuffer) events.onFrame(new Uint8Array(data));
-        else end("malformed", "a text message where a binary frame was due");
+        else end("malformed", "expected a binary frame, got text");
       };
       socket.onclose = ({ code, reason }) => {
         // Browsers hide why a dial failed, so that pages can't scan ports.

@@ -88,7 +88,7 @@ export class Connection extends Part {
     if (this.link?.welcome === undefined) return;
     this.link.greet(true);
     this.#helloAlarm.setIfIdle(2 * TIMING.dialMs, () => {
-      if (this.link?.settled === false) this.broken("the node does not answer a hello");
+      if (this.link?.settled === false) this.broken("the node didn't answer the hello");
     });
   }
 
@@ -160,7 +160,7 @@ export class Connection extends Part {
   }
 
   #arm(delayMs: number): void {
-    this.#stateAlarm.set(delayMs, () => this.broken("the node does not answer", "timeout"));
+    this.#stateAlarm.set(delayMs, () => this.broken("the node is not responding", "timeout"));
   }
 
   #onWelcome(link: Link, welcome: Welcome): void {
@@ -177,7 +177,7 @@ export class Connection extends Part {
     book.answered(link.address);
     if (welcome.cluster !== undefined) book.learn(welcome.cluster);
     if (signIn.isLagging(link, link.token)) {
-      this.#fail(link, "behind", "the node does not know the sign-in yet");
+      this.#fail(link, "behind", "the node hasn't seen this sign-in yet");
       return;
     }
     book.succeeded(link.address, welcome, this.clock.monotonicMs());

@@ -83,7 +83,7 @@ export class Link extends Part {
       if (bytes.length > LIMITS.serverFrameBytesMax) throw new Error("over the size limit");
       frame = ServerFrame.decode(bytes);
     } catch (cause) {
-      const detail = `what came is not of Parley's protocol (${ParleyError.from(cause).message})`;
+      const detail = `the response is not Parley's protocol (${ParleyError.from(cause).message})`;
       this.session.connection.onEnd(this, "malformed", detail);
       return;
     }

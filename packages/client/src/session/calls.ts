@@ -34,7 +34,7 @@ export type CallName = Exclude<OperationName, "send">;
 const CALLS_MAX = Math.min(1_024, LIMITS.unansweredRequestsPerSessionMax / 2);
 const EMPTY = new Uint8Array(0);
 
-const givenUp = () => new ParleyError("CANCELLED", "the request was given up");
+const givenUp = () => new ParleyError("CANCELLED", "the request was cancelled");
 
 export class Calls extends Part {
   readonly pending = new Set<Call>();
@@ -48,7 +48,7 @@ export class Calls extends Part {
   ): Promise<CallResult<N>> {
     if (options.signal?.aborted) return Promise.reject(givenUp());
     if (this.pending.size >= (this.session.options.callsMax ?? CALLS_MAX)) {
-      return Promise.reject(new ParleyError("OVERLOADED", "too many requests wait for an answer"));
+      return Promise.reject(new ParleyError("OVERLOADED", "too many pending requests"));
     }
     try {
       const call = new Call(this.session, name, fields, options);
@@ -72,7 +72,7 @@ export class Calls extends Part {
 
   /** A request made as one account must not be answered to another. */
   tokenChanged(): void {
-    const error = new ParleyError("UNAUTHENTICATED", "the sign-in changed before an answer came");
+    const error = new ParleyError("UNAUTHENTICATED", "the sign-in changed before the reply came");
     for (const call of this.pending) {
       if (call.token !== "" && call.token !== this.session.signIn.token) call.settle(error);
     }
@@ -138,7 +138,7 @@ class Call extends Part implements Ask {
     this.#deadline = this.clock.after(deadlineMs, () => this.#expire());
     const { patienceMs } = session.cluster;
     if (this.#isWrite && options.deadlineMs === undefined && patienceMs !== undefined) {
-      const error = new ParleyError("NO_QUORUM", "no majority is in touch; nothing was sent");
+      const error = new ParleyError("NO_QUORUM", "can't reach a majority; nothing was sent");
       this.#alarm.set(patienceMs, () => this.settle(error));
     } else this.submit();
   }
@@ -234,8 +234,8 @@ class Call extends Part implements Ask {
 
   #expire(): void {
     const subject = this.#isWrite && this.#wasSent ? "write" : undefined;
-    const outcome = subject === "write" ? "; whether it happened is not known" : "";
-    const message = `no answer to ${this.#name} within its deadline${outcome}`;
+    const outcome = subject === "write" ? "; the outcome is unknown" : "";
+    const message = `${this.#name} timed out${outcome}`;
     this.settle(new ParleyError("DEADLINE_EXCEEDED", message, { subject }));
   }
 }

@@ -188,7 +188,7 @@ export class Exchange extends Part {
     const nowMs = this.clock.monotonicMs();
     for (const { primary } of this.#pending.values()) {
       if (primary?.link !== this.#link || nowMs <= primary.answerByMs) continue;
-      this.session.connection.broken("the node does not answer a request");
+      this.session.connection.broken("the node didn't answer a request");
       return;
     }
     this.#overdue = this.#isOverdue();
@@ -222,7 +222,7 @@ function encodeRequest({ id, ask, primary, hedge }: Pending, link: Link): Uint8A
     if (sent !== undefined) sent.answerByMs = sent.sentAtMs + timeoutMs + TIMING.overdueMs;
     const part = lengthDelimitedField(REQUESTS_FIELD, encode(Request, { id, timeoutMs, op }));
     if (part.length <= LIMITS.clientFrameBytesMax) return part;
-    return new ParleyError("TOO_LARGE", `the request has ${part.length} bytes`);
+    return new ParleyError("TOO_LARGE", `the request is ${part.length} bytes`);
   } catch (cause) {
     return new ParleyError("INVALID_ARGUMENT", ParleyError.from(cause).message);
   }

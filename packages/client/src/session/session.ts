@@ -49,9 +49,9 @@ export class Session {
 
   constructor(options: ClientOptions, onChange: () => void) {
     const transport = options.transport ?? options.carrier;
-    if (transport === undefined) throw new TypeError("a ParleyClient needs the option `transport`");
+    if (transport === undefined) throw new TypeError("ParleyClient needs the `transport` option");
     const seeds = parseSeeds(options.servers);
-    if (seeds.length === 0) throw new ParleyError("INVALID_ARGUMENT", "no server address is given");
+    if (seeds.length === 0) throw new ParleyError("INVALID_ARGUMENT", "no server address given");
     this.options = options;
     this.clock = options.clock ?? platformClock;
     this.random = options.random ?? platformRandom;

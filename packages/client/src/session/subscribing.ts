@@ -13,7 +13,7 @@ export class Subscribing extends Part {
 
   open(options: SubscribeOptions): Subscription {
     if (this.current !== undefined) {
-      throw new ParleyError("INVALID_ARGUMENT", "there is a subscription already");
+      throw new ParleyError("INVALID_ARGUMENT", "already subscribed");
     }
     const { connection, clusterId, seenRevision, phase } = this.session;
     const afterRevision = options.afterRevision ?? (seenRevision || undefined);

@@ -251,7 +251,7 @@ export class ChatSync {
     do {
       const page = await this.#client.call("listRooms", { pageToken, minRevision }, { signal });
       if (page.revision < minRevision) {
-        throw new ParleyError("BEHIND", "no node has what the subscription begins after");
+        throw new ParleyError("BEHIND", "no node has reached the subscription's starting revision");
       }
       if (cursor === 0) cursor = page.revision;
       for (const room of page.rooms) rooms.push(newCachedRoom(room, page.revision));

@@ -31,16 +31,16 @@ export class Leadership {
 
   /** The death notice: nothing listens at the peer's address any more. */
   peerDead(peerId: number): void {
-    if (this.#node.raft.lead === peerId) this.#replaceLeader("the leader's process is gone");
+    if (this.#node.raft.lead === peerId) this.#replaceLeader("the leader's process has exited");
   }
 
   /** The leader's machine is out of reach or, on the leader, those of a majority are. */
   cutOff(): void {
     const { raft, driver, logger, isLeader } = this.#node;
     if (isLeader) {
-      logger.info({}, "leading no more: the machines of a majority do not answer");
+      logger.info({}, "stepping down: can't reach a majority of machines");
       driver.run(() => raft.stepDown());
-    } else this.#replaceLeader("the leader's machine does not answer");
+    } else this.#replaceLeader("the leader's machine is unreachable");
   }
 
   /** With this peer there may be a majority, so a node without a leader campaigns once. */
@@ -92,7 +92,7 @@ export class Leadership {
     if (!isLeader) return false;
     if (raft.status().leadTransferee !== 0) return true;
     if (to === undefined) return false;
-    logger.info({ to: members.nodeIdOf(to) }, `handing leadership over: ${why}`);
+    logger.info({ to: members.nodeIdOf(to) }, `handing over leadership: ${why}`);
     driver.run(() => raft.transferLeader(to));
     return true;
   }
@@ -114,7 +114,7 @@ export class Leadership {
 
   spareDisk(): void {
     const { driver, backpressure, clock } = this.#node;
-    if (driver.diskStallMs > DISK_STALL_MS) this.handOver("the disk stalls");
+    if (driver.diskStallMs > DISK_STALL_MS) this.handOver("the disk is stalled");
     else if (backpressure.isDiskLow && this.#lowDiskHandOver.isDue(clock)) {
       this.handOver("the disk is nearly full");
     }

@@ -36,7 +36,7 @@ export function planOfAutopilot(
       { ...spare, role: MemberRole.MEMBER_ROLE_VOTER },
     ],
     what:
-      `server ${spare.nodeId} votes in the place of server ${dead.nodeId}, which has been silent for ` +
+      `server ${spare.nodeId} replaces voter ${dead.nodeId}, which has been unreachable for ` +
       `${Math.round(silentMs(dead.raftId) / 1_000)} s`,
   };
 }

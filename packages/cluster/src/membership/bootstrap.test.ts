@@ -258,7 +258,7 @@ test("one that waits says for whom and why, and not again while that stays so", 
   failDials("rejected", "it speaks TLS");
   await wait(60_000);
   expect(logged.slice(1)).toEqual([
-    "waiting for node-8:7400 (nothing listens there)",
+    "waiting for node-8:7400 (nothing is listening there)",
     "waiting for node-8:7400 (it speaks TLS)",
   ]);
   bootstrap.close();

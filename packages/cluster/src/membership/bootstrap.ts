@@ -149,13 +149,13 @@ export class Bootstrap {
     if (this.#isJoining || hello.configHash === "") {
       return new ParleyError(
         "NOT_READY",
-        `node ${this.#config.nodeId} belongs to no cluster itself yet`,
+        `node ${this.#config.nodeId} has not joined a cluster yet`,
       );
     }
     if (hello.configHash !== this.#configHash) {
       return new ParleyError(
         "WRONG_CLUSTER",
-        `nodes ${hello.nodeId} and ${this.#config.nodeId} were started with different lists of nodes, or not restored ` +
+        `nodes ${hello.nodeId} and ${this.#config.nodeId} were started with different node lists, or not restored ` +
           "from the same backup: give all of them the same configuration, and restore all of them or none",
       );
     }
@@ -206,7 +206,7 @@ export class Bootstrap {
       this.#discovery?.again();
     } catch (error) {
       const why = detailOf(error);
-      this.#waitFor(`the cluster says that this node listens on ${address}, but: ${why}`);
+      this.#waitFor(`can't listen on ${address}, where the cluster expects this node: ${why}`);
     }
     this.#isBeingTold = false;
   }
@@ -225,7 +225,7 @@ export class Bootstrap {
     const level = error?.reason === "NOT_READY" ? "debug" : "warn";
     this.#ports.logger[level](
       { event: "waiting", reason: error?.reason ?? "" },
-      `waiting for admission: ${what}`,
+      `waiting to join: ${what}`,
     );
   }
 
@@ -253,7 +253,7 @@ export class Bootstrap {
     const missed = hellos.find(({ missedBy }) => missedBy !== "");
     if (missed !== undefined) {
       this.#waitFor(
-        `all nodes of the configuration have empty disks, but cluster ${missed.missedBy} misses node ${missed.nodeId}: no new cluster is made`,
+        `all configured nodes have empty disks, but cluster ${missed.missedBy} is looking for node ${missed.nodeId}: no new cluster will form`,
       );
       return;
     }
@@ -287,16 +287,16 @@ export class Bootstrap {
     const self = record.self ?? record.members.find((member) => member.serverUuid === serverUuid);
     if (self === undefined || self.nodeId !== this.#config.nodeId) {
       throw new StartupError(
-        `The data directory belongs to another node than ${this.#config.nodeId}: check --id and db_path.`,
+        `The data directory doesn't belong to node ${this.#config.nodeId}: check --id and db_path.`,
       );
     }
     if (isWitness(self) !== (this.#config.isWitness === true)) {
       const { is, started } = isWitness(self)
         ? { is: "a witness", started: "without `role: witness` (or --witness)" }
-        : { is: "a node with a chat state", started: "as a witness" };
+        : { is: "a data node", started: "as a witness" };
       throw new StartupError(
-        `The data directory belongs to node ${self.nodeId}, which is ${is} of its cluster, but it was started ${started}. A server's ` +
-          "role does not change: start it as what it is. To change it, remove the server and add one with an empty data directory.",
+        `The data directory belongs to node ${self.nodeId}, ${is} in its cluster, but it was started ${started}. A server's ` +
+          "role is fixed: start it in its original role, or remove it and add a server with an empty data directory.",
       );
     }
     return self;

@@ -50,7 +50,7 @@ type Identified = Omit<ServerRecord, "raftId">;
 
 /** Why witnesses never may be a majority of the voters (P1). */
 const WITNESS_MAJORITY =
-  "They keep no messages: the chat could be lost although a majority of the disks is left.";
+  "Witnesses store no state, so you could lose data even if a majority of disks survive.";
 
 /** A server joins as a learner. Its role says what it is meant to become. */
 export function planAdd({ membership }: Current, server: Identified): Change {
@@ -60,7 +60,7 @@ export function planAdd({ membership }: Current, server: Identified): Change {
   if (isWitness(server) && witnesses + 1 >= majorityOf([...voters, raftId])) {
     throw new ParleyError(
       "INVALID_ARGUMENT",
-      `With server ${server.nodeId}, ${witnesses + 1} of ${voters.length + 1} voters would be witnesses. ${WITNESS_MAJORITY} Add a server that is none first.`,
+      `With server ${server.nodeId}, ${witnesses + 1} of ${voters.length + 1} voters would be witnesses. ${WITNESS_MAJORITY} Add a data node first.`,
     );
   }
   return {
@@ -89,7 +89,7 @@ export function planPromote(situation: Situation, { id }: PromoteServerRequest):
   const found = findServer(situation, id);
   const { raftId } = found;
   if (isVoter(situation.membership, raftId)) {
-    throw new ParleyError("ID_EXISTS", `Server ${id} is a voter already.`);
+    throw new ParleyError("ID_EXISTS", `Server ${id} is already a voter.`);
   }
   requireCaughtUp(situation, found);
   return promotion(found);
@@ -110,17 +110,17 @@ export function planDemote(situation: Situation, { id, force }: DemoteServerRequ
   if (isWitness(found)) {
     throw new ParleyError(
       "INVALID_ARGUMENT",
-      `Server ${id} is a witness, and without its vote it would be nothing: \`parley remove-server ${id}\` takes it out.`,
+      `Server ${id} is a witness and can't be demoted. To remove it, run \`parley remove-server ${id}\`.`,
     );
   }
   const isLearner = !isVoter(situation.membership, raftId);
   const isMeantToVote = found.role !== MemberRole.MEMBER_ROLE_LEARNER;
   if (isLearner && !isMeantToVote) {
-    throw new ParleyError("INVALID_ARGUMENT", `Server ${id} is a learner already.`);
+    throw new ParleyError("INVALID_ARGUMENT", `Server ${id} is already a learner.`);
   }
   if (!isLearner) {
     requireDispensable(situation, raftId, [], id, force);
-    if (raftId === situation.leaderRaftId) return handOver(`server ${id} is to be demoted`);
+    if (raftId === situation.leaderRaftId) return handOver(`server ${id} is being demoted`);
   }
   return {
     kind: "change",
@@ -135,13 +135,13 @@ export function planRemove(situation: Situation, { id, force }: RemoveServerRequ
   const { raftId } = found;
   if (isVoter(situation.membership, raftId)) {
     requireDispensable(situation, raftId, [], id, force);
-    if (raftId === situation.leaderRaftId) return handOver(`server ${id} is to be removed`);
+    if (raftId === situation.leaderRaftId) return handOver(`server ${id} is being removed`);
   }
   return {
     kind: "change",
     changes: [{ kind: "remove", nodeId: raftId }],
     servers: [],
-    what: `server ${id} is removed`,
+    what: `removing server ${id}`,
   };
 }
 
@@ -156,14 +156,14 @@ export function planReplace(
   if (old.raftId === next.raftId || isVoter(membership, next.raftId)) {
     throw new ParleyError(
       "INVALID_ARGUMENT",
-      `Server ${newId} is a voter already: a learner takes the place of another server. ` +
-        `To take ${oldId} out, use \`parley remove-server ${oldId}\`.`,
+      `Server ${newId} is already a voter, and the replacement must be a learner. ` +
+        `To remove server ${oldId}, run \`parley remove-server ${oldId}\`.`,
     );
   }
   requireCaughtUp(situation, next);
   if (isVoter(membership, old.raftId)) {
     requireDispensable(situation, old.raftId, [next.raftId], oldId, force);
-    if (old.raftId === leaderRaftId) return handOver(`server ${oldId} is to be replaced`);
+    if (old.raftId === leaderRaftId) return handOver(`server ${oldId} is being replaced`);
   }
   return {
     kind: "change",
@@ -172,7 +172,7 @@ export function planReplace(
       { kind: "add-voter", nodeId: next.raftId },
     ],
     servers: [{ ...next, role: votingRole(next) }],
-    what: `server ${newId} takes the place of server ${oldId}`,
+    what: `server ${newId} replaces server ${oldId}`,
   };
 }
 
@@ -202,14 +202,14 @@ function requireCaughtUp(situation: Situation, { nodeId, raftId }: ServerRecord)
   if (!situation.isLive(raftId)) {
     throw new ParleyError(
       "NOT_CAUGHT_UP",
-      `Server ${nodeId} is not in contact with the leader: start it, and try again when it has caught up.`,
+      `Server ${nodeId} can't reach the leader. Start it, and try again once it has caught up.`,
     );
   }
   const lag = situation.lag(raftId);
   if (lag <= situation.caughtUpEntries && !situation.lacksEntries(raftId)) return;
   throw new ParleyError(
     "NOT_CAUGHT_UP",
-    `Server ${nodeId} lacks ${Number.isFinite(lag) ? lag : "many"} entries: try again when it has caught up (\`parley status\`).`,
+    `Server ${nodeId} is ${Number.isFinite(lag) ? lag : "many"} entries behind. Try again once it has caught up (\`parley status\`).`,
     { retryAfterMs: 1_000 },
   );
 }
@@ -226,21 +226,21 @@ function requireDispensable(
   if (left.length === 0) {
     throw new ParleyError(
       "LAST_VOTER",
-      `Server ${id} is the last voter: a cluster can't be without one. Add another server first, or stop this one.`,
+      `Server ${id} is the last voter, and a cluster needs one. Add another server first, or stop this one.`,
     );
   }
   const data = dataMembers(membership, left);
   if (data.length === 0) {
     throw new ParleyError(
       "LAST_VOTER",
-      `Server ${id} is the last voter that is no witness: without it nobody could serve the chat. Add another server first.`,
+      `Server ${id} is the last voter with data, and witnesses can't serve clients. Add another server first.`,
     );
   }
   if (!force && !data.some(isLive)) {
     throw new ParleyError(
       "WOULD_LOSE_QUORUM",
-      `Without server ${id}, no voter that has the chat would be alive, only witnesses. Bring one of servers ` +
-        `${nodeIds(membership, data)} back first; --force does it all the same.`,
+      `Without server ${id}, the only running voters would be witnesses. Bring one of servers ` +
+        `${nodeIds(membership, data)} back first, or use --force.`,
     );
   }
   const witnesses = left.length - data.length;
@@ -248,16 +248,16 @@ function requireDispensable(
   if (!force && isData && witnesses >= majorityOf(left)) {
     throw new ParleyError(
       "WOULD_LOSE_QUORUM",
-      `Without server ${id}, ${witnesses} of ${left.length} voters would be witnesses. ${WITNESS_MAJORITY} Add another server or remove a witness first; ` +
-        "--force does it all the same.",
+      `Without server ${id}, ${witnesses} of ${left.length} voters would be witnesses. ${WITNESS_MAJORITY} Add another server or remove a witness first, ` +
+        "or use --force.",
     );
   }
   if (force || hasLiveMajority(left, isLive)) return;
   const live = left.filter(isLive).length;
   throw new ParleyError(
     "WOULD_LOSE_QUORUM",
-    `Without server ${id}, ${live} of ${left.length} voters would be alive, and ${majorityOf(left)} are needed: ` +
-      "the cluster would stop. Bring the others back or remove those that are dead first; --force does it all the same.",
+    `Without server ${id}, ${live} of ${left.length} voters would be running, but ${majorityOf(left)} are needed: ` +
+      "the cluster would stop. Restart or remove the dead servers first, or use --force.",
   );
 }
 

@@ -42,12 +42,12 @@ export class ConfigChanges {
       return isJoint(membership) ? waiting("the change to complete") : { done: true };
     }
     const underWay = this.#underWay();
-    if (underWay === "earlier") return waiting("the new leader to know what was decided before");
+    if (underWay === "earlier") return waiting("the new leader to commit earlier entries");
     if (underWay === changeId) return waiting("a majority to agree");
     if (underWay !== undefined) {
       throw new ParleyError(
         "CHANGE_IN_PROGRESS",
-        "Another change of the membership is being carried out: one at a time. Try again in a moment; `parley status` shows it.",
+        "Another membership change is in progress. Check `parley status`, and try again in a moment.",
         { retryAfterMs: 500 },
       );
     }
@@ -66,22 +66,22 @@ export class ConfigChanges {
   }
 
   #transfer(toId: number): Answer {
-    const why = "an operator asked for it";
+    const why = "requested by an operator";
     if (toId === 0) return this.#handOver(why, "another server to take over");
     const { membership, raftId } = this.#node.members;
     const to = serverOfNode(membership, toId);
     if (to === undefined) throw new ParleyError("SERVER_NOT_FOUND", `There is no server ${toId}.`);
     if (to.raftId === raftId) return { done: true };
     if (!membership.voters.includes(to.raftId)) {
-      const message = `Server ${toId} is no voter, so it can't lead: promote it first.`;
+      const message = `Server ${toId} is not a voter, so it can't lead. Promote it first.`;
       throw new ParleyError("INVALID_ARGUMENT", message);
     }
     if (isWitness(to)) {
-      const message = `Server ${toId} is a witness, which leads only when no other server can: name another one.`;
+      const message = `Server ${toId} is a witness, which leads only when no other server can. Choose another.`;
       throw new ParleyError("INVALID_ARGUMENT", message);
     }
     if (!this.#node.reaches(to.raftId)) {
-      const message = `Server ${toId} is not in contact with the leader: start it first.`;
+      const message = `Server ${toId} can't reach the leader. Start it first.`;
       throw new ParleyError("SERVER_UNREACHABLE", message);
     }
     return this.#handOver(why, `server ${toId} to take over`, to.raftId);
@@ -89,21 +89,21 @@ export class ConfigChanges {
 
   #handOver(why: string, waitingFor: string, to?: number): Answer {
     if (this.#node.leadership.handOver(why, to)) return waiting(waitingFor);
-    const message = "No other voter is alive to take over the leadership: bring one back first.";
+    const message = "No other voter is running to take over as leader. Start one first.";
     throw new ParleyError("WOULD_LOSE_QUORUM", message);
   }
 
   #carryOut(plan: Plan, changeId: string): Answer {
     if (plan.kind === "done") return { done: true };
     if (plan.kind === "change") return this.propose(plan, changeId);
-    return this.#handOver(plan.why, "another server to take over the leadership");
+    return this.#handOver(plan.why, "another server to take over as leader");
   }
 
   propose({ changes, servers, what }: Change, changeId = uuidV4(this.#node.ports.random)): Answer {
     const { raft, driver, logger } = this.#node;
     const change = confChange(changes, encodeContext(changeId, servers));
     const result = driver.run(() => raft.proposeConfChange(change));
-    if (result?.ok === false) return waiting(`the leader to be able to take it (${result.detail})`);
+    if (result?.ok === false) return waiting(`the leader to accept the change (${result.detail})`);
     if (result?.kind !== "appended") return waiting("a leader");
     this.#proposed = { changeId, term: result.term, index: result.first };
     logger.info({ event: "membership", index: result.first }, what);

@@ -62,7 +62,7 @@ export class Invitations {
     if (witness && learner) {
       throw new ParleyError(
         "INVALID_ARGUMENT",
-        `The server at ${address} was started as a witness, which has no chat to be read: add it without --learner, or ` +
+        `The server at ${address} was started as a witness, so it can't serve reads. Add it without --learner, or ` +
           "start it without --witness.",
       );
     }
@@ -151,7 +151,7 @@ function isAdded(servers: readonly ServerRecord[], request: AddServerRequest): b
   if (server === undefined) {
     const other = servers.find((one) => one.address === address);
     if (other === undefined) return false;
-    const message = `${address} is the address of server ${other.nodeId}: give server ${id} another one.`;
+    const message = `${address} is the address of server ${other.nodeId}: use a different one for server ${id}.`;
     throw new ParleyError("ADDRESS_EXISTS", message);
   }
   const hasRole = isWitness(server) ? !learner : server.role === requestedRole(request);
@@ -160,9 +160,9 @@ function isAdded(servers: readonly ServerRecord[], request: AddServerRequest): b
   const is = isWitness(server) ? "a witness" : isLearner ? "a learner" : "a voter";
   const next =
     server.address === address && !isWitness(server)
-      ? `\`parley ${isLearner ? "promote" : "demote"} ${id}\` changes what it is.`
-      : "choose another id. (`parley remove-server` frees the id.)";
-  const message = `Server ${id} is ${is} of the cluster already, at ${server.address}: ${next}`;
+      ? `\`parley ${isLearner ? "promote" : "demote"} ${id}\` changes its role.`
+      : "choose another id, or free this one with `parley remove-server`.";
+  const message = `Server ${id} is already ${is} in the cluster, at ${server.address}: ${next}`;
   throw new ParleyError("ID_EXISTS", message);
 }
 
@@ -177,12 +177,12 @@ function unfit(
   if (hello.protocolVersion !== PROTOCOL_VERSION) {
     return new ParleyError(
       "PROTOCOL_VERSION",
-      `${it} speaks peer protocol ${hello.protocolVersion}, this cluster ${PROTOCOL_VERSION}: run the same version of Parley there.`,
+      `${it} speaks peer protocol ${hello.protocolVersion}, but this cluster speaks ${PROTOCOL_VERSION}: run the same version of Parley there.`,
     );
   }
   if (!isFresh(hello)) {
     const whose = hello.clusterId === clusterId ? "this cluster" : `cluster ${hello.clusterId}`;
-    const message = `${it} is server ${hello.nodeId} of ${whose} already: start one with an empty data directory.`;
+    const message = `${it} is already server ${hello.nodeId} of ${whose}: start one with an empty data directory.`;
     return new ParleyError("WRONG_CLUSTER", message);
   }
   if (hello.nodeId !== id) {
@@ -192,6 +192,6 @@ function unfit(
   // A founding member that was removed and emptied still has its old configuration. But it has
   // just heard of this cluster, so it will not found another.
   if (hello.configHash === "" || hello.missedBy === clusterId) return undefined;
-  const message = `${it} is about to make a cluster of its own: start it with --join (or \`join:\` in its file).`;
+  const message = `${it} is about to create its own cluster: start it with --join (or \`join:\` in its configuration).`;
   return new ParleyError("WRONG_CLUSTER", message);
 }

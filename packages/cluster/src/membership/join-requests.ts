@@ -71,15 +71,15 @@ export class JoinRequests {
       return refusal(
         "INVALID_ARGUMENT",
         isWitness(old)
-          ? `Server ${nodeId} is a witness of this cluster: start it as one (\`role: witness\`, or --witness).`
-          : `Server ${nodeId} of this cluster is no witness: start it without \`role: witness\` (or --witness).`,
+          ? `Server ${nodeId} is a witness in this cluster: start it with \`role: witness\` or --witness.`
+          : `Server ${nodeId} is not a witness in this cluster: start it without \`role: witness\` or --witness.`,
       );
     }
     if (old.raftId === members.raftId || configChanges.silentMs(old.raftId) < GONE_MS) {
       return refusal(
         "ID_IN_USE",
-        `Server ${nodeId} is alive with its data (or was a moment ago), and another one with an empty disk asks for its id: ` +
-          "check --id and db_path. If its disk is gone, this passes by itself.",
+        `Server ${nodeId} is running with its data (or was a moment ago), but a server with an empty disk is claiming its id: ` +
+          "check --id and db_path. If the old disk is gone, this resolves itself.",
         { retryAfterMs: GONE_MS },
       );
     }
@@ -88,7 +88,7 @@ export class JoinRequests {
     if (address === "") return listenAt(old.address);
     const server = { nodeId, serverUuid, address, httpAddress, role: old.role };
     if (configChanges.isIdle()) configChanges.propose(planRejoin(members, old, server));
-    return refusal("NOT_READY", `server ${nodeId} lost its disk and is being taken back`);
+    return refusal("NOT_READY", `server ${nodeId} lost its disk and is rejoining`);
   }
 
   /** Says whether waiting for a leader can help. */
@@ -99,13 +99,13 @@ export class JoinRequests {
     const left = voters.length - wiped.length;
     const needed = majorityOf(voters);
     if (left >= needed) {
-      const message = `cluster ${clusterId} has no leader now: ${needed} of its ${voters.length} voters must be alive`;
+      const message = `cluster ${clusterId} has no leader: ${needed} of its ${voters.length} voters must be running`;
       return refusal("NO_QUORUM", message);
     }
     const message =
       `Servers ${wiped.join(", ")} of cluster ${clusterId} came back with empty disks. That leaves ${left} of ` +
-      `${voters.length} voters, and ${needed} are needed, so nobody can tell what was acknowledged: no new cluster ` +
-      "is made out of this. Bring an old disk back, if there is one; else make a new cluster from a survivor's disk (`parley recover`) or a backup.";
+      `${voters.length} voters, but ${needed} are needed to tell what was acknowledged, so no new cluster ` +
+      "will form. Bring an old disk back if you can. Otherwise, rebuild the cluster from a surviving disk (`parley recover`) or a backup.";
     if (message !== this.#lastWarning) {
       this.#lastWarning = message;
       this.#node.logger.error({ event: "majority-wiped", wiped, left, needed }, message);

@@ -148,8 +148,8 @@ export class LeaderRequests {
 function noLeader(): ParleyError {
   return new ParleyError(
     "NO_QUORUM",
-    "There is no leader now: a majority of the voters is needed. Start enough of them; if they are gone for good, `parley recover` makes a new cluster " +
-      "of a disk that is left.",
+    "There is no leader: start a majority of the voters. If they are gone for good, `parley recover` rebuilds the cluster " +
+      "from a surviving disk.",
     { retryAfterMs: 500 },
   );
 }
@@ -157,7 +157,7 @@ function noLeader(): ParleyError {
 function notYet({ done, waitingFor, waitingReason = "" }: Answer): ParleyError {
   return new ParleyError(
     Object.hasOwn(REASONS, waitingReason) ? (waitingReason as Reason) : "OUTCOME_UNKNOWN",
-    `It is not done yet; waiting for ${done ? "this node to catch up" : waitingFor}. Asking again goes on with it.`,
+    `Still waiting for ${done ? "this node to catch up" : waitingFor}. Repeat the request to continue.`,
     { retryAfterMs: 500 },
   );
 }

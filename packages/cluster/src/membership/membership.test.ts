@@ -324,7 +324,7 @@ describe("a plan", () => {
           },
         });
         expect(plan(situation([], oneWithChat), { id: 1, force: true })).toMatchObject({
-          error: { reason: "LAST_VOTER", message: expect.stringMatching(/no witness/) },
+          error: { reason: "LAST_VOTER", message: expect.stringMatching(/last voter with data/) },
         });
       }
     });

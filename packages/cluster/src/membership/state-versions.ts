@@ -32,7 +32,7 @@ export class StateVersions {
     if (!this.#propose(version)) return;
     this.#proposed = { term: raft.term, version };
     const from = ports.machine.version;
-    logger.info({ event: "state-version", from, to: version }, "the state's version rises");
+    logger.info({ event: "state-version", from, to: version }, "upgrading the state version");
   }
 
   /** Without writes no time would pass and nothing would expire, so a no-op carries a stamp. */
@@ -62,7 +62,7 @@ export class StateVersions {
     if (version === this.#notedInLog) return;
     this.#notedInLog = version;
     ports.logStore.noteStateVersion(version).catch((error: unknown) => {
-      logger.warn({ error: String(error) }, "the log stays as it is stored");
+      logger.warn({ error: String(error) }, "can't upgrade the log's storage format");
     });
   }
 
@@ -73,8 +73,8 @@ export class StateVersions {
     if (witness || known >= needed) return undefined;
     return new ParleyError(
       "TOO_OLD",
-      `Server ${nodeId} runs a program that knows state versions up to ${known}, and this cluster's state has version ${needed}: ` +
-        "start the newer Parley there.",
+      `Server ${nodeId} supports state versions up to ${known}, but this cluster is at version ${needed}: ` +
+        "upgrade Parley on that server.",
     );
   }
 

@@ -50,7 +50,7 @@ function meshEvents(node: NodeState): MeshEvents {
       if (reason === "NOT_READY") return;
       const peer = members.nodeIdOf(peerId);
       // A removed raft id never comes back, so one member's word is enough.
-      if (reason === "REMOVED") leave(node, `n${peer} says so`);
+      if (reason === "REMOVED") leave(node, `reported by n${peer}`);
       else node.logger.warn({ peer, reason }, `refused by n${peer}: ${message}`);
     },
   };
@@ -88,7 +88,7 @@ function leave(node: NodeState, why: string): void {
   const { members, logger } = node;
   if (node.isHalted || members.hasLeft) return;
   members.hasLeft = true;
-  const text = `this server has been removed from the cluster and serves no more: ${why}`;
+  const text = `this server has been removed from the cluster and has stopped serving: ${why}`;
   logger.warn({ event: "removed" }, text);
   node.parting = node.clock.after(PARTING_MS, () => {
     node.driver.stop();
@@ -97,7 +97,7 @@ function leave(node: NodeState, why: string): void {
   failRequests(node);
   node.view.publish(true);
   node.service.close(REMOVED_GRACE_MS).catch((error: unknown) => {
-    logger.error({ error: String(error) }, "sending the clients away failed");
+    logger.error({ error: String(error) }, "failed to disconnect clients");
   });
 }
 
@@ -118,7 +118,7 @@ export async function stop(node: NodeState, graceMs: number): Promise<void> {
 export function stopIfReplaceable(node: NodeState, damage: Error): void {
   if (node.isStopping || node.members.hasLeft || !isReplaceable(node)) return;
   const { onFatal } = node.ports;
-  node.logger.error({ event: "damaged" }, `this node stops: ${damage.message}`);
+  node.logger.error({ event: "damaged" }, `this node is stopping: ${damage.message}`);
   stop(node, DAMAGED_GRACE_MS).then(() => onFatal(damage), onFatal);
 }
 

@@ -66,7 +66,7 @@ export class ClusterNode<Result extends LogPosition> {
     const { logStore, random, logger } = this.#ports;
     const log = await logStore.open();
     if (log.spared !== undefined) {
-      const text = `${log.spared}: what they did is applied, and followers get a copy`;
+      const text = `${log.spared}: they were already applied, and followers will get a snapshot`;
       logger.error({ logBeginsAfter: log.compactedIndex }, text);
     }
     // A disk gets its identity before it says anything (P9).
@@ -97,7 +97,7 @@ export class ClusterNode<Result extends LogPosition> {
     const state = await this.#ports.machine.open(genesis, log.compactedIndex);
     if (state.appliedIndex > log.lastIndex) {
       throw wipedDisk(
-        `The chat file has revision ${state.appliedIndex} but the log ends at ${log.lastIndex}: the log lost acknowledged entries`,
+        `The state is at revision ${state.appliedIndex} but the log ends at ${log.lastIndex}: the log lost acknowledged entries`,
       );
     }
     const isLost = state.appliedIndex < log.compactedIndex;
@@ -113,7 +113,7 @@ export class ClusterNode<Result extends LogPosition> {
     this.#members = new Members(adoption, this.#config.nodes, membership, membershipIndex);
     if (this.#members.standing === "removed") {
       throw new StartupError(
-        `Server ${self.nodeId} was removed from cluster ${record.clusterId}, and this is its data. To use the machine again, move the data ` +
+        `Server ${self.nodeId} was removed from cluster ${record.clusterId}, and this is its data. To reuse the machine, move the data ` +
           "away, start it with --join and add it with `parley add-server`.",
       );
     }
@@ -140,8 +140,8 @@ export class ClusterNode<Result extends LogPosition> {
   async #recover(adoption: Adoption, genesis: Membership, log: LogState): Promise<Disk> {
     if (genesis.servers.length === 1) {
       throw new StartupError(
-        `The chat file is lost or damaged, the log begins after index ${log.compactedIndex}, and there is no other node to ` +
-          "get a copy from. Restore the latest backup into an empty data folder (`parley restore`).",
+        `The state file is missing or damaged, the log starts after index ${log.compactedIndex}, and there is no other node to ` +
+          "get a snapshot from. Restore the latest backup into an empty data folder (`parley restore`).",
       );
     }
     const commit = Math.max(log.compactedIndex, Math.min(log.hardState.commit, log.lastIndex));
@@ -164,7 +164,7 @@ export class ClusterNode<Result extends LogPosition> {
       onDamaged: ({ damagedIndex, found }) => {
         logger.error(
           { index: damagedIndex, found },
-          "a log entry is damaged; what it did is applied, and followers that need it get a copy instead",
+          "a log entry is damaged; it was already applied, and followers that need it will get a snapshot",
         );
       },
       snapshot: (to, indexMax) => this.#running?.snapshots.for(to, indexMax) ?? "unavailable",
@@ -188,7 +188,7 @@ export class ClusterNode<Result extends LogPosition> {
   }
 
   #hello(toRaftId: number): OwnHello {
-    if (this.#bootstrap === undefined) throw new Error("a link was made before the node started");
+    if (this.#bootstrap === undefined) throw new Error("a link was opened before the node started");
     return { ...this.#bootstrap.hello(), log: this.#driver?.reachFor(toRaftId) };
   }
 
@@ -244,7 +244,7 @@ export class ClusterNode<Result extends LogPosition> {
 }
 
 function stoppedEarly(): StartupError {
-  return new StartupError("stopped before the node belonged to a cluster");
+  return new StartupError("stopped before the node joined a cluster");
 }
 
 function starting(): ParleyError {

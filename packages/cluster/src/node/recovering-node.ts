@@ -35,10 +35,10 @@ export class RecoveringNode extends NodeBase implements SnapshotConsumer {
     this.logger.error(
       { logBeginsAfter: this.cache.compactedIndex },
       this.isWitness
-        ? "the membership is lost and the log does not reach back far enough: waiting for the leader's; " +
-            "until it is here this witness votes, but does not campaign"
-        : "the chat file is lost and the log does not reach back far enough: fetching a copy from a peer; " +
-            "until it is here this node votes, but serves nobody",
+        ? "the membership is lost and the log doesn't go back far enough: waiting for the leader to send it; " +
+            "until then this witness votes but doesn't campaign"
+        : "the state file is lost and the log doesn't go back far enough: fetching a snapshot from a peer; " +
+            "until then this node votes but serves no clients",
     );
     mesh.events = {
       onIntroduced: (hello) => members.met(hello),
@@ -109,7 +109,7 @@ export class RecoveringNode extends NodeBase implements SnapshotConsumer {
     if (message !== undefined) this.driver.acknowledgeSnapshot(message);
     const { compactedIndex } = this.cache;
     if (head.index < compactedIndex) {
-      return new ParleyError("INVALID_ARGUMENT", `the log begins after ${compactedIndex}`);
+      return new ParleyError("INVALID_ARGUMENT", `the log starts after ${compactedIndex}`);
     }
     const refusal = await roomFor(head.bytes, this);
     if (refusal === undefined) this.#busyUntilMs = this.clock.monotonicMs() + ASK_MS;

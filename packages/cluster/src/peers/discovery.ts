@@ -78,7 +78,7 @@ export class Discovery {
 }
 
 function whySilent(end: LinkEnd, detail: string): string {
-  if (end === "refused") return "nothing listens there";
+  if (end === "refused") return "nothing is listening there";
   return end === "rejected" ? detail : "no answer";
 }
 
@@ -109,16 +109,16 @@ export function whoListensAt(
           if (frame.error !== undefined) finish(ParleyError.fromWire(frame.error));
           else if (frame.hello !== undefined) finish(frame.hello);
         } catch {
-          unreachable("what listens there does not speak Parley's peer protocol");
+          unreachable("the service there doesn't speak Parley's peer protocol");
         }
       },
       onEnd(end, detail) {
-        if (end === "refused") unreachable("nothing listens there");
+        if (end === "refused") unreachable("nothing is listening there");
         else unreachable(detail === "" ? end : `${end}: ${detail}`);
       },
       onDrain() {},
     };
     const link = transport.dial(address, events, hello.toNodeId);
-    const timer = clock.after(GREETING_MS_MAX, () => unreachable("no answer in time"));
+    const timer = clock.after(GREETING_MS_MAX, () => unreachable("timed out"));
   }).catch((error: unknown) => ParleyError.from(error));
 }

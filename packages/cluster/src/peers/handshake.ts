@@ -18,7 +18,7 @@ export function checkAddressee(hello: PeerHello, self: OwnHello): ParleyError | 
   if (hello.protocolVersion !== PROTOCOL_VERSION) {
     return new ParleyError(
       "PROTOCOL_VERSION",
-      `node ${hello.nodeId} speaks peer protocol ${hello.protocolVersion}, this node ${PROTOCOL_VERSION}: ` +
+      `node ${hello.nodeId} speaks peer protocol ${hello.protocolVersion}, but this node speaks ${PROTOCOL_VERSION}: ` +
         "run the same version of Parley on both",
     );
   }
@@ -34,7 +34,7 @@ export function checkAddressee(hello: PeerHello, self: OwnHello): ParleyError | 
     return new ParleyError(
       // This is normal for a server that lost its disk, until it has been taken back.
       self.clusterId === "" ? "NOT_READY" : "WRONG_CLUSTER",
-      `node ${hello.nodeId} expects server ${hello.toServerUuid} here, but this is another one`,
+      `node ${hello.nodeId} expects server ${hello.toServerUuid} here, but this is a different server`,
     );
   }
   return undefined;
@@ -43,7 +43,7 @@ export function checkAddressee(hello: PeerHello, self: OwnHello): ParleyError | 
 function otherCluster({ nodeId, clusterId }: PeerHello, ours: string): ParleyError {
   return new ParleyError(
     "WRONG_CLUSTER",
-    `node ${nodeId} belongs to cluster ${clusterId || "(none)"}, this is cluster ${ours}`,
+    `node ${nodeId} belongs to cluster ${clusterId || "(none)"}, but this is cluster ${ours}`,
   );
 }
 
@@ -60,14 +60,14 @@ export function receiveAsMember(
     if (standingOf(membership, hello.raftId) === "expected") return "peer";
     return new ParleyError(
       "REMOVED",
-      `Server ${hello.nodeId} (raft id ${hello.raftId}) was removed from cluster ${clusterId}. To use the machine again, ` +
+      `Server ${hello.nodeId} (raft id ${hello.raftId}) was removed from cluster ${clusterId}. To reuse the machine, ` +
         "empty its data directory, start it with --join and add it with `parley add-server`.",
     );
   }
   if (known.serverUuid !== hello.serverUuid || known.nodeId !== hello.nodeId) {
     return new ParleyError(
       "WRONG_CLUSTER",
-      `node ${hello.nodeId} comes as server ${hello.serverUuid}, but cluster ${clusterId} knows raft id ` +
+      `node ${hello.nodeId} claims to be server ${hello.serverUuid}, but cluster ${clusterId} knows raft id ` +
         `${hello.raftId} as server ${known.serverUuid} of node ${known.nodeId}`,
     );
   }
@@ -77,6 +77,6 @@ export function receiveAsMember(
 /** A node's certificate admits that node, and no other that it may claim to be (P10). */
 export function certificateMismatch(hello: PeerHello, link: IncomingLink): ParleyError | undefined {
   if (link.certifiedId === undefined || link.certifiedId === hello.nodeId) return undefined;
-  const message = `the certificate is node ${link.certifiedId}'s, but node ${hello.nodeId} says that it speaks`;
+  const message = `the certificate is for node ${link.certifiedId}, but the peer claims to be node ${hello.nodeId}`;
   return new ParleyError("CERTIFICATE_REFUSED", message);
 }

@@ -143,7 +143,7 @@ export class PeerMesh {
   checkHello(peerId: number, hello: PeerHello): ParleyError | undefined {
     const reception = this.#identity.receive(hello);
     if (reception === "peer" && hello.raftId === peerId) return undefined;
-    const why = `node ${hello.nodeId} answers as raft id ${hello.raftId}, where ${peerId} is expected`;
+    const why = `node ${hello.nodeId} has raft id ${hello.raftId}, expected ${peerId}`;
     return this.#notAPeer(reception, peerId, why);
   }
 
@@ -151,7 +151,7 @@ export class PeerMesh {
   greet(hello: PeerHello): PeerHello | ParleyError {
     const reception = this.#identity.receive(hello);
     if (reception === "peer") return this.#answerTo(hello);
-    return this.#notAPeer(reception, hello.nodeId, "only members of this cluster bring copies");
+    return this.#notAPeer(reception, hello.nodeId, "only cluster members can send snapshots");
   }
 
   #notAPeer(reception: Reception, peer: number, why: string): ParleyError {
@@ -212,7 +212,7 @@ export class PeerMesh {
     }
     const timer = this.#ports.clock.after(GREETING_MS_MAX, () => {
       if (this.#incoming.has(incoming)) {
-        this.#refuse(incoming, new ParleyError("DEADLINE_EXCEEDED", "no hello came in time"));
+        this.#refuse(incoming, new ParleyError("DEADLINE_EXCEEDED", "the hello timed out"));
       }
     });
     const incoming: Incoming = { link, peerId: 0, joinHello: undefined, told: "", timer };
@@ -230,7 +230,7 @@ export class PeerMesh {
     if (this.#incoming.size < INCOMING_MAX) return true;
     for (const incoming of this.#incoming) {
       if (incoming.peerId !== 0) continue;
-      const error = new ParleyError("OVERLOADED", "too many links that do not greet", {
+      const error = new ParleyError("OVERLOADED", "too many links are waiting for a hello", {
         retryAfterMs: GREETING_MS_MAX,
       });
       this.#refuse(incoming, error);

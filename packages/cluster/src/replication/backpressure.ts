@@ -25,7 +25,7 @@ export class Backpressure {
   forClients(): ParleyError | undefined {
     if (this.#node.isStopping) return shuttingDown();
     if (!this.progress.isStuck) return this.#lackOfRoom();
-    const message = "this node is far behind and catches up; ask another one";
+    const message = "this node is far behind and still catching up; use another one";
     return new ParleyError("NOT_READY", message, { retryAfterMs: 100 });
   }
 
@@ -33,7 +33,7 @@ export class Backpressure {
   forPeers(): ParleyError | undefined {
     if (this.#node.isStopping) return new ParleyError("NOT_LEADER", "this leader is stopping");
     if (!this.#node.isWitness) return this.#lackOfRoom();
-    return new ParleyError("NOT_LEADER", "a witness leads until a data node is up to date");
+    return new ParleyError("NOT_LEADER", "a witness is leading until a data node catches up");
   }
 
   /** Only the leader's disk counts: a commit needs no more than a majority of disks (P6). */
@@ -51,8 +51,8 @@ export class Backpressure {
       const isLow = freeBytes < tuning.diskReserveBytes;
       if (isLow === this.isDiskLow) return;
       this.isDiskLow = isLow;
-      const low = "the disk is nearly full: this node takes no writes as a leader";
-      logger.warn({ freeBytes }, isLow ? low : "the disk has room again");
+      const low = "the disk is nearly full: this node won't accept writes as leader";
+      logger.warn({ freeBytes }, isLow ? low : "the disk has free space again");
     }, ports.onFatal);
   }
 }
@@ -64,8 +64,8 @@ function witnessLogFull({ raft, members }: NodeState): ParleyError {
     .map((id) => `node ${members.nodeIdOf(id)}`);
   return new ParleyError(
     "WITNESS_LOG_FULL",
-    `The log is kept for ${laggards.join(" and ") || "a data node"}, which has been away for long, and is as long as it may be: start it again, or take it out ` +
-      "with `parley remove-server`; until then nothing can be written.",
+    `The log is full: it is being kept for ${laggards.join(" and ") || "a data node"}, which has been down for a long time. Restart it, or remove it ` +
+      "with `parley remove-server`. Writes are refused until then.",
     { retryAfterMs: 1_000 },
   );
 }

@@ -93,7 +93,7 @@ export class Reads {
 
   readonly #behind = (index: number): ParleyError => {
     const revision = this.#node.applied;
-    const message = `this node has revision ${revision}, not yet ${index}; another one may`;
+    const message = `this node is at revision ${revision} and hasn't reached ${index}; try another one`;
     return new ParleyError("BEHIND", message, { retryAfterMs: 50, revision });
   };
 }
@@ -104,7 +104,7 @@ function unconfirmed(): ParleyError {
 }
 
 function tooMany(what: string): Promise<never> {
-  const message = `too many ${what} wait on this node`;
+  const message = `too many ${what} are waiting on this node`;
   return Promise.reject(new ParleyError("OVERLOADED", message, { retryAfterMs: 50 }));
 }
 

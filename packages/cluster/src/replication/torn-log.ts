@@ -22,7 +22,7 @@ export class TornLog {
     this.#untilMs = ports.clock.monotonicMs() + PROOF_MS;
     ports.logger.warn(
       { event: "torn" },
-      "the power went while the log was written: this server helps nobody to lead until the others have told that nothing acknowledged was lost",
+      "power was lost during a log write: this server won't vote until its peers confirm that nothing acknowledged was lost",
     );
   }
 
@@ -51,7 +51,7 @@ export class TornLog {
     if (this.#ports.clock.monotonicMs() < this.#untilMs) return false;
     this.#ports.logger.warn(
       { event: "unproven" },
-      "the newest writes of the log were torn, and the servers that are here can't tell whether they had been acknowledged: this one votes without proof",
+      "the last log writes were torn, and the reachable servers can't tell whether they were acknowledged: voting without proof",
     );
     this.#end();
     return true;

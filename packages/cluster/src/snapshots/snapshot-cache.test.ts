@@ -105,8 +105,8 @@ describe("how many there are", () => {
   test("while three are read there is no fourth, which is said, and none is tried for a while", async () => {
     const heads = [await takeNew(), await takeNew(), await takeNew()];
     for (const head of heads) cache.hold(head);
-    await expect(takeNew()).rejects.toThrow("too many copies are in use");
-    expect(said.join()).toContain("too many copies are in use");
+    await expect(takeNew()).rejects.toThrow("too many snapshots are in use");
+    expect(said.join()).toContain("too many snapshots are in use");
     expect(onDisk.size).toBe(3);
     // The core asks at every heartbeat.
     log.compactedIndex = log.applied;
@@ -148,11 +148,11 @@ describe("a disk without room", () => {
     await expect(cache.take(1)).rejects.toMatchObject({
       reason: "DISK_FULL",
       message: expect.stringMatching(
-        /takes up to 1000000 bytes, but the disk has only .*make room/,
+        /needs up to 1000000 bytes, but the disk has only .*free up space/,
       ),
     });
     expect(onDisk.size).toBe(0);
-    expect(said.join()).toContain("it will be tried again");
+    expect(said.join()).toContain("will retry");
     freeBytes += 1;
     expect((await cache.take(1)).index).toBe(log.applied);
   });

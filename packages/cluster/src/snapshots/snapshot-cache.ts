@@ -151,19 +151,19 @@ export class SnapshotCache {
     this.#makingFrom = this.#node.raft.applied + 1;
     try {
       if (this.#cached.length >= COPIES_MAX) this.#remove(({ readers }) => readers === 0);
-      if (this.#cached.length >= COPIES_MAX) throw new Error("too many copies are in use");
+      if (this.#cached.length >= COPIES_MAX) throw new Error("too many snapshots are in use");
       await this.#checkRoom();
       const head = await store.copies.make(uuidV4(random));
       const madeMs = clock.monotonicMs();
       this.#cached.push({ head, madeMs, usedMs: madeMs, readers: 0 });
       this.made += 1;
       const { index, bytes } = head;
-      logger.info({ index, bytes, ms: Math.round(madeMs - startedMs) }, "a copy was made");
+      logger.info({ index, bytes, ms: Math.round(madeMs - startedMs) }, "created a snapshot");
       return head;
     } catch (error) {
       this.#pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
       const detail = detailOf(error);
-      logger.error({ detail }, "making a copy of the chat file failed; it will be tried again");
+      logger.error({ detail }, "failed to create a snapshot; will retry");
       const isDamage = error instanceof Error && "kind" in error && error.kind === "corrupt";
       if (isDamage) this.#onDamaged(error);
       throw error;
@@ -177,7 +177,7 @@ export class SnapshotCache {
     if (free - bytes >= this.#node.tuning.diskReserveBytes) return;
     throw new ParleyError(
       "DISK_FULL",
-      `a copy of the chat takes up to ${bytes} bytes, but the disk has only ${free} left: make room on this server, or ask another one`,
+      `a snapshot needs up to ${bytes} bytes, but the disk has only ${free} left: free up space on this server, or use another one`,
     );
   }
 
@@ -187,7 +187,7 @@ export class SnapshotCache {
     this.#cached = this.#cached.filter((copy) => !gone.includes(copy));
     for (const { head } of gone) {
       this.#node.ports.store.copies.remove(head.copyId).catch((error: unknown) => {
-        this.#node.logger.warn({ error }, "removing a copy failed; the next start removes it");
+        this.#node.logger.warn({ error }, "can't remove a snapshot; the next start will");
       });
     }
   }

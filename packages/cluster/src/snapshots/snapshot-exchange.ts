@@ -83,7 +83,7 @@ export class SnapshotExchange implements SnapshotConsumer {
     const address = mesh.addressOf(peer);
     if (address === undefined) return false;
     // The earlier transfer may hang.
-    this.#senders.get(peer)?.fail("another copy takes its place");
+    this.#senders.get(peer)?.fail("replaced by another snapshot");
     const sender = new SnapshotSender(this.#node, peer, offer, this.#bucket);
     this.#senders.set(peer, sender);
     snapshotCache.hold(head);
@@ -93,10 +93,10 @@ export class SnapshotExchange implements SnapshotConsumer {
     const fields = { peer, index: head.index, bytes: head.bytes, from: sender.resumedFrom };
     if (failure === undefined) {
       this.counts.copiesSent += 1;
-      logger.info(fields, "a copy was sent");
+      logger.info(fields, "sent a snapshot");
       return true;
     }
-    logger.warn({ ...fields, detail: failure.detail }, "sending a copy broke off");
+    logger.warn({ ...fields, detail: failure.detail }, "failed to send a snapshot");
     // It may have been damaged on this disk after it was verified.
     if (failure.isCorrupt) snapshotCache.drop(head);
     return false;
@@ -107,7 +107,7 @@ export class SnapshotExchange implements SnapshotConsumer {
   }
 
   close(): void {
-    for (const sender of this.#senders.values()) sender.fail("the node stops");
+    for (const sender of this.#senders.values()) sender.fail("the node is stopping");
   }
 
   // ---- Receiving -------------------------------------------------------------------------------
@@ -119,9 +119,9 @@ export class SnapshotExchange implements SnapshotConsumer {
   async refusal({ head, message }: SnapshotOffer): Promise<ParleyError | undefined> {
     const { isWitness, driver } = this.#node;
     const useless = (why: string) => new ParleyError("INVALID_ARGUMENT", why);
-    if (isWitness) return new ParleyError("WITNESS", "this node is a witness and keeps no chat");
-    if (message === undefined) return useless("this node has a chat state and asked for no copy");
-    if (driver.acknowledgeSnapshot(message)) return useless(`this node has ${head.index} already`);
+    if (isWitness) return new ParleyError("WITNESS", "this node is a witness and stores no state");
+    if (message === undefined) return useless("this data node didn't request a snapshot");
+    if (driver.acknowledgeSnapshot(message)) return useless(`already at index ${head.index}`);
     return await roomFor(head.bytes, this.#node);
   }
 
@@ -146,6 +146,6 @@ export class SnapshotExchange implements SnapshotConsumer {
 export async function roomFor(bytes: number, node: NodeBase): Promise<ParleyError | undefined> {
   const free = await node.ports.logStore.freeBytes();
   if (free - bytes >= node.tuning.diskReserveBytes) return undefined;
-  const message = `a copy of ${bytes} bytes does not fit: the disk has only ${free} left`;
+  const message = `a snapshot of ${bytes} bytes does not fit: the disk has only ${free} left`;
   return new ParleyError("DISK_FULL", message);
 }

@@ -72,7 +72,7 @@ export class SnapshotReceiver {
   async begin(reception: Reception, offer: SnapshotOffer): Promise<number> {
     const current = this.#current;
     if (current !== undefined && !givesWay(current, reception, this.#readyConsumer)) {
-      throw new ParleyError("OVERLOADED", "another copy is being received");
+      throw new ParleyError("OVERLOADED", "already receiving another snapshot");
     }
     this.#current = reception;
     current?.end();
@@ -94,13 +94,13 @@ export class SnapshotReceiver {
       await this.#copies.finish(offer.head);
     } catch (error) {
       const fields = { peer: peerId, index: offer.head.index, detail: detailOf(error) };
-      this.ports.logger.error(fields, "a copy was damaged; it is fetched again");
+      this.ports.logger.error(fields, "received a damaged snapshot; fetching it again");
       throw new ParleyError("CORRUPT", fields.detail);
     }
     if (this.consumer === undefined) throw new ParleyError("NOT_READY", "the node is stopping");
     if (await this.consumer.install(offer)) return;
     await this.#copies.discard();
-    throw new ParleyError("INVALID_ARGUMENT", "this copy is of no use to this node");
+    throw new ParleyError("INVALID_ARGUMENT", "this node can't use this snapshot");
   }
 
   ended(reception: Reception): void {
@@ -110,7 +110,7 @@ export class SnapshotReceiver {
 
   /** Logs once for each copy, because its sender keeps trying. */
   #cannotKeep({ copyId, index }: CopyHead, error: unknown): never {
-    const text = "a copy could not be kept; this node goes on as it was";
+    const text = "failed to store a snapshot; this node's state is unchanged";
     const detail = detailOf(error);
     if (this.#complainedOf !== copyId) this.ports.logger.error({ index, detail }, text);
     this.#complainedOf = copyId;
@@ -163,7 +163,7 @@ class Reception {
       if (bytes.length > COPY_FRAME_BYTES_MAX) throw new RangeError("too large");
       frame = CopyFrame.decode(bytes);
     } catch {
-      this.#refuse(new ParleyError("MALFORMED", "that is not a frame of a copy"));
+      this.#refuse(new ParleyError("MALFORMED", "not a snapshot frame"));
       return;
     }
     this.#listen(SILENCE_MS_MAX);
@@ -171,7 +171,7 @@ class Reception {
     else if (frame.begin !== undefined && !this.#hasBegun) this.#begin(frame.begin);
     else if (frame.chunk !== undefined && this.#offer !== undefined)
       this.#take(frame.chunk, this.#offer);
-    else this.#refuse(new ParleyError("MALFORMED", "that frame is out of turn"));
+    else this.#refuse(new ParleyError("MALFORMED", "frame out of order"));
   }
 
   end(): void {
@@ -201,7 +201,7 @@ class Reception {
     this.#hasBegun = true;
     this.#run(async () => {
       const offer = offerFromWire(begin, this.peerId, this.#receiver.mesh.raftId);
-      if (!offer) throw new ParleyError("MALFORMED", "that is no copy of this protocol");
+      if (!offer) throw new ParleyError("MALFORMED", "invalid snapshot header");
       const from = await this.#receiver.begin(this, offer);
       if (this.#hasEnded) return;
       this.#offer = offer;
@@ -217,7 +217,7 @@ class Reception {
     const isNext = chunk.offset === this.#expected && length > 0 && length <= COPY_CHUNK_BYTES_MAX;
     const waiting = this.#expected - this.#written;
     if (!isNext || waiting > WAITING_BYTES_MAX || chunk.offset + length > offer.head.bytes) {
-      this.#refuse(new ParleyError("MALFORMED", "that chunk is out of turn"));
+      this.#refuse(new ParleyError("MALFORMED", "chunk out of order"));
       return;
     }
     this.#expected += length;
@@ -272,9 +272,7 @@ class Reception {
     if (this.isFinishing) return;
     this.#silence?.cancel();
     this.#silence = this.#receiver.ports.clock.after(ms, () => {
-      this.#refuse(
-        new ParleyError("DEADLINE_EXCEEDED", "the sender has said nothing for too long"),
-      );
+      this.#refuse(new ParleyError("DEADLINE_EXCEEDED", "the sender timed out"));
     });
   }
 }

@@ -100,7 +100,7 @@ export class SnapshotSender {
   #acknowledged({ received }: CopyProgress): void {
     const isFirst = this.#received < 0;
     if (received > (isFirst ? this.#offer.head.bytes : this.#offset) || received < this.#received) {
-      this.fail("the receiver's answer makes no sense");
+      this.fail("unexpected answer from the receiver");
       return;
     }
     this.#received = received;
@@ -132,19 +132,19 @@ export class SnapshotSender {
         this.#offset += data.length;
       }
     } catch (error) {
-      this.fail(`reading the copy failed: ${detailOf(error)}`, true);
+      this.fail(`failed to read the snapshot: ${detailOf(error)}`, true);
     }
     this.#isPumping = false;
   }
 
   #write(frame: Uint8Array): void {
-    if (this.#link?.send(frame) !== true) this.fail("the link took no more");
+    if (this.#link?.send(frame) !== true) this.fail("the link stopped accepting data");
   }
 
   #heard(): void {
     this.#silence?.cancel();
     this.#silence = this.#node.clock.after(SILENCE_MS_MAX, () => {
-      this.fail("the receiver has said nothing for too long");
+      this.fail("the receiver timed out");
     });
   }
 

@@ -75,8 +75,8 @@ export class ClusterClock implements Clock {
     if ((difference !== "") === this.#isOff) return;
     this.#isOff = !this.#isOff;
     const text = this.#isOff
-      ? `this server's clock is ${difference} the chat's time; set whichever is wrong`
-      : "this server's clock is right again";
+      ? `this server's clock is ${difference} cluster time; fix whichever is wrong`
+      : "this server's clock is back in sync";
     this.#node.logger.warn({ event: "clock" }, text);
   }
 }

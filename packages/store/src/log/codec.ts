@@ -23,7 +23,7 @@ export function packedBytes(entries: readonly Entry[]): number {
 
 export function entryTypeCode(type: EntryType): number {
   const code = ENTRY_TYPES.indexOf(type);
-  if (code < 0) throw new TypeError(`${type} is not a type of entry`);
+  if (code < 0) throw new TypeError(`${type} is not an entry type`);
   return code;
 }
 
@@ -45,7 +45,7 @@ export function unpackEntries(packed: Uint8Array): Entry[] {
     const index = reader.u53();
     const term = reader.u53();
     const type = ENTRY_TYPES[reader.u8()];
-    if (type === undefined) throw new TypeError("an unknown type of entry");
+    if (type === undefined) throw new TypeError("unknown entry type");
     entries.push({ type, term, index, data: reader.bytes() });
   }
   return entries;

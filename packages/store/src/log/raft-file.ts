@@ -123,13 +123,13 @@ export class RaftFile {
     const isUnmarked = application === 0 && layout === LAYOUT.empty;
     if (isUnmarked && db.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) return;
     if (application !== APPLICATION_ID) {
-      const message = `${path} is a database, but not a raft log of Parley. Give the node a db_path of its own.`;
+      const message = `${path} is a database, but not a Parley raft log. Give the node its own db_path.`;
       throw new StorageError("corrupt", path, message);
     }
     if (layout > layoutMax) {
       const message =
-        `${path} has the layout ${layout}, and this program reads layouts up to ${layoutMax}: ` +
-        "it is too old, start the newer one. Nothing was changed.";
+        `${path} has layout ${layout}, but this program only reads layouts up to ${layoutMax}: ` +
+        "run a newer Parley. Nothing was changed.";
       throw new StorageError("newer", path, message);
     }
   }
@@ -164,8 +164,8 @@ export function wipedError(path: string, found: string): StorageError {
     "wiped",
     path,
     `${path}: this node's disk lost or damaged acknowledged data: ${found}. It counts as a wiped ` +
-      "disk: the node must not vote or acknowledge under its old identity, so it does not start. " +
-      `If the old disk can be brought back, bring it back. Else move ${path}* away and start the node again: with an empty ` +
-      "disk it asks its cluster to take it back as a new server under the same id, and catches up by itself.",
+      "disk: the node must not vote or acknowledge under its old identity, so it won't start. " +
+      `Bring the old disk back if you can. Otherwise, move ${path}* away and restart the node: it will ` +
+      "rejoin the cluster as a new server under the same id, and catch up automatically.",
   );
 }

@@ -180,7 +180,7 @@ export abstract class DiskLogStore implements LogStore {
     const { reading } = await this.enqueue(async () => {
       const [first, last] = [this.state.compacted.index + 1, this.last.index];
       if (lo < first || hi <= lo || hi > last + 1) {
-        this.refuse(`entries ${lo} … ${hi - 1} were asked for, but the log has ${first} … ${last}`);
+        this.refuse(`entries ${lo} … ${hi - 1} were requested, but the log has ${first} … ${last}`);
       }
       return { reading: this.readEntries(lo, hi, bytesMax) };
     });
@@ -194,7 +194,7 @@ export abstract class DiskLogStore implements LogStore {
     const step = async (): Promise<boolean> => {
       const applied = state.durableApplied;
       if (index > applied) {
-        this.refuse(`entries up to ${index} are to go, but only ${applied} is durably applied`);
+        this.refuse(`can't compact up to ${index}: only ${applied} is durably applied`);
       }
       const cut = index > state.compacted.index ? await this.planCompaction(index) : undefined;
       if (cut === undefined) return false;
@@ -215,10 +215,10 @@ export abstract class DiskLogStore implements LogStore {
       const start = this.state.compacted;
       this.checkGeneration(generation);
       if (index < start.index) {
-        this.refuse(`a copy as of ${index} leaves a gap: the log begins after ${start.index}`);
+        this.refuse(`a snapshot at ${index} leaves a gap: the log begins after ${start.index}`);
       }
       if (index === start.index && term !== start.term) {
-        this.refuse(`a copy as of ${index} has term ${term}, but ${start.term} is compacted`);
+        this.refuse(`a snapshot at ${index} has term ${term}, but ${start.term} is compacted`);
       }
       const known = hardState ?? this.state.hardState;
       await this.save({
@@ -280,7 +280,7 @@ export abstract class DiskLogStore implements LogStore {
 
   async freeBytes(): Promise<number> {
     const { bavail, bsize } = await statfs(dirname(this.path)).catch((cause: unknown) => {
-      throw StorageError.from(cause, this.path, "asking for the free space");
+      throw StorageError.from(cause, this.path, "checking free space");
     });
     return bavail * bsize;
   }

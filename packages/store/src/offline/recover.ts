@@ -96,7 +96,7 @@ export function recoverNode(source: string, target: string, identity: NodeIdenti
 
 /** Works on copies: closing a database deletes its WAL, and with it all that follows any damage. */
 function withDisk<Result>(dbPath: string, work: (disk: Disk) => Result): Result {
-  if (!existsSync(dbPath)) refuse(dbPath, "there is no such file; name the db_path of a server");
+  if (!existsSync(dbPath)) refuse(dbPath, "no such file; give a server's db_path");
   checkUnlocked(dbPath);
   const folder = mkdtempSync(join(tmpdir(), "parley-recover-"));
   let file: RaftFile | undefined;
@@ -104,9 +104,9 @@ function withDisk<Result>(dbPath: string, work: (disk: Disk) => Result): Result 
     copyInto(folder, highWaterPath(dbPath));
     file = new RaftFile(copyInto(folder, dbPath), LAYOUT.segments);
     const log = file.layout === LAYOUT.segments ? inSegments(dbPath, file) : inSqlite(file);
-    if (log.state.witness) refuse(dbPath, "a witness keeps no chat; take the disk of a data node");
+    if (log.state.witness) refuse(dbPath, "a witness stores no messages; use a data node's disk");
     const path = chatPath(dbPath, log.state.chatGeneration);
-    if (!existsSync(path)) refuse(path, "the chat file is gone; take another disk, or a backup");
+    if (!existsSync(path)) refuse(path, "the chat file is missing; use another disk or a backup");
     return withDatabase(copyInto(folder, path), {}, (db) => {
       const machine = openWhole(db, path);
       const { appliedIndex: index, appliedTerm: term } = machine;
@@ -140,7 +140,7 @@ function copyInto(folder: string, path: string): string {
     const why = cause instanceof Error && "code" in cause ? cause.code : String(cause);
     refuse(
       path,
-      `a copy in ${tmpdir()} is looked at, and it can't be made (${why}). TMPDIR=FOLDER names another place.`,
+      `can't create a working copy in ${tmpdir()} (${why}). Set TMPDIR to another folder.`,
     );
   }
   return copy;
@@ -173,8 +173,7 @@ function checkUnlocked(dbPath: string): void {
     });
   } catch (cause) {
     if (StorageError.from(cause, dbPath, "opening the raft log").kind !== "locked") return;
-    const what =
-      "its server is running. Stop it first; only a stopped server's disk can be looked at.";
+    const what = "its server is still running. Stop it first.";
     throw StorageError.at("locked", dbPath, what);
   }
 }
@@ -184,7 +183,7 @@ function openWhole(db: DatabaseSync, path: string): ChatMachine {
     return openVerified(db, { ChatMachine });
   } catch (cause) {
     if (!(cause instanceof ChatFileDamage)) throw cause;
-    const what = `the chat file is damaged (${cause.message}); take another disk, or a backup`;
+    const what = `the chat file is damaged (${cause.message}); use another disk or a backup`;
     throw StorageError.at("corrupt", path, what);
   }
 }
@@ -193,7 +192,8 @@ function* entriesAfter(dbPath: string, log: SurvivingLog, index: number): Genera
   for (let next = index + 1; next <= log.last.index; ) {
     const slice = log.readFrom(next);
     if ("damagedIndex" in slice) throw new StorageError("corrupt", dbPath, slice.found);
-    if (slice[0]?.index !== next) throw StorageError.at("corrupt", dbPath, `entry ${next} is gone`);
+    if (slice[0]?.index !== next)
+      throw StorageError.at("corrupt", dbPath, `entry ${next} is missing`);
     yield* slice;
     next += slice.length;
   }

@@ -32,7 +32,7 @@ export function restoreNode(
     const machine = openVerified(db, { ChatMachine });
     const isAtPosition = machine.appliedIndex === index && machine.appliedTerm === term;
     if (isAtPosition && machine.stateHash(0)?.hash === stateHash) return machine;
-    throw StorageError.at("corrupt", path, "it is not the state that the backup says");
+    throw StorageError.at("corrupt", path, "its state doesn't match the backup's header");
   });
   createLog(dbPath, { index, term }, term);
 }

@@ -18,7 +18,7 @@ export function verifyContent(db: DatabaseSync, name: string, module: ChatModule
   const confState = machine.confState();
   const stateHash = machine.stateHash(0)?.hash;
   if (confState === undefined || stateHash === undefined) {
-    throw StorageError.at("corrupt", name, "the copy has no membership");
+    throw StorageError.at("corrupt", name, "the snapshot has no membership");
   }
   const { appliedIndex: index, appliedTerm: term } = machine;
   return { index, term, confState: decodeConfState(confState), stateHash };

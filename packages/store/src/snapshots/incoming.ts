@@ -70,12 +70,12 @@ export class IncomingSnapshot {
 
   write(offset: number, { bytes, crc32: checksum }: CopyPiece): void {
     const { receiving } = this;
-    if (receiving === undefined) throw this.error("no copy is being received");
+    if (receiving === undefined) throw this.error("no snapshot is being received");
     if (offset !== receiving.received || offset + bytes.length > receiving.head.bytes) {
-      throw this.error(`the piece at ${offset} does not follow on ${receiving.received}`);
+      throw this.error(`the chunk at ${offset} does not follow ${receiving.received}`);
     }
     if (crc32(bytes) !== checksum) {
-      throw this.error(`the piece at ${offset} is corrupt: its checksum does not fit`);
+      throw this.error(`the chunk at ${offset} is corrupt: checksum mismatch`);
     }
     try {
       writeAll(receiving.fd, bytes, offset);
@@ -91,16 +91,16 @@ export class IncomingSnapshot {
   finish(head: CopyHead): void {
     const { receiving } = this;
     if (receiving === undefined || !isSameCopy(receiving.head, head)) {
-      throw this.error("this copy is not being received");
+      throw this.error("this snapshot is not being received");
     }
     this.close();
     try {
       if (!isSameCopy({ ...head, ...hashAndSync(this.path) }, head)) {
-        throw this.error("the copy is corrupt: its SHA-256 does not fit");
+        throw this.error("the snapshot is corrupt: SHA-256 mismatch");
       }
       const found = withDatabase(this.path, {}, (db) => verifyContent(db, this.path, this.module));
       if (!isSameState(found, head)) {
-        throw this.error("the copy is corrupt: it is not what its head says");
+        throw this.error("the snapshot is corrupt: it doesn't match its header");
       }
     } catch (cause) {
       this.discard();
@@ -112,7 +112,7 @@ export class IncomingSnapshot {
   /** Gives the verified copy its final name, durably. Nothing refers to it yet. */
   moveTo(head: CopyHead, target: string): void {
     if (this.verified === undefined || !isSameCopy(this.verified, head)) {
-      throw this.error("this copy has not been verified");
+      throw this.error("this snapshot has not been verified");
     }
     removeWithSidecars(target);
     renameSync(this.path, target);

@@ -34,11 +34,11 @@ function make(copyId: string, chatFile: string): CopyHead | string {
     return { copyId, ...hashAndSync(path), ...state };
   } catch (cause) {
     removeWithSidecars(path);
-    const error = StorageError.from(cause, path, "making a copy of the chat file");
+    const error = StorageError.from(cause, path, "creating a snapshot");
     if (!(cause instanceof ChatFileDamage) && error.kind !== "corrupt") throw error;
     const found = cause instanceof Error ? cause.message : error.message;
     markSuspect(chatFile, found);
-    return `the chat file is damaged, found while a copy was made: ${found}`;
+    return `the chat file is damaged (found while creating a snapshot): ${found}`;
   }
 }
 
@@ -63,7 +63,7 @@ const api = {
 export type SnapshotApi = typeof api;
 
 serve(api, (cause, method) => {
-  const { file, message } = StorageError.from(cause, dbPath, `a copy's ${method}`);
+  const { file, message } = StorageError.from(cause, dbPath, `snapshot ${method}`);
   // No failure of one snapshot is final for the thread.
   return new StorageError("invalid", file, message);
 });

@@ -224,7 +224,7 @@ test("a chat file that a newer program has written is not damaged: an older one 
   await expect(store().open(undefined)).rejects.toMatchObject({
     kind: "newer",
     file: path,
-    message: expect.stringMatching(/too old, start the newer one\. Nothing was changed/),
+    message: expect.stringMatching(/run a newer Parley\. Nothing was changed/),
   });
   writeVersion("- 1");
   const again = store();

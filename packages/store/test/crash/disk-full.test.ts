@@ -72,7 +72,7 @@ test("P1: a bound on the file's size stops the node, and loses nothing acknowled
   const store = opened(new SqliteLogStore(directory.dbPath, { pagesMax: 64 }));
   const { acknowledged, error } = await fill(store);
   expect(error).toMatchObject({ name: "StorageError", kind: "disk-full", file: directory.dbPath });
-  expect(error.message).toMatch(/n1\.db.*full.*make room/);
+  expect(error.message).toMatch(/n1\.db.*full.*Free up space/);
   expect(acknowledged).toBeGreaterThan(100);
   await expectBroken(store, acknowledged);
   await store.close();

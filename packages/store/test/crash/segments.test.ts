@@ -313,7 +313,7 @@ describe("a log in SQLite", () => {
     expect(await open(old)).toMatchObject({ ...before });
     await expect(new SqliteLogStore(old).open()).rejects.toMatchObject({
       kind: "newer",
-      message: expect.stringContaining("it is too old, start the newer one"),
+      message: expect.stringContaining("run a newer Parley"),
     });
   });
 

@@ -133,6 +133,6 @@ export function timeLeap(before: ChatTime, after: ChatTime): string | undefined 
   const byMs = after.dateMs - before.dateMs - (after.ageMs - before.ageMs);
   if (before.dateMs === 0 || Math.abs(byMs) < DIFFERS_MS) return undefined;
   return byMs > 0
-    ? `the chat's time went ${spanText(byMs)} forward: it was off, or a clock was set`
-    : `the chat's time went ${spanText(byMs)} back: a clock was set`;
+    ? `cluster time jumped ${spanText(byMs)} forward: the cluster was down, or a clock was changed`
+    : `cluster time jumped ${spanText(byMs)} back: a clock was changed`;
 }

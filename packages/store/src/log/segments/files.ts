@@ -54,7 +54,7 @@ export function createSegment(dbPath: string, number: number, sectors: number): 
     syncDirectoryOf(path);
   } catch (cause) {
     rmSync(path, { force: true });
-    throw StorageError.from(cause, path, "making a segment of the log");
+    throw StorageError.from(cause, path, "creating a log segment");
   }
   return { number, salt, sectors: bytes / SECTOR_BYTES };
 }
@@ -112,7 +112,7 @@ export function eraseSome(dbPath: string, place: number): boolean {
   if (number === undefined || number > segmentOf(place)) return false;
   const path = segmentPath(dbPath, number);
   const isWhole = number < segmentOf(place);
-  attempt(path, "deleting what the log has forgotten", () => {
+  attempt(path, "deleting compacted log segments", () => {
     withFile(path, "r+", (fd) => {
       zeroUpTo(fd, isWhole ? fstatSync(fd).size : sectorOf(place) * SECTOR_BYTES);
     });

@@ -57,7 +57,7 @@ function create(file: RaftFile): void {
   const { path } = file;
   for (const number of segmentNumbers(path)) {
     if (groupAt(readSegment(path, number), 1).kind !== "none") {
-      throw wipedError(path, "its log is there, but nothing of what stood in this file");
+      throw wipedError(path, "the log segments exist, but this file's contents are gone");
     }
     rmSync(segmentPath(path, number));
   }

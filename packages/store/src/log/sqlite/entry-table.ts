@@ -136,7 +136,7 @@ export class EntryTable {
       const isTyped =
         typeof term === "number" && typeof code === "number" && data instanceof Uint8Array;
       if (!isTyped || checksum !== checksumOf(index, term, code, data)) {
-        throw this.damaged(index, "its checksum does not fit");
+        throw this.damaged(index, "checksum mismatch");
       }
       const type = ENTRY_TYPES[code];
       if (type === undefined) throw this.damaged(index, `its type ${code} is unknown`);

@@ -46,12 +46,12 @@ export function findLoss(record: FoundRecord, log: LogSummary): string | undefin
     const isEmpty = log.identity === 0 && log.term === 0 && log.lastIndex === 0;
     if (record.kind === "absent" && isEmpty) return undefined;
     const has = `term ${log.term} and last index ${log.lastIndex}`;
-    return `the high-water record is ${record.kind}, but the log has ${has}, so nothing proves that it is whole`;
+    return `the high-water record is ${record.kind}, but the log has ${has}, so it may be incomplete`;
   }
   const { identity, term, vote, lastIndex, lastTerm } = record.highWater;
   if (log.identity < identity) return "the node's identity is missing";
   if (log.term < term) {
-    return `the hard state is of term ${log.term}, but term ${term} was promised`;
+    return `the hard state has term ${log.term}, but term ${term} was promised`;
   }
   if (log.term === term && vote !== 0 && log.vote !== vote) {
     return `the vote for ${vote} in term ${term} is missing`;

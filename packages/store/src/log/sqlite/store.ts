@@ -30,7 +30,7 @@ export class SqliteLogStore extends DiskLogStore {
     if (version <= STATE_VERSION_MAX || this.isMarked) return;
     this.isMarked = true;
     await writeFile(convertPath(this.path), "").catch((cause: unknown) => {
-      throw StorageError.from(cause, this.path, "marking the log for its conversion");
+      throw StorageError.from(cause, this.path, "marking the log for conversion");
     });
   }
 
