@@ -400,7 +400,7 @@ async function olderNode(): Promise<string | undefined> {
   return undefined;
 }
 
-it("search uses the reader's days, and UTC days with --json", {
+it("search uses local days on a terminal, and UTC days if piped or with --json", {
   ...SLOW,
   tags: "slow",
 }, async () => {
@@ -414,7 +414,11 @@ it("search uses the reader's days, and UTC days with --json", {
   const query = `jetlag ${filter}:${sent.toISOString().slice(0, 10)}`;
   const abroad = { as, env: { TZ } };
   const hit = "[dateline] #1 traveller: jetlag";
-  expect((await run(["search", query], abroad)).out).toContain(hit);
+  const NODE_OPTIONS = "--import=data:text/javascript,process.stdout.isTTY=true";
+  const onTerminal = { as, env: { TZ, NODE_OPTIONS } };
+  expect((await run(["search", query], onTerminal)).out).toContain("traveller: jetlag");
+  expect((await run(["search", "jetlag"], abroad)).out).toContain(hit);
+  expect((await run(["search", query], abroad)).out).not.toContain(hit);
   expect((await run(["chat"], { ...abroad, input: `/search ${query}\n` })).out).toContain(hit);
-  expect((await json(["search", query], abroad)).hits).toEqual([]);
+  expect((await json(["search", query], onTerminal)).hits).toEqual([]);
 });

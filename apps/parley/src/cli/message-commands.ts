@@ -90,7 +90,7 @@ export const commands: Commands = {
     takes: {
       words: rest(
         "<query...>",
-        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (local days; UTC with --json) has:link|mention|reaction|pin',
+        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (local days; UTC if piped or with --json) has:link|mention|reaction|pin',
       ),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
@@ -98,10 +98,10 @@ export const commands: Commands = {
     async run({ words, pageSize, pageToken, json }, { client, deadlineMs, call, print }) {
       const query = words.join(" ");
       const search = (page: SearchFields) => client.search({ ...page, pageSize }, { deadlineMs });
+      const local = () => searchLocalDays(search, query, pageToken);
       // Programs get the API's days, wherever they run.
-      if (json) return print(await search({ query, pageToken }));
-      const reply = await searchLocalDays(search, query, pageToken);
-      const titles = titlesOf((await listRooms({ call })).rooms);
+      const reply = await (process.stdout.isTTY && !json ? local() : search({ query, pageToken }));
+      const titles = titlesOf(json ? [] : (await listRooms({ call })).rooms);
       print(reply, searchLines(reply, titles, process.stdout.isTTY));
     },
   }),

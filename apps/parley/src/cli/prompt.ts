@@ -30,12 +30,13 @@ export async function ask(question: string): Promise<string> {
   }
 }
 
-/** Like `ask`, without echo. Rejects with a UsageError if cancelled. */
+/** Like `ask`, without echo or control characters. Rejects with a UsageError if cancelled. */
 export function askHidden(question: string): Promise<string> {
   const terminal = createInterface({ input: process.stdin, terminal: true });
   process.stderr.write(question);
   return new Promise<string>((resolve, reject) => {
-    terminal.on("line", resolve).on("SIGTSTP", () => suspendJob(process.stdin));
+    terminal.on("line", (line) => resolve([...line].filter((key) => key >= " ").join("")));
+    terminal.on("SIGTSTP", () => suspendJob(process.stdin));
     terminal.on("close", () => reject(new UsageError("Cancelled.")));
   }).finally(() => {
     terminal.close();
