@@ -39,6 +39,17 @@ function replacePushManager(service: { origin: string; p256dh: number[]; auth: n
   Object.assign(PushManager.prototype, { getSubscription, subscribe });
 }
 
+async function pushCookies(page: Page): Promise<string[]> {
+  const all = await page.context().cookies();
+  return all.filter(({ name }) => name.startsWith("parley-push")).map(({ value }) => value);
+}
+
+async function signOut(page: Page): Promise<void> {
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).click();
+  await page.getByLabel("Username").waitFor();
+}
+
 /** `deliver` resolves when the worker is done. */
 async function workerOf({ context, page }: Person, origin: string) {
   const worker = context.serviceWorkers()[0] ?? (await context.waitForEvent("serviceworker"));
@@ -124,6 +135,7 @@ async function scene(
     service,
     roomId,
     saved,
+    isFailing: async () => (await zoe.call("getPush", {})).failing,
     write,
   };
 }
@@ -190,8 +202,9 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         await deliver(push);
         await expect.poll(shown).toEqual(["Yan Li in #porch: New message"]);
         await page.goto(home);
-        await page.getByRole("button", { name: "Sign out" }).click();
-        await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).click();
+        expect(await pushCookies(page)).toHaveLength(1);
+        await signOut(page);
+        await expect.poll(() => pushCookies(page)).toEqual([]);
         await expect.poll(shown).toEqual([]);
         await expect.poll(() => page.evaluate(() => localStorage.endpoint)).toBeUndefined();
         expect(person.complaints).toEqual([]);
@@ -250,6 +263,18 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         context.expect(service.connections).toBe(0);
       },
     );
+
+    test("a push that the service refuses is reported at the next visit", SLOW, async (context) => {
+      const { page, home, service, saved, isFailing, write } = await scene(context);
+      await context.expect.poll(saved).toBeDefined();
+      await page.goto("about:blank");
+      service.answers.push(403);
+      await write("@zoe refused");
+      await until(isFailing, "the failure to be recorded");
+      await page.goto(home);
+      await openAccount(page);
+      await page.getByRole("dialog").getByText("notification couldn't be delivered").waitFor();
+    });
 
     test("an iPhone is told to install the page", SLOW, async () => {
       const { page, context } = await shared.member("isolde");
@@ -335,6 +360,23 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)("two addresses", { timeout: 300_00
     await write("@zoe by the tab");
     await expect.poll(byTab).toContain("@zoe by the tab");
   });
+
+  test(
+    "signing out keeps the cookie of the other address's subscription",
+    SLOW,
+    async (context) => {
+      const { expect } = context;
+      const { page, saved, openAt } = await scene(context, ALLOW_LOOPBACK, true, 2);
+      await expect.poll(saved).toBeDefined();
+      const second = await openAt(2, page.context(), { "parley:push": "on" });
+      await expect.poll(second.saved).toBeDefined();
+      const { id } = (await second.saved()) ?? {};
+      await expect.poll(() => pushCookies(page)).toEqual([id]);
+      await signOut(page);
+      await expect.poll(() => page.evaluate(() => localStorage["parley:push-id"])).toBeUndefined();
+      expect(await pushCookies(page)).toEqual([id]);
+    },
+  );
 
   test("without push, one of two tabs notifies", SLOW, async (context) => {
     const { page, write, openAt } = await scene(context, ALLOW_LOOPBACK, false, 2);

@@ -3,6 +3,8 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Chat } from "./chat.ts";
 import { notifyOf } from "./notifications.ts";
 import { chooseHiddenText, keepQuiet } from "./notify-choice.ts";
+import { pushedElsewhere } from "./push.ts";
+import { OWN_PUSH } from "./saved.ts";
 import { ANSWER_MS } from "./tab-agreement.ts";
 
 const ME = 1;
@@ -177,4 +179,16 @@ test("nothing while somebody looks at the page, or does not want to be disturbed
   keepQuiet(undefined);
   await comes({ seq: 9 });
   expect(shown).toHaveLength(1);
+});
+
+test("only another address's push subscription is looked up", async () => {
+  setUp("all", "active");
+  const call = vi.fn(async () => ({ available: true, sibling: { allMessages: true } }));
+  const chat = { scope: "c", client: { call, state: { pages: [] } } } as unknown as Chat;
+  vi.stubGlobal("document", { cookie: "parley-push-c-localhost=latest" });
+  localStorage.setItem(OWN_PUSH, "latest");
+  expect(await pushedElsewhere(chat, 0)).toBe("none");
+  expect(call).not.toHaveBeenCalled();
+  localStorage.setItem(OWN_PUSH, "replaced");
+  expect(await pushedElsewhere(chat, 0)).toBe("all");
 });

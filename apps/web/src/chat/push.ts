@@ -11,6 +11,7 @@ import {
   pushChoice,
   quietUntil,
 } from "./notify-choice.ts";
+import { OWN_PUSH, read, write } from "./saved.ts";
 import { sharedCookie } from "./shared-cookie.ts";
 import { Store } from "./store.ts";
 
@@ -94,7 +95,7 @@ export function keepPushing(chat: Chat): () => void {
 /** What this browser is pushed through another address. In doubt, nothing. */
 export async function pushedElsewhere(chat: Chat, atMs: number): Promise<Notify> {
   const siblingId = latestId(chat).get();
-  if (siblingId === "") return "none";
+  if (siblingId === "" || siblingId === read(OWN_PUSH)) return "none";
   const asked = chat.client.call("getPush", { siblingId }, { deadlineMs: ASK_MS_MAX });
   const { available, sibling } = (await asked.catch(() => undefined)) ?? {};
   if (!available || !sibling || sibling.failing || atMs < sibling.quietUntilMs) return "none";
@@ -138,6 +139,7 @@ async function reconcile(chat: Chat, browser: PushManager): Promise<PushState> {
   };
   const isSame = Object.entries(settings).every(([key, now]) => Object(saved)[key] === now);
   if (saved?.id && isSame && !sibling) {
+    write(OWN_PUSH, saved.id);
     latestId(chat).set(saved.id);
     return known.failing ? "failing" : "ready";
   }
@@ -146,6 +148,7 @@ async function reconcile(chat: Chat, browser: PushManager): Promise<PushState> {
   const subscription = { ...settings, id, p256dh: key("p256dh"), auth: key("auth") };
   try {
     await client.call("setPush", { subscription, siblingId: sibling && siblingId });
+    write(OWN_PUSH, id);
     latestId(chat).set(id);
     return "ready";
   } catch (cause) {

@@ -12,6 +12,8 @@ export interface SavedSignIn {
 }
 
 export const SIGN_IN = "parley:sign-in";
+/** The id of the push subscription that this session made. */
+export const OWN_PUSH = "parley:push-id";
 const SERVERS = "parley:servers";
 const TYPING = "parley:typing";
 const DRAFT = "parley:draft:";

@@ -1,6 +1,8 @@
 // Each node's address has its own storage. Only cookies are shared across ports and subdomains.
 import type { Chat } from "./chat.ts";
+import { OWN_PUSH, read, write } from "./saved.ts";
 
+const domainsOf = (host: string) => host.split(".").map((_, at, all) => all.slice(at).join("."));
 export type SharedCookie = ReturnType<typeof sharedCookie>;
 
 /** A value for this account's pages at all nodes. Other hosts see it too, so it holds no secret. */
@@ -20,9 +22,19 @@ export function sharedCookie({ scope, client }: Chat, subject: string, seconds: 
   return { get, set };
 }
 
+/** After a sign-out. A cookie that names another address's subscription stays. */
+export function forgetOwnPush(): void {
+  const own = document.cookie.split("; ").find((one) => one.endsWith(`=${read(OWN_PUSH)}`));
+  // Without a server, the common domain is unknown.
+  for (const where of own ? ["", ...domainsOf(location.hostname)] : []) {
+    // biome-ignore lint/suspicious/noDocumentCookie: as above
+    document.cookie = `${own};domain=${where};path=/;max-age=0`;
+  }
+  write(OWN_PUSH, undefined);
+}
+
 /** `pages` are origins, or host:port. Empty if they have nothing in common with `host`. */
 export function commonDomain(host: string, pages: readonly string[]): string {
   const hosts = pages.map((page) => `.${page.toLowerCase().replace(/^.*\/\/|:\d+$/g, "")}`);
-  const domains = host.split(".").map((_, at, labels) => labels.slice(at).join("."));
-  return domains.find((domain) => hosts.every((one) => one.endsWith(`.${domain}`))) ?? "";
+  return domainsOf(host).find((domain) => hosts.every((one) => one.endsWith(`.${domain}`))) ?? "";
 }

@@ -2,6 +2,7 @@ import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browse
 import { useEffect, useState } from "react";
 import { forgetNotifications } from "../../chat/notified.ts";
 import { keeping, type SavedSignIn } from "../../chat/saved.ts";
+import { forgetOwnPush } from "../../chat/shared-cookie.ts";
 import { t } from "../../text/t.ts";
 import { Field, PasswordField, type Submit } from "../common/form.tsx";
 import { useAction, useLoaded, useStore } from "../common/hooks.ts";
@@ -22,6 +23,7 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
   const { client, isOffline } = useVisitor();
   // Every way of losing a session ends on this page.
   useEffect(() => void forgetNotifications().catch(() => {}), []);
+  useEffect(forgetOwnPush, []);
   const ask = async () => client?.call("getRegistration", { inviteSecret: invite });
   const { value: registration, reload } = useLoaded(ask, client);
   const { run, isBusy, problem, dismiss } = useAction();
