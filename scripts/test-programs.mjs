@@ -14,6 +14,7 @@ if (process.argv.includes("--all")) {
     ...["caddy", "docker-compose", "iptables", "mmdebstrap", "runc", "podman"].map(namedAlike),
     ...["aardvark-dns", "netavark", "prometheus", "faketime", "age", "memcached"].map(namedAlike),
     { name: "swift/proxy", package: "python3-swift" },
+    { name: "noto/NotoColorEmoji.ttf", package: "fonts-noto-color-emoji" },
   );
 }
 /** Tests start their own. Debian's must not start, now or at the next boot. */
@@ -27,6 +28,7 @@ const folders = [
   "/usr/bin",
   "/usr/lib/podman",
   "/usr/lib/python3/dist-packages",
+  "/usr/share/fonts/truetype",
 ];
 const has = (name) => folders.some((folder) => existsSync(`${folder}/${name}`));
 const wanted = PROGRAMS.filter(({ name }) => !has(name)).map((program) => program.package);
