@@ -241,6 +241,7 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
   }, async (context) => {
     const { page, field, button, press, sent, expect } = await writer("kaisa", context);
     const guest = await sdkPerson(stage.cluster, "lauri");
+    await guest.call("updateProfile", { displayName: "Lauri Virta" });
     await stage.enter(guest, "lauri-sauna");
     await guest.close();
     await field.fill("/");
@@ -270,7 +271,7 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     await field.fill("/invite @laur");
     await page.getByRole("option", { name: "lauri" }).click();
     await press("Enter", "");
-    await page.getByText("Added lauri.").waitFor();
+    await page.getByText(/Lauri Virta\W+was added/).waitFor();
     await say(page, "/dm @lauri psst");
     await delivered(page, "psst");
     await say(page, "/join #lauri-sauna");

@@ -163,7 +163,10 @@ describe.skipIf(CHROMIUM === undefined)(
       for (const [opener, title] of [
         ["Jump to", "Jump to"],
         ["Search messages", "Search messages"],
+        ["Saved", "Saved"],
         ["New room", "New room"],
+        ["New conversation", "New conversation"],
+        ["Set a status", /status/],
         ["Find rooms and people", /./],
         ["Connected", "Cluster status"],
         ["Account", /./],

@@ -197,7 +197,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await hasTitle(page, "Parley");
     // The list stays at the end, and offers a way back.
     await page.getByText("missed 40", { exact: true }).waitFor();
-    const up = page.getByRole("button", { name: "Where you left off" });
+    const up = page.getByRole("button", { name: "Where you left off", exact: true });
     await up.waitFor();
     await hasNoViolations(page);
     await up.click();

@@ -6,6 +6,7 @@ import { CHROMIUM, hasNoViolations, isReadable, Person, PHONE } from "../chromiu
 import { stage } from "../parallel.ts";
 import { GREETING, sdkPerson } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
+import { actOn, delivered, longPress } from "../steps/messages.ts";
 import {
   connected,
   fillSignUp,
@@ -14,6 +15,7 @@ import {
   openTab,
   signIn,
 } from "../steps/shell.ts";
+import { choose } from "../with-files.ts";
 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const boxOf = (one: Locator) => one.evaluate((it): DOMRect => it.getBoundingClientRect().toJSON());
@@ -87,7 +89,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     expect(await field.inputValue()).toBe("dornb");
     await field.press("Enter");
     await page.getByText("Hugo Köhler-Dörnberg was added.").waitFor();
-    await hugo.send(await stage.enter(hugo, "atelier"), "The easels are here 😂");
+    await hugo.send(await stage.enter(hugo, "atelier"), "وصلت الحوامل 😂");
     const panel = page.getByRole("dialog", { name: "About atelier" });
     expect((await boxOf(panel)).left).toBeGreaterThan((await boxOf(composer(page))).right);
     await page.getByLabel("Actions for Hugo").press("Enter");
@@ -105,12 +107,21 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     await page.locator(".card").getByText("@hkd").waitFor();
     const [name, card] = [await boxOf(author), await boxOf(page.locator(".card"))];
     expect(Math.abs(card.left - name.left)).toBeLessThan(10);
+    // Right-to-left text stays under its author.
+    expect((await boxOf(page.locator(".body"))).right - name.left).toBeLessThan(200);
     expect(
       Math.min(Math.abs(card.top - name.bottom), Math.abs(name.top - card.bottom)),
     ).toBeLessThan(10);
     await isReadable(page, "settings and a card");
     await page.keyboard.press("Escape");
     await page.locator("button.author:focus").waitFor();
+    await button(page, "Emoji").click();
+    await page.getByRole("gridcell").first().waitFor();
+    const opener = await boxOf(button(page, "Emoji"));
+    const picker = () => boxOf(page.locator(".popup"));
+    await expect.poll(async () => Math.abs(opener.top - (await picker()).bottom)).toBeLessThan(10);
+    expect(Math.abs(opener.right - (await picker()).right)).toBeLessThan(10);
+    await page.keyboard.press("Escape");
     await panel.getByLabel("Topic").press("Escape");
     await page.locator(".members:focus").waitFor();
     await openAccount(page);
@@ -191,7 +202,10 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     await isReadable(page, "the list");
     await pia.call("delete", { roomId, seqs: [2] });
     await row.getByText("Message deleted").waitFor();
-    await row.dispatchEvent("contextmenu");
+    // As on iOS, the page never hears of `contextmenu`.
+    await page.evaluate(() => addEventListener("contextmenu", (it) => it.stopPropagation(), true));
+    await longPress(row, ".name");
+    expect(await page.locator(".menu-item:focus").count()).toBe(0);
     await page.getByRole("menuitem", { name: "Add to starred" }).tap();
     await page.getByRole("heading", { name: "Starred" }).waitFor();
     await row.tap();
@@ -217,6 +231,71 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 300_000, concurr
     await row.waitFor();
     expect(complaints).toEqual([]);
     await Promise.all([context.close(), pia.close(), own.close()]);
+  });
+
+  test("on a phone, taps reach status, saved messages, groups, forwarding, settings and search", {
+    tags: "slow",
+  }, async ({ expect }) => {
+    const people = await Promise.all([
+      named("tapper", "Tara Pohl"),
+      named("tap1", "Wanda Ximenes"),
+      named("tap2", "Ulf Vestergaard"),
+    ]);
+    const [own] = people;
+    await own.send(await stage.enter(own, "gazebo"), "the spare key is in the teapot");
+    const phone = { viewport: PHONE, hasTouch: true, isMobile: true };
+    const context = await stage.browser.newContext({ ...ORDINARY, ...phone });
+    const { page, complaints } = await Person.in(context, "tapper", stage.originOf(1));
+    await signIn(page, "tapper");
+    const tap = (name: string) => button(page, name).tap();
+    const pick = async (text: string) => {
+      await page.getByRole("combobox").fill(text);
+      await page.getByRole("option", { name: text }).first().tap();
+    };
+    await tap("Set a status");
+    await page.getByRole("button", { name: "At lunch" }).tap();
+    await tap("Save");
+    await button(page, "🥪 At lunch").waitFor();
+
+    await tap("New conversation");
+    for (const name of ["Wanda Xim", "Ulf Vest"]) await pick(name);
+    await tap("Start conversation");
+    const group = page.getByRole("heading", { name: "Wanda Ximenes" });
+    await group.waitFor();
+    await tap("All rooms");
+
+    await page.getByRole("link", { name: "gazebo" }).tap();
+    await actOn(page.locator(".message"), "Save for later", "touch");
+    await tap("All rooms");
+    await tap("Saved");
+    await page.getByRole("button", { name: /#gazebo.*teapot/ }).tap();
+    await actOn(page.locator(".message.target"), "Forward", "touch");
+    await pick("Wanda Xim");
+    await group.waitFor();
+    await tap("Send");
+    await delivered(page, "teapot");
+    await choose(page, { name: "map.txt", mimeType: "text/plain", buffer: Buffer.from("x") });
+    await tap("Send");
+    await delivered(page, "map.txt");
+    await tap("All rooms");
+    await page.getByRole("link", { name: "map.txt" }).locator("[data-icon=attach]").waitFor();
+
+    await tap("Search messages");
+    await page.getByRole("combobox").fill("teapot");
+    await page.getByRole("option", { name: "#gazebo" }).tap();
+    await page.locator(".message.target").waitFor();
+    await tap("Room options");
+    await page.getByRole("menuitem", { name: "Room settings" }).tap();
+    await page.getByLabel("Topic").fill("Out of the rain");
+    await tap("Save");
+    await page.getByText("Room updated.").waitFor();
+    await tap("Close");
+    await tap("All rooms");
+
+    await tap("Sign out");
+    await page.getByText("This removes Tara Pohl's data").waitFor();
+    expect(complaints).toEqual([]);
+    await Promise.all([context, ...people].map((one) => one.close()));
   });
 
   test("a part that never loads although the server answers leads to an offer to reload", {

@@ -20,11 +20,11 @@ export async function actOn(
 
 const MORE = '.actions [aria-haspopup="menu"]';
 
-/** Holds a finger on the message until its menu opens. */
-export async function longPress(message: Locator): Promise<void> {
-  const page = message.page();
-  await message.scrollIntoViewIfNeeded();
-  const { x = 0, y = 0 } = (await message.locator(".body").boundingBox()) ?? {};
+/** Holds a finger on a part of the row until its menu opens. */
+export async function longPress(row: Locator, part = ".body"): Promise<void> {
+  const page = row.page();
+  await row.scrollIntoViewIfNeeded();
+  const { x = 0, y = 0 } = (await row.locator(part).boundingBox()) ?? {};
   const devtools = await page.context().newCDPSession(page);
   const touchPoints = [{ x: x + 8, y: y + 8 }];
   await devtools.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints });

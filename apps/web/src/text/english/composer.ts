@@ -49,7 +49,6 @@ export const composer = {
   "command.usage": "Usage: {usage}",
   "command.sendAnyway": "Send as message",
   "command.saved": "Saved.",
-  "command.invited": "Added {username}.",
   "command.noTopic": "No topic set.",
   "command.cantLeave": "You can't leave a direct message, but you can /mute it.",
   "command.help": "Show all commands",

@@ -17,5 +17,4 @@ export const files = {
   "files.position": "{at} of {count}",
   "files.zoomIn": "Zoom in",
   "files.zoomOut": "Zoom out",
-  "files.only": "📎 {names}",
 } as const;

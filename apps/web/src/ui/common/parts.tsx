@@ -1,11 +1,13 @@
 import type { ComponentProps, PropsWithChildren } from "react";
 import { t } from "../../text/t.ts";
+import { Icon, type IconName } from "./icon.tsx";
 
-type ButtonProps = ComponentProps<"button"> & { readonly label: string };
+type ButtonProps = ComponentProps<"button"> & { readonly label: string; readonly icon?: IconName };
 
-export function Button({ label, ...rest }: ButtonProps) {
+export function Button({ label, icon, ...rest }: ButtonProps) {
   return (
     <button type="button" {...rest}>
+      {icon && <Icon name={icon} />}
       {label}
     </button>
   );

@@ -91,6 +91,8 @@ export function Popover({ children, className = "", ...props }: PopupProps) {
 /** Radix mounts too late to see the key that opened the menu, and would highlight nothing. */
 function enter({ target, currentTarget: menu, relatedTarget }: FocusEvent<HTMLElement>): void {
   if (target !== menu || menu.contains(relatedTarget) || !menu.matches(":focus-visible")) return;
+  // `:focus-visible` also matches after a long press, which focuses no button.
+  if (matchMedia("(hover: none)").matches && !relatedTarget?.matches("button")) return;
   const checked = menu.querySelector<HTMLElement>("[aria-checked=true]");
   (checked ?? menu.querySelector<HTMLElement>(".menu-item"))?.focus({ preventScroll: true });
 }

@@ -75,8 +75,8 @@ export const COMMANDS = [
   }),
   command("join", "name", "command.join", join),
   command("invite", "person", "command.invite", async ({ chat, room }, username) => {
-    await chat.client.call("inviteMember", { roomId: room.id, username });
-    return t("command.invited", { username });
+    const { member } = await chat.client.call("inviteMember", { roomId: room.id, username });
+    return t("members.isIn", { name: member?.account ? personName(member.account) : username });
   }),
   command("search", "text", "command.search", opens("search")),
   command("saved", "none", "command.savedList", opens("saved")),

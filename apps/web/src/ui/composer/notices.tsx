@@ -3,7 +3,7 @@ import { serverNowMs, useAuthor, useChat } from "../common/chat-context.ts";
 import { mutedText, plainName } from "../common/format.ts";
 import { lazyPart } from "../common/lazy.tsx";
 import { Alert, QuietButton, Status } from "../common/parts.tsx";
-import { wordsOf } from "../markdown/markdown.tsx";
+import { summaryOf } from "../markdown/markdown.tsx";
 import type { Draft } from "./draft.ts";
 import type { Writing } from "./writing.ts";
 
@@ -33,7 +33,7 @@ export function Notices({ writing: { room, replying, acts }, draft, isMuted }: N
     <>
       {replying && (
         <p className="note">
-          {rich("composer.answering", { author, excerpt: <bdi>{wordsOf(replying)}</bdi> })}{" "}
+          {rich("composer.answering", { author, excerpt: <bdi>{summaryOf(replying)}</bdi> })}{" "}
           <QuietButton label={t("app.cancel")} onClick={acts.cancel} />
         </p>
       )}

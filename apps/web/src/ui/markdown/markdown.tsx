@@ -1,8 +1,8 @@
 // Renders the syntax tree as React elements. No HTML is ever built, so user text can't run.
 import type { Message } from "@parley/client/browser";
 import { createElement, Fragment, memo, type ReactNode } from "react";
-import { t } from "../../text/t.ts";
 import { plainName } from "../common/format.ts";
+import { Icon } from "../common/icon.tsx";
 import { linkTo, parse as parseRoute } from "../common/route.ts";
 import { lineOf, parse } from "./blocks.ts";
 import { CodeBlock } from "./code-block.tsx";
@@ -80,5 +80,11 @@ export function excerptOf(text: string): string {
 /** A one-line summary: the first words, or else the file names. */
 export function wordsOf({ body, attachments }: Pick<Message, "body" | "attachments">): string {
   if (body !== "" || attachments.length === 0) return excerptOf(body);
-  return t("files.only", { names: attachments.map(({ name }) => plainName(name)).join(", ") });
+  return attachments.map(({ name }) => plainName(name)).join(", ");
+}
+
+/** `wordsOf`, with an icon before file names. */
+export function summaryOf(message: Message): ReactNode {
+  if (message.body !== "" || message.attachments.length === 0) return wordsOf(message);
+  return [<Icon key="icon" name="attach" />, wordsOf(message)];
 }

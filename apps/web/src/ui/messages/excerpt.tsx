@@ -7,7 +7,7 @@ import { clockTime, dayName, isDirect, roomName } from "../common/format.ts";
 import { useStore } from "../common/hooks.ts";
 import type { Closable } from "../common/modal.tsx";
 import { goToMessage } from "../common/route.ts";
-import { wordsOf } from "../markdown/markdown.tsx";
+import { summaryOf } from "../markdown/markdown.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
 
@@ -40,7 +40,7 @@ export function ExcerptButton({ message, onClose }: Closable & { readonly messag
   };
   return (
     <button type="button" className="pick" onClick={open}>
-      <Excerpt message={message}>{wordsOf(message)}</Excerpt>
+      <Excerpt message={message}>{summaryOf(message)}</Excerpt>
     </button>
   );
 }

@@ -10,7 +10,7 @@ import { Combobox, Listbox, useListbox } from "../common/listbox.tsx";
 import { type Closable, Modal } from "../common/modal.tsx";
 import { Alert, Status } from "../common/parts.tsx";
 import { goTo } from "../common/route.ts";
-import { wordsOf } from "../markdown/markdown.tsx";
+import { summaryOf } from "../markdown/markdown.tsx";
 import { useName } from "../people/names.tsx";
 import { Match, matches } from "../search/quick-switcher.tsx";
 
@@ -45,7 +45,7 @@ export function ForwardDialog({
   return (
     <Modal title={t("forward.title")} onClose={onClose}>
       <bdi className="quote" ref={preview}>
-        {wordsOf(message)}
+        {summaryOf(message)}
       </bdi>
       <Combobox
         list={list}

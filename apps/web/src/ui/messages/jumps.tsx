@@ -42,14 +42,15 @@ export function Jumps(props: JumpsProps) {
     toLatest();
   }, [sends]);
   const count = (threadRootSeq === 0 ? room : followedThread(room, threadRootSeq))?.unreadCount;
+  const missed = t("list.toMissed");
   const latest = count ? t("list.toNewestUnread", { count }) : t("list.toNewest");
   return (
     <>
       {missedFrom > foundFrom && lineAt < startIndex && (
-        <Button className="float to-missed" label={t("list.toMissed")} onClick={toMissed} />
+        <Button className="float to-missed" icon="up" label={missed} onClick={toMissed} />
       )}
       {view.loaded && !(props.isAtEnd && view.atEnd) && (
-        <Button className="float to-present" label={latest} onClick={toLatest} />
+        <Button className="float to-present" icon="down" label={latest} onClick={toLatest} />
       )}
     </>
   );

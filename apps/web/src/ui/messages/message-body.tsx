@@ -7,7 +7,7 @@ import { Icon } from "../common/icon.tsx";
 import { QuietButton } from "../common/parts.tsx";
 import { linkTo } from "../common/route.ts";
 import { Attachments } from "../files/attachments.tsx";
-import { Markdown, wordsOf } from "../markdown/markdown.tsx";
+import { Markdown, summaryOf } from "../markdown/markdown.tsx";
 import { useName } from "../people/names.tsx";
 import { Folded } from "./folded.tsx";
 import { withReferences } from "./references.tsx";
@@ -75,7 +75,7 @@ export function Quote({ message, loaded }: { message: Message; loaded: Message |
       ) : (
         <>
           <bdi className="author">{author}</bdi>{" "}
-          <bdi>{quoted.deleted ? t("message.quoteDeleted") : blocked || wordsOf(quoted)}</bdi>
+          <bdi>{quoted.deleted ? t("message.quoteDeleted") : blocked || summaryOf(quoted)}</bdi>
         </>
       )}
     </a>

@@ -8,7 +8,7 @@ import { useWhileTyping } from "../common/while-typing.ts";
 const FOUND_MAX = 8;
 const PAGE = 200;
 /** Servers match usernames only, so display names are matched here, among this many people. */
-const ROSTER_MAX = 1_000;
+const ACCOUNTS_MAX = 1_000;
 const DEADLINE = { deadlineMs: 2_000 };
 
 /** Keeps a typed `*` from matching many characters. */
@@ -27,10 +27,10 @@ function exactFirst(people: readonly Account[], text: string): Account[] {
   return people.toSorted((one, other) => isExact(other) - isExact(one));
 }
 
-async function loadRoster(client: ParleyClient): Promise<readonly Account[]> {
+async function loadAccounts(client: ParleyClient): Promise<readonly Account[]> {
   const ask = (pageToken: string) =>
     client.call("listAccounts", { pageSize: PAGE, pageToken }, DEADLINE);
-  return (await loadPages(ROSTER_MAX / PAGE, ask)).flatMap(({ accounts }) => accounts);
+  return (await loadPages(ACCOUNTS_MAX / PAGE, ask)).flatMap(({ accounts }) => accounts);
 }
 
 export function openConversation(client: ParleyClient, usernames: string[]) {
@@ -39,17 +39,17 @@ export function openConversation(client: ParleyClient, usernames: string[]) {
 }
 
 /** Returns a function that extends the server's matches with those by display name. */
-export function useRoster() {
+export function useDisplayNameSearch() {
   const { client } = useChat();
-  const roster = useRef<Promise<readonly Account[]>>(undefined);
+  const all = useRef<Promise<readonly Account[]>>(undefined);
   return async (found: readonly Account[], text: string) => {
     if (text === "") return found;
-    roster.current ??= loadRoster(client).catch(() => {
-      roster.current = undefined;
+    all.current ??= loadAccounts(client).catch(() => {
+      all.current = undefined;
       return [];
     });
     const isNew = (one: Account) => !found.some(({ id }) => id === one.id);
-    return [...found, ...(await roster.current).filter((one) => isNamed(one, text) && isNew(one))];
+    return [...found, ...(await all.current).filter((one) => isNamed(one, text) && isNew(one))];
   };
 }
 
@@ -59,7 +59,7 @@ export function useRoster() {
  */
 export function usePeopleNamed(typed: string, extra = 0) {
   const { client } = useChat();
-  const extend = useRoster();
+  const extend = useDisplayNameSearch();
   const text = typed.trim().replace(/^@/, "");
   const find = async (name: string, options: CallOptions = {}) => {
     if (name === "") return [];

@@ -10,7 +10,7 @@ import { Modal } from "../common/modal.tsx";
 import { Alert } from "../common/parts.tsx";
 import { enterRoom } from "../common/route.ts";
 import { useWhileTyping } from "../common/while-typing.ts";
-import { plainPattern, useRoster } from "../people/find-people.ts";
+import { plainPattern, useDisplayNameSearch } from "../people/find-people.ts";
 import { Person } from "../people/person.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { RoomMark } from "./room-mark.tsx";
@@ -21,7 +21,7 @@ export function Directory({ text: initial, onClose }: DialogProps) {
   const { client } = useChat();
   const [text, setText] = useState(initial);
   const { run, problem } = useAction();
-  const extend = useRoster();
+  const extend = useDisplayNameSearch();
   const found = useWhileTyping(text, async (signal) => {
     const plain = plainPattern(text);
     const request = { pattern: plain === "" ? "" : `*${plain}*`, pageSize: SHOWN_MAX };

@@ -2,11 +2,11 @@
 import { type Message, roomOf } from "@parley/client/browser";
 import { useEffect, useState } from "react";
 import { dateFormat } from "../../text/locale.ts";
-import { t } from "../../text/t.ts";
+import { isolated, rich, t } from "../../text/t.ts";
 import { useBlocked, useChat, useHealth, useServerNowMs } from "../common/chat-context.ts";
 import { clockTime, dayKey } from "../common/format.ts";
 import { useIsOnScreen } from "../common/hooks.ts";
-import { wordsOf } from "../markdown/markdown.tsx";
+import { summaryOf } from "../markdown/markdown.tsx";
 import { useName } from "../people/names.tsx";
 
 const REFRESH_MS = 500;
@@ -48,14 +48,14 @@ function useNewest(roomId: number, isWanted: boolean): Message | undefined {
 
 function Words({ message, isNamed }: { readonly message: Message; readonly isNamed: boolean }) {
   const { authorId, sentAtMs, deleted } = message;
-  const name = useName(authorId, message.author);
+  const name = isolated(useName(authorId, message.author));
   const isToday = dayKey(sentAtMs) === dayKey(useServerNowMs());
   if (useBlocked().has(authorId)) return null;
-  const words = deleted ? t("sidebar.deleted") : wordsOf(message);
+  const words = <bdi>{deleted ? t("sidebar.deleted") : summaryOf(message)}</bdi>;
   return (
     <>
       <span className="names">
-        <bdi>{isNamed ? t("sidebar.lastWords", { name, words }) : words}</bdi>
+        <bdi>{isNamed ? rich("sidebar.lastWords", { name, words }) : words}</bdi>
       </span>
       <time>{(isToday ? clockTime : shortDay)(sentAtMs)}</time>
     </>

@@ -8,6 +8,7 @@ import { mentionsOf, peerOf, roomName, waitingIn } from "../common/format.ts";
 import type { Run } from "../common/hooks.ts";
 import { Icon, IconButton } from "../common/icon.tsx";
 import { lazyPart } from "../common/lazy.tsx";
+import { useLongPress } from "../common/long-press.ts";
 import { MenuPopup } from "../common/menu.tsx";
 import { linkTo } from "../common/route.ts";
 import { Handle } from "../people/names.tsx";
@@ -36,6 +37,7 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
     event.preventDefault();
     setAnchor(event.currentTarget.firstElementChild);
   };
+  const longPress = useLongPress(setAnchor);
   const peer = peerOf(room);
   const isMarked = room.markedSeq > 0;
   return (
@@ -43,6 +45,7 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
     <div role="listitem" className="room-line" onContextMenu={openMenu}>
       <a
         {...linkTo(room.id)}
+        {...longPress}
         aria-current={isOpen ? "page" : undefined}
         className={waitingIn(room) > 0 || isMarked ? "room unread" : "room"}
       >

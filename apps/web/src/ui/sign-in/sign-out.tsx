@@ -5,6 +5,7 @@ import { rich, t } from "../../text/t.ts";
 import { useChat, useOutbox } from "../common/chat-context.ts";
 import { Modal } from "../common/modal.tsx";
 import { Alert, PrimaryButton } from "../common/parts.tsx";
+import { useName } from "../people/names.tsx";
 import type { DialogProps } from "../shell/dialogs.tsx";
 import { TextsToCopy } from "../shell/texts-to-copy.tsx";
 
@@ -12,6 +13,7 @@ const NAMES_MAX = 5;
 
 export function SignOut({ onClose, onSignOut }: DialogProps) {
   const chat = useChat();
+  const ownName = useName(chat.accountId, chat.signIn.username);
   const waiting = useOutbox().filter(({ withdrawal }) => withdrawal === undefined);
   const [drafts] = useState(() => draftsOf(chat.scope));
   const unsent = [...waiting.map(({ body }) => body), ...drafts, ...chat.subjects.edits].filter(
@@ -23,7 +25,7 @@ export function SignOut({ onClose, onSignOut }: DialogProps) {
   const isLoss = unsent.length + files.length > 0;
   return (
     <Modal title={t("signOut.title")} onClose={onClose}>
-      <p>{rich("signOut.what", { name: <bdi>{chat.signIn.username}</bdi> })}</p>
+      <p>{rich("signOut.what", { name: <bdi>{ownName}</bdi> })}</p>
       {unsent.length > 0 && (
         <>
           <Alert text={t("signOut.lost", { count: unsent.length })} />

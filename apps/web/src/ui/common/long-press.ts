@@ -1,16 +1,17 @@
-import { type ComponentProps, useRef } from "react";
+import { type DOMAttributes, useRef } from "react";
 
 const PRESS_MS = 450;
 
-/** Handlers for an element. Browsers cancel the pointer when a touch turns into scrolling. */
-export function useLongPress(onPress: (element: HTMLElement) => void): ComponentProps<"article"> {
+/** iOS fires no `contextmenu`. Browsers cancel the pointer when a touch turns into scrolling. */
+export function useLongPress(onPress: (element: HTMLElement) => void): DOMAttributes<HTMLElement> {
   const press = useRef({ timer: 0, isTouch: false, hasFired: false }).current;
   const cancel = () => clearTimeout(press.timer);
   return {
     onPointerDown: ({ pointerType, currentTarget, target }) => {
       cancel();
-      // Links keep the browser's own menu.
-      press.isTouch = pointerType === "touch" && (target as Element).closest("a") === null;
+      // Links inside the element keep the browser's own menu.
+      const link = (target as Element).closest("a") ?? currentTarget;
+      press.isTouch = pointerType === "touch" && link === currentTarget;
       press.hasFired = false;
       if (!press.isTouch) return;
       press.timer = window.setTimeout(() => {
