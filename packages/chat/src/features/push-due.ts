@@ -3,7 +3,6 @@
 import type { Message } from "@parley/protocol";
 import { blockedIds, isDirect, isGroup } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
-import { scalar } from "../state/database.ts";
 import { messagesWhere } from "../state/queries.ts";
 import { MEMBERS } from "../state/tables.ts";
 import type { QueryOf } from "../types.ts";
@@ -40,10 +39,17 @@ const SENT = messagesWhere(
 const IN_ROOM = "ON p.account_id = m.account_id WHERE m.room_id = ? AND m.role <> 0";
 const ALL_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, IN_ROOM);
 const ONE_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, `${IN_ROOM} AND p.session_id = ?`);
-const SERVICES = scalar<string>(
-  `SELECT substr(endpoint, 1, 7 + instr(substr(endpoint, 9) || '/', '/'))
-   FROM push_subscriptions GROUP BY 1 ORDER BY count(DISTINCT account_id) DESC, 1 LIMIT 4`,
-);
+const NEWEST = PUSH_SUBSCRIPTIONS.where("session_id > 0 ORDER BY session_id DESC LIMIT 1000");
+
+/** The origins of the four push services that the most people use. */
+function commonServices({ db }: ReadContext): string[] {
+  const byOrigin = Map.groupBy(db.all(NEWEST), ({ endpoint }) => endpoint.split("/", 3).join("/"));
+  return [...byOrigin]
+    .map(([origin, rows]) => ({ origin, people: new Set(rows.map((row) => row.accountId)).size }))
+    .sort((x, y) => y.people - x.people)
+    .slice(0, 4)
+    .map(({ origin }) => origin);
+}
 
 export function duePushes(context: ReadContext, query: QueryOf<"push">): DuePushes {
   const { db, revision } = context;
@@ -52,7 +58,7 @@ export function duePushes(context: ReadContext, query: QueryOf<"push">): DuePush
   const keys = db.get(PUSH_KEY.byKey, 1) ?? PUSH_KEY.blank;
   const byRoom = new Map<number, Subscriber[]>();
   const pushes: DuePush[] = [];
-  if (upToRevision === 0) return { keys, pushes, upToRevision, services: db.all(SERVICES) };
+  if (upToRevision === 0) return { keys, pushes, upToRevision, services: commonServices(context) };
   for (const { row, message } of db.iterate(SENT, afterRevision, upToRevision, sinceMs)) {
     const subscribers = byRoom.get(row.roomId) ?? subscribersOf(context, row.roomId, sessionId);
     byRoom.set(row.roomId, subscribers);
