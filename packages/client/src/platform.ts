@@ -10,6 +10,11 @@ export const platformClock: Clock = {
   },
 };
 
+/** Days are written as 2026-01-31. */
+export const utcDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+export const midnightMs = (day: string, zone: "utc" | "local"): number =>
+  Date.parse(zone === "utc" ? day : `${day}T00:00`);
+
 const SAMPLE_RANGE = 2 ** 32;
 
 export const platformRandom: Random = {

@@ -1,5 +1,6 @@
 // Servers read `before:` and `after:` as UTC days. To give readers their own days, this widens
 // each filter by a day where needed and drops the extra hits.
+import { midnightMs, utcDay } from "../platform.ts";
 import type { CallResult } from "../session/calls.ts";
 
 const DAY_MS = 86_400_000;
@@ -8,16 +9,14 @@ const PHRASE_OR_DATE = /"[^"]*"|(?<!\S)(before|after):("?)(\d{4}-\d\d-\d\d)\2(?!
 /** After this many pages without a hit, the reader has to ask for more. */
 const PAGES_MAX = 20;
 
-const utcDay = (ms: number) => new Date(ms).toISOString().slice(0, 10);
-
 function widen(typed: string) {
   let [sinceMs, beforeMs] = [0, Number.POSITIVE_INFINITY];
   const query = typed.replace(PHRASE_OR_DATE, (match, filter: string, _, day: string) => {
-    const utcMs = Date.parse(day);
+    const utcMs = midnightMs(day, "utc");
     // The server explains what is wrong with an invalid date.
     if (!(utcMs > 0) || utcDay(utcMs) !== day || day === "9999-12-31") return match;
     const isBefore = filter.toLowerCase() === "before";
-    const edgeMs = Date.parse(`${utcDay(isBefore ? utcMs : utcMs + DAY_MS)}T00:00`);
+    const edgeMs = midnightMs(utcDay(isBefore ? utcMs : utcMs + DAY_MS), "local");
     if (isBefore) beforeMs = Math.min(beforeMs, edgeMs);
     else sinceMs = Math.max(sinceMs, edgeMs);
     return `${filter}:${utcDay(isBefore ? edgeMs + DAY_MS - 1 : edgeMs - DAY_MS)}`;
