@@ -1,8 +1,17 @@
-// Frames over the gRPC stream `parley.v1.Chat.Session`. They pass through grpc-js as raw bytes.
-import { isIP } from "node:net";
-import { checkServerIdentity } from "node:tls";
+// Frames over the gRPC stream `parley.v1.Chat.Session`. It runs straight on HTTP/2: a channel of
+// grpc-js costs several times as much to dial, and more for each frame. Other calls use channels.
+import { connect as connectHttp2, type IncomingHttpHeaders } from "node:http2";
+import { connect, isIP, type Socket } from "node:net";
+import { unescape as percentDecoded } from "node:querystring";
+import {
+  checkServerIdentity,
+  connect as connectTls,
+  createSecureContext,
+  type SecureContext,
+  TLSSocket,
+} from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { LIMITS } from "@parley/protocol";
+import { FrameReader, framed, LIMITS } from "@parley/protocol";
 import { ChatService } from "@parley/protocol/services";
 import type { LinkEnd, Transport, TransportEvents, TransportLink } from "./ports.ts";
 
@@ -22,6 +31,9 @@ export interface GrpcTransportOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
+/** Allows 20 MB/s at a 50 ms round trip. HTTP/2's default of 64 KiB allows 1.3. */
+const WINDOW_BYTES = 1024 * 1024;
+
 /** Options for a direct, unshared connection to a node, with no retries by gRPC. */
 export const DIRECT_CHANNEL = {
   // grpc-js would use a proxy even for loopback.
@@ -32,8 +44,7 @@ export const DIRECT_CHANNEL = {
   "grpc.use_local_subchannel_pool": 1,
   // Saves a DNS lookup.
   "grpc.service_config_disable_resolution": 1,
-  // Allows 20 MB/s at a 50 ms round trip. HTTP/2's default of 64 KiB allows 1.3.
-  "grpc-node.flow_control_window": 1024 * 1024,
+  "grpc-node.flow_control_window": WINDOW_BYTES,
 } as const satisfies grpc.ChannelOptions;
 
 export interface ChannelSecurity {
@@ -44,14 +55,14 @@ export interface ChannelSecurity {
 /** Sent as the name in place of an IP address, which TLS does not allow there (RFC 6066, 3). */
 const NO_NAME = "address.invalid";
 
+const pem = (text: TlsOptions["key"]) => (text === undefined ? undefined : Buffer.from(text));
+
 /** `tls` left out: plain text. Throws when the PEM texts cannot be read. */
 export function channelSecurity(host: string, tls: TlsOptions | undefined): ChannelSecurity {
   if (tls === undefined) {
     return { credentials: grpc.credentials.createInsecure(), options: DIRECT_CHANNEL };
   }
   const name = tls.serverName ?? host;
-  const pem = (text: string | Uint8Array | undefined) =>
-    text === undefined ? null : Buffer.from(text);
   const credentials = grpc.credentials.createSsl(pem(tls.ca), pem(tls.key), pem(tls.cert), {
     // The certificate must be for the host that is dialled, whatever name is sent.
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
@@ -80,87 +91,97 @@ export function closeClient(client: grpc.Client): void {
   else channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => closeClient(client));
 }
 
-const asIs = (bytes: Uint8Array): Buffer =>
-  Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-
-const SESSION_OPTIONS: grpc.ChannelOptions = {
-  "grpc.max_receive_message_length": LIMITS.serverFrameBytesMax,
-  "grpc.max_send_message_length": LIMITS.clientFrameBytesMax,
-  "grpc.keepalive_time_ms": 20_000,
-  "grpc.keepalive_timeout_ms": 5_000,
-};
-
-const HOSTS_MAX = 64;
-
 /** A transport whose addresses are the nodes' gRPC addresses, `host:port`. */
-export function grpcTransport(options: GrpcTransportOptions = {}): Transport {
-  // Reading certificates takes longer than dialling; hosts are as few as the nodes.
-  const securities = new Map<string, ChannelSecurity>();
-  const securityOf = (host: string): ChannelSecurity => {
-    const known = securities.get(host);
-    if (known !== undefined) return known;
-    if (securities.size >= HOSTS_MAX) securities.clear();
-    const made = channelSecurity(host, options.tls);
-    securities.set(host, made);
-    return made;
+export function grpcTransport({ tls }: GrpcTransportOptions = {}): Transport {
+  // Reading certificates takes longer than dialling.
+  let secureContext: SecureContext | undefined;
+  const socketTo = (host: string, port: number): Socket => {
+    if (tls === undefined) return connect({ host, port });
+    const { ca, cert, key, serverName = host } = tls;
+    secureContext ??= createSecureContext({ ca: pem(ca), cert: pem(cert), key: pem(key) });
+    return connectTls({
+      host,
+      port,
+      secureContext,
+      ALPNProtocols: ["h2"],
+      servername: isIP(serverName) === 0 ? serverName : NO_NAME,
+      checkServerIdentity: (_, certificate) => checkServerIdentity(serverName, certificate),
+    });
   };
   return {
     addressOf: (node) => (node.address === "" ? undefined : node.address),
-    dial: (address, events) => dial(address, securityOf(hostOf(address)), events),
-  };
-}
-
-function dial(address: string, security: ChannelSecurity, events: TransportEvents): TransportLink {
-  const options = { ...SESSION_OPTIONS, ...security.options };
-  const client = new grpc.Client(address, security.credentials, options);
-  const { path } = ChatService.session;
-  const stream = client.makeBidiStreamRequest(path, asIs, asIs, new grpc.Metadata(), {});
-  let isOpen = true;
-  const end = (kind: LinkEnd, detail: string) => {
-    if (!isOpen) return;
-    isOpen = false;
-    closeClient(client);
-    events.onEnd(kind, detail);
-  };
-  stream.on("data", (frame: Uint8Array) => {
-    if (isOpen) events.onFrame(frame);
-  });
-  stream.on("error", (error: grpc.ServiceError) => {
-    end(LINK_ENDS[error.code] ?? "closed", detailOf(error));
-  });
-  stream.on("end", () => end("closed", "the node ended the session"));
-  client.waitForReady(Number.POSITIVE_INFINITY, (error) => {
-    if (error === undefined && isOpen) events.onOpen();
-  });
-  return {
-    send(frame) {
-      if (isOpen) stream.write(frame);
-    },
-    close() {
-      if (!isOpen) return;
-      isOpen = false;
-      stream.cancel();
-      closeClient(client);
+    dial(address, events) {
+      const url = URL.parse(`${tls ? "https" : "http"}://${address.replace(/^dns:\/{3}/, "")}`);
+      if (url === null) return noSession(events, "the address is not host:port");
+      const port = Number(/:(\d+)$/.exec(address)?.[1] ?? 443);
+      return openSession(url, socketTo(hostOf(`${url.hostname}:`), port), events);
     },
   };
 }
 
-/** Extracts the certificate error from the message of grpc-js. */
-const DISTRUST = /Last error: (?:Error(?: \[\w+\])?: )?(.*certificate.*)\. Resolution note/;
-
-function detailOf(error: Partial<grpc.ServiceError>): string {
-  const details = error.details ?? error.message ?? "";
-  const why = DISTRUST.exec(details)?.[1];
-  return why === undefined ? details : `the node's certificate is not trusted: ${why}`;
+function noSession(events: TransportEvents, detail: string): TransportLink {
+  const soon = setImmediate(() => events.onEnd("refused", detail));
+  return { send() {}, close: () => clearImmediate(soon) };
 }
 
-const LINK_ENDS: Partial<Record<grpc.status, LinkEnd>> = {
+/** The call's end, by its gRPC status. Any other is "closed". */
+const LINK_ENDS: Readonly<Record<number, LinkEnd>> = {
   [grpc.status.UNAUTHENTICATED]: "unauthenticated",
   [grpc.status.DEADLINE_EXCEEDED]: "timeout",
   [grpc.status.UNAVAILABLE]: "refused",
   [grpc.status.RESOURCE_EXHAUSTED]: "malformed",
   [grpc.status.INTERNAL]: "malformed",
 };
+
+function openSession(url: URL, socket: Socket, events: TransportEvents): TransportLink {
+  const settings = { initialWindowSize: WINDOW_BYTES, enablePush: false };
+  const http2 = connectHttp2(url, { createConnection: () => socket, settings });
+  const stream = http2.request({
+    ":method": "POST",
+    ":path": ChatService.session.path,
+    "content-type": "application/grpc",
+    te: "trailers",
+  });
+  let isOpen = true;
+  const close = () => {
+    isOpen = false;
+    http2.destroy();
+    socket.destroy();
+  };
+  const end = (kind: LinkEnd, detail: string) => {
+    if (!isOpen) return;
+    close();
+    events.onEnd(kind, detail);
+  };
+  const reader = new FrameReader(LIMITS.serverFrameBytesMax, (frame) => {
+    if (isOpen) events.onFrame(frame);
+  });
+  // The status may overtake the last frames, so it counts when they have been read.
+  let last: IncomingHttpHeaders = {};
+  stream.on("response", (headers) => {
+    last = headers;
+    if (headers[":status"] !== 200) end("refused", `HTTP status ${headers[":status"]}`);
+  });
+  stream.on("trailers", (trailers) => (last = trailers));
+  stream.on("data", (chunk: Buffer) => {
+    if (!reader.read(chunk)) end("malformed", "a frame is too long");
+  });
+  const ended = () => {
+    const { "grpc-status": status, "grpc-message": message = "the node ended the session" } = last;
+    if (status === undefined) end("refused", "the connection was lost");
+    else end(LINK_ENDS[Number(status)] ?? "closed", percentDecoded(String(message)));
+  };
+  stream.on("end", ended).on("close", ended);
+  const failed = (error: NodeJS.ErrnoException) => {
+    const isDistrusted = socket instanceof TLSSocket && Boolean(socket.authorizationError);
+    const why = error.message || (error.code ?? "");
+    end("refused", isDistrusted ? `the node's certificate is not trusted: ${why}` : why);
+  };
+  for (const emitter of [socket, http2, stream]) emitter.prependListener("error", failed);
+  http2.once("connect", () => isOpen && http2.setLocalWindowSize(WINDOW_BYTES));
+  http2.once("remoteSettings", () => isOpen && events.onOpen());
+  return { send: (frame) => void (isOpen && stream.write(framed(frame))), close };
+}
 
 /** The name of `grpcTransport` in 0.1.0. */
 export const grpcCarrier = grpcTransport;

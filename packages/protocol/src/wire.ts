@@ -222,3 +222,57 @@ export function joinBytes(parts: readonly Uint8Array[], fieldNumber = 0, value =
   if (value !== 0) writeVarint(joined, writeVarint(joined, at, tag), value);
   return joined;
 }
+
+// ---- Frames in a stream of bytes, as in gRPC: a zero, the length in four bytes, the content -----
+
+const HEAD_BYTES = 5;
+
+export function framed(frame: Uint8Array): Uint8Array {
+  const bytes = allocate(HEAD_BYTES + frame.length);
+  for (let at = HEAD_BYTES - 1, rest = frame.length; rest > 0; rest >>>= 8) bytes[at--] = rest;
+  bytes.set(frame, HEAD_BYTES);
+  return bytes;
+}
+
+/** Finds the frames again, however the network has cut the bytes. */
+export class FrameReader {
+  readonly #bytesMax: number;
+  readonly #onFrame: (frame: Uint8Array) => void;
+  #headRead = 0;
+  #length = 0;
+  /** A frame that spans chunks, and how much of it has come. */
+  #partial: Uint8Array | undefined;
+  #filled = 0;
+
+  constructor(bytesMax: number, onFrame: (frame: Uint8Array) => void) {
+    this.#bytesMax = bytesMax;
+    this.#onFrame = onFrame;
+  }
+
+  /** Frames may be views of `chunk`. False for a malformed or oversized one: stop then (P11). */
+  read(chunk: Uint8Array): boolean {
+    let at = 0;
+    while (at < chunk.length) {
+      for (; this.#headRead < HEAD_BYTES; this.#headRead += 1) {
+        if (at === chunk.length) return true;
+        // A first byte other than zero makes a length beyond any bound.
+        this.#length = this.#length * 256 + (chunk[at++] as number);
+      }
+      if (this.#length > this.#bytesMax) return false;
+      const taken = Math.min(this.#length - this.#filled, chunk.length - at);
+      let frame = new Uint8Array(chunk.buffer, chunk.byteOffset + at, taken);
+      at += taken;
+      if (taken < this.#length) {
+        this.#partial ??= new Uint8Array(this.#length);
+        this.#partial.set(frame, this.#filled);
+        this.#filled += taken;
+        if (this.#filled < this.#length) return true;
+        frame = this.#partial;
+      }
+      this.#headRead = this.#length = this.#filled = 0;
+      this.#partial = undefined;
+      this.#onFrame(frame);
+    }
+    return true;
+  }
+}

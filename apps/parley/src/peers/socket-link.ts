@@ -3,7 +3,7 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import type { OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
-import { LIMITS } from "@parley/protocol";
+import { FrameReader, framed, LIMITS } from "@parley/protocol";
 import { type HostPort, parseAddress } from "../config/addresses.ts";
 import { expectNode } from "../tls/inspect.ts";
 import { type DialTarget, GrpcLink, LINK_BACKLOG_BYTES_MAX, PEER_NAME } from "./grpc-link.ts";
@@ -14,63 +14,10 @@ import { isOwnSocket } from "./socket-owner.ts";
 export const PEER_PREFACE = Buffer.from("PARLEY PEER FRAMES 1\r\n\r\n", "latin1");
 /** The answer to it: a byte that no answer in HTTP or TLS begins with. */
 export const PEER_ACCEPTED = Buffer.from("P", "latin1");
-/** A frame is laid out as in gRPC: a zero, the length in four bytes, then the content. */
-const HEAD_BYTES = 5;
 /** Both ends send an empty frame at this interval, and give up after a few silent ones. */
 export const KEEPALIVE_MS = 2_500;
 export const SILENT_TURNS_MAX = 3;
 const KEEPALIVE = framed(new Uint8Array(0));
-
-export function framed(frame: Uint8Array): Buffer {
-  const bytes = Buffer.allocUnsafe(HEAD_BYTES + frame.length);
-  bytes[0] = 0;
-  bytes.writeUInt32BE(frame.length, 1);
-  bytes.set(frame, HEAD_BYTES);
-  return bytes;
-}
-
-/** Finds the frames again, however the network has cut the bytes. */
-export class FrameReader {
-  readonly #bytesMax: number;
-  readonly #onFrame: (frame: Uint8Array) => void;
-  #headRead = 0;
-  #length = 0;
-  /** A frame that spans chunks, and how much of it has come. */
-  #partial: Uint8Array | undefined;
-  #filled = 0;
-
-  constructor(bytesMax: number, onFrame: (frame: Uint8Array) => void) {
-    this.#bytesMax = bytesMax;
-    this.#onFrame = onFrame;
-  }
-
-  /** Frames may be views of `chunk`. False for a malformed or oversized one: stop then (P11). */
-  read(chunk: Uint8Array): boolean {
-    let at = 0;
-    while (at < chunk.length) {
-      for (; this.#headRead < HEAD_BYTES; this.#headRead += 1) {
-        if (at === chunk.length) return true;
-        // A first byte other than zero makes a length beyond any bound.
-        this.#length = this.#length * 256 + (chunk[at++] as number);
-      }
-      if (this.#length > this.#bytesMax) return false;
-      const taken = Math.min(this.#length - this.#filled, chunk.length - at);
-      let frame = new Uint8Array(chunk.buffer, chunk.byteOffset + at, taken);
-      at += taken;
-      if (taken < this.#length) {
-        this.#partial ??= new Uint8Array(this.#length);
-        this.#partial.set(frame, this.#filled);
-        this.#filled += taken;
-        if (this.#filled < this.#length) return true;
-        frame = this.#partial;
-      }
-      this.#headRead = this.#length = this.#filled = 0;
-      this.#partial = undefined;
-      this.#onFrame(frame);
-    }
-    return true;
-  }
-}
 
 type SocketEvents = Omit<OutgoingLinkEvents, "onOpen">;
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { FrameReader, framed } from "./socket-link.ts";
+import { FrameReader, framed } from "./wire.ts";
 
 const BYTES_MAX = 300;
 const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
