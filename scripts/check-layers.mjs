@@ -44,6 +44,7 @@ const LAYERS = {
 const EXTRA_IMPORTS = {
   "packages/chat/src/server/": ["@parley/cluster"],
   "packages/chat/src/features/avatars": ["image-size/*"],
+  "packages/chat/src/search/segments": ["node:zlib"],
   "packages/client/src/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],

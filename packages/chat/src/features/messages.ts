@@ -91,7 +91,7 @@ export const send = write("send", {
     checkNotBlocked(context, membership);
     if (command.replyToSeq > room.lastSeq)
       throw new ParleyError("MESSAGE_NOT_FOUND", "The message you're replying to doesn't exist.");
-    if (after !== "" && state.messages.roomOf(account.id, after) !== roomId)
+    if (after !== "" && !state.messages.isIn(roomId, account.id, after))
       throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
     const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
     const attachments = hasFiles(command) ? attachFiles(context, account, command) : null;

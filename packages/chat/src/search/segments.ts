@@ -2,6 +2,7 @@
 // apply never depends on it. A segment indexes a range of revisions, and is never changed or
 // merged. An edit or a deletion drops it, so the old words leave the file with the old text. It is
 // built again between batches. Meanwhile a search scans whatever no segment covers.
+import { crc32 } from "node:zlib";
 import { MentionList } from "@parley/protocol";
 import { type Connection, query } from "../state/database.ts";
 import { contentHash } from "../state/hash.ts";
@@ -66,6 +67,10 @@ export function followedTo(appliedIndex: number): number {
   return -1 - appliedIndex * UNICODE_MARKS - unicodeMark();
 }
 
+function checksumOf(id: number, lastId: number, terms: Uint8Array): number {
+  return crc32(terms, contentHash([id, lastId]) >>> 0);
+}
+
 /**
  * The ids of a segment's messages that fit all lookups, the newest first.
  * Undefined if the segment is damaged.
@@ -79,7 +84,7 @@ export function matchesIn(
   for (const lookup of lookups) {
     const id = firstId * BUCKETS + lookup.bucket;
     const [checksum, terms] = db.get(BUCKET, id) ?? [];
-    if (terms === undefined || checksum !== contentHash([id, lastId, terms])) return undefined;
+    if (terms === undefined || checksum !== checksumOf(id, lastId, terms)) return undefined;
     const left = new Set<number>();
     find(terms, lookup, (offset) => matches?.has(offset) !== false && left.add(offset));
     if (left.size === 0) return [];
@@ -201,7 +206,7 @@ export class SearchIndex {
     );
     for (const [bucket, terms] of invert(texts, bytes).entries()) {
       const id = firstId * BUCKETS + bucket;
-      const checksum = contentHash([id, lastId, terms]);
+      const checksum = checksumOf(id, lastId, terms);
       this.#db.run("REPLACE INTO search_buckets VALUES (?, ?, ?)", id, checksum, terms);
     }
     return lastId;

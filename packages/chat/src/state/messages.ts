@@ -10,10 +10,12 @@ import {
 } from "@parley/protocol";
 import type { SearchIndex } from "../search/segments.ts";
 import { type HashedConnection, scalar } from "./database.ts";
+import { hashValues } from "./hash.ts";
 import { MESSAGES, type MessageRow } from "./tables.ts";
 
 /** Ids in memory (P11). When there are this many, all are forgotten. */
 export const RECENT_IDS_MAX = 8_192;
+const NEWEST_IDS_MAX = 4;
 /** SQLite compares UTF-8 and JavaScript UTF-16: they sort these differently. */
 const SURROGATE = /[\ud800-\udfff]/;
 
@@ -24,10 +26,16 @@ const HIGHEST_ID = scalar<string | null>(`SELECT max(client_message_id) ${OWN}`)
 const ROOM_OF = scalar(`SELECT room_id ${OWN} AND client_message_id = ?`);
 
 interface Author {
-  /** Each of the author's ids above this one is in `rooms`. */
+  /** Each of the author's ids above this one has its hash in `recent`. */
   readonly floor: string;
-  readonly rooms: Map<string, number>;
+  /** Hashes, because V8 interns a string that is a key, at thrice the cost. */
+  readonly recent: Set<number>;
+  /** By room, the last few ids: a predecessor is the newest one of its device. */
+  readonly newest: Map<number, string[]>;
 }
+
+/** 30 bits, which V8 holds without allocating. */
+const hashOf = (id: string): number => hashValues(0, [id]).a >> 2;
 
 /**
  * Recent client ids stay in memory, so a send asks SQLite neither whether it is new (P2) nor for
@@ -50,21 +58,25 @@ export class MessageStore {
   }
 
   byClientId(authorId: number, id: string): MessageRow | undefined {
-    if (this.roomOf(authorId, id) === undefined) return undefined;
+    const { floor, recent } = this.#author(authorId);
+    if (id > floor && !SURROGATE.test(floor) && !recent.has(hashOf(id))) return undefined;
     return this.#db.get(BY_CLIENT_ID, authorId, id);
   }
 
-  /** The room of the author's message with this id; undefined = there is no such message. */
-  roomOf(authorId: number, id: string): number | undefined {
-    const { floor, rooms } = this.#author(authorId);
-    const roomId = rooms.get(id);
-    if (roomId !== undefined || (id > floor && !SURROGATE.test(floor))) return roomId;
-    return this.#db.get(ROOM_OF, authorId, id);
+  /** Whether the author's message with this id is in the room. */
+  isIn(roomId: number, authorId: number, id: string): boolean {
+    const isNewest = this.#author(authorId).newest.get(roomId)?.includes(id);
+    return isNewest || this.#db.get(ROOM_OF, authorId, id) === roomId;
   }
 
   append(message: MessageRow): void {
+    const { roomId, authorId, clientMessageId: id } = message;
     this.#db.insert(MESSAGES, message);
-    this.#author(message.authorId).rooms.set(message.clientMessageId, message.roomId);
+    const { recent, newest } = this.#author(authorId);
+    recent.add(hashOf(id));
+    const ids = newest.get(roomId) ?? [];
+    if (ids.push(id) > NEWEST_IDS_MAX) ids.shift();
+    newest.set(roomId, ids);
     this.#count += 1;
     this.#search.appended(message.body.length);
   }
@@ -83,7 +95,7 @@ export class MessageStore {
     let author = this.#authors.get(authorId);
     if (author === undefined) {
       const floor = this.#db.get(HIGHEST_ID, authorId) ?? "";
-      author = { floor, rooms: new Map() };
+      author = { floor, recent: new Set(), newest: new Map() };
       this.#authors.set(authorId, author);
     }
     return author;
