@@ -22,3 +22,8 @@ export interface Writers extends AsyncDisposable {
   /** Resolves with the acknowledgement. */
   write(writer: number, text: string): Promise<unknown>;
 }
+
+/** A lone writer talks to the leader, as RabbitMQ's does. Elsewhere it would pay two more hops. */
+export function leaderFirst<Node>(nodes: readonly Node[], leaderAt: number): Node[] {
+  return [...nodes.slice(leaderAt), ...nodes.slice(0, leaderAt)];
+}

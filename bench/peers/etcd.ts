@@ -3,7 +3,7 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { join } from "node:path";
 import { joinBytes, lengthDelimitedField } from "@parley/protocol";
 import { freePorts, NODES, type Servers } from "../servers.ts";
-import type { Contestant, Writers } from "./contestant.ts";
+import { type Contestant, leaderFirst, type Writers } from "./contestant.ts";
 import { versionOf } from "./packages.ts";
 
 const PUT = "/etcdserverpb.KV/Put";
@@ -26,11 +26,18 @@ export async function startEtcd(servers: Servers): Promise<Contestant> {
     ]);
   }
   await servers.listening(ports);
+  const urls = ports.map(urlOf);
+  await servers.until("a leader", async () => (await leaderAmong(urls)) >= 0);
   return {
     name: `etcd ${versionOf("etcd")}`,
     durability: "synced on 2 of 3",
-    connect: () => connectWriters(ports.map(urlOf)),
+    connect: async () => connectWriters(leaderFirst(urls, await leaderAmong(urls))),
   };
+}
+
+async function leaderAmong(urls: readonly string[]): Promise<number> {
+  const pages = urls.map(async (url) => (await fetch(`${url}/metrics`)).text());
+  return (await Promise.all(pages)).findIndex((page) => page.includes("\netcd_server_is_leader 1"));
 }
 
 async function connectWriters(urls: readonly string[]): Promise<Writers> {

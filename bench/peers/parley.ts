@@ -6,7 +6,7 @@ import { Cluster } from "../cluster.ts";
 import { closeWriters, connectWriters, inEveryRoom, prepareFleet, type Writer } from "../fleet.ts";
 import { inTurn } from "../load.ts";
 import { NODES, type Servers } from "../servers.ts";
-import type { Broadcaster, Contestant, Writers } from "./contestant.ts";
+import { type Broadcaster, type Contestant, leaderFirst, type Writers } from "./contestant.ts";
 
 /** `shared`: a session on each node carries all writers. `sdk`: each writer has its own. */
 export async function startParley(
@@ -18,14 +18,17 @@ export async function startParley(
   const { addresses } = cluster;
   const isShared = mode === "shared";
   const fleet = await prepareFleet(addresses, "bench");
+  const leaderAt = async () =>
+    cluster.ids.indexOf((await statusOf(cluster.grpc(1)))?.leaderId ?? 0);
   return {
     name: `Parley ${VERSION}, ${mode}`,
     durability: "synced on 2 of 3",
     connect: async (count) => {
-      const sessions = await connectWriters(addresses, fleet, isShared ? NODES : count);
+      const nodes = leaderFirst(addresses, await leaderAt());
+      const sessions = await connectWriters(nodes, fleet, isShared ? NODES : count);
       return writersOver(isShared ? await inEveryRoom(sessions, fleet) : sessions);
     },
-    leaderAt: async () => cluster.ids.indexOf((await statusOf(cluster.grpc(1)))?.leaderId ?? 0),
+    leaderAt,
   };
 }
 
