@@ -91,17 +91,22 @@ export function closeClient(client: grpc.Client): void {
   else channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => closeClient(client));
 }
 
+/** As in all of gRPC, the scheme `dns` and the port 443 go without saying. */
+const ADDRESS = /^(?:dns:\/{3})?((\[[^\]\s]+\]|[^:[\]\s/]+)(?::(\d+))?)$/;
+/** For each of a name's addresses. Node's own limit is too short for distant nodes. */
+const ATTEMPT_MS = 750;
+
 /** A transport whose addresses are the nodes' gRPC addresses, `host:port`. */
 export function grpcTransport({ tls }: GrpcTransportOptions = {}): Transport {
   // Reading certificates takes longer than dialling.
   let secureContext: SecureContext | undefined;
   const socketTo = (host: string, port: number): Socket => {
-    if (tls === undefined) return connect({ host, port });
+    const place = { host, port, autoSelectFamilyAttemptTimeout: ATTEMPT_MS };
+    if (tls === undefined) return connect(place);
     const { ca, cert, key, serverName = host } = tls;
     secureContext ??= createSecureContext({ ca: pem(ca), cert: pem(cert), key: pem(key) });
     return connectTls({
-      host,
-      port,
+      ...place,
       secureContext,
       ALPNProtocols: ["h2"],
       servername: isIP(serverName) === 0 ? serverName : NO_NAME,
@@ -111,16 +116,15 @@ export function grpcTransport({ tls }: GrpcTransportOptions = {}): Transport {
   return {
     addressOf: (node) => (node.address === "" ? undefined : node.address),
     dial(address, events) {
-      const url = URL.parse(`${tls ? "https" : "http"}://${address.replace(/^dns:\/{3}/, "")}`);
-      if (url === null) return noSession(events, "the address is not host:port");
-      const port = Number(/:(\d+)$/.exec(address)?.[1] ?? 443);
-      return openSession(url, socketTo(hostOf(`${url.hostname}:`), port), events);
+      const [, authority = "", host = "", port = "443"] = ADDRESS.exec(address) ?? [];
+      if (host === "" || Number(port) > 65_535) return noSession(events);
+      return openSession(socketTo(host.replace(/^\[|\]$/g, ""), Number(port)), authority, events);
     },
   };
 }
 
-function noSession(events: TransportEvents, detail: string): TransportLink {
-  const soon = setImmediate(() => events.onEnd("refused", detail));
+function noSession(events: TransportEvents): TransportLink {
+  const soon = setImmediate(() => events.onEnd("refused", "the address is not host:port"));
   return { send() {}, close: () => clearImmediate(soon) };
 }
 
@@ -133,11 +137,16 @@ const LINK_ENDS: Readonly<Record<number, LinkEnd>> = {
   [grpc.status.INTERNAL]: "malformed",
 };
 
-function openSession(url: URL, socket: Socket, events: TransportEvents): TransportLink {
+function openSession(socket: Socket, authority: string, events: TransportEvents): TransportLink {
   const settings = { initialWindowSize: WINDOW_BYTES, enablePush: false };
-  const http2 = connectHttp2(url, { createConnection: () => socket, settings });
+  const scheme = socket instanceof TLSSocket ? "https" : "http";
+  const http2 = connectHttp2(`${scheme}://${NO_NAME}`, {
+    createConnection: () => socket,
+    settings,
+  });
   const stream = http2.request({
     ":method": "POST",
+    ":authority": authority,
     ":path": ChatService.session.path,
     "content-type": "application/grpc",
     te: "trailers",

@@ -135,6 +135,39 @@ test("a refused connection is reported at once, and as such", async () => {
   expect(performance.now() - startMs).toBeLessThan(1_000);
 });
 
+test("an address may name gRPC's scheme, and a malformed one is refused like a dead one", async () => {
+  const [address] = await serve((call) => call.end());
+  expect(await dial(`dns:///${address}`)).toMatchObject({ end: "closed" });
+  for (const bad of ["127.0.0.1:70000", "two words:7401", ":7401", "[::1"]) {
+    expect(await dial(bad)).toEqual({ end: "refused", detail: "the address is not host:port" });
+  }
+});
+
+test("the frames before a status arrive, however the two are packed", async () => {
+  const sizes = [1, 0, 3 * 1024 * 1024, 70_000, 5].map((n) =>
+    Math.min(n, LIMITS.serverFrameBytesMax),
+  );
+  const [address] = await serve((call) => {
+    for (const size of sizes) call.write(new Uint8Array(size));
+    call.end();
+  });
+  const got: number[] = [];
+  const end = await new Promise((onEnd) => {
+    grpcTransport().dial(address, {
+      onOpen() {},
+      onFrame: ({ length }) => got.push(length),
+      onEnd,
+    });
+  });
+  expect([end, got]).toEqual(["closed", sizes]);
+});
+
+test("a proxy's error page is a refusal with its status", async () => {
+  const { address, server } = await listen();
+  server.on("request", (_, response) => response.writeHead(502).end("<h1>Bad Gateway</h1>"));
+  expect(await dial(address)).toEqual({ end: "refused", detail: "HTTP status 502" });
+});
+
 /** Speaks HTTP/2 and nothing more; `open`: its connections. */
 async function listen() {
   const server = createHttp2Server();
@@ -150,7 +183,7 @@ async function listen() {
     for (const socket of open) socket.destroy();
     server.close();
   });
-  return { address: `127.0.0.1:${portOf(server)}`, open, connections: () => connections };
+  return { address: `127.0.0.1:${portOf(server)}`, server, open, connections: () => connections };
 }
 
 test("a client whose node has died is closed, too", async () => {
