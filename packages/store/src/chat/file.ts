@@ -16,6 +16,8 @@ export interface OpenOptions {
   readonly logBeginsAfter?: number;
   /** It has just been checked, or is too large for that. */
   readonly skipsCheck?: boolean;
+  /** Only its hash is left to check, as in an older program's file. */
+  readonly isWellFormed?: boolean;
 }
 
 /** Of the WAL's `log` frames, `checkpointed` are in the main file. */
@@ -41,7 +43,7 @@ export class ChatFile {
 
   /** Opens or creates the file. Throws {@link ChatFileDamage} if it must be rebuilt. */
   constructor(path: string, module: ChatModule, options: OpenOptions = {}) {
-    const { initial, logBeginsAfter, skipsCheck } = options;
+    const { initial, logBeginsAfter, skipsCheck, isWellFormed } = options;
     const existed = existsSync(path);
     const needsCheck = existed && !skipsCheck;
     this.db = new DatabaseSync(path, { timeout: BUSY_TIMEOUT_MS });
@@ -53,7 +55,9 @@ export class ChatFile {
         PRAGMA wal_autocheckpoint = 0;
         PRAGMA cache_size = -${CACHE_KIB};
       `);
-      this.machine = needsCheck ? openVerified(this.db, module) : module.ChatMachine.open(this.db);
+      this.machine = needsCheck
+        ? openVerified(this.db, module, isWellFormed)
+        : module.ChatMachine.open(this.db);
       const isFresh = this.machine.appliedIndex === logBeginsAfter && !this.machine.confState();
       if (isFresh && initial !== undefined) this.machine.apply([], encodeConfState(initial));
       const confState = this.machine.confState();

@@ -78,8 +78,7 @@ export class SqliteChatStore implements ChatStore {
   async open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
     try {
       removeLeftovers(this.options.dbPath, this.options.owner.chatGeneration);
-      const skipsCheck = await this.isSound();
-      return await this.openCurrent({ initial, logBeginsAfter, skipsCheck }, true);
+      return await this.openCurrent({ initial, logBeginsAfter, ...(await this.check()) }, true);
     } catch (cause) {
       await this.close().catch(() => {});
       throw cause;
@@ -175,7 +174,7 @@ export class SqliteChatStore implements ChatStore {
       removeWithSidecars(before);
       return { log, chat };
     } catch (cause) {
-      this.health.failure ??= StorageError.from(cause, this.path, "installing a copy");
+      this.health.failure ??= StorageError.from(cause, this.path, "installing a snapshot");
       throw this.health.failure;
     }
   }
@@ -189,16 +188,16 @@ export class SqliteChatStore implements ChatStore {
     await this.applier.close();
   }
 
-  /** Runs the two halves of the full check side by side. False = opening must repeat it. */
-  private async isSound(): Promise<boolean> {
+  /** Runs the two halves of the full check side by side. Opening repeats what did not pass. */
+  private async check(): Promise<OpenOptions> {
     const { dbPath, owner, verifyBytesMax } = this.options;
     const path = chatPath(dbPath, owner.chatGeneration);
-    if (!needsCheck(path, verifyBytesMax)) return true;
-    const halves = [
+    if (!needsCheck(path, verifyBytesMax)) return { skipsCheck: true };
+    const [isWellFormed, fitsHash] = await Promise.all([
       this.applier.call("isWellFormed", path),
       this.readers.first.call("fitsHash", path),
-    ];
-    return !(await Promise.all(halves)).includes(false);
+    ]);
+    return { isWellFormed, skipsCheck: isWellFormed && fitsHash };
   }
 
   private async openCurrent(how: OpenOptions, mayRebuild: boolean): Promise<ChatStoreState> {
@@ -229,7 +228,7 @@ export class SqliteChatStore implements ChatStore {
     const generation = owner.chatGeneration;
     logger.error(
       { file, found, aside, generation: generation + 1 },
-      "the chat file is damaged; it is put aside and made again. What people delete stays in the old one: remove it once it is of no use",
+      "the chat file is damaged; setting it aside and rebuilding it. Deleted messages stay in the old file, so remove it when you no longer need it",
     );
     await owner.setChatGeneration(generation + 1);
     attempt(file, "putting the damaged chat file aside", () => {

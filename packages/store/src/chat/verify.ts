@@ -51,8 +51,12 @@ export function passes(path: string, check: (db: DatabaseSync) => boolean): bool
 }
 
 /** Throws {@link ChatFileDamage}. An older program's file gets the tables that it lacks. */
-export function openVerified(db: DatabaseSync, module: ChatModule): ChatMachine {
-  const found = structureOf(db);
+export function openVerified(
+  db: DatabaseSync,
+  module: ChatModule,
+  isWellFormed = false,
+): ChatMachine {
+  const found = isWellFormed ? "ok" : structureOf(db);
   if (found !== "ok") throw new ChatFileDamage(`its structure: ${found}`);
   const machine = module.ChatMachine.open(db);
   verifyHash(machine.recomputeHash(), machine.stateHash(0)?.hash, machine.appliedIndex);
