@@ -97,7 +97,7 @@ const CASES: readonly Case[] = [
       await until(() => compactedIndex(1) > 500 && compactedIndex(2) > 500, "short logs");
       await three.start(3);
     },
-    mend: () => until(() => three.servers[3].says("was installed"), "the copy"),
+    mend: () => until(() => three.servers[3].says("installed a snapshot"), "the snapshot"),
   },
   // Last, because the other faults would hold up backups as frequent as these.
   {

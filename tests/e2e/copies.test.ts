@@ -90,8 +90,7 @@ describe("copies of the chat file", () => {
   }, async () => {
     const { running, talkers, leader, away } = await oneLeftBehind(2);
     await running.restart(away);
-    const isInstalled = () =>
-      logOf(running, away).includes("a copy of the chat file was installed");
+    const isInstalled = () => logOf(running, away).includes("installed a snapshot");
     // Once more in the middle of it.
     const sentBefore = talkers.sent;
     const incoming = `${running.node(away).db_path}-incoming`;
@@ -140,7 +139,7 @@ describe("copies of the chat file", () => {
     expect(logOf(running, leader)).toMatch(/this node is stopping: .*the chat file is damaged/);
     expect(logOf(running, leader)).toContain("handing over leadership");
     await until(
-      () => logOf(running, away).includes("a copy of the chat file was installed"),
+      () => logOf(running, away).includes("installed a snapshot"),
       "another leader's copy to be installed",
       120_000,
     );
@@ -150,7 +149,7 @@ describe("copies of the chat file", () => {
       "the damaged one to serve again",
       120_000,
     );
-    expect(logOf(running, leader)).toContain("it is put aside and made again");
+    expect(logOf(running, leader)).toContain("setting it aside and rebuilding it");
     await sameStateEverywhere(running);
     for (const id of [leader, away]) {
       const direct = new DirectNode(running.node(id).grpc, talkers.token);
@@ -222,7 +221,7 @@ describe("copies of the chat file", () => {
     await running.waitDead(changed);
     await running.restart(changed);
     await sameStateEverywhere(running);
-    expect(logOf(running, changed)).toContain("it is put aside and made again");
+    expect(logOf(running, changed)).toContain("setting it aside and rebuilding it");
     const mended = parley("verify", "--deep", "--server", servers);
     expect(mended, mended.text).toMatchObject({ code: 0 });
   });

@@ -251,7 +251,7 @@ export class Site {
 
   /** Whether this server ever installed a snapshot. */
   hasInstalledCopy(id: number): boolean {
-    return this.#servers.get(id)?.says("a copy of the chat file was installed") === true;
+    return this.#servers.get(id)?.says("installed a snapshot") === true;
   }
 
   /** Stops the crowd, checks that it saw no error, then checks these nodes' histories. */

@@ -109,7 +109,7 @@ export class Thread<Api extends Methods> {
     if (this.closing !== undefined) return Promise.reject(StorageError.closed(this.file));
     if (this.health.failure !== undefined) return Promise.reject(this.health.failure);
     if (this.pending.length < PENDING_MAX) return undefined;
-    return Promise.reject(StorageError.at("invalid", this.file, "too many requests under way"));
+    return Promise.reject(StorageError.at("invalid", this.file, "too many pending requests"));
   }
 
   private send<Answer>(call: Call | ArrayBuffer): Promise<Answer> {

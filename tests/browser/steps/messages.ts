@@ -70,7 +70,8 @@ export async function storedOn(
   const message = page.locator(".message:not(.unsent)", { hasText: text });
   await message.hover();
   await message.locator(MORE).click();
-  await page.getByRole("menu").getByText(`Stored on ${replicas} of ${nodes} servers`).waitFor();
+  const where = nodes === 1 ? "the server" : `${replicas} of ${nodes} servers`;
+  await page.getByRole("menu").getByText(`Stored on ${where}`).waitFor();
   await page.keyboard.press("Escape");
 }
 

@@ -270,7 +270,7 @@ function eventLine({ event: what }: Event): string | false {
     case "roomReset":
       return `you are in ${printable(what.value.room === undefined ? "?" : roomTitle(what.value.room))}`;
     case "roomRemoved":
-      return `you are out of room ${what.value.roomId}`;
+      return `you are no longer in room ${what.value.roomId}`;
     default:
       return false;
   }

@@ -65,7 +65,7 @@ export const send = write("send", {
     checkSeq(command.replyToSeq, 0);
     checkSeq(command.threadRootSeq, 0);
     const isInRange = mentionIds.length <= LIMITS.mentionsMax && mentionIds.every(isId);
-    ensure(isInRange, "A mention is out of bounds.");
+    ensure(isInRange, "A mention is out of range.");
   },
   // The message's row remembers its client id, even after deletion.
   retryKey: "idempotent",
@@ -179,7 +179,7 @@ export const edit = write("edit", {
     checkId(command.roomId, "A room");
     checkBody(command.body);
     const isInRange = isId(command.seq) && isWhole(command.expectedVersion);
-    ensure(isInRange, "A sequence number or version is out of bounds.");
+    ensure(isInRange, "A sequence number or version is out of range.");
   },
   retryKey: ({ roomId, seq, body, expectedVersion }) => [roomId, seq, body, expectedVersion],
   remember({ state, revision }, response) {
@@ -281,8 +281,7 @@ export const history = read("history", {
 
 function checkBody(body: string): void {
   const { bodyBytesMax: limit } = LIMITS;
-  if (!body.isWellFormed())
-    throw new ParleyError("MALFORMED", "The message is not well-formed text.");
+  if (!body.isWellFormed()) throw new ParleyError("MALFORMED", "The message is not valid Unicode.");
   ensure(body !== "", "The message is empty.", "message");
   if (Buffer.byteLength(body) > limit)
     throw tooLarge(`The message is longer than ${limit} bytes.`, "message", limit);

@@ -94,7 +94,7 @@ export const setPush = write("setPush", {
     return await server.write("setPush", { ...request, sessionId }, caller);
   },
   check({ sessionId, subscription, siblingId = "" }) {
-    ensure(isId(sessionId), "A session's id is a positive number.");
+    ensure(isId(sessionId), "A session id must be a positive number.");
     ensure(siblingId.length <= ID_LENGTH_MAX, "A subscription's id is too long.");
     if (subscription !== undefined) checkSubscription(subscription);
   },
@@ -120,7 +120,7 @@ export const recordPushes = logged("recordPushes", RecordPushesCommand, {
     ensure(
       results.length <= RESULTS_MAX &&
         results.every(({ sessionId, messageId }) => isId(sessionId) && isId(messageId)),
-      "The push results are out of bounds.",
+      "The push results are out of range.",
     ),
   retryKey: "idempotent",
   applyAnonymous(context, { results }) {
@@ -168,5 +168,5 @@ function checkSubscription({ id, endpoint, p256dh, auth, quietUntilMs }: PushSub
   );
   ensure(p256dh.length === 65 && auth.length === 16, "Push keys must have 65 and 16 bytes.");
   ensure((id ?? "").length <= ID_LENGTH_MAX, "A subscription's id is too long.");
-  ensure(isWhole(quietUntilMs), "The end of the quiet time is out of bounds.");
+  ensure(isWhole(quietUntilMs), "The end of the quiet time is out of range.");
 }

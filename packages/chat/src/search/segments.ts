@@ -41,7 +41,7 @@ export const SEGMENT_REVISIONS = 4_096;
 const SEGMENT_BYTES = 64 * 1024;
 /** In a quiet moment, so many new revisions are worth building the last segment again. */
 const DUE_REVISIONS = 256;
-/** So many dropped segments may wait for a quiet moment (P11). */
+/** So many dropped segments may wait for a quiet moment. Beyond it, each entry rebuilds one. */
 const GAPS_MAX = 16;
 
 const LINK = /https?:\/\/\S/i;

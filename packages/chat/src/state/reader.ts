@@ -78,7 +78,7 @@ function readOperation(context: ReadContext, query: QueryOf<"operation">): Uint8
   }
   const rules = ENTRIES.get(operation)?.read;
   if (rules === undefined) {
-    throw new ParleyError("UNKNOWN_OPERATION", `There is no read ${operation.slice(0, 64)}.`);
+    throw new ParleyError("UNKNOWN_OPERATION", `Unknown operation ${operation.slice(0, 64)}.`);
   }
   const fields = rules.answer(context, account, decode(rules.request, query.request), sessionId);
   return encodeResponse(rules.response, context.revision, fields);
@@ -88,6 +88,6 @@ function decode<T>(codec: { decode(input: Uint8Array): T }, bytes: Uint8Array): 
   try {
     return codec.decode(bytes);
   } catch {
-    throw new ParleyError("MALFORMED", "The request is not readable.");
+    throw new ParleyError("MALFORMED", "The request is malformed.");
   }
 }

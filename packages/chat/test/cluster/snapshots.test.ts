@@ -205,7 +205,7 @@ describe("a damaged log entry", () => {
     damageEntry(leader, damaged);
     await cluster.start(away);
     await until("it is named", () => logged(leader, "a log entry is damaged") === 1);
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     await caughtUp(away);
     expect(await bodies(away, token, roomId, 0)).toEqual(said);
     expect(logged(leader, `the log was compacted {"from":0,"to":${damaged}}`)).toBe(1);
@@ -225,7 +225,7 @@ describe("copies of the chat file", () => {
       }
     })();
     await cluster.start(away);
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     going = false;
     await talking;
     const last = await send(leader, token, roomId, "last");
@@ -267,7 +267,7 @@ describe("copies of the chat file", () => {
     await ask(leader, "updateRoom", { roomId, name: "hall" });
     for (let at = 0; at < 100; at += 1) await send(leader, token, roomId, `later ${at}`);
     await cluster.start(away);
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     await caughtUp(away);
     expect((await ask(away, "openGroup", { usernames })).room?.id).toBe(room?.id);
     expect((await ask(away, "getAvatar", { accountId: account?.id ?? 0 })).data).toHaveLength(64);
@@ -283,13 +283,13 @@ describe("copies of the chat file", () => {
     await boot();
     const { token, roomId, away, said } = await leaveBehind();
     await cluster.start(away);
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     await caughtUp(away);
     await cluster.kill(away);
     await cluster.start(away);
     await caughtUp(away);
     expect(await bodies(away, token, roomId, 0)).toEqual(said);
-    expect(logged(away, "was installed")).toBe(1);
+    expect(logged(away, "installed a snapshot")).toBe(1);
     expect(cluster.fatal).toEqual([]);
   });
 
@@ -360,9 +360,9 @@ describe("copies of the chat file", () => {
     expect(says(away, /error failed to store a snapshot.*does not fit/)).toBe(true);
     await send(leader, token, roomId, "meanwhile");
     said.push("meanwhile");
-    expect(logged(away, "was installed")).toBe(0);
+    expect(logged(away, "installed a snapshot")).toBe(0);
     freeBytes = 1e9;
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     await caughtUp(away);
     expect(await bodies(away, token, roomId, 0)).toEqual(said);
     expect(cluster.fatal).toEqual([]);
@@ -414,7 +414,7 @@ describe("copies of the chat file", () => {
     await damaged.log.close();
     const next = await cluster.leader();
     expect(next).not.toBe(leader);
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     await send(next, token, roomId, "after");
     said.push("after");
     // Its store finds the damage, and puts the file aside.
@@ -445,7 +445,7 @@ describe("copies of the chat file", () => {
     await until("the leader stops", () => cluster.fatal.length > 0);
     expect(logged(leader, "handing over leadership")).toBe(1);
     await cluster.kill(leader);
-    await until("the copy is installed", () => logged(away, "was installed") > 0);
+    await until("the snapshot is installed", () => logged(away, "installed a snapshot") > 0);
     expect(await bodies(third, token, roomId, 0)).toEqual(said);
   });
 });

@@ -41,7 +41,7 @@ export class Cancellations extends Part {
   /** The send's signal fired. */
   abort(entry: Entry): void {
     if (this.cancel(entry.item.clientMessageId, true) === "cancelled") return;
-    const message = "the waiting was given up; the message may still be delivered";
+    const message = "stopped waiting; the message may still be delivered";
     const error = new ParleyError("CANCELLED", message);
     error.cause = entry.refusal;
     entry.result?.settle(error);

@@ -65,7 +65,10 @@ export function flawOf({ item, bytes }: Entry): ParleyError | undefined {
     return new ParleyError("INVALID_ARGUMENT", "a client message id has 1 to 64 bytes");
   }
   if (![item.replyToSeq, item.threadRootSeq ?? 0].every(isSeqOrNone)) {
-    return new ParleyError("INVALID_ARGUMENT", "a message answers another one by its number");
+    return new ParleyError(
+      "INVALID_ARGUMENT",
+      "replyToSeq and threadRootSeq must be message numbers",
+    );
   }
   return undefined;
 }

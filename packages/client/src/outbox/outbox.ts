@@ -278,7 +278,7 @@ export class Outbox extends Part {
 
   #refusal(entry: Entry): ParleyError | undefined {
     if (this.entries.has(entry.item.clientMessageId)) {
-      return new ParleyError("ID_REUSED", "a message with this id is in the outbox already");
+      return new ParleyError("ID_REUSED", "a message with this id is already in the outbox");
     }
     const { itemsMax, bytesMax } = this.#bounds;
     const isFull = this.entries.size >= itemsMax || this.#bytes + entry.bytes > bytesMax;

@@ -179,7 +179,7 @@ export class SendWindow extends Part {
     else if (outcome.$case === "send" && outcome.value.message !== undefined) {
       outbox.committed(entry, { message: outcome.value.message, replicas: outcome.value.replicas });
       this.#schedulePump();
-    } else outbox.fail(entry, new ParleyError("INTERNAL", "the node sent a foreign answer"));
+    } else outbox.fail(entry, new ParleyError("INTERNAL", "the node sent an unexpected reply"));
   }
 
   #refused(entry: Entry, error: ParleyError, link: Link): void {

@@ -261,7 +261,7 @@ export function judgePeerMessage(
   // Only a witness gets its snapshots in a frame. Others come on streams of their own.
   if (type === "MsgSnap" && !takesSnapshots) return refused("a snapshot");
   // Requests go to the leader's node as such; the core's own forwarding is off.
-  if (type === "MsgProp") return refused("a proposal that went around the checks of commands");
+  if (type === "MsgProp") return refused("an unchecked proposal");
   if (term - raft.term > LEAP_MAX) return refused(`${type} of term ${term}`);
   // The core would pass the read on, for ever if two nodes take each other for the leader.
   if (type === "MsgReadIndex" && raft.state !== "StateLeader") return { kind: "ignored" };

@@ -104,13 +104,13 @@ export class PeerLink {
     this.#attempt += 1;
     const attempt = this.#attempt;
     const current = () => this.#attempt === attempt && this.#state !== "closed";
-    this.#awaitAnswer("no connection in time");
+    this.#awaitAnswer("the connection timed out");
     const events: OutgoingLinkEvents = {
       onOpen: () => {
         if (!current() || this.#state !== "dialing") return;
         this.#state = "greeting";
         // The timeout restarts, since connecting may use most of it on a slow network.
-        this.#awaitAnswer("no greeting in time");
+        this.#awaitAnswer("the handshake timed out");
         this.#link?.send(encodeFrame({ hello: this.#owner.hello() }));
       },
       onFrame: (frame) => {
@@ -155,7 +155,7 @@ export class PeerLink {
 
   /** Dials anew, to say another hello. */
   again(): void {
-    if (this.#state !== "closed") this.#drop("closed", "introducing itself anew");
+    if (this.#state !== "closed") this.#drop("closed", "reconnecting");
     this.dial();
   }
 

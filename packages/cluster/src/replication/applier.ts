@@ -125,7 +125,7 @@ export class Applier {
   /** Steps a MsgSnap whose copy is here and verified. False if the core has no use for it. */
   offer(message: Message, head: CopyHead): Promise<boolean> {
     return new Promise((resolve) => {
-      if (this.isInstalling) throw new Error("two copies are offered at once");
+      if (this.isInstalling) throw new Error("two snapshots are offered at once");
       this.#offer = { head, resolve };
       this.#driver.step(message);
       this.#driver.pump();
@@ -143,7 +143,7 @@ export class Applier {
     const { snapshot } = message;
     if (snapshot === null) return false;
     if (this.#offer?.head.index !== snapshot.index) {
-      throw new Error(`a snapshot as of ${snapshot.index} was accepted, but its copy is not here`);
+      throw new Error(`a snapshot as of ${snapshot.index} was accepted, but it has not arrived`);
     }
     this.#install = { ...this.#offer, message, held: [] };
     this.next();
@@ -155,7 +155,7 @@ export class Applier {
     const { log, state } = await ports.machine.install(head, hardStateOf(message));
     if (this.#driver.isStopped) return;
     cache.reset(log);
-    logger.info({ index: head.index, bytes: head.bytes }, "a copy of the chat file was installed");
+    logger.info({ index: head.index, bytes: head.bytes }, "installed a snapshot");
     if (this.#running !== undefined) onInstalled(this.#running, state);
   }
 }

@@ -314,13 +314,13 @@ function overdue({ isInDoubt, stage }: Write): ParleyError {
 }
 
 function notLeader(leaderId: number): ParleyError {
-  return new ParleyError("NOT_LEADER", "this node does not lead", { leaderId });
+  return new ParleyError("NOT_LEADER", "this node is not the leader", { leaderId });
 }
 
 function notYetSupported(): ParleyError {
   return new ParleyError(
     "NOT_YET_SUPPORTED",
-    "Not every server of the cluster runs a version of Parley that has this: it can be done once the last one has been upgraded.",
+    "This needs a newer version of Parley. Try again once all servers have been upgraded.",
   );
 }
 

@@ -33,7 +33,7 @@ const api = {
   read(query: ChatQuery) {
     const answer = opened(reader, path).read(query);
     if (answer.kind === "hash" && answer.hash !== answer.keptHash) {
-      markSuspect(path, "the rows do not fit the state hash");
+      markSuspect(path, "the rows do not match the state hash");
     }
     return packAnswer(answer);
   },

@@ -85,7 +85,8 @@ export class WitnessStore implements ChatStore {
 
   async install(head: CopyHead, hardState: HardState | undefined): Promise<InstalledCopy> {
     const { index, term, witness } = head;
-    if (witness === undefined) throw new StorageError("invalid", NAME, "a witness keeps no chat");
+    if (witness === undefined)
+      throw new StorageError("invalid", NAME, "a witness stores no messages");
     const state = { ...witness, appliedIndex: index };
     this.isInstalling = true;
     const log = await this.file.install({

@@ -47,7 +47,10 @@ export const messages = {
   "message.committed": "Delivered",
   "message.waitingLong": "Sending. Saved here until most servers have it.",
   "message.waitingWhy": "Waiting to send: {why}",
-  "message.committedOn": "Stored on {replicas} of {nodes} servers",
+  "message.committedOn": {
+    one: "Stored on the server",
+    other: "Stored on {replicas} of {count} servers",
+  },
   "message.confirmDelete": "Delete this message for everyone?",
   "message.emoji": "Add reaction",
 

@@ -90,7 +90,9 @@ function Stored({ message: { authorId, clientMessageId, revision } }: { message:
   const delivery = useSyncExternalStore(deliveries.subscribe, () => deliveries.of(id, revision));
   return (
     <div className="stored soft" role="menuitem" aria-disabled="true" tabIndex={-1}>
-      {delivery?.kind === "committed" ? t("message.committedOn", delivery) : t("message.committed")}
+      {delivery?.kind === "committed"
+        ? t("message.committedOn", { ...delivery, count: delivery.nodes })
+        : t("message.committed")}
     </div>
   );
 }
