@@ -102,7 +102,7 @@ const CASES: readonly Case[] = [
   // Last, because the other faults would hold up backups as frequent as these.
   {
     when: "the folder for backups is lost",
-    fires: { ParleyBackupOld: "parley has made no backup" },
+    fires: { ParleyBackupOld: "parley has had no backup" },
     async cause() {
       const to = join(three.dir, "backups");
       three.configure({ tls: SETTINGS.tls, backup: { to, every: 3 } });

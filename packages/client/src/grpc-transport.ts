@@ -91,8 +91,8 @@ export function closeClient(client: grpc.Client): void {
   else channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => closeClient(client));
 }
 
-/** As in all of gRPC, the scheme `dns` and the port 443 go without saying. */
-const ADDRESS = /^(?:dns:\/{3})?((\[[^\]\s]+\]|[^:[\]\s/]+)(?::(\d+))?)$/;
+/** As in all of gRPC, a scheme may come first, and the port 443 goes without saying. */
+const ADDRESS = /^(?:(?:dns|ipv[46]):(?:\/{3})?(?!\d+$))?((\[[^\]\s]+\]|[^:[\]\s/]+)(?::(\d+))?)$/;
 /** For each of a name's addresses. Node's own limit is too short for distant nodes. */
 const ATTEMPT_MS = 750;
 
@@ -169,7 +169,9 @@ function openSession(socket: Socket, authority: string, events: TransportEvents)
   let last: IncomingHttpHeaders = {};
   stream.on("response", (headers) => {
     last = headers;
-    if (headers[":status"] !== 200) end("refused", `HTTP status ${headers[":status"]}`);
+    const status = headers[":status"];
+    if (status === 200 || "grpc-status" in headers) return;
+    end(status === 401 ? "unauthenticated" : "refused", `HTTP status ${status}`);
   });
   stream.on("trailers", (trailers) => (last = trailers));
   stream.on("data", (chunk: Buffer) => {

@@ -137,7 +137,9 @@ test("a refused connection is reported at once, and as such", async () => {
 
 test("an address may name gRPC's scheme, and a malformed one is refused like a dead one", async () => {
   const [address] = await serve((call) => call.end());
-  expect(await dial(`dns:///${address}`)).toMatchObject({ end: "closed" });
+  for (const scheme of ["dns:///", "dns:", "ipv4:"]) {
+    expect(await dial(scheme + address)).toMatchObject({ end: "closed" });
+  }
   for (const bad of ["127.0.0.1:70000", "two words:7401", ":7401", "[::1"]) {
     expect(await dial(bad)).toEqual({ end: "refused", detail: "the address is not host:port" });
   }
@@ -162,10 +164,14 @@ test("the frames before a status arrive, however the two are packed", async () =
   expect([end, got]).toEqual(["closed", sizes]);
 });
 
-test("a proxy's error page is a refusal with its status", async () => {
+test.each([
+  [502, {}, "refused", "HTTP status 502"],
+  [401, {}, "unauthenticated", "HTTP status 401"],
+  [204, { "grpc-status": 16, "grpc-message": "who%3F" }, "unauthenticated", "who?"],
+])("a proxy's answer %i ends the link with its reason", async (status, headers, end, detail) => {
   const { address, server } = await listen();
-  server.on("request", (_, response) => response.writeHead(502).end("<h1>Bad Gateway</h1>"));
-  expect(await dial(address)).toEqual({ end: "refused", detail: "HTTP status 502" });
+  server.on("request", (_, response) => response.writeHead(status, headers).end());
+  expect(await dial(address)).toEqual({ end, detail });
 });
 
 /** Speaks HTTP/2 and nothing more; `open`: its connections. */

@@ -24,7 +24,8 @@ export function sharedCookie({ scope, client }: Chat, subject: string, seconds: 
 
 /** After a sign-out. A cookie that names another address's subscription stays. */
 export function forgetOwnPush(): void {
-  const own = document.cookie.split("; ").find((one) => one.endsWith(`=${read(OWN_PUSH)}`));
+  const ours = document.cookie.split("; ").filter((one) => one.startsWith("parley-push-"));
+  const own = ours.find((one) => one.endsWith(`=${read(OWN_PUSH)}`));
   // Without a server, the common domain is unknown.
   for (const where of own ? ["", ...domainsOf(location.hostname)] : []) {
     // biome-ignore lint/suspicious/noDocumentCookie: as above

@@ -15,7 +15,7 @@ export function useNotifications(): void {
 }
 
 const OPTIONS: NotifyOptions = {
-  wordsOf,
+  wordsOf: (message) => (message.body === "" ? `📎 ${wordsOf(message)}` : wordsOf(message)),
   pathOf: ({ roomId, seq, threadRootSeq }) => pathOf({ roomId, seq, thread: threadRootSeq }),
   open: (path) => {
     const { roomId, seq, thread } = parse(path);
