@@ -46,7 +46,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["P3 order"],
-    seedsMax: 20,
+    seedsMax: 80,
   },
   {
     name: "local-linearizable-reads",

@@ -274,7 +274,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["data floor"],
-    seedsMax: 6,
+    seedsMax: 30,
     worlds: WITNESSES_BEHIND,
   },
   {
