@@ -9,7 +9,7 @@ import { CHROMIUM, isReadable, type Person, PHONE, VIEWPORT } from "../chromium.
 import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
-import { bodies, delivered } from "../steps/messages.ts";
+import { bodies, cachedBodies, delivered } from "../steps/messages.ts";
 import { connected, openCluster, servingNode, signIn } from "../steps/shell.ts";
 
 /** Matches the SDK. */
@@ -202,7 +202,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const [hope, network] = await arrive("hope", onTestFinished, true);
       const { page } = hope;
       await say(page, "from before");
-      await delivered(page, "from before");
+      await until(async () => (await cachedBodies(page)).includes("from before"), "its caching");
       await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
       network.trouble = "html";
       await page.reload();

@@ -85,6 +85,22 @@ export function bodies(page: Page): Promise<readonly string[]> {
   );
 }
 
+/** The texts in the browser's cache, which is written after the screen. */
+export function cachedBodies(page: Page): Promise<readonly string[]> {
+  return page.evaluate(async () => {
+    const result = <T>(request: IDBRequest<T>) =>
+      new Promise<T>((resolve, reject) => {
+        request.onsuccess = () => resolve(request.result);
+        request.onerror = () => reject(request.error);
+      });
+    const { clusterId, accountId } = JSON.parse(localStorage.getItem("parley:sign-in") ?? "{}");
+    const cache = await result(indexedDB.open(`parley-cache:${clusterId}:${accountId}`));
+    const messages = await result(cache.transaction("messages").objectStore("messages").getAll());
+    cache.close();
+    return messages.map(({ body }) => body);
+  });
+}
+
 /** Puts a permanently failed message into the open room's outbox, and reloads. */
 export async function refusedEarlier(page: Page, body: string): Promise<void> {
   await page.evaluate(async (text) => {
