@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
 const NODE_MODULES = "**/node_modules/**";
@@ -6,6 +7,9 @@ const BROWSER = "tests/browser/**/*.test.ts";
 const WORLDS = "packages/sim/test/{determinism,mutants,seeds}.test.ts";
 /** Vitest leaves one core free by default, which of two is half of them. */
 const ALL_CORES = "100%";
+
+// Storage threads load the sources anew in each test, which takes twice as long without a cache.
+process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, "node_modules/.cache/parley-tests");
 
 export default defineConfig({
   test: {

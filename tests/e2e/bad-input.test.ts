@@ -199,7 +199,9 @@ describe("a unary request", () => {
     }
   });
 
-  test("with absurd numbers gets an answer that says so, in every numeric field", async () => {
+  test("with absurd numbers gets an answer that says so, in every numeric field", {
+    tags: "slow",
+  }, async () => {
     const beyondSafe = [2n ** 53n, 2n ** 63n, 2n ** 64n - 1n, -1n];
     const absurd = [...beyondSafe, 2n ** 53n - 1n, 2n ** 32n, 2n ** 31n, 99n];
     for (const { path, fields } of unaryMethods()) {

@@ -7,7 +7,9 @@ import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/joining.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 
-test("what it has compiled is kept once it serves", async ({ onTestFinished }) => {
+test("what it has compiled is kept once it serves", { tags: "slow" }, async ({
+  onTestFinished,
+}) => {
   const dir = mkdtempSync(join(tmpdir(), "parley-next-"));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const port = await freePort();

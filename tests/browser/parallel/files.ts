@@ -98,46 +98,45 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
     },
   );
 
-  test(
-    "a large picture is seen small at once, by a preview that its author's browser made, and large when it is asked for",
-    ONE_BY_ONE,
-    async ({ expect }) => {
-      const photo = await painted(flo.page, 1_600, 1_000);
-      expect(photo.length).toBeGreaterThan(1024 * 1024);
-      await chooseLarge(flo.page, stage.cluster, "photo.png", photo);
-      await flo.page.locator(".uploads", { hasText: /photo\.png \d(\.\d)? MB/ }).waitFor();
-      await composer(flo.page).fill("from the hill");
-      await until(
-        async () => (await flo.page.locator(".uploads progress").count()) === 0,
-        "it is up",
-      );
-      await sendFiles(flo.page);
-      const { page } = gabe;
-      const small = page.locator(".message img[alt='photo.png']");
-      const widthOf = (picture: typeof small) =>
-        picture.evaluate(async (image: HTMLImageElement) => {
-          await image.decode();
-          return image.naturalWidth;
-        });
-      expect(await widthOf(small)).toBe(640);
-      await page.getByRole("button", { name: "Show photo.png" }).click();
-      const dialog = page.getByRole("dialog", { name: "photo.png" });
-      expect(await widthOf(dialog.locator("img"))).toBe(1_600);
-      await hasNoViolations(page);
-      await page.keyboard.press("Escape");
-      await dialog.waitFor({ state: "detached" });
-      await expect
-        .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
-        .toBe("Show photo.png");
-      expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
-      await openAccount(flo.page);
-      await flo.page
-        .getByText(/Your files use \d+ of 256 MiB/)
-        .locator(".meter > span")
-        .waitFor();
-      await flo.page.keyboard.press("Escape");
-    },
-  );
+  test("a large picture is seen small at once, by a preview that its author's browser made, and large when it is asked for", {
+    ...ONE_BY_ONE,
+    tags: "slow",
+  }, async ({ expect }) => {
+    const photo = await painted(flo.page, 1_600, 1_000);
+    expect(photo.length).toBeGreaterThan(1024 * 1024);
+    await chooseLarge(flo.page, stage.cluster, "photo.png", photo);
+    await flo.page.locator(".uploads", { hasText: /photo\.png \d(\.\d)? MB/ }).waitFor();
+    await composer(flo.page).fill("from the hill");
+    await until(
+      async () => (await flo.page.locator(".uploads progress").count()) === 0,
+      "it is up",
+    );
+    await sendFiles(flo.page);
+    const { page } = gabe;
+    const small = page.locator(".message img[alt='photo.png']");
+    const widthOf = (picture: typeof small) =>
+      picture.evaluate(async (image: HTMLImageElement) => {
+        await image.decode();
+        return image.naturalWidth;
+      });
+    expect(await widthOf(small)).toBe(640);
+    await page.getByRole("button", { name: "Show photo.png" }).click();
+    const dialog = page.getByRole("dialog", { name: "photo.png" });
+    expect(await widthOf(dialog.locator("img"))).toBe(1_600);
+    await hasNoViolations(page);
+    await page.keyboard.press("Escape");
+    await dialog.waitFor({ state: "detached" });
+    await expect
+      .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
+      .toBe("Show photo.png");
+    expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
+    await openAccount(flo.page);
+    await flo.page
+      .getByText(/Your files use \d+ of 256 MiB/)
+      .locator(".meter > span")
+      .waitFor();
+    await flo.page.keyboard.press("Escape");
+  });
 
   test(
     "what is dropped and pasted is taken; what was chosen can be left out; a message may be files alone",

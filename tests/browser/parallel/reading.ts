@@ -90,9 +90,9 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await Promise.all([stage.dismiss(lea), device.close(), max.close()]);
   });
 
-  test("a room with 200 unread opens at the first of them, and at what was marked unread; the present is one click away", async ({
-    expect,
-  }) => {
+  test("a room with 200 unread opens at the first of them, and at what was marked unread; the present is one click away", {
+    tags: "slow",
+  }, async ({ expect }) => {
     const author = await sdkPerson(stage.cluster, "olga");
     const roomId = await stage.enter(author, "stacks");
     const write = (count: number) =>

@@ -45,9 +45,9 @@ describe.skipIf(CHROMIUM === undefined)(
   "rendering errors",
   { timeout: 300_000, concurrent: true },
   () => {
-    test("each takes its own part of the page along, and that part can be had again", async ({
-      expect,
-    }) => {
+    test("each takes its own part of the page along, and that part can be had again", {
+      tags: "slow",
+    }, async ({ expect }) => {
       const abel = await stage.arrive("abel");
       const { page, context } = abel;
       await context.addInitScript(breakable);

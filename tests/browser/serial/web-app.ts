@@ -141,9 +141,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await Promise.all([stage.dismiss(amy), ben.close()]);
     });
 
-    test("P2, P3, P6: without a majority two tabs go on writing; when it is back, everything is there, in order, once", async ({
-      expect,
-    }) => {
+    test("P2, P3, P6: without a majority two tabs go on writing; when it is back, everything is there, in order, once", {
+      tags: "slow",
+    }, async ({ expect }) => {
       const dora = await stage.member("dora", { room: "waiting room" });
       const one = dora.page;
       const two = await dora.tab(one.url());

@@ -92,7 +92,10 @@ it("P7: goes on through the death of the leader, without an error", SLOW, async 
   expect(talk.output()).not.toMatch(/Not sent|error/i);
 });
 
-it("P6: without a majority a change is refused soon, and not made later", SLOW, async () => {
+it("P6: without a majority a change is refused soon, and not made later", {
+  ...SLOW,
+  tags: "slow",
+}, async () => {
   await run.start("--nodes", "3");
   const talk = chat("--register");
   const gus = ["--username", "gus", "--password", "correct horse", "--timeout", "60"];

@@ -101,7 +101,7 @@ it("others are told of the keys of a text, not of a command; the status line say
   await eventually("she has said it", () => typists.of(roomId).length === 0);
 });
 
-it("who does not want to be seen typing is not", async () => {
+it("who does not want to be seen typing is not", { tags: "slow" }, async () => {
   const { roomId, bob, typists, keys, terminal } = await annAndBob(false);
   keys.write("something");
   await eventually("it stands there", () => terminal.beforeCursor.endsWith("something"));

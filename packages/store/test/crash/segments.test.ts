@@ -317,7 +317,7 @@ describe("a log in SQLite", () => {
     });
   });
 
-  test("P1: is whole after kill -9 at any step of its conversion", async () => {
+  test("P1: is whole after kill -9 at any step of its conversion", { tags: "slow" }, async () => {
     const log = new SqliteLogStore(old);
     await log.open();
     const entries = Array.from({ length: 3_000 }, (_, at) => big(3_001 + at, at % 251));
