@@ -21,3 +21,26 @@ test.each([
   await clock.advance(PAUSE_MS_MAX);
   expect(flush).toHaveBeenCalledTimes(row.inAll * row.listeners);
 });
+
+test.each([
+  { writingMs: 0, pauseMs: 10 },
+  { writingMs: 30, pauseMs: 70 },
+  { writingMs: 600, pauseMs: PAUSE_MS_MAX },
+])("writing to 60 that took $writingMs ms is followed by a pause of $pauseMs", async (row) => {
+  const clock = new VirtualClock();
+  const flush = vi.fn();
+  const listeners = Array.from({ length: 60 }, () => ({ flush }));
+  const flushScheduler = new FlushScheduler({
+    wallMs: () => clock.wallMs(),
+    monotonicMs: () => clock.monotonicMs() + (flush.mock.calls.length * row.writingMs) / 60,
+    after: (ms, action) => clock.after(ms, action),
+  });
+  for (const listener of listeners) flushScheduler.gather(listener);
+  await clock.advance(0);
+  expect(flush).toHaveBeenCalledTimes(60);
+  for (const listener of listeners) flushScheduler.gather(listener);
+  await clock.advance(row.pauseMs - 1);
+  expect(flush).toHaveBeenCalledTimes(60);
+  await clock.advance(1);
+  expect(flush).toHaveBeenCalledTimes(120);
+});

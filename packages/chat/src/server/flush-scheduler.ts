@@ -5,7 +5,9 @@ import type { Clock } from "./ports.ts";
 
 const SLICE_MS = 4;
 const CONNECTIONS_PER_PAUSE_MS = 6;
-export const PAUSE_MS_MAX = 60;
+/** A slow or busy machine also pauses for so many times as long as the writing took. */
+const PAUSE_PER_WRITING = 2;
+export const PAUSE_MS_MAX = 150;
 
 export interface Flushable {
   flush(): void;
@@ -58,7 +60,14 @@ export class FlushScheduler {
     this.#gathering.clear();
     if (pauseMs === 0) return;
     this.#isPaused = true;
-    this.#clock.after(Math.min(pauseMs, PAUSE_MS_MAX), () => {
+    const startedMs = this.#clock.monotonicMs();
+    const writingMs = () => this.#clock.monotonicMs() - startedMs;
+    // The pause begins when the last of them is written.
+    this.#dirty.add({ flush: () => this.#pause(pauseMs + PAUSE_PER_WRITING * writingMs()) });
+  }
+
+  #pause(ms: number): void {
+    this.#clock.after(Math.min(Math.floor(ms), PAUSE_MS_MAX), () => {
       this.#isPaused = false;
       this.flush();
     });
