@@ -19,6 +19,7 @@ export interface Options {
   readonly failovers: number;
   readonly sessions: number;
   readonly messages: number;
+  readonly withFloor: boolean;
   readonly writesDocs: boolean;
 }
 
@@ -30,7 +31,7 @@ const FLAGS = {
   print: { type: "boolean", default: false },
   checkout: { type: "string" },
   writers: { type: "string" },
-  rounds: { type: "string", default: "3" },
+  rounds: { type: "string" },
   seconds: { type: "string", default: "3" },
   failovers: { type: "string", default: "20" },
   sessions: { type: "string", default: "1000" },
@@ -57,11 +58,12 @@ function parse(parts: readonly string[]): Options {
     parts: chosen(values.only ?? (quick ? "sends" : undefined), parts),
     program,
     writers: writers.map((text) => count("writers", text)).sort((a, b) => a - b),
-    rounds: count("rounds", values.rounds),
+    rounds: count("rounds", values.rounds ?? (quick ? "2" : "3")),
     windowMs: count("seconds", values.seconds) * 1_000,
     failovers: count("failovers", values.failovers),
     sessions: count("sessions", values.sessions),
     messages: count("messages", values.messages),
+    withFloor: !quick,
     writesDocs: !quick && !values.print && checkout === undefined,
     peers: available(chosen(values.peers ?? (quick ? "etcd" : undefined), PEERS), values.install),
   };

@@ -1,6 +1,7 @@
 // Durable sends per second, for Parley and its peers. They take turns on fresh clusters, because a
 // machine's speed varies over time.
 import { total } from "../cpu.ts";
+import { startFloor } from "../floor/contestant.ts";
 import { closedLoop } from "../load.ts";
 import type { Options } from "../options.ts";
 import type { Contestant } from "../peers/contestant.ts";
@@ -16,6 +17,8 @@ import { costsOf, type Sample, threadsTable } from "./threads.ts";
 
 /** The number of writers at which latency and CPU time are reported. */
 const BUSY = 256;
+/** V8 compiles the hot code for about so many windows. */
+const WARM_UP_WINDOWS = 6;
 
 interface Entrant {
   readonly id: string;
@@ -32,6 +35,7 @@ const OURS: readonly Entrant[] = [
     skips: (writers) => writers < BUSY,
   },
 ];
+const FLOOR: Entrant = { id: "floor", start: startFloor };
 const THEIRS: readonly Entrant[] = [
   { id: "etcd", start: startEtcd },
   { id: "rabbitmq", start: startRabbitMq },
@@ -46,6 +50,7 @@ interface Series extends Pick<Contestant, "name" | "durability"> {
 export async function sends(options: Options): Promise<Report> {
   const entrants = [
     ...OURS,
+    ...(options.withFloor ? [FLOOR] : []),
     ...THEIRS.filter(({ id }) => options.peers.some((peer) => peer === id)),
   ];
   const results = new Map<string, Series>();
@@ -58,7 +63,8 @@ export async function sends(options: Options): Promise<Report> {
   }
   const all = [...results.values()];
   const rates = ratesTable(results, options);
-  const plot = plotOf(all, options.writers);
+  const products = all.filter((series) => series !== results.get(FLOOR.id));
+  const plot = plotOf(products, options.writers);
   if (!options.writers.includes(BUSY)) return { sections: { sends: rates }, plot };
   const [shared, sdk] = [at(results.get("shared"), BUSY), at(results.get("sdk"), BUSY)];
   return {
@@ -68,7 +74,7 @@ export async function sends(options: Options): Promise<Report> {
   };
 }
 
-/** The most writers come first, after a long warm-up: by then the hot code is compiled. */
+/** The most writers come first, after a long warm-up. */
 async function measure({ start, skips }: Entrant, options: Options): Promise<Series> {
   const { windowMs } = options;
   await using servers = new Servers();
@@ -81,7 +87,7 @@ async function measure({ start, skips }: Entrant, options: Options): Promise<Ser
     // they lasted.
     if (count < BUSY) await servers.quiet();
     await using writers = await connect(count);
-    const warmUpMs = samples.length === 0 ? 2 * windowMs : windowMs;
+    const warmUpMs = samples.length === 0 ? WARM_UP_WINDOWS * windowMs : windowMs;
     const result = await closedLoop(writers, { count, warmUpMs, windowMs, pids });
     console.error(`${name}, ${count} at once: ${whole(result.perSecond)} a second`);
     samples.push({ ...result, writers: count, leaderAt: await leaderAt?.() });
@@ -106,7 +112,7 @@ function ratesTable(results: ReadonlyMap<string, Series>, { writers, rounds }: O
     series.durability,
     ...cells((count) => rate(series, count), whole),
   ]);
-  for (const { id } of OURS) {
+  for (const { id } of [...OURS, FLOOR].filter(({ id }) => results.has(id))) {
     for (const peer of THEIRS.flatMap((entrant) => results.get(entrant.id) ?? [])) {
       const ratio = (count: number): number => rate(results.get(id), count) / rate(peer, count);
       rows.push([
