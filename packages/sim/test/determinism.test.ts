@@ -7,16 +7,23 @@ import { runSeed } from "../src/run-seed.ts";
 const SEED = 11;
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 
-test("a seed gives the same trace hash twice in one process, and in another; no other seed does", async () => {
+test("a seed gives the same trace hash in another process", async () => {
+  const { traceHash } = await runSeed(SEED);
+  const output = execFileSync(process.execPath, [MAIN, "--seed", String(SEED), "--quiet"], {
+    encoding: "utf8",
+  });
+  expect(output).toContain(`trace hash ${traceHash}`);
+}, 480_000);
+
+test("a seed gives the same trace twice in one process; no other seed does", {
+  tags: "slow",
+  timeout: 480_000,
+}, async () => {
   const first = await runSeed(SEED);
   const lines: string[] = [];
   const second = await runSeed(SEED, { onTrace: (line) => lines.push(line) });
   expect(second.traceHash).toBe(first.traceHash);
   expect(second.events).toBe(first.events);
   expect(lines.length).toBeGreaterThan(1_000);
-  const output = execFileSync(process.execPath, [MAIN, "--seed", String(SEED), "--quiet"], {
-    encoding: "utf8",
-  });
-  expect(output).toContain(`trace hash ${first.traceHash}`);
   expect((await runSeed(SEED + 2)).traceHash).not.toBe(first.traceHash);
-}, 480_000);
+});

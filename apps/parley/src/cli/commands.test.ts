@@ -261,7 +261,7 @@ describe("commands for scripts", () => {
     expect(await json(["leader"], nobody)).toMatchObject({ leader_id: 1, address: server.address });
   });
 
-  it("sign-ins are listed, revoked, and ended", SLOW, async () => {
+  it("sign-ins are listed, revoked, and ended", { ...SLOW, tags: "slow" }, async () => {
     const carl = { as: "carl" };
     const name = ["--username", "carl"];
     await json(["register", ...name, "--password", "correct horse"], carl);

@@ -411,6 +411,7 @@ describe("many connections", () => {
   }
 
   it(`P11: ${COUNT} idle ones do not take the node down, and half-open ones are dropped in time`, {
+    tags: "slow",
     timeout: 120_000,
   }, async () => {
     const silent = await connectAll(COUNT, undefined);
