@@ -35,7 +35,9 @@ interface Peer {
 
 const peers: Peer[] = [];
 /** Entries are frames whose first byte names the node with the client. */
-const [proposed, unsynced, unapplied]: Uint8Array[][] = [[], [], []];
+const proposed: Uint8Array[] = [];
+const unsynced: Uint8Array[] = [];
+const unapplied: Uint8Array[] = [];
 const waiting: ServerHttp2Stream[] = [];
 const count = { appended: 0, synced: 0, committed: 0, applied: 0, awaited: 0 };
 let logAt = 0;
