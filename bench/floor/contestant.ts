@@ -1,5 +1,4 @@
 // The floor: what Node and SQLite allow at best for Parley's design. See node.ts.
-import { once } from "node:events";
 import { join } from "node:path";
 import { grpcTransport } from "@parley/client/grpc";
 import { framed, joinBytes } from "@parley/protocol";
@@ -13,8 +12,8 @@ const NODE = join(import.meta.dirname, "node.ts");
 export async function startFloor(servers: Servers): Promise<Contestant> {
   const [peerPort, ...ports] = await freePorts(1 + NODES);
   for (const [at, port] of ports.entries()) {
-    const node = servers.start(process.execPath, [NODE, `${at}`, `${port}`, `${peerPort}`]);
-    if (at === 0) await once(node, "message");
+    servers.start(process.execPath, [NODE, `${at}`, `${port}`, `${peerPort}`]);
+    if (at === 0) await servers.until("the leader", () => servers.output.includes("listening"));
   }
   await servers.listening(ports);
   return {

@@ -176,5 +176,5 @@ function serve(): void {
 
 setInterval(beat, HEARTBEAT_MS);
 const leader = { host: "127.0.0.1", port: peerPort, noDelay: true };
-if (isLeader) createServer(leader, link).listen(leader, () => process.send?.("listening"));
+if (isLeader) createServer(leader, link).listen(leader, () => console.log("listening"));
 else link(connect(leader));
