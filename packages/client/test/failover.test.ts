@@ -102,6 +102,21 @@ test("a slow node that answers after all keeps its session, and the second link 
   expect(cluster.dials).toHaveLength(2);
 });
 
+test("a second node gets only the oldest sends, and the rest in order once it has won", async () => {
+  const { clock, client, node } = await startedWorld(2);
+  const sent = Array.from({ length: 20 }, (_, at) => watch(client.send(1, `m${at}`)));
+  await clock.advance(800);
+  const all = sends(node(1).session.requests);
+  const { session } = node(2);
+  expect(all).toHaveLength(20);
+  expect(sends(session.requests)).toEqual(all.slice(0, 4));
+  commitAll(node(2));
+  for (const request of [...session.requests]) session.commit(request, 11);
+  await clock.advance(5);
+  expect(session.requests.map(({ op }) => op.value.body)).toEqual(sent.map((_, at) => `m${at}`));
+  expect(sent.every(({ value }) => value !== undefined)).toBe(true);
+});
+
 test("a refusal by the second node decides nothing while the first may still answer", async () => {
   const { clock, client, node } = await startedWorld(2);
   node(2).onRequest = (session, request) => session.refuse(request, "NO_QUORUM");

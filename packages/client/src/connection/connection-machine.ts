@@ -5,7 +5,7 @@
 //                   ↑_______________lost, timeout, …_________________│
 //   online ─silence→ probing        a ping must be answered
 //   online ─unanswered→ hedging     a second node, the hedge, is dialled beside the primary
-//   hedging ─hedge-welcome→ racing  both have what is unanswered; the first to answer stays
+//   hedging ─hedge-welcome→ racing  both have the oldest requests; the first to answer stays
 //
 // Events of links that were closed are filtered out before the table sees them.
 
@@ -73,7 +73,7 @@ export type ConnectionEffect =
   /** Dial another node beside the primary. */
   | "dial-hedge"
   | "close-hedge"
-  /** Send what is unanswered to the hedge as well. */
+  /** Send the oldest unanswered requests to the hedge as well. */
   | "offer-hedge"
   /** The hedge takes the primary's place, whose link is closed. */
   | "promote"

@@ -45,6 +45,8 @@ interface Pending {
 
 const REQUESTS_FIELD = 2;
 const FRAME_BYTES_TARGET = LIMITS.clientFrameBytesMax / 2;
+/** An overloaded cluster is slow at every node, and repeating all would double its load. */
+const HEDGED_MAX = 4;
 
 export class Exchange extends Part {
   readonly #pending = new Map<number, Pending>();
@@ -88,9 +90,10 @@ export class Exchange extends Part {
     this.#link = undefined;
   }
 
-  /** Sends the hedge everything that the primary has not answered. */
+  /** Sends the hedge the oldest unanswered requests. The rest follows if it wins. */
   offer(link: Link): void {
-    const batch = [...this.#pending.values()].filter(({ primary }) => primary !== undefined);
+    const unanswered = [...this.#pending.values()].filter(({ primary }) => primary !== undefined);
+    const batch = unanswered.slice(0, HEDGED_MAX);
     for (const pending of batch) pending.hedge = this.#transmission(link);
     this.#send(link, batch);
   }
