@@ -113,7 +113,7 @@ test("a second node gets only the oldest sends, and the rest in order once it ha
   commitAll(node(2));
   for (const request of [...session.requests]) session.commit(request, 11);
   await clock.advance(5);
-  expect(session.requests.map(({ op }) => op.value.body)).toEqual(sent.map((_, at) => `m${at}`));
+  expect(sends(session.requests).map(({ body }) => body)).toEqual(all.map(({ body }) => body));
   expect(sent.every(({ value }) => value !== undefined)).toBe(true);
 });
 

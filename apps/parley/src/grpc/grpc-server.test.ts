@@ -410,16 +410,18 @@ describe("many connections", () => {
     return sockets;
   }
 
-  it(`P11: ${COUNT} idle ones do not take the node down, and half-open ones are dropped in time`, {
-    tags: "slow",
-    timeout: 120_000,
-  }, async () => {
+  it(`P11: ${COUNT} idle ones do not take the node down`, async () => {
     const silent = await connectAll(COUNT, undefined);
     const startedMs = performance.now();
     await expectServing();
     expect(performance.now() - startedMs).toBeLessThan(5_000);
     const ready = await fetch(`${server.http}/readyz`).then((reply) => reply.json());
     expect(ready).toMatchObject({ ready: true });
+    for (const socket of silent) socket.destroy();
+  });
+
+  it("P11: idle and half-open ones are dropped", { tags: "slow", timeout: 120_000 }, async () => {
+    const silent = await connectAll(COUNT, undefined);
     const half = await connectAll(50, Buffer.from("PRI * HTT", "latin1"));
     const all = [...silent, ...half];
     await eventually("all of them dropped", () => all.every((socket) => socket.destroyed), 60_000);

@@ -101,14 +101,14 @@ it("others are told of the keys of a text, not of a command; the status line say
   await eventually("she has said it", () => typists.of(roomId).length === 0);
 });
 
-it("who does not want to be seen typing is not", { tags: "slow" }, async () => {
+it("who does not want to be seen typing is not", async () => {
   const { roomId, bob, typists, keys, terminal } = await annAndBob(false);
+  const news: string[] = [];
+  bob.onTyping(({ kind }) => news.push(kind));
   keys.write("something");
   await eventually("it stands there", () => terminal.beforeCursor.endsWith("something"));
   keys.write("\r");
-  const news: string[] = [];
-  bob.onTyping(({ kind }) => news.push(kind));
-  await eventually("it has come", () => news.length > 0);
+  await eventually("it has come", () => news.includes("sent"));
   expect(news).toEqual(["sent"]);
   expect(typists.of(roomId)).toEqual([]);
 });
