@@ -10,5 +10,6 @@ export * from "./generated/parley/v1/session.ts";
 export * from "./limits.ts";
 export * from "./message-of.ts";
 export type { Codec, Operation, OperationName, RequestOf, ResponseOf } from "./operation.ts";
+export * from "./renewed.ts";
 export * from "./unseen.ts";
 export * from "./wire.ts";

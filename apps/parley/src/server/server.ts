@@ -1,6 +1,7 @@
 // `parley server`: one node with its real clock, disks and sockets, in the order of its start.
 import { flushCompileCache } from "node:module";
 import { resolve } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { Node, type Replica } from "@parley/chat/server";
 import type { PeerTransport } from "@parley/cluster";
 import {
@@ -71,6 +72,9 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
     await server.start();
     // A process that gets killed would leave no cache for the next start.
     flushCompileCache();
+    // V8 would take the newest entries and events for long-lived, and need full collections for
+    // them. Not set earlier, because cached code is valid only for the flags it was made with.
+    setFlagsFromString("--no-allocation-site-pretenuring");
   } catch (error) {
     onFatal(error);
   }

@@ -1,6 +1,6 @@
 // Messages from writing to commit. Each is stored first, then sent by this client or by another one
 // that shares the store (P1, P2).
-import { ParleyError } from "@parley/protocol";
+import { ParleyError, renewed } from "@parley/protocol";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
 import { Part } from "../session/part.ts";
 import { Uuid7Source } from "../session/uuid7.ts";
@@ -29,7 +29,7 @@ export class Outbox extends Part {
   readonly onChange = new Listeners<OutboxChange>();
   readonly store: OutboxStore = this.session.options.outbox ?? new MemoryOutbox();
   /** By client message id, in the order of writing. */
-  readonly entries = new Map<string, Entry>();
+  entries = new Map<string, Entry>();
   readonly window = new SendWindow(this.session);
   readonly sharing = new Sharing(this.session);
   readonly cancellations = new Cancellations(this.session);
@@ -40,6 +40,7 @@ export class Outbox extends Part {
   readonly #opening = Promise.withResolvers<void>();
   #isOpen = false;
   #bytes = 0;
+  #insertions = 0;
   readonly #failed = new Set<Entry>();
 
   get pending(): number {
@@ -235,7 +236,7 @@ export class Outbox extends Part {
   }
 
   insert(entry: Entry): void {
-    this.entries.set(entry.item.clientMessageId, entry);
+    this.entries = renewed(this.entries, ++this.#insertions).set(entry.item.clientMessageId, entry);
     this.#bytes += entry.bytes;
     this.#file(entry);
   }

@@ -8,6 +8,7 @@ import {
   ParleyError,
   type Reply,
   Request,
+  renewed,
 } from "@parley/protocol";
 import type { Link } from "../connection/link.ts";
 import { TIMING } from "../timing.ts";
@@ -49,7 +50,7 @@ const FRAME_BYTES_TARGET = LIMITS.clientFrameBytesMax / 2;
 const HEDGED_MAX = 4;
 
 export class Exchange extends Part {
-  readonly #pending = new Map<number, Pending>();
+  #pending = new Map<number, Pending>();
   #unsent = new Set<Pending>();
   /** One timer serves all requests. It fires when the oldest could be overdue. */
   readonly #alarm = new Alarm(this.clock);
@@ -61,7 +62,7 @@ export class Exchange extends Part {
   submit(ask: Ask): number {
     const id = this.#nextId++;
     const pending: Pending = { id, ask, primary: undefined, hedge: undefined, isInDoubt: false };
-    this.#pending.set(id, pending);
+    this.#pending = renewed(this.#pending, id).set(id, pending);
     this.#unsent.add(pending);
     if (this.#link?.settled) this.#flushSoon();
     return id;

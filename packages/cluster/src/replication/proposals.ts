@@ -3,7 +3,7 @@
 //
 // A write that may have been lost on the way is queued again. That is harmless, because its command
 // carries an id (P2). The core's own forwarding is off: it loses proposals silently.
-import { encode, ForwardReply, ForwardRequest, ParleyError } from "@parley/protocol";
+import { encode, ForwardReply, ForwardRequest, ParleyError, renewed } from "@parley/protocol";
 import { cancelled, shuttingDown } from "../errors.ts";
 import type { NodeState } from "../node/state.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
@@ -35,8 +35,8 @@ interface Forward extends ForwardRequest {
 export class Proposals {
   readonly #node: NodeState;
   /** By id, which is the order in which they came. */
-  readonly #writes = new Map<number, Write>();
-  readonly #byIndex = new Map<number, Write>();
+  #writes = new Map<number, Write>();
+  #byIndex = new Map<number, Write>();
   #queue: Write[] = [];
   #forwards: Forward[] = [];
   /** For each follower, the index of its newest write. */
@@ -88,7 +88,8 @@ export class Proposals {
       index: 0,
       isInDoubt: false,
     };
-    this.#writes.set(write.id, write);
+    this.#writes = renewed(this.#writes, write.id).set(write.id, write);
+    this.#byIndex = renewed(this.#byIndex, write.id);
     this.#queue.push(write);
     this.#node.driver.schedulePump();
   }
