@@ -117,6 +117,17 @@ test("a second node gets only the oldest sends, and the rest in order once it ha
   expect(sent.every(({ value }) => value !== undefined)).toBe(true);
 });
 
+test("once the first node has answered the oldest sends, the second gets the next", async () => {
+  const { clock, client, node } = await startedWorld(2);
+  for (let at = 0; at < 6; at += 1) void client.send(1, `m${at}`);
+  await clock.advance(1_200);
+  expect(node(2).session.requests).toHaveLength(4);
+  const { session } = node(1);
+  for (const request of session.requests.slice(0, 4)) session.commit(request, 11);
+  await clock.advance(400);
+  expect(sends(node(2).session.requests.slice(4)).map(({ body }) => body)).toEqual(["m4", "m5"]);
+});
+
 test("a refusal by the second node decides nothing while the first may still answer", async () => {
   const { clock, client, node } = await startedWorld(2);
   node(2).onRequest = (session, request) => session.refuse(request, "NO_QUORUM");

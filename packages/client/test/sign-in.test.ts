@@ -75,6 +75,22 @@ test("a second node that was greeted before the sign-in gets no requests before 
   expect(client.state).toMatchObject({ nodeId: 2, signedIn: true, account: ALICE });
 });
 
+test("a second node that already races gets no requests of a later sign-in", async () => {
+  const { clock, client, node } = await startedWorld(2, { token: "" });
+  node(1).onRequest = (session, request) => {
+    const isAlice = request.op.$case === "login" && request.op.value.username === "alice";
+    if (isAlice) login(session, request, "token", 10);
+  };
+  watch(client.call("login", { username: "bob", password: "never answered" }));
+  await clock.advance(800);
+  await client.login({ username: "alice", password: "correct horse" });
+  watch(client.call("joinRoom", { roomId: 1 }));
+  await clock.advance(1_500);
+  const asked = (id: number) => node(id).session.requests.map(({ op }) => op.$case);
+  expect(asked(1)).toContain("joinRoom");
+  expect(asked(2)).toEqual(["login"]);
+});
+
 test("a node that does not answer the sign-in is left, also when a second one was greeted meanwhile", async () => {
   const { clock, client, node } = await startedWorld(2, { token: "" });
   for (const id of [1, 2]) node(id).hasQuorum = false;

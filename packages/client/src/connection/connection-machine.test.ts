@@ -61,6 +61,7 @@ test("an event that does not matter does nothing", () => {
           "hedging silence",
           "racing heard",
           "racing silence",
+          "racing unanswered",
         ]).toContain(`${state} ${event}`);
       }
       if (!matters) expect(to).toBe(state);

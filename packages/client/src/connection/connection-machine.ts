@@ -164,6 +164,7 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     timeout: SWITCH,
     heard: go("racing", "disarm"),
     silence: go("racing", "ping", "arm-probe"),
+    unanswered: go("racing", "offer-hedge"),
     settled: go("online", "close-hedge"),
     // The primary is slow, not dead: it is not penalised.
     "hedge-won": go("online", "disarm", "promote", "notify-online"),

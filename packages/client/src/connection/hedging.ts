@@ -107,8 +107,9 @@ export class Hedging extends Part {
     }
   }
 
+  /** A hedge that was greeted with another sign-in would take the requests for someone else's. */
   offer(): void {
-    if (this.link !== undefined) this.session.exchange.offer(this.link);
+    if (this.link?.token === this.session.signIn.token) this.session.exchange.offer(this.link);
   }
 
   failed(link: Link): void {

@@ -94,7 +94,7 @@ export class Exchange extends Part {
   /** Sends the hedge the oldest unanswered requests. The rest follows if it wins. */
   offer(link: Link): void {
     const unanswered = [...this.#pending.values()].filter(({ primary }) => primary !== undefined);
-    const batch = unanswered.slice(0, HEDGED_MAX);
+    const batch = unanswered.slice(0, HEDGED_MAX).filter(({ hedge }) => hedge?.link !== link);
     for (const pending of batch) pending.hedge = this.#transmission(link);
     this.#send(link, batch);
   }
