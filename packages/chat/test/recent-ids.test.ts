@@ -40,6 +40,25 @@ test("a send costs one statement of 13 values, also from two devices whose clock
   expect(Math.max(...calls.map((values) => values.length))).toBe(13);
 });
 
+test("P2: sends of one batch share statements, and a repeat finds a row that still waits", () => {
+  const world = new World();
+  const anna = world.register("anna");
+  const roomId = world.room(anna, "One");
+  const apply = (numbers: number[]) => {
+    const entries = numbers.map((n, at) => {
+      const send = world.sendOf(anna, roomId, "Hello", { clientMessageId: idOf(n) });
+      return { index: world.revision + 1 + at, term: 1, command: Command.encode(send).finish() };
+    });
+    return world.machine.apply(entries).entries.map(({ deliveries }) => deliveries.length);
+  };
+  expect(apply([1, 2, 1, 2, 3])).toEqual([1, 1, 0, 0, 1]);
+  const run = vi.spyOn(StatementSync.prototype, "run");
+  onTestFinished(() => void vi.restoreAllMocks());
+  apply(Array.from({ length: 66 }, (_, n) => 4 + n));
+  expect(run).toHaveBeenCalledTimes(8 + 2);
+  expect(world.db.prepare("SELECT count(*) AS n FROM messages").get()?.n).toBe(69);
+});
+
 test("P2, P3: ids that have left the memory are still known", () => {
   const { send } = writer();
   const ids = Array.from({ length: RECENT_IDS_MAX + 10 }, (_, n) => idOf(2 * n));

@@ -1,6 +1,6 @@
 // Search finds exactly the visible matches, however far behind the index is.
 import { readFileSync } from "node:fs";
-import { DatabaseSync } from "node:sqlite";
+import { DatabaseSync, StatementSync } from "node:sqlite";
 import { gunzipSync } from "node:zlib";
 import {
   BlockList,
@@ -12,7 +12,7 @@ import {
   SearchResponse,
 } from "@parley/protocol";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { arbitraryCuts, arbitraryLog, asEntries, cut } from "../../test/arbitrary-log.ts";
 import {
   blockCommand,
@@ -556,6 +556,33 @@ test("every word of an ASCII text leaves the index, also before its slice was co
     [],
   );
 });
+
+test.each(["unchanged", "edited", "deleted"])(
+  "new messages are indexed from memory just as from the file, with one %s",
+  (fate) => {
+    const { world, anna, roomId } = trio();
+    world.send(anna, roomId, "straw ".repeat(2_700));
+    for (let n = 0; n < 4; n += 1) world.send(anna, roomId, `${"hay ".repeat(4_000)}${n}`);
+    world.machine.index();
+    for (const body of ["first", "needle", "Größe https://example.org"]) {
+      world.send(anna, roomId, body);
+    }
+    const target = { roomId, requestId: world.id() };
+    const edit = { ...target, seq: 7, body: "thread", expectedVersion: 0 };
+    if (fate === "edited") world.ok(editCommand(edit, anna));
+    if (fate === "deleted") world.ok(deleteCommand({ ...target, seqs: [7] }, anna));
+    const copy = new DatabaseSync(":memory:");
+    copy.deserialize(world.db.serialize());
+    ChatMachine.open(copy).index();
+    const reads = vi.spyOn(StatementSync.prototype, "iterate");
+    onTestFinished(() => reads.mockRestore());
+    world.machine.index();
+    expect(reads).toHaveBeenCalledTimes(fate === "unchanged" ? 0 : 1);
+    const indexIn = (db: DatabaseSync) => db.prepare("SELECT * FROM search_buckets").all();
+    expect(indexIn(world.db)).toEqual(indexIn(copy));
+    expect(bodiesOf(world, anna, "needle")).toEqual(fate === "unchanged" ? ["needle"] : []);
+  },
+);
 
 test("a copy carries the index, and goes on from it", () => {
   const { world, anna, roomId } = trio();

@@ -10,7 +10,7 @@ import type { MetaRow } from "../state/meta.ts";
 import type { MessageRow } from "../state/tables.ts";
 import { BUCKETS, find, invert, type Lookup } from "./postings.ts";
 import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
-import { ASCII, termsOf, wordsOf } from "./words.ts";
+import { termsOf, wordsOf } from "./words.ts";
 
 /** A change of tags, terms or their layout needs tables of other names. */
 export const SEARCH_TABLES = {
@@ -32,9 +32,6 @@ export const SEGMENTS = query<Segment>(
 const BUCKET = query<[number, Uint8Array]>(
   "SELECT checksum, terms FROM search_buckets WHERE id = ?",
 );
-const TEXTS = query<[number, number, number, string, Uint8Array | null]>(
-  "SELECT id, room_id, author_id, body, mentions FROM messages WHERE id BETWEEN ? AND ? AND NOT deleted",
-);
 
 /** A segment is full at either of these. Building it holds up apply for some milliseconds. */
 export const SEGMENT_REVISIONS = 4_096;
@@ -47,11 +44,17 @@ const GAPS_MAX = 16;
 const LINK = /https?:\/\/\S/i;
 
 type Tagged = Pick<MessageRow, "roomId" | "authorId" | "body" | "mentions">;
+export type Text = Tagged & Pick<MessageRow, "id">;
+
+interface Messages {
+  /** Those that are not deleted, in order. */
+  textsIn(firstId: number, lastId: number): Iterable<Text>;
+}
 
 /** The terms by which messages are filtered. No word has a §. */
 export function tagsOf({ roomId, authorId, body, mentions }: Tagged): string {
   let tags = `§r${roomId} §a${authorId}`;
-  if (LINK.test(body)) tags += " §link";
+  if (body.includes("://") && LINK.test(body)) tags += " §link";
   if (mentions === null) return tags;
   const { accountIds, room } = MentionList.decode(mentions);
   for (const accountId of accountIds) tags += ` §m${accountId}`;
@@ -157,7 +160,7 @@ export class SearchIndex {
   }
 
   /** Builds one segment. Returns how many revisions that makes up for: a gap came from one. */
-  advance(appliedIndex: number): number {
+  advance(appliedIndex: number, messages: Messages): number {
     if (this.#isStale) {
       for (const name of OLD_TABLES) this.#db.run(`DROP TABLE IF EXISTS ${name}`);
       for (const name of Object.keys(SEARCH_TABLES)) this.#db.run(`DELETE FROM ${name}`);
@@ -165,7 +168,7 @@ export class SearchIndex {
     }
     const gap = this.#lagsBySegment(appliedIndex) ? undefined : this.#gaps.pop();
     if (gap !== undefined) {
-      const lastId = this.#build(gap);
+      const lastId = this.#build(gap, messages);
       if (lastId < gap[1]) this.#gaps.push([lastId + 1, gap[1]]);
       return 1;
     }
@@ -174,26 +177,28 @@ export class SearchIndex {
       const [firstId = 0, lastId, isFull] = this.#db.get(SEGMENTS, before) ?? [];
       const grows = lastId === before && !isFull;
       if (grows) this.#drop(firstId);
-      this.#indexed = this.#build([grows ? firstId : before + 1, appliedIndex]);
+      this.#indexed = this.#build([grows ? firstId : before + 1, appliedIndex], messages);
     }
     if (this.#indexed === appliedIndex) this.#lagCharacters = 0;
     return this.#indexed - before;
   }
 
   /** Indexes as much of the range as fits a segment, and returns where that ends. */
-  #build([firstId, upToId]: Range): number {
+  #build([firstId, upToId]: Range, messages: Messages): number {
     const fullId = firstId + SEGMENT_REVISIONS - 1;
     let lastId = Math.min(upToId, fullId);
     const texts = new Map<number, string>();
     let bytes = 0;
-    for (const [id, roomId, authorId, body, mentions] of this.#db.iterate(TEXTS, firstId, lastId)) {
+    for (const message of messages.textsIn(firstId, lastId)) {
+      const { id, body } = message;
       // In ASCII, `invert` finds the same terms by itself.
-      const terms = ASCII.test(body) ? body : termsOf(wordsOf(body)).join(" ");
-      const text = `${terms} ${tagsOf({ roomId, authorId, body, mentions })}`;
-      texts.set(id - firstId, text);
+      const isAscii = Buffer.byteLength(body) === body.length;
+      const terms = isAscii ? body : termsOf(wordsOf(body)).join(" ");
+      const tags = ` ${tagsOf(message)}`;
+      texts.set(id - firstId, terms + tags);
       if (id > this.#indexed) this.#lagCharacters -= body.length;
       // Emoji have no terms, but take time too.
-      bytes += Math.max(Buffer.byteLength(text), body.length);
+      bytes += Math.max(Buffer.byteLength(terms) + Buffer.byteLength(tags), body.length);
       if (bytes < SEGMENT_BYTES) continue;
       lastId = id;
       break;

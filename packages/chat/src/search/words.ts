@@ -23,7 +23,7 @@ const JOINED = new RegExp(`^[${UNSPACED}]`, "v");
 /** No part of a Korean syllable. */
 const WHOLE_LETTER = new RegExp(String.raw`[[${UNSPACED}]--[\u1100-\u11ff]]`, "v");
 
-export const ASCII = /^[\0-\x7f]*$/;
+const ASCII = /^[\0-\x7f]*$/;
 /** Not to become letters, as ™ would. */
 const SYMBOLS = /\p{S}+/gu;
 /** Korean ones that stand alone, as in ㅠㅠ. Not to become syllables. */

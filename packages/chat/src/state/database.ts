@@ -32,11 +32,11 @@ export class Connection {
 
   /** Returns how many rows it changed. */
   run(sql: string, ...values: SqlValue[]): number {
-    return Number(this.#statement(sql).run(...values).changes);
+    return Number(this.statement(sql).run(...values).changes);
   }
 
   get<Row>({ sql, row }: Query<Row>, ...values: SqlValue[]): Row | undefined {
-    const found = this.#statement(sql).get(...values) as SqlValue[] | undefined;
+    const found = this.statement(sql).get(...values) as SqlValue[] | undefined;
     return found && row(found);
   }
 
@@ -46,16 +46,16 @@ export class Connection {
   }
 
   all<Row>({ sql, row }: Query<Row>, ...values: SqlValue[]): Row[] {
-    return (this.#statement(sql).all(...values) as unknown as SqlValue[][]).map(row);
+    return (this.statement(sql).all(...values) as unknown as SqlValue[][]).map(row);
   }
 
   *iterate<Row>({ sql, row }: Query<Row>, ...values: SqlValue[]): Generator<Row> {
-    for (const found of this.#statement(sql).iterate(...values)) {
+    for (const found of this.statement(sql).iterate(...values)) {
       yield row(found as unknown as SqlValue[]);
     }
   }
 
-  #statement(sql: string): StatementSync {
+  protected statement(sql: string): StatementSync {
     let statement = this.#statements.get(sql);
     if (statement === undefined) {
       statement = this.#db.prepare(sql);
@@ -66,16 +66,40 @@ export class Connection {
   }
 }
 
+/** So many rows share an INSERT, which saves a quarter of its time. */
+const INSERT_ROWS = 8;
+
 /** The connection that apply writes through. Every change of a row also changes the state hash. */
 export class HashedConnection extends Connection {
   readonly sum = new HashSum();
+  /** Rows of the same table and columns that wait for an INSERT. */
+  #waiting: { readonly sql: string; readonly rows: SqlValue[][] } | undefined;
 
+  /** The row may wait for more of its kind, until the next other statement or `flush`. */
   insert<Row>(table: Table<Row>, row: Row): void {
     const values = table.values(row);
     this.sum.add(hashValues(table.tag, values, table.defaults));
     // Each bound value costs time, so trailing defaults are left to SQLite.
     values.length = lengthWithout(values, table.defaults);
-    this.run(table.insertSql(values.length), ...values);
+    const sql = table.insertSql(values.length);
+    if (sql !== this.#waiting?.sql) this.flush();
+    this.#waiting ??= { sql, rows: [] };
+    const { rows } = this.#waiting;
+    if (rows.push(values) < INSERT_ROWS) return;
+    this.#waiting = undefined;
+    this.run(table.insertSql(values.length, INSERT_ROWS), ...([] as SqlValue[]).concat(...rows));
+  }
+
+  flush(): void {
+    if (this.#waiting === undefined) return;
+    const { sql, rows } = this.#waiting;
+    this.#waiting = undefined;
+    for (const values of rows) this.run(sql, ...values);
+  }
+
+  protected override statement(sql: string): StatementSync {
+    this.flush();
+    return super.statement(sql);
   }
 
   /** Returns the changed row. `row` must be what the table holds now. */

@@ -134,7 +134,7 @@ export class ChatMachine {
    */
   indexSlice(): number {
     this.#assertUsable();
-    return this.#write(() => this.#search.advance(this.appliedIndex));
+    return this.#write(() => this.#search.advance(this.appliedIndex, this.#state.messages));
   }
 
   /** One slice, and a commit. */
@@ -180,7 +180,9 @@ export class ChatMachine {
     try {
       if (!this.#isInTransaction) this.#db.run("BEGIN IMMEDIATE");
       this.#isInTransaction = true;
-      return rows();
+      const result = rows();
+      this.#db.flush();
+      return result;
     } catch (cause) {
       this.#isBroken = true;
       this.#rollBack();

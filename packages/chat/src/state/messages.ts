@@ -8,14 +8,16 @@ import {
   ReactionList,
   ThreadSummary,
 } from "@parley/protocol";
-import type { SearchIndex } from "../search/segments.ts";
-import { type HashedConnection, scalar } from "./database.ts";
+import type { SearchIndex, Text } from "../search/segments.ts";
+import { type HashedConnection, query, scalar } from "./database.ts";
 import { hashValues } from "./hash.ts";
 import { MESSAGES, type MessageRow } from "./tables.ts";
 
 /** Ids in memory (P11). When there are this many, all are forgotten. */
 export const RECENT_IDS_MAX = 8_192;
 const NEWEST_IDS_MAX = 4;
+/** Whole messages in memory (P11), likewise. */
+const FRESH_BYTES_MAX = 4 * 1024 * 1024;
 /** SQLite compares UTF-8 and JavaScript UTF-16: they sort these differently. */
 const SURROGATE = /[\ud800-\udfff]/;
 
@@ -24,6 +26,10 @@ const BY_CLIENT_ID = MESSAGES.where("author_id = ? AND client_message_id = ?");
 const OWN = "FROM messages WHERE author_id = ?";
 const HIGHEST_ID = scalar<string | null>(`SELECT max(client_message_id) ${OWN}`);
 const ROOM_OF = scalar(`SELECT room_id ${OWN} AND client_message_id = ?`);
+const TEXTS = query(
+  "SELECT id, room_id, author_id, body, mentions FROM messages WHERE id BETWEEN ? AND ? AND NOT deleted",
+  ([id, roomId, authorId, body, mentions]) => ({ id, roomId, authorId, body, mentions }) as Text,
+);
 
 interface Author {
   /** Each of the author's ids above this one has its hash in `recent`. */
@@ -36,6 +42,7 @@ interface Author {
 
 /** 30 bits, which V8 holds without allocating. */
 const hashOf = (id: string): number => hashValues(0, [id]).a >> 2;
+const bytesOf = ({ body }: Text): number => 512 + 2 * body.length;
 
 /**
  * Recent client ids stay in memory, so a send asks SQLite neither whether it is new (P2) nor for
@@ -47,10 +54,15 @@ export class MessageStore {
   readonly #search: SearchIndex;
   readonly #authors = new Map<number, Author>();
   #count = 0;
+  /** All messages after `#freshAfter`, so that the search index need not read them back. */
+  #fresh: Text[] = [];
+  #freshAfter: number;
+  #freshBytes = 0;
 
-  constructor(db: HashedConnection, search: SearchIndex) {
+  constructor(db: HashedConnection, search: SearchIndex, appliedIndex: number) {
     this.#db = db;
     this.#search = search;
+    this.#freshAfter = appliedIndex;
   }
 
   bySeq(roomId: number, seq: number): MessageRow | undefined {
@@ -79,12 +91,30 @@ export class MessageStore {
     newest.set(roomId, ids);
     this.#count += 1;
     this.#search.appended(message.body.length);
+    this.#fresh.push(message);
+    this.#freshBytes += bytesOf(message);
+    if (this.#freshBytes > FRESH_BYTES_MAX) this.#forget(message.id);
   }
 
   update(before: MessageRow, change: Partial<MessageRow>): MessageRow {
     const after = this.#db.update(MESSAGES, before, change);
     this.#search.replaced(before, after);
+    if (before.body !== after.body || before.deleted !== after.deleted) this.#forget(before.id);
     return after;
+  }
+
+  /** For the search index, which is done with all before `firstId`. */
+  textsIn(firstId: number, lastId: number): Iterable<Text> {
+    this.#forget(firstId - 1);
+    if (firstId <= this.#freshAfter) return this.#db.iterate(TEXTS, firstId, lastId);
+    return this.#fresh.filter(({ id }) => id <= lastId);
+  }
+
+  #forget(upToId: number): void {
+    if (upToId <= this.#freshAfter) return;
+    this.#freshAfter = upToId;
+    this.#fresh = this.#fresh.filter(({ id }) => id > upToId);
+    this.#freshBytes = this.#fresh.reduce((bytes, message) => bytes + bytesOf(message), 0);
   }
 
   #author(authorId: number): Author {

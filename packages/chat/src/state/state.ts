@@ -71,7 +71,7 @@ export class ChatState implements Rows {
     this.meta = meta;
     this.time = timeOf(meta.stampMs, meta.dateShiftMs);
     db.sum.add({ a: meta.hashA, b: meta.hashB });
-    this.messages = new MessageStore(db, search);
+    this.messages = new MessageStore(db, search, meta.appliedIndex);
     this.files = new FileStore(db);
     this.requests = new RememberedRequests(this);
     this.#tables = {

@@ -50,7 +50,7 @@ export class Table<Row> {
   readonly deleteSql: string;
   readonly #declaration: Declaration<Row>;
   readonly #key: readonly string[];
-  readonly #inserts: string[] = [];
+  readonly #inserts: Record<number, string> = {};
 
   constructor(name: string, declaration: Declaration<Row>) {
     const { tag, columns, keyLength = 1, addedFrom } = declaration;
@@ -108,11 +108,12 @@ export class Table<Row> {
     return this.values(row).slice(0, this.#key.length);
   }
 
-  /** Binds the first `count` columns. */
-  insertSql(count: number): string {
-    this.#inserts[count] ??=
-      `INSERT INTO ${this.name} (${this.columns.slice(0, count)}) VALUES (${Array(count).fill("?")})`;
-    return this.#inserts[count];
+  /** Binds the first `count` columns of each row. Without OR FAIL, several rows need a journal. */
+  insertSql(count: number, rows = 1): string {
+    const key = rows * this.columns.length + count;
+    this.#inserts[key] ??= `INSERT OR FAIL INTO ${this.name} (${this.columns.slice(0, count)})
+      VALUES ${Array(rows).fill(`(${Array(count).fill("?")})`)}`;
+    return this.#inserts[key];
   }
 
   /** Each column as CREATE TABLE and ADD COLUMN spell it. */
