@@ -85,8 +85,8 @@ function withoutServerEncoders(code: string): string {
   return code.replace(ENCODER, (body, type) => (isSent(type) ? body : ""));
 }
 
-/** The page decodes requests only from zero bytes, to get their defaults. */
-const REQUEST_DECODER = /^ {2}decode\([^)]*\): (\w+Request) \{$.*?^ {2}\},$/gms;
+/** The page decodes its frames and requests only from zero bytes, to get their defaults. */
+const REQUEST_DECODER = /^ {2}decode\([^)]*\): (\w*Request|ClientFrame) \{$.*?^ {2}\},$/gms;
 
 /** Tree shaking can't drop half of a codec. */
 function withoutServerCodecs(): Plugin {
