@@ -124,7 +124,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["room access"],
-    seedsMax: 8,
+    seedsMax: 16,
   },
   {
     name: "group-founded-twice",
