@@ -122,6 +122,7 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       const cells = "City\tQ1\t=Q2\nMünchen\t\t85";
       const names = "@mada. @everyone `@mada` a@mada.example @room: #tea nook, not #fff";
       for (const text of [typed, cells, "🎉", names]) await client.send(roomId, text);
+      await row(page, "not #fff").waitFor();
       await actOn(row(page, "onions"), "React with 👍");
       await button(page, "👍, 1").waitFor();
       await expect

@@ -22,6 +22,7 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await noah.page.getByText("paper 60", { exact: true }).waitFor();
     await stage.enter(ova, "old papers");
     const { message: question } = await ova.send(roomId, "which treaty?");
+    await noah.page.locator(".message", { hasText: "which treaty?" }).waitFor();
     const root = noah.page.locator(".message", { hasText: "paper 60" });
     await actOn(root, "Thread");
     await noah.page.getByRole("complementary").locator("textarea").fill("a footnote to it");

@@ -1,6 +1,6 @@
 import type { Locator, Page } from "playwright-core";
 
-/** Does one of a message's actions, such as "Reply". */
+/** Does an action such as "Reply". No row may arrive meanwhile: it would move this one. */
 export async function actOn(
   message: Locator,
   name: string,
