@@ -32,6 +32,18 @@ test("all that was gathered in a turn is one frame: replies, events, cursor, pon
   expect(frame?.pong).toEqual({ nonce: 5, serverTimeMs: 6 });
 });
 
+test("presence news of one turn do not replace each other", () => {
+  const sink = new TestSink();
+  const outbox = new Outbox(sink);
+  const answer = { onlineAccountIds: [1, 2], offlineAccountIds: [3] };
+  const change = { onlineAccountIds: [3], offlineAccountIds: [] };
+  outbox.pong(5, 6);
+  outbox.presence(answer);
+  outbox.presence(change);
+  outbox.flush(0);
+  expect(framesOf(sink).map(({ presence }) => presence)).toEqual([answer, change]);
+});
+
 test("a revision is never split between frames, and each frame's cursor is whole (P5)", () => {
   const sink = new TestSink();
   const outbox = new Outbox(sink);

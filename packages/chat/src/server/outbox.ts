@@ -46,7 +46,7 @@ export const clusterField = fieldOf(FIELD.cluster, ClusterView);
 export const positionsField = fieldOf(FIELD.positions, Positions);
 export const typistField = fieldOf(FIELD.typists, Typist);
 export const readReceiptsField = fieldOf(FIELD.readReceipts, ReadReceipts);
-export const presenceField = fieldOf(FIELD.presence, PresenceNews);
+const presenceField = fieldOf(FIELD.presence, PresenceNews);
 
 export class Outbox {
   readonly #sink: FrameSink;
@@ -59,6 +59,7 @@ export class Outbox {
   /** The revision of the last event gathered, 0 when the open frame holds none. */
   #openRevision = 0;
   #hasEvents = false;
+  #openHasPresence = false;
   /** The last cursor written into a frame, and the last one in a frame that the sink has. */
   #cursor = 0;
   #sentCursor = 0;
@@ -126,6 +127,13 @@ export class Outbox {
     this.#positions = field;
   }
 
+  /** A frame has one such field. A second would replace the first, so it opens the next frame. */
+  presence(news: PresenceNews): void {
+    if (this.#openHasPresence) this.#closeFrame(this.#openRevision);
+    this.add(presenceField(news));
+    this.#openHasPresence = true;
+  }
+
   pong(nonce: number, serverTimeMs: number): void {
     this.add(lengthDelimitedField(FIELD.pong, Pong.encode({ nonce, serverTimeMs }).finish()));
   }
@@ -189,6 +197,7 @@ export class Outbox {
     const hasMoved = cursor > this.#cursor;
     if (hasMoved) this.#cursor = cursor;
     this.#openRevision = 0;
+    this.#openHasPresence = false;
     if (this.#parts.length === 0 && !hasMoved) return;
     const frame = joinBytes(this.#parts, FIELD.cursor, hasMoved ? cursor : 0);
     this.#parts = [];

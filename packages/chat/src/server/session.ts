@@ -15,7 +15,7 @@ import {
 import { unauthenticated } from "./authentication.ts";
 import type { Identity } from "./context.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
-import { Outbox, presenceField, type SharedEvent } from "./outbox.ts";
+import { Outbox, type SharedEvent } from "./outbox.ts";
 import type { FrameSink, Logger } from "./ports.ts";
 import type { Presence, PresenceWatch, PresenceWatcher } from "./presence.ts";
 import type { Server } from "./server.ts";
@@ -283,7 +283,9 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   }
 
   presence(news: PresenceNews): void {
-    this.notify(presenceField(news));
+    if (this.hasEnded) return;
+    this.#outbox.presence(news);
+    this.#parts.flushScheduler.add(this);
   }
 
   resync(reason: string, revision: number): void {
