@@ -32,7 +32,7 @@ import { Session } from "./session/session.ts";
 import type { TypingNews } from "./session/signals.ts";
 import type { SubscribeOptions, Subscription } from "./session/subscription.ts";
 import { TIMING } from "./timing.ts";
-import { deferred, type Listener, Listeners } from "./waiting.ts";
+import { Deferred, type Listener, Listeners } from "./waiting.ts";
 
 export interface ClientOptions {
   /** `host:port,…` of any nodes. The client learns the others from the first that answers. */
@@ -132,7 +132,7 @@ export class ParleyClient {
       result.settle(why === undefined ? undefined : new ParleyError("CANCELLED", why));
     };
     const onAbort = () => finish("the wait was cancelled");
-    const result = deferred<void>(signal, onAbort);
+    const result = new Deferred<void>(signal, onAbort);
     const stopListening = this.onState(({ phase }) => {
       if (phase === "online") finish();
       else if (phase === "closed") finish("the client was closed");

@@ -61,19 +61,25 @@ export class Listeners<T> extends Set<Listener<T>> {
   }
 }
 
-export interface Deferred<T> {
-  readonly promise: Promise<T>;
-  settle(outcome: T | ParleyError): void;
-}
-
 /** A promise that listens to `signal` until it is settled. */
-export function deferred<T>(signal: AbortSignal | undefined, onAbort: () => void): Deferred<T> {
-  const { promise, resolve, reject } = Promise.withResolvers<T>();
-  signal?.addEventListener("abort", onAbort, { once: true });
-  const settle = (outcome: T | ParleyError) => {
-    signal?.removeEventListener("abort", onAbort);
-    if (outcome instanceof ParleyError) reject(outcome);
-    else resolve(outcome);
-  };
-  return { promise, settle };
+export class Deferred<T> {
+  readonly promise: Promise<T>;
+  readonly #resolve: (value: T) => void;
+  readonly #reject: (error: ParleyError) => void;
+  readonly #stopListening: (() => void) | undefined;
+
+  constructor(signal: AbortSignal | undefined, onAbort: () => void) {
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    this.promise = promise;
+    this.#resolve = resolve;
+    this.#reject = reject;
+    signal?.addEventListener("abort", onAbort, { once: true });
+    this.#stopListening = signal && (() => signal.removeEventListener("abort", onAbort));
+  }
+
+  settle(outcome: T | ParleyError): void {
+    this.#stopListening?.();
+    if (outcome instanceof ParleyError) this.#reject(outcome);
+    else this.#resolve(outcome);
+  }
 }

@@ -44,7 +44,7 @@ export class Cancellations extends Part {
     const message = "stopped waiting; the message may still be delivered";
     const error = new ParleyError("CANCELLED", message);
     error.cause = entry.refusal;
-    entry.result?.settle(error);
+    entry.settle(error);
   }
 
   /** Starts the deletions that are due, as far as there is room. */

@@ -40,6 +40,19 @@ export class Entry {
     this.item = item;
     this.bytes = utf8Length(item.body);
   }
+
+  /** A handler is added only for a failure: it would weigh on every message that waits. */
+  settle(outcome: SendResult | ParleyError): void {
+    if (this.result === undefined) return;
+    if (outcome instanceof ParleyError) void optional(this.result.promise);
+    this.result.settle(outcome);
+  }
+}
+
+/** Callers may await either promise of a send, or neither and watch `onOutbox`. */
+export function optional<T>(promise: Promise<T>): Promise<T> {
+  promise.catch(() => {});
+  return promise;
 }
 
 /** Why the message could never be sent (P11). */

@@ -4,21 +4,15 @@ import { ParleyError, renewed } from "@parley/protocol";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
 import { Part } from "../session/part.ts";
 import { Uuid7Source } from "../session/uuid7.ts";
-import { deferred, Listeners } from "../waiting.ts";
+import { Deferred, Listeners } from "../waiting.ts";
 import { Cancellations } from "./cancellations.ts";
-import { asFailure, awaitsDeletion, cancelled, Entry, flawOf } from "./entry.ts";
+import { asFailure, awaitsDeletion, cancelled, Entry, flawOf, optional } from "./entry.ts";
 import { MemoryOutbox } from "./memory-outbox.ts";
 import { SendWindow } from "./send-window.ts";
 import type { OutboxBounds, OutboxChange, QueuedSend, SendOptions, SendResult } from "./sends.ts";
 import { newsOf, Sharing } from "./sharing.ts";
 
 const BOUNDS: OutboxBounds = { itemsMax: 10_000, bytesMax: 32 * 1024 * 1024 };
-
-/** Callers may await either promise of a send, or neither and watch `onOutbox`. */
-function optional<T>(promise: Promise<T>): Promise<T> {
-  promise.catch(() => {});
-  return promise;
-}
 
 export function refusedSend(clientMessageId: string, error: ParleyError): QueuedSend {
   const rejected = optional(Promise.reject<never>(error));
@@ -130,7 +124,7 @@ export class Outbox extends Part {
     this.signedOut();
     this.sharing.leave();
     this.window.clear();
-    for (const entry of this.entries.values()) entry.result?.settle(error);
+    for (const entry of this.entries.values()) entry.settle(error);
     await this.store.close();
   }
 
@@ -149,10 +143,13 @@ export class Outbox extends Part {
     });
     const refusal = options.signal?.aborted ? cancelled() : this.#refusal(entry);
     if (refusal !== undefined) return refusedSend(clientMessageId, refusal);
-    entry.result = deferred(options.signal, () => this.cancellations.abort(entry));
-    const committed = optional(entry.result.promise);
+    entry.result = new Deferred(options.signal, () => this.cancellations.abort(entry));
     this.insert(entry);
-    return { clientMessageId, stored: optional(this.#store(entry)), committed };
+    return {
+      clientMessageId,
+      stored: optional(this.#store(entry)),
+      committed: entry.result.promise,
+    };
   }
 
   dismiss(clientMessageId: string): boolean {
@@ -228,9 +225,9 @@ export class Outbox extends Part {
   }
 
   report(change: OutboxChange, entry: Entry | undefined): void {
-    if (change.kind === "committed") entry?.result?.settle(change.result);
-    else if (change.kind === "failed") entry?.result?.settle(change.error);
-    else if (change.kind === "removed") entry?.result?.settle(cancelled());
+    if (change.kind === "committed") entry?.settle(change.result);
+    else if (change.kind === "failed") entry?.settle(change.error);
+    else if (change.kind === "removed") entry?.settle(cancelled());
     this.onChange.emit(change);
     this.session.changed();
   }
@@ -301,7 +298,7 @@ export class Outbox extends Part {
       const { reason, message } = ParleyError.from(cause);
       const error = new ParleyError(reason, `the outbox can't be written: ${message}`);
       if (this.has(entry)) this.#drop(entry);
-      entry.result?.settle(error);
+      entry.settle(error);
       throw error;
     }
     if (entry.state !== "storing" || !this.has(entry)) return;

@@ -109,7 +109,7 @@ export class Sharing extends Part {
       if (ids.has(entry.item.clientMessageId) || !outbox.has(entry)) continue;
       outbox.forget(entry);
       const message = "another tab has sent or removed the message and did not say which";
-      entry.result?.settle(new ParleyError("OUTCOME_UNKNOWN", message));
+      entry.settle(new ParleyError("OUTCOME_UNKNOWN", message));
       outbox.report({ kind: "removed", item: entry.item }, entry);
     }
     outbox.load(stored);
@@ -117,7 +117,7 @@ export class Sharing extends Part {
       if (!outbox.has(entry) || entry.state === state) continue;
       if (entry.state === "failed") outbox.report(failedChange(entry.item), entry);
       else if (entry.state === "deleting") {
-        entry.result?.settle(cancelled());
+        entry.settle(cancelled());
         outbox.report({ kind: "withdrawn", item: entry.item }, entry);
       }
     }

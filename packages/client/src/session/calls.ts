@@ -11,7 +11,7 @@ import {
 import type { Link } from "../connection/link.ts";
 import type { Timer } from "../ports.ts";
 import { TIMING } from "../timing.ts";
-import { Alarm, type Deferred, deferred } from "../waiting.ts";
+import { Alarm, Deferred } from "../waiting.ts";
 import type { Ask, Op, Outcome } from "./exchange.ts";
 import { Part } from "./part.ts";
 import { INCONCLUSIVE, isTransient, retryDelayMs } from "./retry.ts";
@@ -131,7 +131,7 @@ class Call extends Part implements Ask {
     this.#isWrite = kind === "write";
     this.#request = { ...request.decode(EMPTY), ...fields };
     this.token = auth === "account" ? session.signIn.token : "";
-    this.result = deferred(options.signal, () => this.settle(givenUp()));
+    this.result = new Deferred(options.signal, () => this.settle(givenUp()));
     const defaultMs = this.#isWrite ? TIMING.writeDeadlineMs : TIMING.readDeadlineMs;
     const deadlineMs = options.deadlineMs ?? defaultMs;
     this.#deadlineAtMs = this.#startedAtMs + deadlineMs;

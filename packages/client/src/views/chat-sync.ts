@@ -6,7 +6,7 @@ import { platformClock } from "../platform.ts";
 import type { Clock } from "../ports.ts";
 import type { SubscriptionItem } from "../session/subscription.ts";
 import { TIMING } from "../timing.ts";
-import { type Deferred, deferred, type Listener, Listeners } from "../waiting.ts";
+import { Deferred, type Listener, Listeners } from "../waiting.ts";
 import {
   afterEvent,
   type CacheContents,
@@ -238,8 +238,8 @@ export class ChatSync {
   }
 
   #pause(): Promise<void> {
-    const pause: Deferred<void> = deferred(this.#stopping.signal, () => pause.settle());
-    const timer = this.#clock.after(TIMING.reloadPauseMs, pause.settle);
+    const pause: Deferred<void> = new Deferred(this.#stopping.signal, () => pause.settle());
+    const timer = this.#clock.after(TIMING.reloadPauseMs, () => pause.settle());
     return pause.promise.finally(() => timer.cancel());
   }
 
