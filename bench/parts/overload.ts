@@ -5,7 +5,7 @@ import { closedLoop, inTurn, openLoop, perSecondSince, TEXTS } from "../load.ts"
 import type { Options } from "../options.ts";
 import { writersOver } from "../peers/parley.ts";
 import { NODES, Servers } from "../servers.ts";
-import { table, whole } from "../stats.ts";
+import { medianOf, table, whole } from "../stats.ts";
 import type { Report } from "./part.ts";
 
 /** Each has 64 sends under way, and the rest in its outbox. */
@@ -14,12 +14,25 @@ const OVERLOAD = 3;
 /** The best of these is the peak. One that is taken too low would flatter the ratio. */
 const PEAK_WRITERS = [1_024, 2_048, 4_096];
 
-export async function overload({ program, windowMs }: Options): Promise<Report> {
+/** All a second. */
+interface Flood {
+  readonly peak: number;
+  readonly offered: number;
+  readonly refused: number;
+  readonly acknowledged: number;
+}
+
+export async function overload({ program, windowMs, rounds }: Options): Promise<Report> {
   await using servers = new Servers();
   const cluster = await Cluster.start(servers, { program });
   const fleet = await prepareFleet(cluster.addresses, "bench");
   const stalls = await stallsTable(cluster, fleet, windowMs);
-  return { sections: { stalls, overload: await floodTable(cluster, fleet, windowMs) } };
+  const floods: Flood[] = [];
+  while (floods.length < rounds) {
+    floods.push(await flood(cluster, fleet, windowMs));
+    await servers.quiet();
+  }
+  return { sections: { stalls, overload: floodTable(floods) } };
 }
 
 async function stallsTable(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<string> {
@@ -43,7 +56,7 @@ async function stallsTable(cluster: Cluster, fleet: Fleet, windowMs: number): Pr
   );
 }
 
-async function floodTable(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<string> {
+async function flood(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<Flood> {
   await using writers = writersOver(await connectWriters(cluster.addresses, fleet, SESSIONS));
   let peak = 0;
   for (const count of PEAK_WRITERS) {
@@ -51,21 +64,25 @@ async function floodTable(cluster: Cluster, fleet: Fleet, windowMs: number): Pro
     peak = Math.max(peak, perSecond);
   }
   let [acknowledged, refused] = [0, 0];
+  const [onAcknowledged, onRefused] = [() => acknowledged++, () => refused++];
   const write = (turn: number): void => {
-    writers.write(turn, inTurn(TEXTS, turn)).then(
-      () => acknowledged++,
-      () => refused++,
-    );
+    writers.write(turn, inTurn(TEXTS, turn)).then(onAcknowledged, onRefused);
   };
   // The queues fill first.
   await openLoop(OVERLOAD * peak, windowMs, write);
   [acknowledged, refused] = [0, 0];
   const beganMs = performance.now();
   const offered = await openLoop(OVERLOAD * peak, 2 * windowMs, write);
-  const rates = [offered, refused, acknowledged].map((count) => perSecondSince(beganMs, count));
-  const ratio = perSecondSince(beganMs, acknowledged) / peak;
+  const rate = (count: number): number => perSecondSince(beganMs, count);
+  return { peak, offered: rate(offered), refused: rate(refused), acknowledged: rate(acknowledged) };
+}
+
+function floodTable(floods: readonly Flood[]): string {
+  const figures = ["peak", "offered", "refused", "acknowledged"] as const;
+  const rates = figures.map((figure) => whole(medianOf(floods, (one) => one[figure])));
+  const ratio = medianOf(floods, ({ acknowledged, peak }) => acknowledged / peak);
   return table(
-    ["peak, a second", "offered", "refused", "acknowledged", "acknowledged : peak"],
-    [[whole(peak), ...rates.map(whole), `**${ratio.toFixed(2)}**`]],
+    ["a second", ...figures, "acknowledged : peak"],
+    [[`median of ${floods.length}`, ...rates, `**${ratio.toFixed(2)}**`]],
   );
 }
