@@ -4,7 +4,7 @@ import { type Hash, HashSum, hashValues, lengthWithout, type SqlValue } from "./
 import type { Table } from "./table.ts";
 
 /** An open database. Its owner sets the pragmas and closes it. */
-export type ChatDatabase = Pick<DatabaseSync, "exec" | "prepare">;
+export type ChatDatabase = Pick<DatabaseSync, "exec" | "prepare" | "function">;
 
 export interface Query<Row> {
   readonly sql: string;
@@ -53,6 +53,14 @@ export class Connection {
     for (const found of this.statement(sql).iterate(...values)) {
       yield row(found as unknown as SqlValue[]);
     }
+  }
+
+  /** Makes `action` an SQL function, which takes any arguments and returns NULL. */
+  define(name: string, action: (values: SqlValue[]) => void): void {
+    this.#db.function(name, { varargs: true, directOnly: true }, (...values) => {
+      action(values as SqlValue[]);
+      return null;
+    });
   }
 
   protected statement(sql: string): StatementSync {

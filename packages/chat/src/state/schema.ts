@@ -3,7 +3,7 @@
 import * as features from "../features/index.ts";
 import { invariant, ProgramTooOldError } from "../invariant.ts";
 import { SEARCH_TABLES } from "../search/segments.ts";
-import { type ChatDatabase, Connection, query, scalar } from "./database.ts";
+import { type ChatDatabase, Connection, scalar } from "./database.ts";
 import { HashSum, hashValues, type SqlValue } from "./hash.ts";
 import { META, readMeta, SCHEMA_VERSION, stateHashOf, writeMeta } from "./meta.ts";
 import { Table } from "./table.ts";
@@ -17,6 +17,12 @@ export const REPLICATED_TABLES = Object.values<unknown>({ ...shared, ...features
 const ORIGINAL_TAG_MAX = 13;
 const STATE_HASHES =
   "CREATE TABLE state_hashes (at_index INTEGER PRIMARY KEY, hash TEXT NOT NULL) STRICT";
+
+const FIRST_ID_FROM = scalar<number | null>("SELECT min(id) FROM messages WHERE id >= ?");
+const VISIT_RANGE = scalar(
+  `SELECT count(visit(${shared.MESSAGES.columns})) FROM messages WHERE id >= ? AND id < ?`,
+);
+const IDS_PER_RANGE = 256;
 
 /** Creates whatever the file lacks. Throws if it has another schema version. */
 export function openSchema(database: ChatDatabase): void {
@@ -60,23 +66,24 @@ function checkVersion(version: number): void {
 export function recomputeStateHash(db: Connection): string {
   const sum = new HashSum();
   for (const table of REPLICATED_TABLES) {
-    for (const values of rowsOf(db, table)) sum.add(hashValues(table.tag, values, table.defaults));
+    const add = (values: SqlValue[]) => sum.add(hashValues(table.tag, values, table.defaults));
+    if (table.name === shared.MESSAGES.name) visitMessages(db, add);
+    else for (const values of db.iterate(table.scan())) add(values);
   }
   return stateHashOf(readMeta(db), sum);
 }
 
-/** Messages are read in pages, which takes a third less time than one by one. */
-function* rowsOf(db: Connection, table: Table<unknown>): Generator<SqlValue[]> {
-  if (table.name !== shared.MESSAGES.name) return yield* db.iterate(table.scan());
-  const page = query<SqlValue[]>(
-    `SELECT ${table.columns} FROM messages WHERE id > ? ORDER BY id LIMIT 256`,
-  );
-  for (let afterId = Number.NEGATIVE_INFINITY; ; ) {
-    const rows = db.all(page, afterId);
-    yield* rows;
-    const lastId = rows.at(-1)?.[0] as number | undefined;
+/**
+ * A function's arguments cost half as much as a result's columns. Node holds on to them until the
+ * statement ends, so each statement covers a short range.
+ */
+function visitMessages(db: Connection, visit: (values: SqlValue[]) => void): void {
+  db.define("visit", visit);
+  for (let endId = Number.NEGATIVE_INFINITY; ; ) {
+    const firstId = db.get(FIRST_ID_FROM, endId) ?? null;
     // In a damaged file the ids may go back.
-    if (lastId === undefined || lastId <= afterId) return;
-    afterId = lastId;
+    if (firstId === null || firstId < endId) return;
+    endId = firstId + IDS_PER_RANGE;
+    db.get(VISIT_RANGE, firstId, endId);
   }
 }

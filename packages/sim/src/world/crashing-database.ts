@@ -9,9 +9,11 @@ export class Crash extends Error {
 }
 
 export class CrashingDatabase implements ChatDatabase {
+  readonly function: DatabaseSync["function"];
   readonly #db: DatabaseSync;
 
   constructor(db: DatabaseSync) {
+    this.function = db.function.bind(db);
     this.#db = db;
   }
 
