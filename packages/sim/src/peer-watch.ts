@@ -129,7 +129,8 @@ function isEmptyArray(value: unknown): boolean {
 function describeFrame(frame: PeerFrame, bytes: number): string {
   const parts = frame.messages.map((message) => {
     const rejected = message.reject ? " rejected" : "";
-    const entries = message.entries.length === 0 ? "" : ` +${message.entries.length}`;
+    const count = message.entries.length + message.commands.length;
+    const entries = count === 0 ? "" : ` +${count}`;
     return `${typeName(message)} T${message.term} ${message.logTerm}/${message.index}${entries} C${message.commit}${rejected}`;
   });
   if (frame.hello !== undefined) {

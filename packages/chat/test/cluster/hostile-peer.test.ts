@@ -146,6 +146,7 @@ function helloOf2(): Uint8Array {
     listening: false,
     missedBy: "",
     log: undefined,
+    takesCommands: false,
   };
   return PeerFrame.encode(messageOf(PeerFrame, { hello })).finish();
 }

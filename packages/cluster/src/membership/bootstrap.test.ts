@@ -47,6 +47,7 @@ const MEMBER: PeerHello = {
   listening: false,
   missedBy: "",
   log: undefined,
+  takesCommands: false,
   toNodeId: 7,
   toServerUuid: UUID,
 };

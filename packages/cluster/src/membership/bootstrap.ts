@@ -130,6 +130,7 @@ export class Bootstrap {
       listening: this.#foundingWait !== undefined,
       missedBy: this.#missedBy,
       log: undefined,
+      takesCommands: true,
     };
   }
 

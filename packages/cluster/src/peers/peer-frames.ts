@@ -80,7 +80,9 @@ export class PeerFrames {
       return;
     }
     const isUrgent = this.#isUrgent(message);
-    const isQueued = mesh.to(to)?.queue(PEER_FIELD.messages, encodeMessage(message), isUrgent);
+    const link = mesh.to(to);
+    const encoded = encodeMessage(message, link?.takesCommands);
+    const isQueued = link?.queue(PEER_FIELD.messages, encoded, isUrgent);
     if (type === "MsgSnap") raft.reportSnapshot(to, isQueued === true);
     else if (!isQueued) raft.reportUnreachable(to);
   }
@@ -167,11 +169,19 @@ export function confStateToWire(state: ConfState): RaftConfState {
   };
 }
 
+/** Whether the message implies all about its entries but their data. */
+function hasOnlyCommands({ type, term, entries }: Message): boolean {
+  return (
+    type === "MsgApp" && entries.every((one) => one.term === term && one.type === "EntryNormal")
+  );
+}
+
 /** An encoded `RaftMessage`. Storage messages never cross the network and have no number. */
-export function encodeMessage(message: Message): Uint8Array {
+export function encodeMessage(message: Message, takesCommands = false): Uint8Array {
   const type = TYPE_NUMBERS.get(message.type);
   if (type === undefined) throw new Error(`${message.type} is local and can't be sent`);
-  const { snapshot } = message;
+  const { snapshot, entries } = message;
+  const isBare = takesCommands && hasOnlyCommands(message);
   return encode(RaftMessage, {
     type,
     to: message.to,
@@ -180,7 +190,8 @@ export function encodeMessage(message: Message): Uint8Array {
     logTerm: message.logTerm,
     index: message.index,
     commit: message.commit,
-    entries: message.entries.map(entryToWire),
+    entries: isBare ? [] : entries.map(entryToWire),
+    commands: isBare ? entries.map(({ data }) => data) : [],
     reject: message.reject,
     rejectHint: message.rejectHint,
     context: message.context,
@@ -197,7 +208,15 @@ export function messageFromWire(wire: RaftMessage): Message | undefined {
   if (type === undefined) return undefined;
   // Requests on behalf of a client are valid in every term; all else is said in one.
   if (wire.term === 0 && type !== "MsgProp" && type !== "MsgReadIndex") return undefined;
-  const entries: Entry[] = [];
+  if (wire.commands.length > 0 && (type !== "MsgApp" || wire.entries.length > 0)) return undefined;
+  const entries = wire.commands.map(
+    (data, at): Entry => ({
+      type: "EntryNormal",
+      term: wire.term,
+      index: wire.index + 1 + at,
+      data,
+    }),
+  );
   for (const entry of wire.entries) {
     const entryType = ENTRY_TYPES[entry.type];
     if (entryType === undefined) return undefined;

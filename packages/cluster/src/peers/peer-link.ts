@@ -72,6 +72,8 @@ type LinkState = "down" | "dialing" | "greeting" | "up" | "closed";
 export class PeerLink {
   readonly peerId: number;
   readonly address: string;
+  /** From the peer's hello on this link: it may come back with an older program. */
+  takesCommands = false;
   readonly #ports: LinkPorts;
   readonly #owner: PeerLinkOwner;
   #state: LinkState = "down";
@@ -190,6 +192,7 @@ export class PeerLink {
     }
     this.#timer?.cancel();
     this.#state = "up";
+    this.takesCommands = frame.hello.takesCommands;
     this.#upSinceMs = this.#ports.clock.monotonicMs();
     this.#parts = [];
     this.#owner.onUp?.();

@@ -1,7 +1,8 @@
 // P11: what a peer says is bounded before it moves the core.
 import { messageOf, RaftConfState, RaftMessage, RaftSnapshot } from "@parley/protocol";
+import { makeMessage } from "@parley/raft";
 import { expect, test } from "vitest";
-import { judgePeerMessage } from "./peer-frames.ts";
+import { encodeMessage, judgePeerMessage, messageFromWire } from "./peer-frames.ts";
 
 const PEER = 2;
 const SELF = 1;
@@ -63,6 +64,40 @@ test("what nobody sends does not", () => {
   for (const entries of [[entry(102)], [entry(101), entry(103)], [entry(101, 6)]]) {
     expect(judge({ type: TYPE.append, index: 100, logTerm: 5, entries })).toContain("malformed");
   }
+});
+
+test.each([
+  ["the leader's own commands", true, [5, 5], "EntryNormal", 2],
+  ["the same for a peer with an older program", false, [5, 5], "EntryNormal", 0],
+  ["an entry of an earlier term", true, [4, 5], "EntryNormal", 0],
+  ["a change of members", true, [5], "EntryConfChangeV2", 0],
+] as const)("an append arrives as it was sent: %s", (_, takesCommands, terms, type, bare) => {
+  const entries = terms.map((term, at) => ({
+    type,
+    term,
+    index: 101 + at,
+    data: new Uint8Array(at).fill(7),
+  }));
+  const sent = makeMessage({
+    type: "MsgApp",
+    from: PEER,
+    to: SELF,
+    term: 5,
+    index: 100,
+    logTerm: 4,
+    entries,
+  });
+  const wire = RaftMessage.decode(encodeMessage(sent, takesCommands));
+  expect(wire.commands).toHaveLength(bare);
+  expect(messageFromWire(wire)).toEqual(sent);
+});
+
+test("bare commands come only in an append, without entries beside them", () => {
+  const append = { type: TYPE.append, index: 100, logTerm: 5, commands: [new Uint8Array(1)] };
+  expect(judge(append)).toBe("MsgApp");
+  expect(judge({ ...append, type: TYPE.heartbeat })).toContain("malformed");
+  expect(judge({ ...append, entries: [entry(102)] })).toContain("malformed");
+  expect(judge({ ...append, logTerm: 6 })).toContain("malformed");
 });
 
 test("numbers that no cluster reaches are refused: nothing leads back from the last term", () => {

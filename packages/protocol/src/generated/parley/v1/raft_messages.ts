@@ -87,7 +87,11 @@ export interface PeerHello {
   /** The existing cluster whose members have called the sender; empty = none. */
   missedBy: string;
   /** Sent by a running member; absent = not reported. */
-  log: LogReach | undefined;
+  log:
+    | LogReach
+    | undefined;
+  /** The sender understands RaftMessage.commands. */
+  takesCommands: boolean;
 }
 
 /**
@@ -202,7 +206,11 @@ export interface RaftMessage {
   rejectHint: number;
   context: Uint8Array;
   vote: number;
-  snapshot: RaftSnapshot | undefined;
+  snapshot:
+    | RaftSnapshot
+    | undefined;
+  /** In a MsgApp, instead of `entries`: the data of normal entries of `term` that follow `index`. */
+  commands: Uint8Array[];
 }
 
 /** A client's write forwarded to the leader: an encoded Command without its timestamp. */
@@ -401,6 +409,7 @@ function createBasePeerHello(): PeerHello {
     listening: false,
     missedBy: "",
     log: undefined,
+    takesCommands: false,
   };
 }
 
@@ -453,6 +462,9 @@ export const PeerHello: MessageFns<PeerHello> = {
     }
     if (message.log !== undefined) {
       LogReach.encode(message.log, writer.uint32(130).fork()).join();
+    }
+    if (message.takesCommands !== false) {
+      writer.uint32(136).bool(message.takesCommands);
     }
     return writer;
   },
@@ -596,6 +608,14 @@ export const PeerHello: MessageFns<PeerHello> = {
             }
 
             message.log = LogReach.decode(reader, reader.uint32());
+            continue;
+          }
+          case 17: {
+            if (tag !== 136) {
+              break;
+            }
+
+            message.takesCommands = reader.bool();
             continue;
           }
         }
@@ -1444,6 +1464,7 @@ function createBaseRaftMessage(): RaftMessage {
     context: new Uint8Array(0),
     vote: 0,
     snapshot: undefined,
+    commands: [],
   };
 }
 
@@ -1487,6 +1508,9 @@ export const RaftMessage: MessageFns<RaftMessage> = {
     }
     if (message.snapshot !== undefined) {
       RaftSnapshot.encode(message.snapshot, writer.uint32(106).fork()).join();
+    }
+    for (const v of message.commands) {
+      writer.uint32(114).bytes(v!);
     }
     return writer;
   },
@@ -1606,6 +1630,14 @@ export const RaftMessage: MessageFns<RaftMessage> = {
             }
 
             message.snapshot = RaftSnapshot.decode(reader, reader.uint32());
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.commands.push(reader.bytes());
             continue;
           }
         }
