@@ -7,12 +7,20 @@ import { Uuid7Source } from "../session/uuid7.ts";
 import { Deferred, Listeners } from "../waiting.ts";
 import { Cancellations } from "./cancellations.ts";
 import { asFailure, awaitsDeletion, cancelled, Entry, flawOf, optional } from "./entry.ts";
-import { MemoryOutbox } from "./memory-outbox.ts";
 import { SendWindow } from "./send-window.ts";
 import type { OutboxBounds, OutboxChange, QueuedSend, SendOptions, SendResult } from "./sends.ts";
 import { newsOf, Sharing } from "./sharing.ts";
 
 const BOUNDS: OutboxBounds = { itemsMax: 10_000, bytesMax: 32 * 1024 * 1024 };
+
+/** The entries are in memory already. */
+const NO_STORE: OutboxStore = {
+  open: async () => [],
+  put: () => undefined,
+  lasts: () => false,
+  remove: () => {},
+  close: async () => {},
+};
 
 export function refusedSend(clientMessageId: string, error: ParleyError): QueuedSend {
   const rejected = optional(Promise.reject<never>(error));
@@ -21,7 +29,7 @@ export function refusedSend(clientMessageId: string, error: ParleyError): Queued
 
 export class Outbox extends Part {
   readonly onChange = new Listeners<OutboxChange>();
-  readonly store: OutboxStore = this.session.options.outbox ?? new MemoryOutbox();
+  readonly store: OutboxStore = this.session.options.outbox ?? NO_STORE;
   /** By client message id, in the order of writing. */
   entries = new Map<string, Entry>();
   readonly window = new SendWindow(this.session);
