@@ -7,7 +7,7 @@ import { ChatMachine } from "../src/state/machine.ts";
 import { ChatReader } from "../src/state/reader.ts";
 import type { AppliedEntry } from "../src/types.ts";
 import { arbitraryCuts, arbitraryLog, asEntries, cut, type LogEntry } from "./arbitrary-log.ts";
-import { dump } from "./world.ts";
+import { dump, World } from "./world.ts";
 
 function fresh(): { db: DatabaseSync; machine: ChatMachine } {
   const db = new DatabaseSync(":memory:");
@@ -189,6 +189,22 @@ test("the recomputed hash notices a changed row", () => {
   expect(machine.recomputeHash()).not.toBe(machine.stateHash(0)?.hash);
   const answer = new ChatReader(db).read({ kind: "recompute-hash" });
   expect(answer).toMatchObject({ kind: "hash", hash: machine.recomputeHash() });
+});
+
+test("the recomputed hash covers each message once, however far apart they are", () => {
+  const world = new World();
+  const anna = world.register("anna");
+  const roomId = world.room(anna, "One");
+  for (const gap of [0, 254, 0, 0, 255, 256, 1_000]) {
+    for (let n = 0; n < gap; n += 1) world.applyBytes(new Uint8Array(0));
+    world.send(anna, roomId, "Hello");
+  }
+  const { db, machine } = world;
+  expect(machine.recomputeHash()).toBe(machine.stateHash(0)?.hash);
+  db.exec("UPDATE messages SET body = 'forged' WHERE seq = 7");
+  expect(machine.recomputeHash()).not.toBe(machine.stateHash(0)?.hash);
+  db.exec("UPDATE messages SET sent_at_ms = 1 << 60 WHERE seq = 3");
+  expect(() => machine.recomputeHash()).toThrow(/too large/);
 });
 
 test("the state hash is kept for round indices, the newest 64 of them, and is the same later", () => {
