@@ -28,6 +28,20 @@ class Keeper {
   }
 }
 
+test("P2: an id that waits can't be used again, until its message has left the outbox", async () => {
+  const { clock, client, node } = await startedWorld(1, { outbox: undefined });
+  new Keeper().attach(node(1));
+  const again = ({ clientMessageId }: { clientMessageId: string }) =>
+    client.send(1, "again", { clientMessageId });
+  const first = client.enqueue(1, "a");
+  const refusals = [again(first), again(client.enqueue(1, "b"))];
+  for (const one of refusals) await expect(one).rejects.toMatchObject({ reason: "ID_REUSED" });
+  await clock.advance(10);
+  const repeated = again(first);
+  await clock.advance(10);
+  expect((await repeated).message.id).toBe((await first.committed).message.id);
+});
+
 test("P3: each send names the unanswered one before it in its room; what is sent together shares a frame", async () => {
   const { clock, client, node } = await startedWorld(1);
   for (const text of ["a", "b", "c"]) void client.send(1, text);

@@ -1,11 +1,12 @@
 // Messages from writing to commit. Each is stored first, then sent by this client or by another one
 // that shares the store (P1, P2).
-import { ParleyError, renewed } from "@parley/protocol";
+import { ParleyError } from "@parley/protocol";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
 import { Part } from "../session/part.ts";
 import { Uuid7Source } from "../session/uuid7.ts";
 import { Deferred, Listeners } from "../waiting.ts";
 import { Cancellations } from "./cancellations.ts";
+import { Entries } from "./entries.ts";
 import { asFailure, awaitsDeletion, cancelled, Entry, flawOf, optional } from "./entry.ts";
 import { SendWindow } from "./send-window.ts";
 import type { OutboxBounds, OutboxChange, QueuedSend, SendOptions, SendResult } from "./sends.ts";
@@ -30,8 +31,7 @@ export function refusedSend(clientMessageId: string, error: ParleyError): Queued
 export class Outbox extends Part {
   readonly onChange = new Listeners<OutboxChange>();
   readonly store: OutboxStore = this.session.options.outbox ?? NO_STORE;
-  /** By client message id, in the order of writing. */
-  entries = new Map<string, Entry>();
+  readonly entries = new Entries();
   readonly window = new SendWindow(this.session);
   readonly sharing = new Sharing(this.session);
   readonly cancellations = new Cancellations(this.session);
@@ -42,7 +42,6 @@ export class Outbox extends Part {
   readonly #opening = Promise.withResolvers<void>();
   #isOpen = false;
   #bytes = 0;
-  #insertions = 0;
   readonly #failed = new Set<Entry>();
 
   get pending(): number {
@@ -63,7 +62,7 @@ export class Outbox extends Part {
   }
 
   has(entry: Entry): boolean {
-    return this.entries.get(entry.item.clientMessageId) === entry;
+    return this.entries.has(entry);
   }
 
   async open(): Promise<void> {
@@ -81,7 +80,7 @@ export class Outbox extends Part {
 
   /** Rebuilds the queues from the store. Entries that it does not hold yet come last. */
   load(items: readonly OutboxItem[]): void {
-    const known = new Map(this.entries);
+    const known = this.entries.toMap();
     const progress = ({ withdrawal }: OutboxItem) => withdrawal?.seq ?? -1;
     this.entries.clear();
     this.window.clear();
@@ -149,7 +148,7 @@ export class Outbox extends Part {
       files: options.files,
       queuedAtMs: this.clock.wallMs(),
     });
-    const refusal = options.signal?.aborted ? cancelled() : this.#refusal(entry);
+    const refusal = options.signal?.aborted ? cancelled() : this.#refusal(entry, options);
     if (refusal !== undefined) return refusedSend(clientMessageId, refusal);
     entry.result = new Deferred(options.signal, () => this.cancellations.abort(entry));
     this.insert(entry);
@@ -241,7 +240,7 @@ export class Outbox extends Part {
   }
 
   insert(entry: Entry): void {
-    this.entries = renewed(this.entries, ++this.#insertions).set(entry.item.clientMessageId, entry);
+    this.entries.add(entry);
     this.#bytes += entry.bytes;
     this.#file(entry);
   }
@@ -258,7 +257,7 @@ export class Outbox extends Part {
 
   forget(entry: Entry): void {
     this.#unfile(entry);
-    this.entries.delete(entry.item.clientMessageId);
+    this.entries.delete(entry);
     this.#bytes -= entry.bytes;
   }
 
@@ -282,8 +281,8 @@ export class Outbox extends Part {
     this.store.remove(entry.item.clientMessageId);
   }
 
-  #refusal(entry: Entry): ParleyError | undefined {
-    if (this.entries.has(entry.item.clientMessageId)) {
+  #refusal(entry: Entry, { clientMessageId }: SendOptions): ParleyError | undefined {
+    if (clientMessageId !== undefined && this.entries.get(clientMessageId) !== undefined) {
       return new ParleyError("ID_REUSED", "a message with this id is already in the outbox");
     }
     const { itemsMax, bytesMax } = this.#bounds;
