@@ -5,7 +5,7 @@ import { closedLoop, inTurn, openLoop, perSecondSince, TEXTS } from "../load.ts"
 import type { Options } from "../options.ts";
 import { writersOver } from "../peers/parley.ts";
 import { NODES, Servers } from "../servers.ts";
-import { medianOf, table, whole } from "../stats.ts";
+import { table, whole } from "../stats.ts";
 import type { Report } from "./part.ts";
 
 /** Each has 64 sends under way, and the rest in its outbox. */
@@ -77,12 +77,17 @@ async function flood(cluster: Cluster, fleet: Fleet, windowMs: number): Promise<
   return { peak, offered: rate(offered), refused: rate(refused), acknowledged: rate(acknowledged) };
 }
 
+/** Shows one whole round, since the medians of single figures would not give its ratio. */
 function floodTable(floods: readonly Flood[]): string {
   const figures = ["peak", "offered", "refused", "acknowledged"] as const;
-  const rates = figures.map((figure) => whole(medianOf(floods, (one) => one[figure])));
-  const ratio = medianOf(floods, ({ acknowledged, peak }) => acknowledged / peak);
+  const ratioOf = ({ acknowledged, peak }: Flood): number => acknowledged / peak;
+  const sorted = floods.toSorted((a, b) => ratioOf(a) - ratioOf(b));
+  const middle = inTurn(sorted, Math.floor((sorted.length - 1) / 2));
+  const rates = figures.map((figure) => whole(middle[figure]));
+  const [worst, best] = [0, sorted.length - 1].map((at) => ratioOf(inTurn(sorted, at)).toFixed(2));
+  const ratio = `**${ratioOf(middle).toFixed(2)}** (${worst}–${best})`;
   return table(
-    ["a second", ...figures, "acknowledged : peak"],
-    [[`median of ${floods.length}`, ...rates, `**${ratio.toFixed(2)}**`]],
+    ["a second", ...figures, "acknowledged : peak (range)"],
+    [[`the median round of ${floods.length}`, ...rates, ratio]],
   );
 }
