@@ -45,6 +45,19 @@ const FORGETFUL = {
 
 export const CLUSTER_MUTANTS: readonly Mutant[] = [
   {
+    name: "bare-commands-of-earlier-terms",
+    what: "entries of earlier terms travel as bare commands, and so arrive in the leader's term",
+    edits: [
+      {
+        file: "packages/cluster/src/peers/peer-frames.ts",
+        search: "one.term === term && ",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["Log Matching"],
+    seedsMax: 3,
+  },
+  {
     name: "ack-before-durable",
     what: "a follower acknowledges entries before they are on disk",
     edits: [
