@@ -85,7 +85,8 @@ export class Admission implements Checker {
       }
       // A retry succeeds even if the mode or the invite has changed since.
       case "register": {
-        if (!changes.some(({ kind }) => kind === "account")) return;
+        // Any command changes the accounts whose status has run out.
+        if (!changes.some((one) => one.kind === "account" && one.accountId === index)) return;
         const hash = hex(op.value.inviteHash);
         this.#cameIn(op.value.username, hash, index);
         this.#looksLikeNobody(op.value.username, index);
