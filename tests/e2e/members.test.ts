@@ -221,6 +221,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
       "a joined server to say what happened",
     );
     for (const { grpc } of founders) expect(await statusOf(grpc)).toBeUndefined();
+    await until(async () => (await statusOf(survivor))?.hasQuorum === false, "the quorum's end");
     expect(await statusOf(survivor)).toMatchObject({ clusterId, hasQuorum: false });
     const reader = new DirectNode(survivor, run.crowd.token);
     expect(await reader.wholeHistory(run.crowd.roomIds[0] ?? 0)).not.toEqual([]);
