@@ -17,7 +17,9 @@ vi.mock("../src/state/database.ts", async (original) => {
 test("reading and applying scan no table: every step of every statement uses an index", async () => {
   // Another test of this process may have loaded the reader already, as it is.
   vi.resetModules();
-  const { db } = new World();
+  const { db, machine } = new World();
+  // Defines the SQL function that its statement calls.
+  machine.recomputeHash();
   noted.length = 0;
   await import("../src/state/reader.ts");
   await import("../src/state/machine.ts");
