@@ -111,8 +111,14 @@ test("P9: a node whose newest writes were torn neither votes nor stands before i
   driver.pump();
   await expect.poll(() => sent).toMatchObject([{ type: "MsgPreVoteResp", to: 2, reject: false }]);
   expect(isProven()).toBe(false);
-  // The one that has the longest log may never come back.
-  run(3_000);
+  // It has come late, so the wait begins again: it needs time to win.
+  run(4_900);
+  driver.step(voteRequest(5, 9));
+  driver.pump();
+  expect(sent).toHaveLength(1);
+  expect(isProven()).toBe(false);
+  // But it may be gone for good.
+  run(2_100);
   expect(sent.map(({ type }) => type)).toContain("MsgPreVote");
   expect(isProven()).toBe(true);
   driver.stop();

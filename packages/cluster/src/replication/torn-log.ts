@@ -12,7 +12,8 @@ const PROOF_MS = 5_000;
 
 export class TornLog {
   readonly #ports: ClusterPorts;
-  readonly #untilMs: number;
+  #untilMs: number;
+  #hasHeardMajority = false;
   /** Where the logs of others end, by raft id. */
   readonly #ends = new Map<number, LogPosition>();
   #isOver = false;
@@ -48,7 +49,11 @@ export class TornLog {
       });
     const isBehind = [...this.#ends.values()].some((end) => isBefore(candidate, end));
     if (isKnown && !isBehind) return true;
-    if (this.#ports.clock.monotonicMs() < this.#untilMs) return false;
+    const nowMs = this.#ports.clock.monotonicMs();
+    // The longest log may have come just in time. It gets a whole wait to win.
+    if (isKnown && !this.#hasHeardMajority) this.#untilMs = nowMs + PROOF_MS;
+    this.#hasHeardMajority ||= isKnown;
+    if (nowMs < this.#untilMs) return false;
     this.#ports.logger.warn(
       { event: "unproven" },
       "the last log writes were torn, and the reachable servers can't tell whether they were acknowledged: voting without proof",
