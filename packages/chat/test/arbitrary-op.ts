@@ -1,0 +1,260 @@
+// Random operations. Ids and names come from small pools, so most hit something. Some are absurd.
+import { LIMITS } from "@parley/protocol";
+import fc from "fast-check";
+import type { Op } from "../src/operation.ts";
+import { STATE_VERSION } from "../src/state-version.ts";
+import { SUBSCRIPTION } from "./stories.ts";
+import { HOUR_MS, TTL_MS, tokenHash } from "./world.ts";
+
+/** Ids are log indices, so small numbers name what the log has made. */
+export const someId = fc.oneof(
+  { weight: 20, arbitrary: fc.integer({ min: 1, max: 14 }) },
+  { weight: 1, arbitrary: fc.constantFrom(0, 999, 2 ** 32, Number.MAX_SAFE_INTEGER) },
+);
+export const accountId = fc.oneof({ weight: 8, arbitrary: fc.integer({ min: 1, max: 4 }) }, someId);
+const roomId = fc.oneof({ weight: 8, arbitrary: fc.integer({ min: 5, max: 9 }) }, someId);
+const seq = fc.oneof({ weight: 8, arbitrary: fc.integer({ min: 0, max: 6 }) }, someId);
+/** Often a thread of the first messages, which the prologue sent. */
+const threadRootSeq = fc.oneof(
+  { weight: 5, arbitrary: fc.constant(0) },
+  { weight: 5, arbitrary: fc.constantFrom(1, 2) },
+  seq,
+);
+const absurdText = fc.constantFrom(
+  "",
+  "\0",
+  "__proto__",
+  "a".repeat(20_000),
+  "\ud800",
+  "\u202e",
+  "‮x",
+);
+export const text = (...usual: string[]) =>
+  fc.oneof(
+    { weight: 12, arbitrary: fc.constantFrom(...usual) },
+    { weight: 1, arbitrary: absurdText },
+  );
+const token = fc.integer({ min: 0, max: 20 }).map(tokenHash);
+const inviteSecret = fc.integer({ min: 500, max: 501 }).map(tokenHash);
+const maybeInvite = fc.oneof(
+  { weight: 3, arbitrary: fc.constant(new Uint8Array(0)) },
+  { weight: 2, arbitrary: inviteSecret },
+);
+const clientId = text("m1", "m2", "m3", "m4", "m5", "constructor");
+const clientFileId = text("f1", "f2", "f3", "f4");
+
+export const op: fc.Arbitrary<Op> = fc.oneof(
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      $case: fc.constant("register" as const),
+      value: fc.record({
+        username: text("anna", "bob", "carol", "dave", "__proto__", "cop", "\u0441\u043e\u0440"),
+        usernameKey: text("anna", "bob", "carol", "dave", "__proto__", "cop", "\u0441\u043e\u0440"),
+        displayName: text("Anna", "Bob"),
+        passwordHash: text("phc"),
+        tokenHash: token,
+        tokenTtlMs: fc.constantFrom(TTL_MS, 1, 0, Number.MAX_SAFE_INTEGER),
+        device: text("terminal", ""),
+        notOwner: fc.boolean(),
+        inviteOnlyByDefault: fc.oneof({ weight: 4, arbitrary: fc.constant(false) }, fc.boolean()),
+        inviteHash: maybeInvite,
+      }),
+    }),
+  },
+  { weight: 2, arbitrary: op1("setRegistration", { mode: fc.constantFrom(0, 1, 2, 3) }) },
+  op1("setFileQuota", { bytes: fc.constantFrom(2 ** 23, 2 ** 50, 2 ** 23 - 1, 0) }),
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      $case: fc.constant("createSession" as const),
+      value: fc.record({
+        tokenHash: token,
+        tokenTtlMs: fc.constantFrom(TTL_MS, HOUR_MS),
+        device: text("terminal"),
+        credentialsRevision: accountId,
+      }),
+    }),
+  },
+  op1("endSession", { sessionId: someId }),
+  op1("setPassword", {
+    passwordHash: text("phc2"),
+    keepSessionId: someId,
+    credentialsRevision: fc.oneof(accountId, fc.constant(0)),
+    targetAccountId: fc.oneof(accountId, fc.constant(0)),
+  }),
+  op1("createPasswordLink", {
+    accountId,
+    secretHash: inviteSecret,
+    ttlMs: fc.constantFrom(0, 1, HOUR_MS, Number.MAX_SAFE_INTEGER),
+  }),
+  op1("usePasswordLink", { secretHash: inviteSecret, passwordHash: text("phc3") }),
+  op1("createAccount", {
+    username: text("bob", "erin"),
+    usernameKey: text("bob", "erin"),
+    displayName: text("Erin"),
+    secretHash: fc.oneof(inviteSecret, token),
+    ttlMs: fc.constantFrom(1, HOUR_MS, Number.MAX_SAFE_INTEGER),
+    renewLink: fc.boolean(),
+  }),
+  op1("setAccountActive", { accountId, active: fc.boolean() }),
+  op1("transferOwnership", { accountId }),
+  op1("deleteAccount", { credentialsRevision: accountId }),
+  op1("updateProfile", { displayName: text("A", "B") }),
+  op1("createRoom", {
+    name: text("One", "Two"),
+    nameKey: text("one", "room 0", "room 1"),
+    visibility: fc.constantFrom(0, 1, 2, 3, 7 as never),
+    topic: text("", "talk"),
+  }),
+  op1("updateRoom", {
+    roomId,
+    name: text("Three", "One"),
+    nameKey: text("three", "one"),
+    topic: text("", "more"),
+    visibility: fc.constantFrom(0, 1, 2, 3),
+    history: fc.constantFrom(0, 1, 2, 3 as never),
+    clearTopic: fc.boolean(),
+  }),
+  op1("deleteRoom", { roomId }),
+  { weight: 3, arbitrary: op1("joinRoom", { roomId, inviteHash: maybeInvite }) },
+  {
+    weight: 4,
+    arbitrary: op1("createInvite", {
+      roomId: fc.oneof({ weight: 6, arbitrary: roomId }, fc.constant(0)),
+      secretHash: fc.oneof({ weight: 9, arbitrary: inviteSecret }, fc.constant(new Uint8Array(31))),
+      ttlMs: fc.constantFrom(0, 500, HOUR_MS, Number.MAX_SAFE_INTEGER),
+      usesMax: fc.constantFrom(0, 1, 2, 100_001),
+    }),
+  },
+  op1("revokeInvite", { inviteId: someId }),
+  op1("leaveRoom", { roomId }),
+  { weight: 2, arbitrary: op1("inviteMember", { roomId, accountId }) },
+  { weight: 2, arbitrary: op1("removeMember", { roomId, accountId, ban: fc.boolean() }) },
+  op1("setRole", { roomId, accountId, role: fc.constantFrom(0, 1, 2, 3, -1) }),
+  op1("openDirect", { accountId }),
+  op1("openGroup", {
+    accountIds: fc.oneof(fc.subarray([1, 2, 3, 4], { minLength: 3 }), fc.array(accountId)),
+  }),
+  op1("setAvatar", {
+    data: fc.uint8Array({ maxLength: 2 }),
+    accountId: fc.oneof(fc.constant(0), accountId),
+    mediaType: text("image/png"),
+  }),
+  op1("setStatus", {
+    emoji: text("", "🌴"),
+    text: text("", "away"),
+    durationMs: fc.constantFrom(0, 1, HOUR_MS, Number.MAX_SAFE_INTEGER),
+    requestId: fc.constant(""),
+  }),
+  op1("saveMessage", { roomId, seq, saved: fc.boolean(), requestId: fc.constant("") }),
+  op1("setPush", { sessionId: accountId, subscription: fc.constantFrom(undefined, SUBSCRIPTION) }),
+  op1("recordPushes", {
+    results: fc.array(
+      fc.record({
+        sessionId: accountId,
+        messageId: fc.nat(200),
+        failed: fc.boolean(),
+        gone: fc.boolean(),
+      }),
+      { maxLength: 3 },
+    ),
+  }),
+  op1("block", { accountId, blocked: fc.boolean() }),
+  {
+    weight: 8,
+    arbitrary: op1("send", {
+      roomId,
+      body: text("hello", "how are you?", "x".repeat(300)),
+      clientMessageId: clientId,
+      replyToSeq: fc.oneof({ weight: 3, arbitrary: fc.constant(0) }, seq),
+      afterClientMessageId: fc.oneof({ weight: 3, arbitrary: fc.constant("") }, clientId),
+      mentionIds: fc.oneof(
+        { weight: 3, arbitrary: fc.constant([]) },
+        { weight: 3, arbitrary: fc.array(accountId, { maxLength: 4 }) },
+        { weight: 1, arbitrary: fc.constant(Array(51).fill(1)) },
+      ),
+      mentionsRoom: fc.oneof({ weight: 4, arbitrary: fc.constant(false) }, fc.boolean()),
+      threadRootSeq,
+      clientFileIds: fc.oneof(
+        { weight: 4, arbitrary: fc.constant([]) },
+        { weight: 1, arbitrary: fc.uniqueArray(clientFileId, { maxLength: 3 }) },
+        { weight: 1, arbitrary: fc.constant(["f1", "f1"]) },
+      ),
+    }),
+  },
+  {
+    weight: 5,
+    arbitrary: op1("upload", {
+      clientFileId,
+      name: text("a picture.png", "b.txt"),
+      size: fc.oneof(fc.constant(4), fc.constantFrom(8, 0, LIMITS.fileBytesMax + 1)),
+      sha256: fc.oneof(
+        fc.constant(new Uint8Array(32)),
+        fc.constantFrom(new Uint8Array(32).fill(1), new Uint8Array(3)),
+      ),
+      offset: fc.oneof(fc.constant(0), fc.constantFrom(4, 8, 3)),
+      data: fc.oneof(
+        fc.uint8Array({ minLength: 4, maxLength: 4 }),
+        fc.uint8Array({ minLength: 0, maxLength: 8 }),
+      ),
+      preview: fc.uint8Array({ minLength: 0, maxLength: 2 }),
+    }),
+  },
+  {
+    weight: 3,
+    arbitrary: op1("delete", {
+      roomId,
+      seqs: fc.oneof(
+        seq.map((one) => [one]),
+        fc.array(seq, { maxLength: 4 }),
+      ),
+    }),
+  },
+  {
+    weight: 3,
+    arbitrary: op1("edit", {
+      roomId,
+      seq,
+      body: text("hello again", "better"),
+      expectedVersion: fc.oneof({ weight: 6, arbitrary: fc.constantFrom(0, 1) }, fc.nat()),
+    }),
+  },
+  {
+    weight: 4,
+    arbitrary: op1("react", { roomId, seq, emoji: text("+1", "\u2764\ufe0f"), add: fc.boolean() }),
+  },
+  { weight: 3, arbitrary: op1("pin", { roomId, seq, pinned: fc.boolean() }) },
+  { weight: 2, arbitrary: op1("followThread", { roomId, seq, follow: fc.boolean() }) },
+  {
+    weight: 2,
+    arbitrary: op1("setRoomPreference", {
+      roomId,
+      starred: fc.option(fc.boolean(), { nil: undefined }),
+      muted: fc.option(fc.boolean(), { nil: undefined }),
+      markedSeq: fc.option(seq, { nil: undefined }),
+    }),
+  },
+  {
+    weight: 6,
+    arbitrary: op1("muteMember", {
+      roomId,
+      accountId,
+      muted: fc.oneof(fc.constant(true), fc.boolean()),
+      durationMs: fc.constantFrom(0, 1, 60_000),
+    }),
+  },
+  op1("setReadReceipts", { shown: fc.boolean() }),
+  op1("raiseStateVersion", {
+    stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.constantFrom(0, 1, 19)),
+  }),
+  { weight: 3, arbitrary: op1("markRead", { roomId, seq, threadRootSeq }) },
+);
+
+function op1<K extends Op["$case"]>(
+  $case: K,
+  value: { [F in keyof Extract<Op, { $case: K }>["value"]]: fc.Arbitrary<unknown> },
+): fc.Arbitrary<Op> {
+  const fields = value as unknown as Record<string, fc.Arbitrary<unknown>>;
+  return fc.record({ $case: fc.constant($case), value: fc.record(fields) }) as fc.Arbitrary<never>;
+}
