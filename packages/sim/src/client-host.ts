@@ -1,12 +1,4 @@
-// One user with a device: a machine, and on it one process of the real client SDK after another.
-// The device remembers, as an application would, the sign-in and (in some seeds) the outbox and
-// cursor.
-import { createHash } from "node:crypto";
 import {
-  type Attachment,
-  type CallName,
-  type CallOptions,
-  type CallResult,
   MemoryOutbox,
   type OutboxStore,
   ParleyClient,
@@ -14,10 +6,9 @@ import {
   type SendOptions,
   type Transport,
 } from "@parley/client";
-import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
-import { type Message, OPERATIONS, type RequestOf } from "@parley/protocol";
+import type { Message } from "@parley/protocol";
+import { Calls } from "./calls.ts";
 import { outcomeOf } from "./checkers/p7-no-errors.ts";
-import type { Sought } from "./checkers/search.ts";
 import type { Coverage } from "./coverage.ts";
 import type { History } from "./history.ts";
 import type { Operation } from "./observer.ts";
@@ -39,18 +30,6 @@ export interface ClientWorld {
   readonly clock: ClockOptions;
 }
 
-/**
- * A file's first bytes stand for a picture of it, so that whoever has both can tell whether they
- * belong together.
- */
-const PREVIEW_BYTES = 24;
-
-/**
- * At once: what a thread beside this one took its time for would come at another moment each time.
- */
-const hash = async (bytes: Uint8Array): Promise<Uint8Array> =>
-  createHash("sha256").update(bytes).digest();
-
 /** What survives a crash of the device's process. */
 interface Remembered {
   token: string;
@@ -66,6 +45,7 @@ export class ClientHost {
   readonly username: string;
   readonly password: string;
   readonly random: Prng;
+  readonly calls: Calls;
   readonly #world: ClientWorld;
   readonly #machine: MachineClock;
   /** Whether unsent messages survive a crash. */
@@ -97,6 +77,7 @@ export class ClientHost {
     this.password = `password of ${name}`;
     this.random = random;
     this.#world = world;
+    this.calls = new Calls(this, world.history);
     world.network.addMachine(name);
     this.#machine = new MachineClock(world.scheduler, random.branch("clock"), world.clock);
     this.keepsOutbox = random.chance(0.6);
@@ -242,7 +223,7 @@ export class ClientHost {
     if (sdk === undefined || process === undefined) return;
     const queued = sdk.enqueue(roomId, body, options);
     if (queued.clientMessageId === "") return;
-    const operation = this.#invoke({
+    const operation = this.invoke({
       kind: "send",
       roomId,
       clientMessageId: queued.clientMessageId,
@@ -262,196 +243,6 @@ export class ClientHost {
     );
   }
 
-  /** Uploads a file, and says something with it or nothing. */
-  async sendFile(roomId: number, body: string, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
-    const clientFileId = this.uuid7();
-    const process = this.process;
-    try {
-      const preview = bytes.subarray(0, PREVIEW_BYTES);
-      const file = { clientFileId, name: `${this.name}'s file`, bytes, preview };
-      const uploaded = await uploadFile({ call: this.#recorded }, file, { hash });
-      if (process?.alive !== true) return;
-      this.send(roomId, body, { files: [uploaded] }, [await hash(bytes)]);
-    } catch {
-      // Every piece's outcome was recorded.
-    }
-  }
-
-  async download(attachment: Attachment): Promise<void> {
-    const process = this.process;
-    const { history } = this.#world;
-    try {
-      const client = { call: this.#recorded };
-      const bytes = await downloadFile(client, attachment, { hash });
-      if (process?.alive === true) history.download(this.name, attachment.fileId, "");
-      if (attachment.previewSize === 0) return;
-      const preview = await downloadPreview(client, attachment);
-      if (process?.alive !== true) return;
-      const isRight = Buffer.from(preview).equals(bytes.subarray(0, PREVIEW_BYTES));
-      history.download(this.name, attachment.fileId, isRight ? "" : "CORRUPT", "preview");
-    } catch (error) {
-      const { reason } = ParleyError.from(error);
-      if (process?.alive === true) history.download(this.name, attachment.fileId, reason);
-    }
-  }
-
-  /** Each call is an operation of its own. */
-  readonly #recorded: ParleyClient["call"] = async (name, fields = {}) => {
-    const { kind } = OPERATIONS[name];
-    const operation = this.#invoke(
-      kind === "write"
-        ? { kind, name, requestId: this.uuid7(), fields: {} }
-        : { kind: "unread", linearizable: false },
-    );
-    const response = await this.#call(operation, name, fields);
-    if (response === undefined) throw new ParleyError("CANCELLED", "the outcome was recorded");
-    const { revision, stale, staleMs } = response as unknown as {
-      revision: number;
-      stale: boolean;
-      staleMs: number;
-    };
-    this.#world.history.complete(
-      operation,
-      kind === "write"
-        ? { kind: "written", revision, response: "" }
-        : { kind: "read", revision, stale: stale || staleMs > 0, messages: [], lastSeq: 0 },
-    );
-    this.#saw(revision);
-    return response;
-  };
-
-  async history(
-    roomId: number,
-    linearizable: boolean,
-    range: Partial<RequestOf<"history">>,
-  ): Promise<readonly Message[]> {
-    const operation = this.#invoke({ kind: "history", roomId, linearizable });
-    const request = { roomId, consistency: linearizable ? 2 : 1, ...range } as const;
-    const response = await this.#call(operation, "history", request);
-    if (response === undefined) return [];
-    this.#world.history.complete(operation, {
-      kind: "read",
-      revision: response.revision,
-      stale: response.stale || response.staleMs > 0,
-      messages: response.messages,
-      lastSeq: response.lastSeq,
-    });
-    this.#shown(roomId, response);
-    this.#saw(response.revision);
-    return response.messages;
-  }
-
-  #shown(
-    roomId: number,
-    { revision, messages }: { readonly revision: number; readonly messages: readonly Message[] },
-  ): void {
-    this.#world.history.shown(this.name, this.accountId, roomId, revision, messages);
-  }
-
-  async unread(linearizable: boolean): Promise<void> {
-    const operation = this.#invoke({ kind: "unread", linearizable });
-    const response = await this.#call(operation, "unread", { consistency: linearizable ? 2 : 1 });
-    if (response === undefined) return;
-    this.#world.history.complete(operation, {
-      kind: "read",
-      revision: response.revision,
-      stale: response.stale || response.staleMs > 0,
-      messages: [],
-      lastSeq: 0,
-    });
-    this.#saw(response.revision);
-  }
-
-  /** The first page of what is found. */
-  async search(query: string, sought: Sought, linearizable: boolean): Promise<void> {
-    const operation = this.#invoke({ kind: "search", linearizable, query, sought });
-    const { pageSize } = sought;
-    const request = { query, pageSize, consistency: linearizable ? 2 : 1 } as const;
-    const response = await this.#call(operation, "search", request);
-    if (response === undefined) return;
-    this.#world.history.complete(operation, {
-      kind: "read",
-      revision: response.revision,
-      stale: response.stale || response.staleMs > 0,
-      messages: response.hits.flatMap(({ message }) => (message === undefined ? [] : [message])),
-      lastSeq: 0,
-    });
-    this.#saw(response.revision);
-  }
-
-  /** Any read whose content is not looked at: its revision must not go back. */
-  async look<N extends CallName>(
-    name: N,
-    fields: Partial<RequestOf<N>>,
-  ): Promise<CallResult<N> | undefined> {
-    const operation = this.#invoke({ kind: "unread", linearizable: false });
-    const response = await this.#call(operation, name, fields);
-    if (response === undefined) return undefined;
-    const { revision, stale, staleMs } = response as unknown as {
-      revision: number;
-      stale: boolean;
-      staleMs: number;
-    };
-    this.#world.history.complete(operation, {
-      kind: "read",
-      revision,
-      stale: stale || staleMs > 0,
-      messages: [],
-      lastSeq: 0,
-    });
-    this.#saw(revision);
-    return response;
-  }
-
-  async pins(roomId: number): Promise<void> {
-    const response = await this.look("listPins", { roomId });
-    if (response !== undefined) this.#shown(roomId, response);
-  }
-
-  async saved(): Promise<readonly Message[]> {
-    const { messages = [], revision = 0 } = (await this.look("listSaved", {})) ?? {};
-    for (const message of messages) this.#shown(message.roomId, { revision, messages: [message] });
-    return messages;
-  }
-
-  async thread(roomId: number, threadRootSeq: number): Promise<CallResult<"thread"> | undefined> {
-    const response = await this.look("thread", { roomId, threadRootSeq });
-    if (response === undefined) return undefined;
-    const { root, messages, revision } = response;
-    this.#shown(roomId, {
-      revision,
-      messages: root === undefined ? messages : [root, ...messages],
-    });
-    return response;
-  }
-
-  /** The members, or who is banned. */
-  async members(roomId: number, banned = false): Promise<void> {
-    const response = await this.look("listMembers", { roomId, banned });
-    if (response === undefined) return;
-    const { revision, members } = response;
-    this.#world.history.members(this.name, this.accountId, roomId, revision, members);
-  }
-
-  /** A write other than a send, with a request id of the application's own. */
-  async write<N extends CallName>(
-    name: N,
-    fields: Partial<RequestOf<N>>,
-  ): Promise<CallResult<N> | undefined> {
-    const requestId = this.uuid7();
-    const operation = this.#invoke({ kind: "write", name, requestId, fields });
-    const response = await this.#call(operation, name, { ...fields, requestId });
-    if (response === undefined) return undefined;
-    const { revision } = response as unknown as { revision: number };
-    this.#world.history.complete(operation, {
-      kind: "written",
-      revision,
-      response: `revision ${revision}`,
-    });
-    this.#saw(revision);
-    return response;
-  }
-
   /** On the device's own clock. */
   uuid7(): string {
     const bytes = this.random.bytes(16);
@@ -462,25 +253,8 @@ export class ClientHost {
     return `${time.slice(0, 8)}-${time.slice(8)}-7${hex.slice(0, 3)}-${variant}${hex.slice(3, 6)}-${hex.slice(6, 18)}`;
   }
 
-  #invoke(kind: Operation["kind"]): Operation {
+  invoke(kind: Operation["kind"]): Operation {
     return this.#world.history.invoke(this.name, this.accountId, this.seenRevision, kind);
-  }
-
-  async #call<N extends CallName>(
-    operation: Operation,
-    name: N,
-    fields: Partial<RequestOf<N>>,
-  ): Promise<CallResult<N> | undefined> {
-    const { sdk, process } = this;
-    if (sdk === undefined || process === undefined) return undefined;
-    const options: CallOptions = { deadlineMs: 20_000 };
-    try {
-      const result = await sdk.call(name, fields, options);
-      return process.alive ? result : undefined;
-    } catch (error) {
-      if (process.alive) this.#world.history.complete(operation, outcomeOf(error));
-      return undefined;
-    }
   }
 
   #sent(operation: Operation, message: Message, replicas: number): void {
@@ -492,7 +266,7 @@ export class ClientHost {
     coverage.add("thread-replies", message.threadRootSeq > 0 ? 1 : 0);
     coverage.add("mentions", message.mentionsRoom || message.mentions.length > 0 ? 1 : 0);
     this.#lastSent = Math.max(this.#lastSent, message.id);
-    this.#saw(message.id);
+    this.saw(message.id);
   }
 
   #sendFailed(operation: Operation, error: unknown): void {
@@ -501,7 +275,7 @@ export class ClientHost {
     this.#world.history.complete(operation, outcomeOf(error));
   }
 
-  #saw(revision: number): void {
+  saw(revision: number): void {
     this.seenRevision = Math.max(this.seenRevision, revision);
   }
 
@@ -558,7 +332,7 @@ export class ClientHost {
     remembered.accountId = accountId;
     remembered.token = token;
     remembered.tokenRevision = revision;
-    this.#saw(revision);
+    this.saw(revision);
   }
 
   #subscribe(sdk: ParleyClient, process: VirtualProcess): void {
@@ -572,7 +346,7 @@ export class ClientHost {
         if (item.kind === "event") {
           this.#remembered.cursor = item.cursor;
           history.subscription(this.name, this.accountId, { kind: "event", event: item.event });
-          this.#saw(item.event.revision);
+          this.saw(item.event.revision);
         } else {
           this.#remembered.cursor = item.revision;
           history.subscription(this.name, this.accountId, {

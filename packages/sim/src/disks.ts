@@ -29,14 +29,14 @@ export class Disks {
 
   /** The server's disk is about to be lost. */
   losing({ raftId, logDisk }: Server): void {
-    this.#lost.push({ raftId, log: logDisk.wholeLog() });
+    this.#lost.push({ raftId, log: [...logDisk.durable.synced] });
   }
 
   /** undefined = no server has this raft id now. */
   durableState(raftId: number): DurableState | undefined {
     const disk = this.#servers.find((one) => one.raftId === raftId)?.logDisk;
     if (disk === undefined) return undefined;
-    return { hardState: disk.durableHardState, lastIndex: disk.durableLastIndex };
+    return { hardState: disk.durable.hardState, lastIndex: disk.durable.synced.length };
   }
 
   /** Of a committed entry, under the one of these memberships under which it has most to spare. */
@@ -60,7 +60,7 @@ export class Disks {
     const term = this.#committedTerms[index - 1];
     const holders = new Set<number>();
     for (const { raftId, logDisk } of this.#servers) {
-      if (logDisk.durableEntry(index)?.term === term) holders.add(raftId);
+      if (logDisk.durable.synced[index - 1]?.term === term) holders.add(raftId);
     }
     for (const { raftId, log } of this.#lost) {
       if (log[index - 1]?.term === term) holders.add(raftId);

@@ -123,8 +123,8 @@ export class Ending {
     const { scheduler, coverage, logAgeMs, runUntil, report } = this.#parts;
     if (logAgeMs > LOG_AGE_MS_MAX) return;
     const servers = this.#runnable();
-    const last = Math.max(...servers.map(({ logDisk }) => logDisk.durableLastIndex));
-    const late = () => servers.find(({ logDisk }) => logDisk.compactedIndex < last);
+    const last = Math.max(...servers.map(({ logDisk }) => logDisk.durable.synced.length));
+    const late = () => servers.find(({ logDisk }) => logDisk.durable.compacted.index < last);
     await runUntil(scheduler.nowUs + 3_000 * logAgeMs, () => late() === undefined);
     coverage.add("logs-forgotten-by-age");
     const detail = `${late()?.name} still has entries that are three times as old as they may be`;
@@ -179,7 +179,7 @@ export class Ending {
     return (
       log !== undefined &&
       log.dataFloor < log.compactedIndex &&
-      witness.logDisk.durableLastIndex < log.compactedIndex
+      witness.logDisk.durable.synced.length < log.compactedIndex
     );
   }
 

@@ -6,11 +6,12 @@ import {
   STATE_VERSION,
   STATE_VERSION_FIRST,
 } from "@parley/chat";
-import { Node, type NodeTuning } from "@parley/chat/server";
-import type { ConfiguredNode, Logger, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
+import { Node } from "@parley/chat/server";
+import type { ConfiguredNode, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
 import { BootstrapRecord, ParleyError } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
 import type { Coverage } from "./coverage.ts";
+import { nodeLogger } from "./node-logger.ts";
 import type { WorldOptions } from "./options.ts";
 import { ChatDisk } from "./world/chat-disk.ts";
 import { MachineClock, ProcessClock, ProcessRandom } from "./world/clock.ts";
@@ -155,7 +156,7 @@ export class Server {
   /** Starts a process. Nothing happens when one runs already. */
   start(): void {
     if (this.process?.alive === true || this.state === "lost") return;
-    const { scheduler, network, trace, random } = this.#world;
+    const { scheduler, network, trace, coverage, options, random } = this.#world;
     this.#incarnation += 1;
     const process = new VirtualProcess(`${this.name}.${this.#incarnation}`, scheduler);
     this.process = process;
@@ -181,7 +182,7 @@ export class Server {
         isFirstStart: this.#incarnation === 1,
         isWitness: this.isWitness,
         priority: this.isWitness ? 0 : this.#priority,
-        tuning: this.#tuning(),
+        tuning: options.tuning,
         stateVersion,
         statusRequiresLogin: false,
         operatorTokenHash: sha256(new TextEncoder().encode(OPERATOR_TOKEN)),
@@ -194,7 +195,7 @@ export class Server {
         transport: peerTransport(network, this.name, process),
         hasher: new SimulatedHasher(clock),
         sha256,
-        logger: this.#logger(),
+        logger: nodeLogger(this.name, trace, coverage),
         onFatal: (error) => this.#failed(process, error),
       },
     );
@@ -352,10 +353,6 @@ export class Server {
     this.process?.resume();
   }
 
-  #tuning(): NodeTuning {
-    return this.#world.options.tuning;
-  }
-
   #serveClients(node: Node, process: VirtualProcess): void {
     const services = node.services;
     if (services === undefined) return;
@@ -383,51 +380,4 @@ export class Server {
       events.onFailed(this.id, error);
     });
   }
-
-  #logger(): Logger {
-    const { trace, coverage } = this.#world;
-    const add = (level: string) => (fields: object, message: string) => {
-      trace.add(this.name, `${level} ${message} ${describe(fields)}`);
-    };
-    return {
-      debug: (fields, message) => {
-        trace.detail(this.name, () => `${message} ${describe(fields)}`);
-        this.#count(message);
-      },
-      info: (fields, message) => {
-        this.#count(message);
-        if ("from" in fields && message === "sent a snapshot" && fields.from !== 0) {
-          coverage.add("copies-resumed");
-        }
-        add("info")(fields, message);
-      },
-      warn: (fields, message) => {
-        this.#count(message);
-        add("warn")(fields, message);
-      },
-      error: add("error"),
-    };
-  }
-
-  #count(message: string): void {
-    const { coverage } = this.#world;
-    if (message === "created a snapshot") coverage.add("copies-made");
-    else if (message === "sent a snapshot") coverage.add("copies-sent");
-    else if (message === "failed to send a snapshot") coverage.add("copies-broken-off");
-    else if (message.startsWith("the leader's process has exited")) coverage.add("death-notices");
-    else if (message.startsWith("this server has been removed"))
-      coverage.add("servers-told-of-removal");
-    else if (message.includes("another server is preferred")) {
-      coverage.add("leadership-to-the-preferred");
-    } else if (message.startsWith("handing over leadership")) coverage.add("hand-overs");
-    else if (message.includes("replaces voter")) coverage.add("dead-voters-replaced");
-  }
-}
-
-function describe(fields: object): string {
-  const keys = Object.keys(fields);
-  if (keys.length === 0) return "";
-  return JSON.stringify(fields, (_key, value: unknown) =>
-    value instanceof Error ? value.message : value,
-  );
 }

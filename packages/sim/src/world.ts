@@ -3,7 +3,6 @@
 // what they run on, `faults/` and `workload/` is what happens to them, `checkers/` is what must
 // hold.
 import type { ConfiguredNode } from "@parley/cluster";
-import type { Entry } from "@parley/raft";
 import { Audience } from "./audience.ts";
 import { SignIns } from "./checkers/sign-ins.ts";
 import { WitnessServesNoChat } from "./checkers/witnesses.ts";
@@ -20,6 +19,7 @@ import type { Violation } from "./observer.ts";
 import type { WorldOptions } from "./options.ts";
 import { DatagramMode, PeerWatch } from "./peer-watch.ts";
 import { Server } from "./server.ts";
+import { ServerWatch } from "./server-watch.ts";
 import { Guests } from "./workload/guests.ts";
 import { Intruder } from "./workload/intruder.ts";
 import { Operator } from "./workload/operator.ts";
@@ -57,10 +57,10 @@ export class World {
   readonly servers: Server[] = [];
   readonly clients: ClientHost[] = [];
   readonly history: History;
-  readonly #audience = new Audience();
-  readonly #disks = new Disks(this.servers);
-  readonly #checkers: Checkers;
-  readonly #nemesis: Nemesis;
+  readonly audience = new Audience();
+  readonly disks = new Disks(this.servers);
+  readonly checkers: Checkers;
+  readonly nemesis: Nemesis;
   readonly #people: People;
   readonly #upgrade: RollingUpgrade;
   readonly #intruder: Intruder;
@@ -69,7 +69,7 @@ export class World {
   readonly #health: Health;
   readonly #operator: Operator;
   readonly #ending: Ending;
-  #leader: { readonly nodeId: number; readonly term: number } = { nodeId: 0, term: 0 };
+  readonly #watch = new ServerWatch(this);
   violation: Violation | undefined;
 
   constructor(options: WorldOptions, traceSink?: (line: string) => void) {
@@ -82,7 +82,7 @@ export class World {
     this.network.leaveUnbounded(CLIENT_SERVICE);
     this.#datagrams = new DatagramMode(options.datagrams, random.branch("datagrams"));
     this.network.filter = this.#datagrams.filter;
-    this.history = new History(this.#audience, this.trace, () => scheduler.nowUs);
+    this.history = new History(this.audience, this.trace, () => scheduler.nowUs);
 
     const nodes: ConfiguredNode[] = [];
     for (let id = 1; id <= options.nodes; id++) {
@@ -96,20 +96,20 @@ export class World {
     for (let i = 1; i <= options.clients; i++) {
       this.clients.push(this.#makeClient(`c${i}`, addresses, random));
     }
-    this.#checkers = new Checkers({
-      audience: this.#audience,
-      report: this.#report,
+    this.checkers = new Checkers({
+      audience: this.audience,
+      report: this.report,
       coverage,
       tuning: options.tuning,
       servers: this.servers,
-      disks: this.#disks,
+      disks: this.disks,
       now: () => scheduler.nowUs,
       isSdk: (client) => this.clients.some((one) => one.name === client),
       servedSinceUs: (client) => this.#health.servedSinceUs(client),
-      isWitness: (raftId) => this.#isWitness(raftId),
-      onLeader: (raftId, term) => this.#elected(raftId, term),
+      isWitness: (raftId) => this.#watch.isWitness(raftId),
+      onLeader: (raftId, term) => this.#watch.elected(raftId, term),
     });
-    const { growth } = this.#checkers;
+    const { growth } = this.checkers;
     this.#health = new Health(
       this.servers,
       this.clients,
@@ -128,8 +128,8 @@ export class World {
       losesFounders: options.losesFounders,
       membership: () => growth.newest,
       membershipsSince: (us) => growth.since(us),
-      leader: () => this.#leaderServer(),
-      onWipe: (server) => this.#wiped(server),
+      leader: () => this.#watch.leader,
+      onWipe: (server) => this.#watch.wiped(server),
     });
     for (const server of this.servers) {
       if (server.id > options.nodes) this.#operator.joinAll(server);
@@ -152,7 +152,7 @@ export class World {
         scheduler,
         network: this.network,
         coverage,
-        report: this.#report,
+        report: this.report,
         someSecret: (prng) => this.#people.someSecret(prng),
         someLink: (prng) => this.#people.someLink(prng),
       },
@@ -170,9 +170,9 @@ export class World {
       network: this.network,
       history: this.history,
       coverage,
-      signIns: new SignIns(this.#report),
+      signIns: new SignIns(this.report),
     });
-    this.#nemesis = new Nemesis({
+    this.nemesis = new Nemesis({
       scheduler,
       network: this.network,
       trace: this.trace,
@@ -181,7 +181,7 @@ export class World {
       options,
       servers: this.servers,
       clients: this.clients,
-      leader: () => this.#leaderServer(),
+      leader: () => this.#watch.leader,
       garbleNextFrame: (from, to) => this.#datagrams.garbleNext(from, to),
       mayLoseDisk: (server) => this.#operator.mayLoseDisk(server),
       canGoOnAlone: (servers) =>
@@ -189,7 +189,7 @@ export class World {
           founders: options.nodes,
           from: (index) => growth.from(index),
         }),
-      mustRest: () => this.#mustFoundersBeFound(),
+      mustRest: () => this.#watch.mustFoundersBeFound(),
     });
 
     this.#ending = new Ending({
@@ -200,21 +200,21 @@ export class World {
       history: this.history,
       people: this.#people,
       operator: this.#operator,
-      nemesis: this.#nemesis,
-      report: this.#report,
+      nemesis: this.nemesis,
+      report: this.report,
       logAgeMs: options.tuning.logAgeMs,
       isOver: () => this.violation !== undefined,
       runUntil: (untilUs, stop) => this.#runUntil(untilUs, stop),
       membership: () => growth.newest,
     });
-    this.#audience.add(this.#intruder);
-    const witnesses = new WitnessServesNoChat(this.servers, this.#report);
-    const watch = new PeerWatch(this.#audience, this.trace, coverage);
+    this.audience.add(this.#intruder);
+    const witnesses = new WitnessServesNoChat(this.servers, this.report);
+    const peers = new PeerWatch(this.audience, this.trace, coverage);
     this.network.onDelivered = (from, to, service, bytes) => {
-      watch.onDelivered(from, to, service, bytes);
+      peers.onDelivered(from, to, service, bytes);
       if (service === CLIENT_SERVICE) witnesses.onDelivered(from, bytes);
     };
-    this.network.onSent = (from, _to, service, bytes) => watch.onSent(from, service, bytes);
+    this.network.onSent = (from, _to, service, bytes) => peers.onSent(from, service, bytes);
   }
 
   /** Lives the whole seed. Resolves with what came of it; never rejects for a violation. */
@@ -231,9 +231,9 @@ export class World {
       // Faults come as soon as the cluster has come into being, which needs all nodes at once.
       await this.#runUntil(10_000_000, () => founders.every((server) => server.state === "up"));
       if (!founders.every((server) => server.state === "up")) {
-        this.#report({ property: "liveness", detail: "the cluster did not come into being" });
+        this.report({ property: "liveness", detail: "the cluster did not come into being" });
       }
-      this.#nemesis.start();
+      this.nemesis.start();
       if (options.spares > 0) this.#operator.start();
       if (options.upgradeAfterUs !== undefined) this.#upgrade.start(options.upgradeAfterUs);
       await this.#runUntil(scheduler.nowUs + options.activeUs);
@@ -243,14 +243,14 @@ export class World {
       this.#operator.stop();
       this.#datagrams.stop();
       if (this.#mayHealQuorumFirst()) await this.#ending.convergeWithQuorum();
-      this.#nemesis.healAll();
+      this.nemesis.healAll();
       await this.#ending.settle();
       await this.#ending.seeEachOther();
       await this.#ending.forget();
       if (this.violation === undefined) this.#checkEnd();
     } catch (error) {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      this.#report({ property: "no exception", detail });
+      this.report({ property: "no exception", detail });
     }
     this.#count();
     for (const server of this.servers) {
@@ -265,17 +265,13 @@ export class World {
       coverage: this.coverage.toJSON(),
       virtualSeconds: scheduler.nowUs / 1e6,
       operations: this.history.operations,
-      faults: this.#nemesis.faults,
+      faults: this.nemesis.faults,
       events: scheduler.executed,
     };
   }
 
-  /** Something that the world itself noticed, such as a rejection that nobody handled. */
-  report(violation: Violation): void {
-    this.#report(violation);
-  }
-
-  readonly #report = (violation: Violation): void => {
+  /** Only the first counts. */
+  readonly report = (violation: Violation): void => {
     if (this.violation !== undefined) return;
     this.violation = violation;
     this.trace.add("checker", `VIOLATION of ${violation.property}: ${violation.detail}`);
@@ -294,57 +290,14 @@ export class World {
   #checkEnd(): void {
     const nodes = this.#ending.content();
     if (nodes === undefined) return;
-    for (const tell of this.#audience.of.atEnd) tell({ nodes });
-  }
-
-  #leaderServer(): Server | undefined {
-    return this.servers.find((one) => one.raftId === this.#leader.nodeId && one.isUp);
-  }
-
-  #wiped(server: Server): void {
-    const { raftId } = server;
-    if (raftId === 0) return;
-    this.#disks.losing(server);
-    for (const tell of this.#audience.of.onRestart) tell(raftId, []);
-    for (const tell of this.#audience.of.onWiped) tell(raftId);
-    if (!this.#mustFoundersBeFound(server)) return;
-    this.coverage.add("founders-all-empty");
-    // Not yet: that starts servers, and this one's disk is lost in a moment.
-    this.scheduler.after(0, () => this.#nemesis.calm());
-  }
-
-  /**
-   * Whether all of the first servers have empty disks, or will once this one's is lost. Then only
-   * members that can call them keep them from making a new cluster: nobody promises anything where
-   * all of those are down or cut off.
-   */
-  #mustFoundersBeFound(next?: Server): boolean {
-    const founders = this.servers.slice(0, this.options.nodes);
-    return founders.every((server) => server === next || server.raftId === 0);
+    for (const tell of this.audience.of.atEnd) tell({ nodes });
   }
 
   /** Looks at queues and at who is served, now and then. */
   #sample(): void {
-    this.#checkers.sample(this.network.longestBacklogBytes(CLIENT_SERVICE));
+    this.checkers.sample(this.network.longestBacklogBytes(CLIENT_SERVICE));
     this.#health.sample();
     this.scheduler.after(SAMPLE_US, () => this.#sample());
-  }
-
-  #elected(nodeId: number, term: number): void {
-    this.coverage.add("elections");
-    if (term <= this.#leader.term) return;
-    if (this.#leader.nodeId !== 0 && this.#leader.nodeId !== nodeId) {
-      this.coverage.add("leader-changes");
-    }
-    if (this.#isWitness(nodeId)) this.coverage.add("witnesses-elected");
-    else if (this.#isWitness(this.#leader.nodeId))
-      this.coverage.add("witnesses-followed-by-data-nodes");
-    this.#leader = { nodeId, term };
-    this.trace.add(`n${nodeId}`, `leads term ${term}`);
-  }
-
-  #isWitness(raftId: number): boolean {
-    return this.servers.some((server) => server.raftId === raftId && server.isWitness);
   }
 
   #makeServer(id: number, nodes: readonly ConfiguredNode[], random: Prng): Server {
@@ -359,126 +312,8 @@ export class World {
       coverage,
       options,
       random: random.branch(`server ${id}`),
-      events: {
-        onLogWrite: (nodeId, write) => {
-          for (const tell of this.#audience.of.onLogWrite) tell(nodeId, write);
-        },
-        onLogDurable: (nodeId, write) => {
-          for (const tell of this.#audience.of.onLogDurable) tell(nodeId, write);
-        },
-        onApplied: (nodeId, batch, entries, hash) => {
-          this.trace.mix(batch.appliedIndex * 16 + nodeId);
-          this.#disks.committed(entries);
-          for (const tell of this.#audience.of.onApplied) tell(nodeId, batch, entries, hash);
-        },
-        onMembership: (nodeId, index, membership) => {
-          for (const tell of this.#audience.of.onMembership) tell(nodeId, index, membership);
-          const isJoint = membership.votersOutgoing.length > 0;
-          if (isJoint && nodeId === this.#leader.nodeId) this.#nemesis.onJoint();
-        },
-        onAdopted: (nodeId, serverUuid) => {
-          for (const tell of this.#audience.of.onAdopted) tell(nodeId, serverUuid);
-        },
-        onReopened: (nodeId, applied, before) => {
-          if (applied < before) this.coverage.add("chat-files-rolled-back");
-          this.trace.add(`n${nodeId}`, `chat file is as of ${applied}, was at ${before}`);
-          this.#checkers.stateMachine.reopened(nodeId, applied);
-          this.#checkTruncation(id, applied);
-        },
-        onInstalled: (nodeId, applied, hash) => {
-          this.trace.add(`n${nodeId}`, `chat file is a copy as of ${applied}`);
-          this.coverage.add("copies-installed");
-          this.#checkers.stateMachine.installed(nodeId, applied, hash);
-        },
-        onLogInstalled: (nodeId) => {
-          const log = this.#server(id).logDisk.durableLog();
-          for (const tell of this.#audience.of.onInstalled) tell(nodeId, log);
-        },
-        committedTerm: (index) => this.#disks.committedTerm(index),
-        onDied: (nodeId) => this.#died(nodeId),
-        onFailed: (nodeId, error) => this.#failed(nodeId, error),
-      },
+      events: this.#watch.eventsOf(id),
     });
-  }
-
-  /** A node may forget only what its chat file has for good. */
-  #checkTruncation(nodeId: number, applied: number): void {
-    const server = this.#server(nodeId);
-    const { compactedIndex } = server.logDisk;
-    if (applied >= compactedIndex) {
-      server.chatFileLost = false;
-      return;
-    }
-    if (server.chatFileLost) {
-      this.coverage.add("chat-files-lost");
-      return;
-    }
-    this.#report({
-      property: "P1 durable",
-      detail: `${server.name} has forgotten its log up to ${compactedIndex}, but its chat file is as of ${applied}`,
-    });
-  }
-
-  #died(nodeId: number): void {
-    const { logDisk, raftId } = this.#server(nodeId);
-    if (raftId === 0) return;
-    const log: Entry[] = logDisk.durableLog();
-    if (raftId === this.#leader.nodeId) this.#countLost(log);
-    for (const tell of this.#audience.of.onRestart) tell(raftId, log);
-  }
-
-  /** A leader is gone, whose disk has this log. */
-  #countLost(log: readonly Entry[]): void {
-    const newest = this.#checkers.growth.from(Number.POSITIVE_INFINITY)[0];
-    if (newest === undefined) return;
-    const { index, membership } = newest;
-    if (membership.votersOutgoing.length > 0) this.coverage.add("leaders-lost-while-joint");
-    const isProposed = log.slice(index).some(({ type }) => type !== "EntryNormal");
-    if (isProposed) this.coverage.add("leaders-lost-with-a-change-proposed");
-  }
-
-  #failed(nodeId: number, error: unknown): void {
-    const server = this.#server(nodeId);
-    const kind = storageErrorKind(error);
-    if (server.damaged && kind === "wiped") {
-      server.state = "lost";
-      this.trace.add(server.name, "is lost for good");
-      if (this.options.spares > 0) this.#replaceDisk(server);
-      return;
-    }
-    // It was taken out, and has learnt of it.
-    if (error instanceof Error && error.name === "StartupError" && !this.#isMember(server)) return;
-    if (kind !== "io" && kind !== "disk-full") {
-      const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      this.#report({ property: "no node fails by itself", detail: `${server.name}: ${detail}` });
-      return;
-    }
-    this.coverage.add("storage-failures");
-    this.#nemesis.supervise(server);
-  }
-
-  /**
-   * As the message says: the files are moved away, and the server is started with an empty disk.
-   */
-  #replaceDisk(server: Server): void {
-    this.scheduler.after(2_000_000, () => {
-      // An operator may have emptied it before.
-      if (server.state !== "lost") return;
-      this.#wiped(server);
-      server.wipe();
-      server.start();
-    });
-  }
-
-  #isMember(server: Server): boolean {
-    const servers = this.#checkers.growth.newest?.servers ?? [];
-    return servers.some(({ raftId }) => raftId === server.raftId);
-  }
-
-  #server(nodeId: number): Server {
-    const server = this.servers.find((one) => one.id === nodeId);
-    if (server === undefined) throw new Error(`there is no node ${nodeId}`);
-    return server;
   }
 
   #makeClient(name: string, servers: readonly string[], random: Prng): ClientHost {
@@ -500,7 +335,7 @@ export class World {
     coverage.add("operations", this.history.operations);
     coverage.add("acknowledged-sends", outcomes.sent);
     coverage.add("unknown-outcomes", outcomes.unknown);
-    this.#checkers.count(coverage);
+    this.checkers.count(coverage);
     coverage.add("links-broken", network.counts.linksBroken);
     coverage.add("keepalive-timeouts", network.counts.keepaliveTimeouts);
     coverage.add("dial-timeouts", network.counts.dialTimeouts);
@@ -520,9 +355,4 @@ export class World {
       }
     }
   }
-}
-
-function storageErrorKind(error: unknown): string | undefined {
-  if (!(error instanceof Error) || error.name !== "StorageError") return undefined;
-  return "kind" in error ? String(error.kind) : undefined;
 }

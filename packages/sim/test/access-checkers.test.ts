@@ -20,6 +20,7 @@ import { RoomAccess } from "../src/checkers/room-access.ts";
 import { SignIns } from "../src/checkers/sign-ins.ts";
 import { Coverage } from "../src/coverage.ts";
 import type { Checker } from "../src/observer.ts";
+import { forgetFound, found, report } from "./histories.ts";
 
 type Changes = AppliedEntry["changes"];
 type Op = NonNullable<Command["op"]>;
@@ -28,13 +29,9 @@ const ROOM = 7;
 const [ANNA, BOB, CAROL] = [1, 2, 3];
 const [PUBLIC, PRIVATE] = [1, 2] as const;
 
-let found: string[] = [];
 let index = 0;
-const report = ({ detail }: { detail: string }): void => {
-  found.push(detail);
-};
 beforeEach(() => {
-  found = [];
+  forgetFound();
   index = 0;
 });
 
@@ -88,7 +85,7 @@ describe("room access", () => {
   test("whoever is banned reads nothing, until an admin lets them in", () => {
     apply(checker, ANNA, ban(BOB), [goes(BOB)]);
     expect([reads(BOB), reads(BOB, index - 1), reads(CAROL)]).toEqual([false, true, true]);
-    found = [];
+    forgetFound();
     apply(checker, ANNA, invite(BOB), [comes(BOB)]);
     expect(found).toEqual([]);
     expect(reads(BOB)).toBe(true);

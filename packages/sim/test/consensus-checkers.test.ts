@@ -12,14 +12,9 @@ import { Autopilot } from "../src/checkers/autopilot.ts";
 import { CommitRule } from "../src/checkers/commit-rule.ts";
 import { DurablePromises, type DurableState } from "../src/checkers/durable-promises.ts";
 import { LeadershipTransfer } from "../src/checkers/leadership-transfer.ts";
+import { forgetFound, found, report } from "./histories.ts";
 
-let found: string[] = [];
-const report = ({ detail }: { detail: string }): void => {
-  found.push(detail);
-};
-beforeEach(() => {
-  found = [];
-});
+beforeEach(forgetFound);
 
 function message(from: number, to: number, type: string, term: number, index = 0, commit = 0) {
   return { from, to, type, term, reject: false, index, commit };
@@ -76,7 +71,7 @@ describe("durable promises", () => {
       [hard(3, 1), hard(2, 1)],
       [hard(3, 1, 5), hard(3, 1, 4)],
     ] as const) {
-      found = [];
+      forgetFound();
       const checker = checkerOf(hard(0, 0));
       checker.onLogWrite(2, { hardState: before, entries: [] });
       expect(found).toEqual([]);

@@ -51,12 +51,12 @@ test("a write is durable when its promise resolves, and not before", async () =>
   store.append(write(entry(1, 1))).then(() => {
     resolved = true;
   });
-  expect(disk.durableLastIndex).toBe(0);
+  expect(disk.durable.synced.length).toBe(0);
   await scheduler.run(scheduler.nowUs + 500);
   expect(resolved).toBe(false);
   await scheduler.run(scheduler.nowUs + 50_000);
   expect(resolved).toBe(true);
-  expect(disk.durableLastIndex).toBe(1);
+  expect(disk.durable.synced.length).toBe(1);
 });
 
 test("writes that arrive during a sync share the next one", async () => {
@@ -64,7 +64,7 @@ test("writes that arrive during a sync share the next one", async () => {
   const { store } = await boot();
   for (let i = 1; i <= 5; i++) store.append(write(entry(i, 1)));
   await scheduler.run(scheduler.nowUs + 100_000);
-  expect(disk.durableLastIndex).toBe(5);
+  expect(disk.durable.synced.length).toBe(5);
   expect(disk.counts.syncsShared).toBe(1);
 });
 
@@ -80,12 +80,12 @@ test("a crash keeps what was synced, and what was being written as a whole or no
     store.append(write(entry(4, 1), entry(5, 1)));
     store.append(write(entry(6, 1)));
     process.kill();
-    expect(disk.durableLastIndex).toBeGreaterThanOrEqual(3);
-    expect(disk.durableLog().map((one) => one.index)).toEqual(
-      Array.from({ length: disk.durableLastIndex }, (_, i) => i + 1),
+    expect(disk.durable.synced.length).toBeGreaterThanOrEqual(3);
+    expect(disk.durable.entries.map((one) => one.index)).toEqual(
+      Array.from({ length: disk.durable.synced.length }, (_, i) => i + 1),
     );
     const { lastIndex, isUnproven } = await (await boot()).state;
-    expect(lastIndex).toBe(disk.durableLastIndex);
+    expect(lastIndex).toBe(disk.durable.synced.length);
     kept.add(`${lastIndex}${isUnproven === true ? " torn" : ""}`);
   }
   expect([...kept].sort()).toEqual(["3", "3 torn", "5"]);
@@ -98,7 +98,7 @@ test("a write that replaces a tail is durable as a whole, and is no wiped disk",
   await scheduler.run(scheduler.nowUs + 100_000);
   store.append(write(entry(2, 2)));
   await scheduler.run(scheduler.nowUs + 100_000);
-  expect(disk.durableLog().map((one) => one.term)).toEqual([1, 2]);
+  expect(disk.durable.entries.map((one) => one.term)).toEqual([1, 2]);
   process.kill();
   const { state } = await boot();
   expect((await state).lastTerm).toBe(2);
@@ -133,9 +133,9 @@ describe("failures", () => {
     disk.stall(3_000_000);
     store.append(write(entry(1, 1)));
     await scheduler.run(scheduler.nowUs + 2_900_000);
-    expect(disk.durableLastIndex).toBe(0);
+    expect(disk.durable.synced.length).toBe(0);
     await scheduler.run(scheduler.nowUs + 300_000);
-    expect(disk.durableLastIndex).toBe(1);
+    expect(disk.durable.synced.length).toBe(1);
   });
 
   test("P9: a flipped byte that shortens the log makes the disk count as wiped", async () => {
@@ -160,7 +160,7 @@ describe("failures", () => {
     });
     process.pause();
     await scheduler.run(scheduler.nowUs + 100_000);
-    expect(disk.durableLastIndex).toBe(1);
+    expect(disk.durable.synced.length).toBe(1);
     expect(resolved).toBe(false);
     process.resume();
     await scheduler.run(scheduler.nowUs + 100_000);

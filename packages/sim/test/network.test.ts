@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type Connection, type ConnectionEnd, Network } from "../src/world/network.ts";
+import type { Connection, ConnectionEnd } from "../src/world/connection.ts";
+import { Network } from "../src/world/network.ts";
 import { Prng } from "../src/world/prng.ts";
 import { VirtualProcess } from "../src/world/process.ts";
 import { Scheduler } from "../src/world/scheduler.ts";

@@ -48,7 +48,7 @@ function servers(ids: readonly number[], commit = 10, changes: readonly Uint8Arr
   const whole = [...log, ...last].map((entry, at) => ({ ...entry, term: 1, index: at + 1 }));
   return ids.map((id) => ({
     ...{ id, raftId: id, isWitness: WITNESSES.includes(id) },
-    logDisk: { durableHardState: { commit }, wholeLog: () => whole as never },
+    logDisk: { durable: { hardState: { commit }, synced: whole as never } },
   }));
 }
 

@@ -95,9 +95,9 @@ test("P6: a witness that leads and takes what a client wants is found out, a cha
 
 function floorOf(logs: Readonly<Record<number, readonly [begin: number, last: number]>>) {
   const found: string[] = [];
-  const disks = Object.entries(logs).map(([raftId, [compactedIndex, durableLastIndex]]) => ({
+  const disks = Object.entries(logs).map(([raftId, [index, length]]) => ({
     raftId: Number(raftId),
-    logDisk: { compactedIndex, durableLastIndex },
+    logDisk: { durable: { compacted: { index }, synced: { length } } },
   }));
   const role = (raftId: number) =>
     raftId === 3 ? MemberRole.MEMBER_ROLE_WITNESS : MemberRole.MEMBER_ROLE_VOTER;

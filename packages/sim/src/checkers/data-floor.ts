@@ -8,7 +8,12 @@ const PROPERTY = "data floor";
 
 export interface Disk {
   readonly raftId: number;
-  readonly logDisk: { readonly compactedIndex: number; readonly durableLastIndex: number };
+  readonly logDisk: {
+    readonly durable: {
+      readonly compacted: { readonly index: number };
+      readonly synced: { readonly length: number };
+    };
+  };
 }
 
 /** A floor announced under a membership that others may not have applied yet. */
@@ -86,7 +91,7 @@ export class DataFloor implements Checker {
       if (witnesses.has(raftId)) continue;
       // A wiped disk belongs to no member.
       if (!voters.includes(raftId) && !votersOutgoing.includes(raftId)) continue;
-      const last = logDisk.durableLastIndex;
+      const last = logDisk.durable.synced.length;
       if (last < this.#floor) {
         this.#say(
           `the data voter r${raftId} has the log up to ${last}, the floor is ${this.#floor}`,
@@ -95,7 +100,7 @@ export class DataFloor implements Checker {
       // It may be about to lose its vote.
       if (this.#ahead.length > 0) continue;
       for (const other of this.#disks) {
-        const begin = other.logDisk.compactedIndex;
+        const begin = other.logDisk.durable.compacted.index;
         if (!witnesses.has(other.raftId) || begin <= last) continue;
         this.#say(
           `the witness r${other.raftId} has forgotten its log up to ${begin}, the data voter r${raftId} has it up to ${last}`,

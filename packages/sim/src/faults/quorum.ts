@@ -10,8 +10,10 @@ export interface Survivor {
   readonly raftId: number;
   readonly isWitness: boolean;
   readonly logDisk: {
-    readonly durableHardState: { readonly commit: number };
-    wholeLog(): readonly Entry[];
+    readonly durable: {
+      readonly hardState: { readonly commit: number };
+      readonly synced: readonly Entry[];
+    };
   };
 }
 
@@ -65,13 +67,13 @@ export function canGoOnAlone(servers: readonly Survivor[], { from, founders }: G
     const ours = servers.filter((server) => isMember(server) && half.includes(server.raftId));
     return ours.length > half.length / 2 && ours.some(({ isWitness }) => !isWitness);
   };
-  const known = Math.min(...voting.map(({ logDisk }) => logDisk.durableHardState.commit));
+  const known = Math.min(...voting.map(({ logDisk }) => logDisk.durable.hardState.commit));
   const past = from(known).flatMap(({ membership }) =>
     membership.votersOutgoing.length === 0
       ? [membership.voters]
       : [membership.voters, membership.votersOutgoing],
   );
-  const future = voting.flatMap(({ logDisk }) => comingVoters(newest, logDisk.wholeLog()));
+  const future = voting.flatMap(({ logDisk }) => comingVoters(newest, logDisk.durable.synced));
   // A leader may take a learner that has just fallen silent for one that has caught up.
   const meant = records.filter(
     ({ raftId, role, nodeId }) =>

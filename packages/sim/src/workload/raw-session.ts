@@ -14,7 +14,8 @@ import {
   type ResponseOf,
   ServerFrame,
 } from "@parley/protocol";
-import type { Connection, Network } from "../world/network.ts";
+import type { Connection } from "../world/connection.ts";
+import type { Network } from "../world/network.ts";
 import type { VirtualProcess } from "../world/process.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import { CLIENT_SERVICE } from "../world/transports.ts";

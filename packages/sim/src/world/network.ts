@@ -1,33 +1,16 @@
 // The virtual network: machines that dial one another, connections of two pipes, and everything
 // that can go wrong between machines. It knows nothing of what the frames mean.
+import {
+  type Connection,
+  type ConnectionEvents,
+  End,
+  type Listener,
+  type Machine,
+} from "./connection.ts";
 import { Pipe, type PipeConditions } from "./pipe.ts";
 import type { Prng } from "./prng.ts";
 import type { VirtualProcess } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
-
-/** How a connection ended for one of its ends. */
-export type ConnectionEnd = "closed" | "refused" | "timeout";
-
-export interface ConnectionEvents {
-  onOpen(): void;
-  onFrame(bytes: Uint8Array): void;
-  /** Once, last. */
-  onEnd(end: ConnectionEnd, detail: string): void;
-  onDrain(): void;
-}
-
-/** One end of a connection, as the process on it sees it. */
-export interface Connection {
-  readonly remote: string;
-  /** False = the backlog is full, or the connection is over, and the frame is dropped. */
-  send(bytes: Uint8Array): boolean;
-  /** Ends it after what has been sent. No event follows on this side. */
-  close(): void;
-  backlogBytes(): number;
-}
-
-/** What a listener does with a connection that somebody dialled. */
-export type Accept = (connection: Connection) => ConnectionEvents;
 
 /** May change, drop or multiply a frame on its way; undefined = none is at work. */
 export type FrameFilter = (
@@ -46,89 +29,6 @@ export interface NetworkOptions {
   readonly dialTimeoutUs: number;
   /** A connection whose frames have been stuck for this long is given up by its ends. */
   readonly keepaliveUs: number;
-}
-
-interface Listener {
-  readonly process: VirtualProcess;
-  readonly accept: Accept;
-}
-
-interface Machine {
-  readonly name: string;
-  powered: boolean;
-  readonly listeners: Map<string, Listener>;
-  /** A connection made before it is unknown to a machine that has been switched off since. */
-  boots: number;
-}
-
-class End implements Connection {
-  readonly process: VirtualProcess;
-  readonly machine: Machine;
-  /** Which run of the machine it belongs to: after a power cut nobody there knows it. */
-  readonly boot: number;
-  readonly remote: string;
-  events: ConnectionEvents | undefined;
-  out: Pipe | undefined;
-  /** The process has closed it, and hears nothing more of it. */
-  closed = false;
-  /** The network has given it up; its end is told, or on its way to the process. */
-  ended = false;
-  unreachableSinceUs: number | undefined;
-  /** What the process wrote before the connection was open. */
-  #early: Uint8Array[] = [];
-
-  constructor(process: VirtualProcess, machine: Machine, remote: string) {
-    this.process = process;
-    this.machine = machine;
-    this.boot = machine.boots;
-    this.remote = remote;
-  }
-
-  get over(): boolean {
-    return this.closed || this.ended;
-  }
-
-  send(bytes: Uint8Array): boolean {
-    if (this.closed || !this.process.alive) return false;
-    // A process that has not heard of the end yet writes into the void.
-    if (this.ended) return true;
-    if (this.out !== undefined) return this.out.send(bytes);
-    this.#early.push(bytes);
-    return true;
-  }
-
-  open(pipe: Pipe): void {
-    this.out = pipe;
-    for (const bytes of this.#early) pipe.send(bytes);
-    this.#early = [];
-  }
-
-  close(): void {
-    if (this.closed || !this.process.alive) return;
-    this.closed = true;
-    this.out?.finish();
-  }
-
-  backlogBytes(): number {
-    return this.out?.backlogBytes ?? 0;
-  }
-
-  tell(action: (events: ConnectionEvents) => void): void {
-    if (this.over) return;
-    this.process.deliver(() => {
-      if (!this.closed && this.events !== undefined) action(this.events);
-    });
-  }
-
-  tellEnd(end: ConnectionEnd, detail: string): void {
-    if (this.over) return;
-    this.tell((events) => {
-      this.closed = true;
-      events.onEnd(end, detail);
-    });
-    this.ended = true;
-    this.out?.cut();
-  }
 }
 
 interface Pair {
@@ -195,7 +95,12 @@ export class Network {
   }
 
   /** Takes connections to `service` on the process's machine until the process dies. */
-  listen(machineName: string, service: string, process: VirtualProcess, accept: Accept): void {
+  listen(
+    machineName: string,
+    service: string,
+    process: VirtualProcess,
+    accept: Listener["accept"],
+  ): void {
     const machine = this.#machine(machineName);
     const listener: Listener = { process, accept };
     machine.listeners.set(service, listener);

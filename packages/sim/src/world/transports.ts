@@ -6,7 +6,8 @@ import type {
   OutgoingLinkEvents,
   PeerTransport,
 } from "@parley/cluster";
-import type { Connection, Network } from "./network.ts";
+import type { Connection } from "./connection.ts";
+import type { Network } from "./network.ts";
 import type { VirtualProcess } from "./process.ts";
 
 export const PEER_SERVICE = "peer";
