@@ -1,5 +1,5 @@
 // Planted bugs of the chat state, the node's service and the client SDK.
-import type { Mutant } from "./mutant.ts";
+import { type Mutant, onlyFaults } from "./mutant.ts";
 
 export const CHAT_MUTANTS: readonly Mutant[] = [
   {
@@ -112,6 +112,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     ],
     caughtBy: ["profiles, saved messages and groups"],
     seedsMax: 8,
+    worlds: onlyFaults({ "client-crash": 1 }, 700_000),
   },
   {
     name: "saved-read-after-leaving",

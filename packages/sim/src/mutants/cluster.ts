@@ -36,9 +36,18 @@ const FORGETFUL = {
   spares: 0,
   damageDisk: false,
   healsQuorumFirst: false,
+  // A frame that is held back across a restart would acknowledge what the disk has forgotten.
+  datagrams: undefined,
+  // A server that restarts alone is rightly told that it is wiped.
+  upgradeAfterUs: undefined,
   ...onlyFaults({ "kill-all": 1 }, 4_000_000),
+  // Followers learn late that what they have acknowledged is committed.
+  network: {
+    ...{ latencyUsMin: 20_000, latencyUsMean: 30_000, bytesPerSecond: 100_000_000 },
+    ...{ backlogBytesMax: 2 ** 24, dialTimeoutUs: 1_000_000, keepaliveUs: 2_000_000 },
+  },
   logDisk: {
-    ...{ syncUsMin: 300, syncUsMean: 5_000, readUsMean: 100 },
+    ...{ syncUsMin: 300, syncUsMean: 800, readUsMean: 100 },
     ...{ capacityBytes: 2 ** 33, forgetsNewest: true },
   },
 } as const;
@@ -197,7 +206,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
       },
       ...UNVERIFIED,
     ],
-    caughtBy: ["State Machine Safety", LIVENESS, NODE_STOPS],
+    caughtBy: ["State Machine Safety", "files", LIVENESS, NODE_STOPS],
     seedsMax: 3,
     worlds: { ...COPYING, ...onlyFaults({ kill: 2, "copy-damaged": 4 }, 700_000) },
   },
