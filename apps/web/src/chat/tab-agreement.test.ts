@@ -95,6 +95,17 @@ test("of two tabs that both found no claim, the later writer tells", async () =>
   expect(await answers([first, world.tab().claim("1:7")])).toEqual([false, true]);
 });
 
+test("if a stale write wipes out a claim that both tabs saw, one tells", async () => {
+  const claims = [world.tab().claim("1:7"), world.tab().claim("1:7")];
+  world.cookie.set("");
+  expect(await answers(claims)).toEqual([true, false]);
+});
+
+test("without cookies, a tab tells", async () => {
+  const tab = tabAgreement({ get: () => "", set() {} }, () => false);
+  expect(await answers([tab.claim("1:7")])).toEqual([true]);
+});
+
 test("a focused tab stops a burst that it hasn't received, and a tab at another address", async () => {
   const [seen, hidden] = [world.tab(() => true), world.tab()];
   const burst = Array.from({ length: 200 }, (_, seq) => hidden.claim(`1:${seq}`));

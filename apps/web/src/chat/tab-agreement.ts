@@ -8,6 +8,8 @@ export type TabChannel = Pick<BroadcastChannel, "postMessage" | "onmessage" | "c
 export const ANSWER_MS = 1_000;
 const CLAIMS_MAX = 40;
 
+const pause = () => new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
+
 export function tabAgreement(cookie: SharedCookie, isLookedAt: () => boolean, tabs?: TabChannel) {
   const id = Math.random().toString(36).slice(2, 8);
   const pending = new Set<string>();
@@ -27,8 +29,13 @@ export function tabAgreement(cookie: SharedCookie, isLookedAt: () => boolean, ta
       if (isLookedAt()) return false;
       pending.add(key);
       tabs?.postMessage({ kind: "ask", key });
-      await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
-      // If the claim was lost, a repeat is better than silence.
+      await pause();
+      // Tabs that write at once can wipe out each other's claims.
+      if (ownerOf(key) === undefined) {
+        write(key);
+        await pause();
+      }
+      // If the claim was lost again, a repeat is better than silence.
       return pending.delete(key) && !isLookedAt() && (ownerOf(key) ?? id) === id;
     },
     close(): void {
