@@ -54,6 +54,7 @@ export interface CheckersParts {
   /** Since when this client could have been served, without a break. */
   servedSinceUs(client: string): number;
   isWitness(raftId: number): boolean;
+  isCutOffFromLeader(server: Server): boolean;
   onLeader(raftId: number, term: number): void;
 }
 
@@ -93,9 +94,9 @@ export class Checkers {
       const voters = growth.newest?.voters ?? [];
       return servers
         .filter(({ raftId }) => voters.includes(raftId))
-        .map(({ clock, isUp, suspendedBy }) => ({
-          clock,
-          isRunning: isUp && suspendedBy === undefined,
+        .map((one) => ({
+          clock: one.clock,
+          isRunning: one.isUp && one.suspendedBy === undefined && !parts.isCutOffFromLeader(one),
         }));
     });
     audience.add(

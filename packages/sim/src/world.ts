@@ -107,6 +107,7 @@ export class World {
       isSdk: (client) => this.clients.some((one) => one.name === client),
       servedSinceUs: (client) => this.#health.servedSinceUs(client),
       isWitness: (raftId) => this.#watch.isWitness(raftId),
+      isCutOffFromLeader: ({ name }) => this.network.isCut(name, this.#watch.leader?.name ?? name),
       onLeader: (raftId, term) => this.#watch.elected(raftId, term),
     });
     const { growth } = this.checkers;

@@ -352,6 +352,33 @@ test("clocks: a wrong date is caught while most voters run and have right clocks
   expect(wrongDate([false, false, true], 3)).toBe(false);
 });
 
+test("clocks: a future date that most agreed on may stay only until the state version rises", () => {
+  let [nowUs, aheadMs] = [0, 3_600_000];
+  const clock = { wallMs: () => EPOCH_MS + nowUs / 1_000 + aheadMs };
+  const voters = () => [{ clock, isRunning: true }];
+  const clocks = new Clocks(
+    report,
+    new Coverage(),
+    () => true,
+    () => nowUs,
+    voters,
+  );
+  clocks.sample();
+  [nowUs, aheadMs] = [20_000_000, 0];
+  const date = (seq: number, hours: number) => {
+    const dated = message(seq, { sentAtMs: EPOCH_MS + hours * 3_600_000 });
+    clocks.onOutcome({ ...sending(`m${seq}`), invokedUs: nowUs }, sent(dated));
+  };
+  clocks.onApplied(
+    1,
+    batch({ index: 103, changes: [{ kind: "state-version", stateVersion: 21 }] }),
+  );
+  date(1, 1);
+  date(2, 2);
+  date(4, 1);
+  expect(found).toEqual([expect.stringMatching(/^message 2/), expect.stringMatching(/^message 4/)]);
+});
+
 test("P11 catches a queue beyond its bound", () => {
   const checker = new P11Bounded(report);
   checker.sample(LIMITS.sessionBacklogBytesMax);

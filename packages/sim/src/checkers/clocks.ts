@@ -1,5 +1,6 @@
 // Clocks may jump by years. While a majority of voters runs with correct clocks, timestamps are
 // correct and no request is refused because of the time.
+import type { AppliedBatch } from "@parley/chat";
 import type { Coverage } from "../coverage.ts";
 import type { Checker, Operation, Outcome, Report } from "../observer.ts";
 import { EPOCH_MS } from "../world/clock.ts";
@@ -11,10 +12,12 @@ const RIGHT_MS = 6_000;
 const WRONG_MS_MAX = 10_000;
 /** Until all nodes have heard that a clock is right again. */
 const SETTLING_US = 5_000_000;
+/** Before this state version, dates never go back. */
+const DATES_SINCE = 20;
 
 export interface VotersClock {
   readonly clock: { wallMs(): number };
-  /** Its messages reach the others. */
+  /** Its messages reach the leader. */
   readonly isRunning: boolean;
 }
 
@@ -26,6 +29,9 @@ export class Clocks implements Checker {
   readonly #now: () => number;
   readonly #voters: () => readonly VotersClock[];
   #wrongUs = 0;
+  /** The latest date that a clock had while it was not outvoted. */
+  #agreedMs = 0;
+  #datesGoBackFrom = Number.POSITIVE_INFINITY;
 
   constructor(
     report: Report,
@@ -49,8 +55,18 @@ export class Clocks implements Checker {
     const right = voters.filter(
       ({ clock, isRunning }) => isRunning && Math.abs(clock.wallMs() - nowMs) <= RIGHT_MS,
     );
-    if (2 * right.length <= voters.length) this.#wrongUs = this.#now();
-    else if (right.length < voters.length) this.#coverage.add("wrong-clocks-outvoted");
+    if (2 * right.length <= voters.length) {
+      this.#wrongUs = this.#now();
+      this.#agreedMs = Math.max(this.#agreedMs, ...voters.map(({ clock }) => clock.wallMs()));
+    } else if (right.length < voters.length) this.#coverage.add("wrong-clocks-outvoted");
+  }
+
+  onApplied(_nodeId: number, { entries }: AppliedBatch): void {
+    for (const { index, changes } of entries) {
+      if (changes.some((one) => one.kind === "state-version" && one.stateVersion >= DATES_SINCE)) {
+        this.#datesGoBackFrom = Math.min(this.#datesGoBackFrom, index);
+      }
+    }
   }
 
   onOutcome({ client, kind, invokedUs }: Operation, outcome: Outcome): void {
@@ -62,9 +78,10 @@ export class Clocks implements Checker {
       this.#say(`${client}: ${kind.kind} is refused as too old`);
     }
     if (outcome.kind !== "sent") return;
-    const { sentAtMs, seq } = outcome.message;
+    const { id, sentAtMs, seq } = outcome.message;
     const earlyMs = EPOCH_MS + invokedUs / 1000 - sentAtMs;
-    const lateMs = sentAtMs - EPOCH_MS - this.#now() / 1000;
+    const stuckMs = id < this.#datesGoBackFrom ? this.#agreedMs : 0;
+    const lateMs = sentAtMs - Math.max(stuckMs, EPOCH_MS + this.#now() / 1000);
     const wrongMs = Math.round(Math.max(earlyMs, lateMs));
     if (wrongMs > WRONG_MS_MAX) this.#say(`message ${seq} of ${client} is dated ${wrongMs} ms off`);
   }
