@@ -8,6 +8,8 @@ const NODE_MODULES = "**/node_modules/**";
 const BROWSER = "tests/browser/**/*.test.ts";
 /** They run whole simulated clusters, mostly in processes of their own. */
 const WORLDS = "packages/sim/test/{determinism,mutants,seeds}.test.ts";
+/** They change the environment of their process. */
+const PLATFORM = "packages/platform/src/*.test.ts";
 /** One overloads the machine on purpose. The other watches how long the page is busy. */
 const ALONE = ["tests/e2e/busy-machine.test.ts", "tests/browser/far-too-much.test.ts"];
 
@@ -63,7 +65,7 @@ export default defineConfig(({ mode }) => {
               "apps/web/src/**/*.test.{ts,tsx}",
               "bench/**/*.test.ts",
             ],
-            exclude: [...exclude, WORLDS],
+            exclude: [...exclude, WORLDS, PLATFORM],
             setupFiles: BRIEF_PROPERTIES,
             // What all share is loaded once, which halves the processor time.
             isolate: false,
@@ -72,7 +74,12 @@ export default defineConfig(({ mode }) => {
         {
           test: {
             name: "processes",
-            include: ["apps/parley/src/**/*.test.ts", "tests/**/*.test.ts", WORLDS],
+            include: [
+              "apps/{command,dev,parley,server}/src/**/*.test.ts",
+              PLATFORM,
+              "tests/**/*.test.ts",
+              WORLDS,
+            ],
             exclude: [...exclude, BROWSER, ...ALONE],
             setupFiles: BRIEF_PROPERTIES,
           },

@@ -1,6 +1,6 @@
 // Bundles `parley` in a clone, if a source has changed. A bundled server starts in half the
 // processor time. Without a current bundle, `parley` runs its sources.
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUNDLES, freshBundle, RECORD, ROOT, writtenAtMs } from "../apps/parley/bin/bundle.mjs";
 
@@ -8,8 +8,7 @@ import { BUNDLES, freshBundle, RECORD, ROOT, writtenAtMs } from "../apps/parley/
 const MANIFESTS = [
   "scripts/bundler.mjs",
   "node_modules/.package-lock.json",
-  "apps/parley/package.json",
-  ...readdirSync(join(ROOT, "packages")).map((name) => `packages/${name}/package.json`),
+  ...globSync("{apps,packages}/*/package.json", { cwd: ROOT }),
 ];
 /** Older bundles stay, because a running server loads some chunks late. */
 const BUNDLES_KEPT = 20;

@@ -12,6 +12,7 @@ const LAYERS = {
   "packages/protocol": ["@bufbuild/protobuf", "@grpc/grpc-js"],
   "packages/chat": ["@parley/protocol", "node:sqlite"],
   "packages/cluster": ["@parley/raft", "@parley/protocol"],
+  "packages/node": ["@parley/chat", "@parley/cluster", "@parley/protocol"],
   "packages/store": [
     "@parley/raft",
     "@parley/chat",
@@ -21,7 +22,7 @@ const LAYERS = {
   ],
   "packages/client": ["@parley/protocol"],
   "packages/sim": ["@parley/*", "node:*"],
-  "apps/parley": ["@parley/*", "node:*", "*"],
+  "apps/parley": ["@parley/command", "@parley/dev", "@parley/platform", "commander"],
   "apps/web": [
     "@parley/client/browser",
     "@parley/client/files",
@@ -42,7 +43,7 @@ const LAYERS = {
 
 /** Files that may import more: the chat's server, and the client's adapters to a platform. */
 const EXTRA_IMPORTS = {
-  "packages/chat/src/server/": ["@parley/cluster"],
+  "packages/chat/src/service/": ["@parley/cluster"],
   "packages/chat/src/features/avatars": ["image-size/*"],
   "packages/chat/src/search/segments": ["node:zlib"],
   "packages/client/src/grpc": ["@grpc/grpc-js", "node:*"],
@@ -51,7 +52,7 @@ const EXTRA_IMPORTS = {
   "packages/client/src/platform": ["@noble/hashes/*"],
 };
 
-const DETERMINISTIC = ["packages/raft", "packages/chat", "packages/cluster"];
+const DETERMINISTIC = ["packages/raft", "packages/chat", "packages/cluster", "packages/node"];
 const BANNED = [
   [/\bDate\b(?!\w)/, "Date"],
   [/\bMath\.random\b/, "Math.random"],

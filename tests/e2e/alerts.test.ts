@@ -6,11 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { segmentNumbers, segmentPath } from "@parley/store/files";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { writePair } from "../../apps/parley/src/certs/folder.ts";
-import { TestAuthority } from "../../apps/parley/test/support/test-authority.ts";
+import { writePair } from "../../apps/command/src/certs/folder.ts";
 import { Ann } from "../harness/ann.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { deployed, Prometheus } from "../harness/prometheus.ts";
+import { TestAuthority } from "../harness/test-authority.ts";
 import { canMount, DISK_BYTES, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
 
 const SETTINGS = {

@@ -14,7 +14,8 @@ const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** Fills `folder` with the sources, and with links to the packages that are installed here. */
 function copySourcesTo(folder: string, ...more: readonly string[]): void {
   const filter = (path: string) => !path.endsWith("/dist");
-  const parts = ["package.json", "apps/parley", "packages", "scripts", "node_modules/@parley"];
+  const programs = ["command", "dev", "parley", "server"].map((name) => `apps/${name}`);
+  const parts = ["package.json", ...programs, "packages", "scripts", "node_modules/@parley"];
   for (const part of [...parts, ...more]) {
     const options = { recursive: true, verbatimSymlinks: true, filter };
     fs.cpSync(join(ROOT, part), join(folder, part), options);
@@ -44,7 +45,7 @@ test("runs, but never when a source has changed since", ({ onTestFinished }) => 
   const [bundle] = fs.readdirSync(join(folder, "apps/parley/dist"));
   setVersion(`apps/parley/dist/${bundle}/version.js`, "of the bundle");
   expect(version()).toBe("of the bundle");
-  setVersion("apps/parley/src/version.ts", "of the sources");
+  setVersion("packages/platform/src/version.ts", "of the sources");
   expect(version()).toBe("of the sources");
   expect(build()).toMatch(/^Bundling[^\n]*$/);
   expect(version()).toBe("of the sources");

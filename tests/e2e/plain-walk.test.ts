@@ -4,8 +4,8 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { claimFreePorts } from "../../apps/parley/src/dev/ports.ts";
-import { PARLEY, runCommand } from "../../apps/parley/test/support/command-line.ts";
+import { claimFreePorts } from "../../apps/dev/src/ports.ts";
+import { PARLEY, runCommand } from "../harness/command-line.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 

@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { PARLEY, runCommand } from "../../apps/parley/test/support/command-line.ts";
-import { eventually, freePort } from "../../apps/parley/test/support/running-server.ts";
+import { PARLEY, runCommand } from "../harness/command-line.ts";
+import { eventually, freePort } from "../harness/running-server.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
 

@@ -16,10 +16,10 @@ import {
   RoomVisibility,
 } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { writePair } from "../../apps/parley/src/certs/folder.ts";
-import { EXPIRED, NOT_YET, TestAuthority } from "../../apps/parley/test/support/test-authority.ts";
+import { writePair } from "../../apps/command/src/certs/folder.ts";
 import { parley } from "../harness/command.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { EXPIRED, NOT_YET, TestAuthority } from "../harness/test-authority.ts";
 
 let lab: TestAuthority;
 let other: TestAuthority;

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { claimFreePorts, type PortClaim } from "../../apps/parley/src/dev/ports.ts";
+import { claimFreePorts, type PortClaim } from "../../apps/dev/src/ports.ts";
 import { parley, type Ran } from "./command.ts";
 import { until } from "./dev-cluster.ts";
 import { ServerProcess } from "./server-process.ts";

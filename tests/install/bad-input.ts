@@ -1,8 +1,8 @@
 // What goes wrong on a new machine. Each case ends with an explanation, not a stack trace.
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { writePair } from "../../apps/parley/src/certs/folder.ts";
-import { EXPIRED, TestAuthority } from "../../apps/parley/test/support/test-authority.ts";
+import { writePair } from "../../apps/command/src/certs/folder.ts";
+import { EXPIRED, TestAuthority } from "../harness/test-authority.ts";
 import {
   COMMAND,
   configure,

@@ -2,7 +2,7 @@
 import { existsSync, globSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { VERSION } from "../../apps/parley/src/version.ts";
+import { VERSION } from "../../packages/platform/src/version.ts";
 import { bufCurl } from "../harness/buf-curl.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/joining.ts";

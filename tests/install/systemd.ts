@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { VERSION } from "../../apps/parley/src/version.ts";
+import { VERSION } from "../../packages/platform/src/version.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { Machines } from "../harness/machines.ts";
 import { debianWith, type Lab, openLab, plainDebian } from "./support/podman.ts";

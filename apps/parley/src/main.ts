@@ -1,7 +1,8 @@
 // The entry point of the `parley` command.
-import { buildProgram } from "./cli/program.ts";
-import { runProgram } from "./cli/run.ts";
-import { onHangUp } from "./platform/hang-up.ts";
+
+import { runProgram } from "@parley/command/cli/run";
+import { onHangUp } from "@parley/platform/hang-up";
+import { buildProgram } from "./program.ts";
 
 /** Runs `parley <argv…>`, and ends the process when it is done. */
 export async function main(argv: readonly string[]): Promise<void> {

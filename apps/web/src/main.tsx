@@ -2,7 +2,7 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { showColours } from "./chat/colours.ts";
-import { probeKeeping } from "./chat/saved.ts";
+import { probeKeeping } from "./chat/local-storage.ts";
 import { direction, locale } from "./text/locale.ts";
 import { loadProblemTexts } from "./text/problem-text.ts";
 import { PageBoundary } from "./ui/common/boundary.tsx";

@@ -9,8 +9,8 @@ import {
   type RequestOf,
   type ResponseOf,
 } from "@parley/protocol";
-import type { Caller } from "./server/context.ts";
-import type { Server } from "./server/server.ts";
+import type { Caller } from "./service/context.ts";
+import type { Dispatcher } from "./service/dispatcher.ts";
 import type { ApplyContext, ReadContext } from "./state/context.ts";
 import type { AccountRow } from "./state/tables.ts";
 import type { Actor } from "./types.ts";
@@ -56,7 +56,7 @@ type CommandRules<C, R> = {
 
 /** Runs on the asked node, and resolves with the encoded response. */
 type Serve<Request> = (
-  server: Server,
+  dispatcher: Dispatcher,
   request: Request,
   caller: Caller,
   actor: Actor,
@@ -69,10 +69,10 @@ type Resolved<Request> = Request extends { username: string }
 
 interface WriteRules<Request, C> {
   /** Turns the request into the command. Not needed if the request has the command's fields. */
-  prepare?(request: Resolved<Request>, server: Server, actor: Actor): Draft<C>;
+  prepare?(request: Resolved<Request>, dispatcher: Dispatcher, actor: Actor): Draft<C>;
   /** It counts against the account's rate of sends. */
   readonly isRateLimited?: boolean;
-  /** Replaces `Server.write`. */
+  /** Replaces `Dispatcher.write`. */
   readonly serve?: Serve<Request>;
 }
 
@@ -89,7 +89,7 @@ interface ReadRules<Request, R> {
     sessionId: number,
   ): Partial<R>;
   /** Adds what only the node knows, such as who is online. */
-  complete?(response: R, server: Server, actor: Actor): void;
+  complete?(response: R, dispatcher: Dispatcher, actor: Actor): void;
 }
 
 export type AnyCommandRules = CommandRules<object, object> & { readonly response: Codec<object> };

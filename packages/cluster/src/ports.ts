@@ -224,8 +224,8 @@ export interface PeerTransport {
   /** Called once, before any dial: how this node takes links from peers. */
   listen(accept: (link: IncomingLink) => IncomingLinkEvents): void;
   /** The same for a snapshot's own stream: CopyFrames out, CopyProgress back. */
-  dialCopy(address: string, events: OutgoingLinkEvents, nodeId: number): OutgoingLink;
-  listenForCopies(accept: (link: IncomingLink) => IncomingLinkEvents): void;
+  dialSnapshot(address: string, events: OutgoingLinkEvents, nodeId: number): OutgoingLink;
+  listenForSnapshots(accept: (link: IncomingLink) => IncomingLinkEvents): void;
 }
 
 // ---- All of them -------------------------------------------------------------------------------

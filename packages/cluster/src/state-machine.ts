@@ -26,7 +26,7 @@ export interface StateMachine {
    * Makes a verified snapshot the state and resets the log, atomically. Only entries that continue
    * the snapshot stay. No apply may be under way. A failure is final.
    */
-  install(head: CopyHead, hardState: HardState | undefined): Promise<Disk>;
+  install(head: SnapshotHead, hardState: HardState | undefined): Promise<Disk>;
 }
 
 export interface StoredState {
@@ -122,12 +122,12 @@ export interface StateStore<Result = LogPosition> {
   /** Reads the whole state, and resolves with any damage in words. The next start repairs it. */
   verify(): Promise<string | undefined>;
   sizeBytes(): Promise<number>;
-  readonly copies: CopyStore;
+  readonly copies: SnapshotStore;
   close(): Promise<void>;
 }
 
 /** Describes a snapshot, which is a copy of the state's file, so a receiver can verify it. */
-export interface CopyHead extends LogPosition {
+export interface SnapshotHead extends LogPosition {
   /** Names these very bytes: a transfer may only resume from the same copy. */
   readonly copyId: string;
   readonly confState: ConfState;
@@ -144,26 +144,26 @@ export interface WitnessState {
   readonly membershipIndex: number;
 }
 
-export interface CopyPiece {
+export interface SnapshotPiece {
   readonly bytes: Uint8Array;
   readonly crc32: number;
 }
 
 /** The snapshots on this node's disk. A call that fails cleans up, and the node goes on. */
-export interface CopyStore {
+export interface SnapshotStore {
   /**
    * Copies and verifies the applied state while applying goes on. If the state itself is damaged,
    * it rejects with an error whose `kind` is "corrupt", and the next start verifies the state.
    */
-  make(copyId: string): Promise<CopyHead>;
-  read(copyId: string, offset: number, length: number): Promise<CopyPiece>;
+  make(copyId: string): Promise<SnapshotHead>;
+  read(copyId: string, offset: number, length: number): Promise<SnapshotPiece>;
   remove(copyId: string): Promise<void>;
   /** Drops any other partial copy. Resolves with the bytes that an earlier attempt left. */
-  receive(head: CopyHead): Promise<number>;
+  receive(head: SnapshotHead): Promise<number>;
   /** Rejects if the checksum is wrong. */
-  write(offset: number, piece: CopyPiece): Promise<void>;
+  write(offset: number, piece: SnapshotPiece): Promise<void>;
   /** Makes the received copy durable and verifies it. A bad one is dropped. */
-  finish(head: CopyHead): Promise<void>;
+  finish(head: SnapshotHead): Promise<void>;
   /** Drops what was received. */
   discard(): Promise<void>;
 }

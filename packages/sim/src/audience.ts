@@ -13,7 +13,7 @@ const HOOKS = [
   "onApplied",
   "onMembership",
   "onRaftMessageSent",
-  "onCopyOffered",
+  "onSnapshotOffered",
   "onAdopted",
   "onWiped",
   "onCondemned",

@@ -82,7 +82,7 @@ export class Health {
    */
   #isFetchingSnapshot(server: Server): boolean {
     const before = this.#snapshotBytes.get(server) ?? 0;
-    const bytes = server.chatDisk.copyDisk.incoming?.received ?? 0;
+    const bytes = server.chatDisk.snapshotDisk.incoming?.received ?? 0;
     this.#snapshotBytes.set(server, bytes);
     return bytes > before;
   }

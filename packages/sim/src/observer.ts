@@ -27,7 +27,7 @@ export interface ObservedRaftMessage {
 }
 
 /** A copy of a chat file that a node begins to send to another one. */
-export interface OfferedCopy {
+export interface OfferedSnapshot {
   /** The machine. */
   readonly from: string;
   readonly index: number;
@@ -126,7 +126,7 @@ export interface Checker {
   onMembership?(nodeId: number, index: number, membership: Membership): void;
   /** A node handed a message to the network. */
   onRaftMessageSent?(message: ObservedRaftMessage): void;
-  onCopyOffered?(copy: OfferedCopy): void;
+  onSnapshotOffered?(copy: OfferedSnapshot): void;
   /** A process has become a member on this disk. */
   onAdopted?(nodeId: number, serverUuid: string): void;
   /** A disk was lost, and with it what its node had promised. */

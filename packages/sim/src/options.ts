@@ -1,6 +1,6 @@
 // One seed derives every option of a world: how many nodes and clients, how the network and the
 // disks behave, how the nodes are tuned, which faults come how often.
-import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/server";
+import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/service";
 import {
   ACTIVE_US_MIN,
   ACTIVE_US_MORE,

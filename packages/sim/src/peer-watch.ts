@@ -75,7 +75,7 @@ export class PeerWatch {
     const { index, confState } = begin.snapshot;
     const told = begin.message?.snapshot?.confState;
     const configurations = [confState, told].filter((one) => one !== undefined);
-    for (const tell of this.#audience.of.onCopyOffered) tell({ from, index, configurations });
+    for (const tell of this.#audience.of.onSnapshotOffered) tell({ from, index, configurations });
   }
 
   onDelivered(from: string, to: string, service: string, bytes: Uint8Array): void {

@@ -6,8 +6,8 @@ import {
   STATE_VERSION,
   STATE_VERSION_FIRST,
 } from "@parley/chat";
-import { Node } from "@parley/chat/server";
 import type { ConfiguredNode, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
+import { ChatNode } from "@parley/node";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
 import type { Coverage } from "./coverage.ts";
@@ -81,7 +81,7 @@ export class Server {
   raftId = 0;
   #clock: ProcessClock | undefined;
   process: VirtualProcess | undefined;
-  node: Node | undefined;
+  node: ChatNode | undefined;
   /** `lost`: its disk is damaged, it may not run any more (P9). */
   state: ServerState = "down";
   #incarnation = 0;
@@ -220,7 +220,7 @@ export class Server {
     const chatStore = this.isWitness
       ? new WitnessStore(logStore)
       : this.chatDisk.openFor(process, logStore, stateVersion);
-    const node = new Node(
+    const node = new ChatNode(
       {
         nodeId: this.id,
         nodes: this.join === undefined ? this.#nodes : [],
@@ -361,7 +361,7 @@ export class Server {
   forgetFaults(): void {
     this.logDisk.forgetCrash();
     this.#crashAtWrite = undefined;
-    this.chatDisk.copyDisk.forgetFaults();
+    this.chatDisk.snapshotDisk.forgetFaults();
   }
 
   #written(step: "write" | "compact"): void {
@@ -416,7 +416,7 @@ export class Server {
     this.process?.resume();
   }
 
-  #serveClients(node: Node, process: VirtualProcess): void {
+  #serveClients(node: ChatNode, process: VirtualProcess): void {
     const services = node.services;
     if (services === undefined) return;
     this.#world.network.listen(this.name, CLIENT_SERVICE, process, (connection) => {

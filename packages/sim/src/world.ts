@@ -27,10 +27,10 @@ import { Intruder } from "./workload/intruder.ts";
 import { Operator } from "./workload/operator.ts";
 import { People } from "./workload/people.ts";
 import { RollingUpgrade } from "./workload/upgrade.ts";
-import { COPY_PHASES } from "./world/copy-disk.ts";
 import { Network } from "./world/network.ts";
 import { Prng } from "./world/prng.ts";
 import { Scheduler } from "./world/scheduler.ts";
+import { COPY_PHASES } from "./world/snapshot-disk.ts";
 import { Trace } from "./world/trace.ts";
 import { CLIENT_SERVICE } from "./world/transports.ts";
 
@@ -379,10 +379,10 @@ export class World {
       coverage.add("entries-replaced", logDisk.counts.entriesReplaced);
       coverage.add("syncs-shared", logDisk.counts.syncsShared);
       coverage.add("truncations", logDisk.counts.truncations);
-      coverage.add("copies-corrupt", chatDisk.copyDisk.counts.corrupt);
-      coverage.add("copies-found-at-start", chatDisk.copyDisk.counts.foundAtStart);
+      coverage.add("copies-corrupt", chatDisk.snapshotDisk.counts.corrupt);
+      coverage.add("copies-found-at-start", chatDisk.snapshotDisk.counts.foundAtStart);
       for (const phase of COPY_PHASES) {
-        coverage.add(`crashes-in-copy-${phase}`, chatDisk.copyDisk.counts.crashes[phase]);
+        coverage.add(`crashes-in-copy-${phase}`, chatDisk.snapshotDisk.counts.crashes[phase]);
       }
     }
   }

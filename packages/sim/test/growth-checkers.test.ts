@@ -101,11 +101,11 @@ describe("P8 safe growth", () => {
     checker.onMembership(1, 0, membership([1, 2, 3]));
     checker.onMembership(1, 10, grown);
     checker.onMembership(1, 20, membership([1, 2, 3, 4]));
-    checker.onCopyOffered({ from: "n1", index: 9, configurations: [membership([1, 2, 3])] });
-    checker.onCopyOffered({ from: "n1", index: 19, configurations: [grown, grown] });
+    checker.onSnapshotOffered({ from: "n1", index: 9, configurations: [membership([1, 2, 3])] });
+    checker.onSnapshotOffered({ from: "n1", index: 19, configurations: [grown, grown] });
     expect(found).toEqual([]);
     const ahead = [grown, membership([1, 2, 3, 4])];
-    checker.onCopyOffered({ from: "n1", index: 19, configurations: ahead });
+    checker.onSnapshotOffered({ from: "n1", index: 19, configurations: ahead });
     expect(found).toEqual([
       "n1 offers a copy as of index 19 with voters 1 2 3 4, not voters 1 2 3, learners 4",
     ]);

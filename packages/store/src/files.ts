@@ -64,7 +64,7 @@ export function removeWithSidecars(path: string): void {
 }
 
 /** Removes the outgoing snapshots of a dead process. */
-export function removeCopies(dbPath: string): void {
+export function removeSnapshots(dbPath: string): void {
   const prefix = copyPath(dbPath, "");
   for (const suffix of suffixesOf(prefix)) rmSync(prefix + suffix, { force: true });
 }

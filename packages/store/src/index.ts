@@ -8,4 +8,4 @@ export { SqliteLogStore } from "./log/sqlite/store.ts";
 export type { LogInstall } from "./log/store.ts";
 export { removeAfterDeath } from "./offline/janitor.ts";
 export { mustBeEmpty, networkFileSystemOf, preparePlace } from "./place.ts";
-export { isSameCopy, isSameState, verifyContent } from "./snapshots/head.ts";
+export { isSameSnapshot, isSameState, verifyContent } from "./snapshots/head.ts";

@@ -1,5 +1,5 @@
 // A witness's saved state may lag behind its log, but never behind the log's start.
-import type { CopyHead, LogStore } from "@parley/cluster/ports";
+import type { LogStore, SnapshotHead } from "@parley/cluster/ports";
 import { expect, test } from "vitest";
 import { SqliteLogStore, type WitnessFile, WitnessStore } from "../src/index.ts";
 import { SegmentLogStore } from "../src/log/segments/store.ts";
@@ -8,7 +8,7 @@ import { entriesOf, entryOf, hardStateOf } from "./contract/log-store-contract.t
 import { scratchDirectory } from "./scratch-directory.ts";
 import { MemoryLogDisk, MemoryLogStore } from "./support/memory.ts";
 
-const SNAPSHOT: CopyHead = {
+const SNAPSHOT: SnapshotHead = {
   copyId: "",
   index: 100,
   term: 2,

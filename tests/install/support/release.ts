@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { VERSION } from "../../../apps/parley/src/version.ts";
+import { VERSION } from "../../../packages/platform/src/version.ts";
 import { until } from "../../harness/dev-cluster.ts";
 import { freePort } from "../../harness/joining.ts";
 import { Asked } from "../../harness/machines.ts";

@@ -1,7 +1,7 @@
 // A draft's uploaded files outlive the page, like its text. Each page stores them under an id whose
 // Web Lock it holds. Another page adopts them once that lock is free.
 import { LIMITS, newSecret, type OutboxFile } from "@parley/client/browser";
-import { draftKey, keptKeys, keptValue, roomsOfDrafts, write } from "./saved.ts";
+import { draftKey, keptKeys, keptValue, roomsOfDrafts, write } from "./local-storage.ts";
 
 export interface ArrivedFile extends OutboxFile {
   /** When the upload began. Servers drop unsent files a day later. */

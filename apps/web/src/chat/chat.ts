@@ -28,9 +28,6 @@ import { t } from "../text/t.ts";
 import { arrivedStore, keptFiles } from "./arrived.ts";
 import { Avatars } from "./avatars.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
-import { NodesOfPage } from "./nodes-of-page.ts";
-import { People } from "./people.ts";
-import { ReadMarks } from "./read-marks.ts";
 import {
   forgetDrafts,
   forgetKept,
@@ -40,7 +37,10 @@ import {
   saveSignIn,
   scopeOf,
   tellsTyping,
-} from "./saved.ts";
+} from "./local-storage.ts";
+import { NodesOfPage } from "./nodes-of-page.ts";
+import { People } from "./people.ts";
+import { ReadMarks } from "./read-marks.ts";
 import { Subjects } from "./subjects.ts";
 import { Thread } from "./thread.ts";
 import { Timeline, type TimelineSource } from "./timeline.ts";

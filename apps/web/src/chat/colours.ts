@@ -1,4 +1,4 @@
-import { read, write } from "./saved.ts";
+import { read, write } from "./local-storage.ts";
 
 export const COLOURS = ["device", "light", "dark"] as const;
 export type Colours = (typeof COLOURS)[number];

@@ -1,7 +1,7 @@
 // A page can dial only the nodes in its content security policy. This tells the service worker
 // about new nodes, and reloads a blocked page once it is idle and nothing would be lost.
 import type { ParleyClient } from "@parley/client/browser";
-import { hasUnkeptDraft, saveServers } from "./saved.ts";
+import { hasUnkeptDraft, saveServers } from "./local-storage.ts";
 
 const IDLE_MS = 10_000;
 const RELOADED_AT = "parley:reloaded-at";

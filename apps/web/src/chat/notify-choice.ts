@@ -1,6 +1,6 @@
 // This browser's notification settings.
 import type { Notify, Observable } from "@parley/client/browser";
-import { keptValue, read, write } from "./saved.ts";
+import { keptValue, read, write } from "./local-storage.ts";
 import { Store } from "./store.ts";
 
 const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];

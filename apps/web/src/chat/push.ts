@@ -3,6 +3,7 @@
 
 import { Consistency, type Notify, ParleyError, PEOPLE_SINCE } from "@parley/client/browser";
 import type { Chat } from "./chat.ts";
+import { OWN_PUSH, read, write } from "./local-storage.ts";
 import { STOPPED_TAG } from "./notified.ts";
 import {
   canNotify,
@@ -12,7 +13,6 @@ import {
   pushChoice,
   quietUntil,
 } from "./notify-choice.ts";
-import { OWN_PUSH, read, write } from "./saved.ts";
 import { sharedCookie } from "./shared-cookie.ts";
 import { Store } from "./store.ts";
 

@@ -1,6 +1,6 @@
 // Each node's address has its own storage. Only cookies are shared across ports and subdomains.
 import type { Chat } from "./chat.ts";
-import { OWN_PUSH, read, write } from "./saved.ts";
+import { OWN_PUSH, read, write } from "./local-storage.ts";
 
 const domainsOf = (host: string) => host.split(".").map((_, at, all) => all.slice(at).join("."));
 export type SharedCookie = ReturnType<typeof sharedCookie>;

@@ -21,8 +21,8 @@ const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
 
 export const updateProfile = write("updateProfile", {
   since: 1,
-  prepare({ displayName }, server, { accountId }) {
-    const username = server.accessCache.account(accountId)?.username ?? "";
+  prepare({ displayName }, dispatcher, { accountId }) {
+    const username = dispatcher.accessCache.account(accountId)?.username ?? "";
     return { displayName: validateDisplayName(displayName, username) };
   },
   normalise: ({ displayName }) => ({ displayName: validateDisplayName(displayName, "") }),
@@ -38,12 +38,15 @@ export const updateProfile = write("updateProfile", {
 /** Its messages stay. The instance's owner must go last, or nobody could reset passwords. */
 export const deleteAccount = write("deleteAccount", {
   since: 1,
-  async serve(server, request, caller, actor) {
-    const requestId = server.requestId(request.requestId);
+  async serve(dispatcher, request, caller, actor) {
+    const requestId = dispatcher.requestId(request.requestId);
     refuseOversizedPassword(request.password);
-    const { credentialsRevision } = await server.credentials.verifyOwn([request.password], caller);
-    const command = server.command("deleteAccount", { credentialsRevision }, actor, requestId);
-    return (await server.submit(command, caller)).response;
+    const { credentialsRevision } = await dispatcher.credentials.verifyOwn(
+      [request.password],
+      caller,
+    );
+    const command = dispatcher.command("deleteAccount", { credentialsRevision }, actor, requestId);
+    return (await dispatcher.submit(command, caller)).response;
   },
   check: ({ credentialsRevision }) => ensure(isId(credentialsRevision), "No credentials revision."),
   retryKey: () => [],
@@ -85,7 +88,7 @@ export const listAccounts = read("listAccounts", {
     const [page, nextPageToken] = scanPage(list, rows, size, nameOf, isWanted);
     return { accounts: page.map(accountView), nextPageToken };
   },
-  complete: ({ accounts }, server) => server.markOnline(accounts),
+  complete: ({ accounts }, dispatcher) => dispatcher.markOnline(accounts),
 });
 
 /** By id, by username, or oneself. An id also finds a deleted account. */
@@ -97,10 +100,10 @@ export const getAccount = read("getAccount", {
     const fileBytes = row.id === own.id ? context.db.number(FILE_BYTES_OF_ACCOUNT, own.id) : 0;
     return { account: accountView(row), fileBytes };
   },
-  complete(response, server, actor) {
-    server.markOnline([response.account]);
+  complete(response, dispatcher, actor) {
+    dispatcher.markOnline([response.account]);
     if (!response.account?.owner || response.account.id !== actor.accountId) return;
-    response.allFileBytes = server.accessCache.fileUse.bytes;
-    response.allFileBytesMax = server.accessCache.fileUse.quotaBytes;
+    response.allFileBytes = dispatcher.accessCache.fileUse.bytes;
+    response.allFileBytesMax = dispatcher.accessCache.fileUse.quotaBytes;
   },
 });

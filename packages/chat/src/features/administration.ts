@@ -24,12 +24,17 @@ const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
 
 export const createAccount = write("createAccount", {
   since: 21,
-  // `Server.write` would look the username up.
-  async serve(server, { secret, requestId, ...rest }, caller, actor) {
-    const secretHash = server.authentication.hashOf(validateSecret(secret));
+  // `Dispatcher.write` would look the username up.
+  async serve(dispatcher, { secret, requestId, ...rest }, caller, actor) {
+    const secretHash = dispatcher.authentication.hashOf(validateSecret(secret));
     const draft = { ...rest, secretHash, ttlMs: rest.ttlMs || LIMITS.firstLinkTtlMsDefault };
-    const command = server.command("createAccount", draft, actor, server.requestId(requestId));
-    return (await server.submit(command, caller)).response;
+    const command = dispatcher.command(
+      "createAccount",
+      draft,
+      actor,
+      dispatcher.requestId(requestId),
+    );
+    return (await dispatcher.submit(command, caller)).response;
   },
   normalise: normaliseNames,
   normalised: LINES.username.what,

@@ -10,8 +10,8 @@ import {
 } from "@parley/protocol";
 import { accountDeactivated, checkAccountId, ensure, isId } from "../checks.ts";
 import { write } from "../operation.ts";
-import type { Caller } from "../server/context.ts";
-import type { Server } from "../server/server.ts";
+import type { Caller } from "../service/context.ts";
+import type { Dispatcher } from "../service/dispatcher.ts";
 import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { int, Table } from "../state/table.ts";
@@ -34,10 +34,10 @@ const ADDS = GROUP_ADDS.where("account_id = ? AND added_by = ?");
 export const openDirect = write("openDirect", {
   since: 1,
   // Older clients ask for a group by its stand-in's name. Both responses have the same fields.
-  serve(server, request, caller, actor) {
+  serve(dispatcher, request, caller, actor) {
     const usernames = request.username.split(",", LIMITS.groupMembersMax + 1);
-    if (usernames.length === 1) return server.write("openDirect", request, caller);
-    return serveGroup(server, { ...request, usernames }, caller, actor);
+    if (usernames.length === 1) return dispatcher.write("openDirect", request, caller);
+    return serveGroup(dispatcher, { ...request, usernames }, caller, actor);
   },
   check: checkAccountId,
   retryKey: ({ accountId }) => [accountId],
@@ -79,7 +79,7 @@ export const openGroup = write("openGroup", {
 });
 
 async function serveGroup(
-  server: Server,
+  dispatcher: Dispatcher,
   { usernames, requestId }: OpenGroupRequest,
   caller: Caller,
   actor: Actor,
@@ -87,9 +87,9 @@ async function serveGroup(
   const names = new Set(usernames);
   if (names.size > LIMITS.groupMembersMax) throw wrongSize();
   const ids = new Set([actor.accountId]);
-  for (const name of names) ids.add(await server.accountIdOf(name, caller));
+  for (const name of names) ids.add(await dispatcher.accountIdOf(name, caller));
   const accountIds = [...ids].sort((x, y) => x - y);
-  return server.write("openGroup", { accountIds, requestId }, caller);
+  return dispatcher.write("openGroup", { accountIds, requestId }, caller);
 }
 
 function wrongSize(): ParleyError {

@@ -10,7 +10,7 @@ import {
 } from "@parley/protocol";
 import { denied, ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
 import { NO_BYTES, read, write } from "../operation.ts";
-import { equalBytes } from "../server/encoding.ts";
+import { equalBytes } from "../service/encoding.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { query, scalar } from "../state/database.ts";
@@ -50,16 +50,16 @@ const CHUNKS_FROM = FILE_CHUNKS.where(
 export const upload = write("upload", {
   since: ({ preview }) => (preview.length > 0 ? 15 : 14),
   isRateLimited: true,
-  serve(server, request, caller, actor) {
-    const command = server.command("upload", request, actor);
-    const { pendingUploads: pending } = server;
+  serve(dispatcher, request, caller, actor) {
+    const command = dispatcher.command("upload", request, actor);
+    const { pendingUploads: pending } = dispatcher;
     const hasSparePlace = !pending.has(actor.accountId) && pending.size < UPLOADERS_MAX;
     if (!hasSparePlace && [...pending.values()].reduce((x, y) => x + y, 0) >= UPLOADS_PENDING_MAX) {
       throw new ParleyError("RATE_LIMITED", "too many uploads in progress on this node", {
         retryAfterMs: UPLOAD_RETRY_MS,
       });
     }
-    const submitted = server.submit(command, caller).then(({ response }) => response);
+    const submitted = dispatcher.submit(command, caller).then(({ response }) => response);
     pending.add(actor.accountId, 1);
     return submitted.finally(() => pending.add(actor.accountId, -1));
   },

@@ -49,9 +49,9 @@ const ANY_ROOM = 0;
 
 export const createInvite = write("createInvite", {
   since: 8,
-  prepare: ({ secret, ...rest }, server) => ({
+  prepare: ({ secret, ...rest }, dispatcher) => ({
     ...rest,
-    secretHash: server.authentication.hashOf(validateSecret(secret)),
+    secretHash: dispatcher.authentication.hashOf(validateSecret(secret)),
   }),
   check({ secretHash, roomId, ttlMs, usesMax }) {
     const { inviteTtlMsMax, inviteUsesMax } = LIMITS;

@@ -76,9 +76,9 @@ const BANNED_PEOPLE = peopleWho("m.banned = 1 AND a.deleted = 0");
 /** For a member, joining again succeeds and uses no invite, even a spent one (P2). */
 export const joinRoom = write("joinRoom", {
   since: ({ inviteHash }) => (inviteHash.length > 0 ? 8 : 1),
-  prepare: ({ roomId, inviteSecret }, server) => ({
+  prepare: ({ roomId, inviteSecret }, dispatcher) => ({
     roomId,
-    inviteHash: server.authentication.hashOfSecret(inviteSecret),
+    inviteHash: dispatcher.authentication.hashOfSecret(inviteSecret),
   }),
   check(command) {
     if (command.inviteHash.length === 0) checkRoomId(command);
@@ -228,7 +228,8 @@ export const listMembers = read("listMembers", {
     });
     return { members, nextPageToken };
   },
-  complete: ({ members }, server) => server.markOnline(members.map(({ account }) => account)),
+  complete: ({ members }, dispatcher) =>
+    dispatcher.markOnline(members.map(({ account }) => account)),
 });
 
 export function checkMemberIds(command: { roomId: number; accountId: number }): void {

@@ -49,8 +49,8 @@ export const send = write("send", {
     if (command.threadRootSeq > 0) return 7;
     return hasMentions(command) ? 5 : 1;
   },
-  serve: (server, request, caller) =>
-    new Promise((resolve, reject) => server.send(request, caller, { resolve, reject })),
+  serve: (dispatcher, request, caller) =>
+    new Promise((resolve, reject) => dispatcher.send(request, caller, { resolve, reject })),
   normalise(draft) {
     if (draft.body !== "" || !hasFiles(draft)) validateBody(draft.body);
     return draft;

@@ -28,34 +28,37 @@ import { NOBODY } from "../types.ts";
 import { passOwnership } from "./members.ts";
 import { closeSession } from "./sessions.ts";
 
-export const changePassword = served("changePassword", async (server, request, caller, actor) => {
-  const { password, newPassword } = request;
-  const requestId = server.requestId(request.requestId);
-  refuseOversizedPassword(password);
-  validatePassword(newPassword);
-  // If the new password matches already, this is the retry of a change that was made.
-  const verified = await server.credentials.verifyOwn([password, newPassword], caller);
-  const draft = {
-    passwordHash: await server.credentials.hash(newPassword, caller),
-    credentialsRevision: verified.credentialsRevision,
-    targetAccountId: 0,
-    keepSessionId: actor.sessionId,
-  };
-  const command = server.command("setPassword", draft, actor, requestId);
-  return (await server.submit(command, caller)).response;
-});
+export const changePassword = served(
+  "changePassword",
+  async (dispatcher, request, caller, actor) => {
+    const { password, newPassword } = request;
+    const requestId = dispatcher.requestId(request.requestId);
+    refuseOversizedPassword(password);
+    validatePassword(newPassword);
+    // If the new password matches already, this is the retry of a change that was made.
+    const verified = await dispatcher.credentials.verifyOwn([password, newPassword], caller);
+    const draft = {
+      passwordHash: await dispatcher.credentials.hash(newPassword, caller),
+      credentialsRevision: verified.credentialsRevision,
+      targetAccountId: 0,
+      keepSessionId: actor.sessionId,
+    };
+    const command = dispatcher.command("setPassword", draft, actor, requestId);
+    return (await dispatcher.submit(command, caller)).response;
+  },
+);
 
-export const resetPassword = served("resetPassword", async (server, request, caller, actor) => {
-  const requestId = server.requestId(request.requestId);
+export const resetPassword = served("resetPassword", async (dispatcher, request, caller, actor) => {
+  const requestId = dispatcher.requestId(request.requestId);
   validatePassword(request.newPassword);
   // Refused before the costly hash. Apply checks it again.
-  if (!server.accessCache.account(actor.accountId)?.owner)
+  if (!dispatcher.accessCache.account(actor.accountId)?.owner)
     throw denied("only the instance owner can reset passwords");
-  const targetAccountId = await server.accountIdOf(request.username, caller);
-  const passwordHash = await server.credentials.hash(request.newPassword, caller);
+  const targetAccountId = await dispatcher.accountIdOf(request.username, caller);
+  const passwordHash = await dispatcher.credentials.hash(request.newPassword, caller);
   const draft = { passwordHash, credentialsRevision: 0, targetAccountId, keepSessionId: 0 };
-  const command = server.command("setPassword", draft, actor, requestId);
-  return (await server.submit(command, caller)).response;
+  const command = dispatcher.command("setPassword", draft, actor, requestId);
+  return (await dispatcher.submit(command, caller)).response;
 });
 
 /** Both operations have the same response on the wire. */
@@ -79,14 +82,14 @@ export const setPassword = logged("setPassword", ResetPasswordResponse, {
 /** Replaces the account's previous link. */
 export const createPasswordLink = write("createPasswordLink", {
   since: 9,
-  serve(server, request, caller) {
+  serve(dispatcher, request, caller) {
     // Before the username is looked up, which may have to wait.
     validateSecret(request.secret);
-    return server.write("createPasswordLink", request, caller);
+    return dispatcher.write("createPasswordLink", request, caller);
   },
-  prepare: ({ accountId, secret, ttlMs }, server) => ({
+  prepare: ({ accountId, secret, ttlMs }, dispatcher) => ({
     accountId,
-    secretHash: server.authentication.hashOf(secret),
+    secretHash: dispatcher.authentication.hashOf(secret),
     ttlMs,
   }),
   check(command) {
@@ -120,14 +123,14 @@ export function saveWithLink(
 
 export const usePasswordLink = write("usePasswordLink", {
   since: 9,
-  async serve(server, request, caller) {
-    const { credentials, authentication } = server;
-    const requestId = server.requestId(request.requestId);
+  async serve(dispatcher, request, caller) {
+    const { credentials, authentication } = dispatcher;
+    const requestId = dispatcher.requestId(request.requestId);
     validatePassword(request.newPassword);
     const secretHash = authentication.hashOf(validateSecret(request.secret));
     credentials.throttle.checkRemote(caller.remote);
     const draft = { secretHash, passwordHash: await credentials.hash(request.newPassword, caller) };
-    const command = server.command("usePasswordLink", draft, NOBODY, requestId);
+    const command = dispatcher.command("usePasswordLink", draft, NOBODY, requestId);
     return await credentials.submitAsStranger(command, caller);
   },
   check({ secretHash, passwordHash }) {

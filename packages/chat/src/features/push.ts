@@ -11,8 +11,8 @@ import {
 } from "@parley/protocol";
 import { denied, ensure, invalid, isId, isWhole, sessionEnded } from "../checks.ts";
 import { logged, NO_BYTES, read, write } from "../operation.ts";
-import type { PushPort } from "../server/ports.ts";
-import type { Server } from "../server/server.ts";
+import type { Dispatcher } from "../service/dispatcher.ts";
+import type { PushPort } from "../service/ports.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
 import type { Connection } from "../state/database.ts";
 import { blob, bool, int, onlyRow, rowId, Table, text } from "../state/table.ts";
@@ -88,7 +88,7 @@ export const getPush = read("getPush", {
 export const createPushKey = write("createPushKey", {
   since: PEOPLE_SINCE,
   isRateLimited: true,
-  prepare: (_request, server) => portOf(server).newKeys(),
+  prepare: (_request, dispatcher) => portOf(dispatcher).newKeys(),
   check: ({ publicKey, privateKey }) =>
     ensure(publicKey.length === 65 && privateKey.length === 32, "A push key is a P-256 key pair."),
   retryKey: "idempotent",
@@ -102,13 +102,13 @@ export const createPushKey = write("createPushKey", {
 export const setPush = write("setPush", {
   since: PEOPLE_SINCE,
   isRateLimited: true,
-  async serve(server, request, caller, { sessionId }) {
+  async serve(dispatcher, request, caller, { sessionId }) {
     if (request.subscription !== undefined) {
       checkSubscription(request.subscription);
-      const refusal = await portOf(server).refusal(request.subscription.endpoint);
+      const refusal = await portOf(dispatcher).refusal(request.subscription.endpoint);
       if (refusal !== undefined) throw invalid(refusal);
     }
-    return await server.write("setPush", { ...request, sessionId }, caller);
+    return await dispatcher.write("setPush", { ...request, sessionId }, caller);
   },
   check({ sessionId, subscription, siblingId = "" }) {
     ensure(isId(sessionId), "A session id must be a positive number.");
@@ -196,7 +196,7 @@ export function pushChanges(db: Connection): AccessChange[] {
   return db.all(ALL).map(({ sessionId }) => ({ kind: "push", sessionId, isOn: true }));
 }
 
-function portOf({ parts }: Server): PushPort {
+function portOf({ parts }: Dispatcher): PushPort {
   if (parts.push !== undefined) return parts.push;
   throw denied("Push notifications are turned off on this server.");
 }

@@ -11,9 +11,9 @@ import {
 } from "@parley/protocol";
 import { checkSecretHash, denied, ensure } from "../checks.ts";
 import { type Draft, served, write } from "../operation.ts";
-import { equalBytes } from "../server/encoding.ts";
-import { expectAnswer } from "../server/reads.ts";
-import type { Server } from "../server/server.ts";
+import type { Dispatcher } from "../service/dispatcher.ts";
+import { equalBytes } from "../service/encoding.ts";
+import { expectAnswer } from "../service/reads.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
 import { hexOf } from "../state/hash.ts";
 import { ACCOUNTS } from "../state/tables.ts";
@@ -57,37 +57,42 @@ export const register = write("register", {
     if (inviteHash.length > 0) return 8;
     return inviteOnlyByDefault ? 6 : 1;
   },
-  async serve(server, request, caller) {
-    const { credentials, authentication } = server;
+  async serve(dispatcher, request, caller) {
+    const { credentials, authentication } = dispatcher;
     const { password, displayName } = request;
-    const requestId = server.requestId(request.requestId);
+    const requestId = dispatcher.requestId(request.requestId);
     const username = validateUsername(request.username);
     validatePassword(password);
     credentials.throttle.checkRemote(caller.remote);
-    const { token, ...hashed } = newToken(server);
+    const { token, ...hashed } = newToken(dispatcher);
     const draft = {
       ...hashed,
       username,
       displayName,
       passwordHash: await credentials.hash(password, caller),
       device: "",
-      notOwner: !mayOwn(server, request.setupToken),
-      inviteOnlyByDefault: isInviteOnlyByDefault(server),
+      notOwner: !mayOwn(dispatcher, request.setupToken),
+      inviteOnlyByDefault: isInviteOnlyByDefault(dispatcher),
       inviteHash: authentication.hashOfSecret(request.inviteSecret),
     };
-    const command = server.command("register", draft, NOBODY, requestId);
+    const command = dispatcher.command("register", draft, NOBODY, requestId);
     const reply = RegisterResponse.decode(await credentials.submitAsStranger(command, caller));
     const identity = authentication.byHash(hashed.tokenHash);
     // No identity: an earlier try made the account, and its token is lost. Log in instead.
     const signedIn = identity
       ? { identity, token }
-      : await signIn(server, { username, password, device: "" }, server.requestId(""), caller);
+      : await signIn(
+          dispatcher,
+          { username, password, device: "" },
+          dispatcher.requestId(""),
+          caller,
+        );
     if (signedIn.identity.accountId !== reply.account?.id) {
       throw new ParleyError("ID_REUSED", "this request_id was used to register another account");
     }
     return RegisterResponse.encode({
       ...reply,
-      ...handOverToken(server, signedIn, caller),
+      ...handOverToken(dispatcher, signedIn, caller),
     }).finish();
   },
   normalise: normaliseNames,
@@ -186,20 +191,20 @@ export const setRegistration = write("setRegistration", {
   },
 });
 
-export const getRegistration = served("getRegistration", async (server, request, caller) => {
-  const inviteHash = hexOf(server.authentication.hashOfSecret(request.inviteSecret));
-  await server.reads.freshen(request, caller);
-  const answer = await server.reads.query({ kind: "registration", inviteHash }, caller);
+export const getRegistration = served("getRegistration", async (dispatcher, request, caller) => {
+  const inviteHash = hexOf(dispatcher.authentication.hashOfSecret(request.inviteSecret));
+  await dispatcher.reads.freshen(request, caller);
+  const answer = await dispatcher.reads.query({ kind: "registration", inviteHash }, caller);
   const stored = GetRegistrationResponse.decode(
     expectAnswer(answer, "response", "registration").response,
   );
-  const { hasOwner } = server.accessCache;
-  const preset = isInviteOnlyByDefault(server) ? INVITE_ONLY : OPEN;
+  const { hasOwner } = dispatcher.accessCache;
+  const preset = isInviteOnlyByDefault(dispatcher) ? INVITE_ONLY : OPEN;
   return GetRegistrationResponse.encode({
     ...stored,
     mode: hasOwner ? stored.mode || preset : OPEN,
-    setupTokenNeeded: !hasOwner && !mayOwn(server, ""),
-    staleMs: Math.ceil(server.parts.replica.staleMs()),
+    setupTokenNeeded: !hasOwner && !mayOwn(dispatcher, ""),
+    staleMs: Math.ceil(dispatcher.parts.replica.staleMs()),
   }).finish();
 });
 
@@ -216,12 +221,12 @@ export function registrationOf(
 }
 
 /** Until every server knows registration modes, the chat stays open. */
-function isInviteOnlyByDefault({ parts, accessCache }: Server): boolean {
+function isInviteOnlyByDefault({ parts, accessCache }: Dispatcher): boolean {
   return parts.inviteOnlyByDefault === true && accessCache.stateVersion >= FULL_CHAT_SINCE;
 }
 
 /** Whether the setup token is right, or none is needed. */
-function mayOwn({ parts, authentication }: Server, setupToken: string): boolean {
+function mayOwn({ parts, authentication }: Dispatcher, setupToken: string): boolean {
   if (!parts.setupTokenHash?.length) return true;
   return setupToken !== "" && equalBytes(authentication.hashOf(setupToken), parts.setupTokenHash);
 }

@@ -160,8 +160,8 @@ export const listRooms = read("listRooms", {
     );
     return { rooms, nextPageToken };
   },
-  complete: ({ rooms }, server) =>
-    server.markOnline(rooms.flatMap(({ peer, group }) => group?.others ?? [peer])),
+  complete: ({ rooms }, dispatcher) =>
+    dispatcher.markOnline(rooms.flatMap(({ peer, group }) => group?.others ?? [peer])),
 });
 
 /** In id order. A direct room goes by its other members' names. */

@@ -12,11 +12,11 @@ import {
 } from "@parley/protocol";
 import { ensure, isId } from "../checks.ts";
 import { logged, NO_BYTES, read, served } from "../operation.ts";
-import { unauthenticated, usernameKeyOf } from "../server/authentication.ts";
-import type { Caller, Identity } from "../server/context.ts";
-import { becomeCurrent } from "../server/freshness.ts";
-import { expectAnswer } from "../server/reads.ts";
-import type { Server } from "../server/server.ts";
+import { unauthenticated, usernameKeyOf } from "../service/authentication.ts";
+import type { Caller, Identity } from "../service/context.ts";
+import type { Dispatcher } from "../service/dispatcher.ts";
+import { becomeCurrent } from "../service/freshness.ts";
+import { expectAnswer } from "../service/reads.ts";
 import { type ApplyContext, sessionChange } from "../state/context.ts";
 import { hexOf } from "../state/hash.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
@@ -41,16 +41,16 @@ interface SignedIn {
   readonly token: string;
 }
 
-export const login = served("login", async (server, request, caller) => {
-  const requestId = server.requestId(request.requestId);
+export const login = served("login", async (dispatcher, request, caller) => {
+  const requestId = dispatcher.requestId(request.requestId);
   refuseOversizedPassword(request.password);
-  const signedIn = await signIn(server, request, requestId, caller);
+  const signedIn = await signIn(dispatcher, request, requestId, caller);
   const { accountId } = signedIn.identity;
-  const answer = await server.reads.query({ kind: "unread", accountId }, caller);
+  const answer = await dispatcher.reads.query({ kind: "unread", accountId }, caller);
   const unread = UnreadResponse.decode(expectAnswer(answer, "response", "unread").response);
   return LoginResponse.encode({
     ...unread,
-    ...handOverToken(server, signedIn, caller),
+    ...handOverToken(dispatcher, signedIn, caller),
     unread: unread.rooms,
     revision: signedIn.revision,
   }).finish();
@@ -94,12 +94,12 @@ export const renewSessions = logged("renewSessions", RenewSessionsCommand, {
   },
 });
 
-export const logout = served("logout", (server, request, caller, { sessionId }) =>
-  server.write("endSession", { ...request, sessionId }, caller),
+export const logout = served("logout", (dispatcher, request, caller, { sessionId }) =>
+  dispatcher.write("endSession", { ...request, sessionId }, caller),
 );
 
-export const revokeSession = served("revokeSession", (server, request, caller) =>
-  server.write("endSession", request, caller),
+export const revokeSession = served("revokeSession", (dispatcher, request, caller) =>
+  dispatcher.write("endSession", request, caller),
 );
 
 /** Both operations have the same response on the wire. */
@@ -130,7 +130,7 @@ export const listSessions = read("listSessions", {
 
 // ---- On the asked node
 
-export function newToken({ parts, authentication }: Server): HashedToken & { token: string } {
+export function newToken({ parts, authentication }: Dispatcher): HashedToken & { token: string } {
   const token = Buffer.from(parts.random.bytes(TOKEN_BYTES)).toString("base64url");
   const { tokenTtlMs, signInIdleMs } = parts.tuning;
   const life = tokenTtlMs === 0 ? { tokenTtlMs: signInIdleMs } : { tokenTtlMs, isAbsolute: true };
@@ -139,44 +139,49 @@ export function newToken({ parts, authentication }: Server): HashedToken & { tok
 
 /** Verifies the password and creates a session. Each attempt reads the stored password again. */
 export async function signIn(
-  server: Server,
+  dispatcher: Dispatcher,
   request: Omit<LoginRequest, "requestId">,
   firstRequestId: string,
   caller: Caller,
 ): Promise<SignedIn & { revision: number }> {
   const device = validateShown(LINES.device, request.device);
   const usernameKey = usernameKeyOf(request.username);
-  const { token, ...hashed } = newToken(server);
+  const { token, ...hashed } = newToken(dispatcher);
   let requestId = firstRequestId;
   for (let attempt = 1; ; attempt += 1) {
-    const verified = await server.credentials.verify(usernameKey, [request.password], caller);
+    const verified = await dispatcher.credentials.verify(usernameKey, [request.password], caller);
     const { accountId, credentialsRevision } = verified;
     const draft = { ...hashed, device, credentialsRevision };
-    const command = server.command("createSession", draft, { accountId, sessionId: 0 }, requestId);
+    const command = dispatcher.command(
+      "createSession",
+      draft,
+      { accountId, sessionId: 0 },
+      requestId,
+    );
     try {
-      const { revision } = await server.submit(command, caller);
-      const identity = server.authentication.byHash(hashed.tokenHash);
+      const { revision } = await dispatcher.submit(command, caller);
+      const identity = dispatcher.authentication.byHash(hashed.tokenHash);
       if (identity !== undefined) return { identity, token, revision };
       // The result of an earlier try, whose token is lost.
       if (attempt >= SIGN_IN_ATTEMPTS_MAX) throw unauthenticated();
-      requestId = server.requestId("");
+      requestId = dispatcher.requestId("");
     } catch (cause) {
       const error = ParleyError.from(cause);
       if (error.reason !== "CREDENTIALS_CHANGED" || attempt >= SIGN_IN_ATTEMPTS_MAX) throw error;
-      await becomeCurrent(server.parts.replica, server.parts.clock, caller);
+      await becomeCurrent(dispatcher.parts.replica, dispatcher.parts.clock, caller);
     }
   }
 }
 
 /** Signs the caller's connection in, and returns what the response says about that. */
 export function handOverToken(
-  server: Server,
+  dispatcher: Dispatcher,
   { identity, token }: SignedIn,
   caller: Caller,
 ): Pick<LoginResponse, "account" | "token" | "tokenExpiresAtMs"> {
   caller.onSignIn?.(identity);
-  const tokenExpiresAtMs = dateAtAge(server.accessCache.time, identity.expiresAtMs);
-  return { account: server.ownAccount(identity), token, tokenExpiresAtMs };
+  const tokenExpiresAtMs = dateAtAge(dispatcher.accessCache.time, identity.expiresAtMs);
+  return { account: dispatcher.ownAccount(identity), token, tokenExpiresAtMs };
 }
 
 // ---- In apply

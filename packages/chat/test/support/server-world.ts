@@ -16,11 +16,11 @@ import {
 } from "@parley/protocol";
 import { VirtualClock } from "@parley/sim";
 import { raiseStateVersionCommand } from "../../src/commands.ts";
-import { ChatService } from "../../src/server/chat-service.ts";
-import { DEFAULT_TUNING, type NodeTuning } from "../../src/server/config.ts";
-import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../../src/server/fan-out.ts";
-import type { FrameSink, Logger, PasswordHasher, Random } from "../../src/server/ports.ts";
-import type { SessionHandler } from "../../src/server/session.ts";
+import { ChatService } from "../../src/service/chat-service.ts";
+import { DEFAULT_TUNING, type NodeTuning } from "../../src/service/config.ts";
+import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../../src/service/fan-out.ts";
+import type { FrameSink, Logger, PasswordHasher, Random } from "../../src/service/ports.ts";
+import type { SessionHandler } from "../../src/service/session.ts";
 import { STATE_VERSION } from "../../src/state-version.ts";
 import { SingleLog } from "./single-log.ts";
 

@@ -14,7 +14,7 @@ import {
 import type { VirtualClock } from "@parley/sim";
 import { AccessCache } from "../../src/access-cache.ts";
 import { stampCommand } from "../../src/commands.ts";
-import type { ChatReads } from "../../src/server/ports.ts";
+import type { ChatReads } from "../../src/service/ports.ts";
 import type {
   AppliedListener,
   PresenceListener,
@@ -22,7 +22,7 @@ import type {
   Proposer,
   Replica,
   TypingListener,
-} from "../../src/server/replica.ts";
+} from "../../src/service/replica.ts";
 import { STATE_VERSION } from "../../src/state-version.ts";
 import type {
   AppliedBatch,

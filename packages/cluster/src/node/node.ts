@@ -65,7 +65,7 @@ export class ClusterNode<Result extends LogPosition> {
       receive: (hello) => this.#receive(hello),
     });
     this.#receiver = new SnapshotReceiver(ports.store.copies, this.#mesh, ports);
-    ports.transport.listenForCopies((link) => this.#receiver.accept(link));
+    ports.transport.listenForSnapshots((link) => this.#receiver.accept(link));
   }
 
   /**

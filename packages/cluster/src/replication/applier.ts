@@ -3,7 +3,7 @@ import { decodeConfChange, type Entry, type HardState, type Message } from "@par
 import { afterChange } from "../membership/membership.ts";
 import type { NodeBase, NodeState } from "../node/state.ts";
 import type { Membership } from "../ports.ts";
-import type { Batch, CopyHead, StoredState } from "../state-machine.ts";
+import type { Batch, SnapshotHead, StoredState } from "../state-machine.ts";
 import { Throttle } from "../time/timers.ts";
 import type { Driver } from "./driver.ts";
 
@@ -12,7 +12,7 @@ const BATCH_ENTRIES = 64;
 const NO_BYTES = new Uint8Array(0);
 
 interface Offer {
-  readonly head: CopyHead;
+  readonly head: SnapshotHead;
   readonly resolve: (isInstalled: boolean) => void;
 }
 
@@ -123,7 +123,7 @@ export class Applier {
   }
 
   /** Steps a MsgSnap whose copy is here and verified. False if the core has no use for it. */
-  offer(message: Message, head: CopyHead): Promise<boolean> {
+  offer(message: Message, head: SnapshotHead): Promise<boolean> {
     return new Promise((resolve) => {
       if (this.isInstalling) throw new Error("two snapshots are offered at once");
       this.#offer = { head, resolve };

@@ -4,7 +4,7 @@ import { VirtualClock } from "@parley/sim";
 import { beforeEach, describe, expect, test } from "vitest";
 import { fakeNode } from "../../test/support/fake-node.ts";
 import { CLUSTER_TUNING } from "../config.ts";
-import type { CopyHead } from "../state-machine.ts";
+import type { SnapshotHead } from "../state-machine.ts";
 import { SnapshotCache } from "./snapshot-cache.ts";
 
 const BYTES = 1_000_000;
@@ -38,7 +38,7 @@ beforeEach(() => {
   said = [];
   let ids = 0;
   const copies = {
-    make: async (copyId: string): Promise<CopyHead> => {
+    make: async (copyId: string): Promise<SnapshotHead> => {
       if (failure !== undefined) throw failure;
       onDisk.add(copyId);
       return {
@@ -77,7 +77,7 @@ beforeEach(() => {
 });
 
 /** A copy as of a later index than all before it. */
-async function takeNew(): Promise<CopyHead> {
+async function takeNew(): Promise<SnapshotHead> {
   log.applied += 10;
   return await cache.take(log.applied);
 }

@@ -5,7 +5,7 @@ import { detailOf } from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
 import { memberIds } from "../membership/membership.ts";
 import type { NodeState } from "../node/state.ts";
-import type { CopyHead, CopyStore } from "../state-machine.ts";
+import type { SnapshotHead, SnapshotStore } from "../state-machine.ts";
 
 /** Copies on disk at once; one more is not made before one of them has gone (P11). */
 const COPIES_MAX = 3;
@@ -15,7 +15,7 @@ const PAUSE_MS = 5_000;
 const FRESH_MS_MAX = 10 * 60_000;
 
 interface CachedSnapshot {
-  readonly head: CopyHead;
+  readonly head: SnapshotHead;
   readonly madeMs: number;
   usedMs: number;
   /** Transfers that read it now. */
@@ -29,7 +29,7 @@ export class SnapshotCache {
   readonly #node: NodeState;
   readonly #onDamaged: (error: Error) => void;
   #cached: CachedSnapshot[] = [];
-  #making: Promise<CopyHead> | undefined;
+  #making: Promise<SnapshotHead> | undefined;
   /** The log must continue what is being made. */
   #makingFrom = Number.POSITIVE_INFINITY;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -41,7 +41,7 @@ export class SnapshotCache {
     this.#onDamaged = onDamaged;
   }
 
-  get copies(): Pick<CopyStore, "read"> {
+  get copies(): Pick<SnapshotStore, "read"> {
     return this.#node.ports.store.copies;
   }
 
@@ -72,13 +72,13 @@ export class SnapshotCache {
   }
 
   /** The head of the copy that the core was given as this snapshot, if it is still here. */
-  headOf(snapshot: Snapshot): CopyHead | undefined {
+  headOf(snapshot: Snapshot): SnapshotHead | undefined {
     const copyId = decoder.decode(snapshot.data);
     return this.#cached.find(({ head }) => head.copyId === copyId)?.head;
   }
 
   /** A copy as of at least `minIndex`, for a peer or a backup. */
-  async take(minIndex: number): Promise<CopyHead> {
+  async take(minIndex: number): Promise<SnapshotHead> {
     const copy = this.#usable();
     if (copy !== undefined && copy.head.index >= minIndex) return copy.head;
     if (this.#making !== undefined) await this.#making.catch(() => {});
@@ -87,12 +87,12 @@ export class SnapshotCache {
   }
 
   /** It is being read: it stays, and so does the log behind it. */
-  hold(head: CopyHead): void {
+  hold(head: SnapshotHead): void {
     const copy = this.#cached.find((one) => one.head === head);
     if (copy !== undefined) copy.readers += 1;
   }
 
-  release(head: CopyHead): void {
+  release(head: SnapshotHead): void {
     const copy = this.#cached.find((one) => one.head === head);
     if (copy === undefined) return;
     copy.readers -= 1;
@@ -100,7 +100,7 @@ export class SnapshotCache {
   }
 
   /** It was found to be damaged: nobody gets it any more. */
-  drop(head: CopyHead): void {
+  drop(head: SnapshotHead): void {
     this.#remove(({ head: one }) => one === head);
   }
 
@@ -137,7 +137,7 @@ export class SnapshotCache {
     return members.every((raftId) => held.has(raftId)) ? newest : undefined;
   }
 
-  #make(): Promise<CopyHead> {
+  #make(): Promise<SnapshotHead> {
     this.#making ??= this.#makeNow().finally(() => {
       this.#making = undefined;
       this.#makingFrom = Number.POSITIVE_INFINITY;
@@ -145,7 +145,7 @@ export class SnapshotCache {
     return this.#making;
   }
 
-  async #makeNow(): Promise<CopyHead> {
+  async #makeNow(): Promise<SnapshotHead> {
     const { clock, random, store, logger } = this.#node.ports;
     const startedMs = clock.monotonicMs();
     this.#makingFrom = this.#node.raft.applied + 1;

@@ -9,7 +9,7 @@ import {
 } from "@parley/protocol";
 import type { ConfState, Message } from "@parley/raft";
 import { confStateToWire, encodeMessage, messageFromWire } from "../peers/peer-frames.ts";
-import type { CopyHead } from "../state-machine.ts";
+import type { SnapshotHead } from "../state-machine.ts";
 
 export const COPY_CHUNK_BYTES_MAX = 256 * 1024;
 export const COPY_FRAME_BYTES_MAX = COPY_CHUNK_BYTES_MAX + 64 * 1024;
@@ -25,7 +25,7 @@ const NO_BYTES = new Uint8Array(0);
 
 /** What a sender offers: a copy, and what the receiver's core is to be told when it has it. */
 export interface SnapshotOffer {
-  readonly head: CopyHead;
+  readonly head: SnapshotHead;
   /** Undefined: the receiver has asked for it, and its core knows nothing of it. */
   readonly message?: Message | undefined;
 }
@@ -61,7 +61,7 @@ export function offerFromWire(
   const { index, term } = snapshot;
   // Copied, so that the frame can be freed.
   const own = new Uint8Array(sha256);
-  const head: CopyHead = { copyId, index, term, confState, bytes, sha256: own, stateHash };
+  const head: SnapshotHead = { copyId, index, term, confState, bytes, sha256: own, stateHash };
   if (begin.message === undefined) return { head, message: undefined };
   const message = messageFromWire(begin.message);
   const fits =

@@ -8,13 +8,13 @@ import {
 import { afterEach, expect, test, vi } from "vitest";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { IncomingLinkEvents } from "../ports.ts";
-import type { CopyHead, CopyStore } from "../state-machine.ts";
+import type { SnapshotHead, SnapshotStore } from "../state-machine.ts";
 import { encodeBeginFrame, encodeHelloFrame } from "./snapshot-codec.ts";
 import { type SnapshotConsumer, SnapshotReceiver } from "./snapshot-receiver.ts";
 
 const SENDER = 1;
 const BYTES = new Uint8Array(64);
-const HEAD: CopyHead = {
+const HEAD: SnapshotHead = {
   copyId: "copy-1",
   index: 7,
   term: 2,
@@ -37,7 +37,7 @@ afterEach(() => receiver.close());
 function world() {
   const asked: string[] = [];
   const [written, installed] = [Promise.withResolvers<void>(), Promise.withResolvers<boolean>()];
-  const copies: Partial<CopyStore> = {
+  const copies: Partial<SnapshotStore> = {
     receive: async ({ copyId }) => {
       asked.push(`receive ${copyId}`);
       return 0;
@@ -66,12 +66,12 @@ function world() {
     wallMs: () => 0,
   };
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
-  receiver = new SnapshotReceiver(copies as CopyStore, mesh, { clock, logger });
+  receiver = new SnapshotReceiver(copies as SnapshotStore, mesh, { clock, logger });
   receiver.consumer = taker;
   return { asked, written, installed };
 }
 
-function dial(head: CopyHead): IncomingLinkEvents {
+function dial(head: SnapshotHead): IncomingLinkEvents {
   const events = receiver.accept({ remote: "sender", send: () => true, close: () => {} });
   events.onFrame(encodeHelloFrame(messageOf(PeerHelloCodec, { nodeId: SENDER, raftId: SENDER })));
   events.onFrame(encodeBeginFrame({ head, message: undefined }));

@@ -13,7 +13,7 @@ import { certificateMismatch } from "../peers/handshake.ts";
 import { GREETING_MS_MAX } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, IncomingLink, IncomingLinkEvents, Timer } from "../ports.ts";
-import type { CopyHead, CopyStore } from "../state-machine.ts";
+import type { SnapshotHead, SnapshotStore } from "../state-machine.ts";
 import {
   COPY_CHUNK_BYTES_MAX,
   COPY_FRAME_BYTES_MAX,
@@ -41,13 +41,13 @@ export class SnapshotReceiver {
   consumer: SnapshotConsumer | undefined;
   readonly mesh: PeerMesh;
   readonly ports: Pick<ClusterPorts, "clock" | "logger">;
-  readonly #copies: CopyStore;
+  readonly #copies: SnapshotStore;
   readonly #links = new Set<Reception>();
   #current: Reception | undefined;
   #closed = false;
   #complainedOf = "";
 
-  constructor(copies: CopyStore, mesh: PeerMesh, ports: SnapshotReceiver["ports"]) {
+  constructor(copies: SnapshotStore, mesh: PeerMesh, ports: SnapshotReceiver["ports"]) {
     this.#copies = copies;
     this.mesh = mesh;
     this.ports = ports;
@@ -109,7 +109,7 @@ export class SnapshotReceiver {
   }
 
   /** Logs once for each copy, because its sender keeps trying. */
-  #cannotKeep({ copyId, index }: CopyHead, error: unknown): never {
+  #cannotKeep({ copyId, index }: SnapshotHead, error: unknown): never {
     const text = "failed to store a snapshot; this node's state is unchanged";
     const detail = detailOf(error);
     if (this.#complainedOf !== copyId) this.ports.logger.error({ index, detail }, text);

@@ -64,7 +64,7 @@ export class SnapshotSender {
       onDrain: () => void this.#pump(),
     };
     this.#heard();
-    this.#link = ports.transport.dialCopy(address, events, mesh.helloTo(this.#peerId).toNodeId);
+    this.#link = ports.transport.dialSnapshot(address, events, mesh.helloTo(this.#peerId).toNodeId);
     return this.#end.promise;
   }
 

@@ -4,7 +4,7 @@
 import { messageOf, ServerRecord, WitnessState as WireState } from "@parley/protocol";
 import type { Snapshot, Unavailable } from "@parley/raft";
 import type { NodeState } from "../node/state.ts";
-import type { CopyHead, Membership } from "../ports.ts";
+import type { Membership, SnapshotHead } from "../ports.ts";
 
 /** "unavailable": the witness's log cannot begin at or below `indexMax` yet. */
 export function witnessSnapshot(node: NodeState, indexMax: number): Snapshot | Unavailable {
@@ -24,7 +24,7 @@ export function witnessSnapshot(node: NodeState, indexMax: number): Snapshot | U
 }
 
 /** What is to be installed; undefined for what no correct leader sends. Never throws. */
-export function headOfWitnessSnapshot({ data, ...position }: Snapshot): CopyHead | undefined {
+export function headOfWitnessSnapshot({ data, ...position }: Snapshot): SnapshotHead | undefined {
   let state: WireState;
   try {
     state = WireState.decode(data);

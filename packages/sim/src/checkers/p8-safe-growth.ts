@@ -5,7 +5,7 @@ import { MemberRole } from "@parley/protocol";
 import type { ConfState } from "@parley/raft";
 import { encodeConfState } from "@parley/store";
 import type { Coverage } from "../coverage.ts";
-import type { Checker, ObservedRaftMessage, OfferedCopy, Report } from "../observer.ts";
+import type { Checker, ObservedRaftMessage, OfferedSnapshot, Report } from "../observer.ts";
 
 const PROPERTY = "P8 safe growth";
 
@@ -83,7 +83,7 @@ export class P8SafeGrowth implements Checker {
   }
 
   /** The receiver applies later changes on top of the snapshot's membership. */
-  onCopyOffered({ from, index, configurations }: OfferedCopy): void {
+  onSnapshotOffered({ from, index, configurations }: OfferedSnapshot): void {
     const asOf = this.#history.findLast((one) => one.index <= index)?.membership;
     if (asOf === undefined) return;
     for (const configuration of configurations) {

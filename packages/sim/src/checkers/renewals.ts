@@ -1,7 +1,7 @@
 // Sign-ins, modelled from the log. A renewal prolongs those that it names, up to the cap. Nothing
 // else moves an expiry, and nothing prolongs a sign-in that is absolute, expired or ended.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
-import type { NodeTuning } from "@parley/chat/server";
+import type { NodeTuning } from "@parley/chat/service";
 import type { Coverage } from "../coverage.ts";
 import type { Checker, Report } from "../observer.ts";
 import { FirstApplied } from "./first-applied.ts";

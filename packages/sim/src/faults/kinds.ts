@@ -120,8 +120,8 @@ export const FAULTS: Readonly<Record<FaultKind, (world: FaultContext, victim: Se
     }
     // Whichever server gets there first.
     for (const server of world.servers) {
-      server.chatDisk.copyDisk.crashAt(phase, () => {
-        for (const other of world.servers) other.chatDisk.copyDisk.forgetCrash();
+      server.chatDisk.snapshotDisk.crashAt(phase, () => {
+        for (const other of world.servers) other.chatDisk.snapshotDisk.forgetCrash();
         crash(world, server, world.random.chance(0.5) ? "kill" : "power-cut");
       });
     }
@@ -209,15 +209,15 @@ export const FAULTS: Readonly<Record<FaultKind, (world: FaultContext, victim: Se
   },
   "copy-damaged": (world, victim) => {
     world.say(victim.name, "will read a copy wrongly");
-    victim.chatDisk.copyDisk.flipNext();
+    victim.chatDisk.snapshotDisk.flipNext();
   },
   "crash-while-copying": (world, victim) => {
     const { random } = world;
-    const { copyDisk } = victim.chatDisk;
+    const { snapshotDisk } = victim.chatDisk;
     const then = () => crash(world, victim, random.chance(0.5) ? "kill" : "power-cut");
     // Installing is one step of many, and the one that must be all or nothing.
-    if (random.chance(0.3)) copyDisk.crashAt("install", then);
-    else copyDisk.crashAtNextStep(random.between(1, 30), then);
+    if (random.chance(0.3)) snapshotDisk.crashAt("install", then);
+    else snapshotDisk.crashAtNextStep(random.between(1, 30), then);
   },
   "disk-nearly-full": (world, victim) => {
     world.say(victim.name, "disk is nearly full");

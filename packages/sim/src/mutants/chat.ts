@@ -53,7 +53,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a linearizable read is answered from what the node has",
     edits: [
       {
-        file: "packages/chat/src/server/reads.ts",
+        file: "packages/chat/src/service/reads.ts",
         search: "if (freshness.consistency === Consistency.CONSISTENCY_LINEARIZABLE) {",
         replacement: "if (freshness.minRevision < 0) {",
       },
@@ -66,7 +66,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a subscription that goes live leaves out the revision after its cursor",
     edits: [
       {
-        file: "packages/chat/src/server/subscription.ts",
+        file: "packages/chat/src/service/subscription.ts",
         search: "fanOut.recentFor(this.accountId, this.#position)",
         replacement: "fanOut.recentFor(this.accountId, this.#position + 1)",
       },
@@ -232,7 +232,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a node that hears who types tells everybody who is here, not only the room's members",
     edits: [
       {
-        file: "packages/chat/src/server/fan-out.ts",
+        file: "packages/chat/src/service/fan-out.ts",
         search: "this.#roomAccounts.of(roomId)",
         replacement: "roomId === 0 ? [] : this.#byAccount.keys()",
       },
@@ -245,7 +245,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a session's reads are answered however much of the answers before is not taken yet",
     edits: [
       {
-        file: "packages/chat/src/server/session-requests.ts",
+        file: "packages/chat/src/service/session-requests.ts",
         search: "if (this.#backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {",
         replacement: "if (this.#backlogBytes() < 0) {",
       },

@@ -7,16 +7,16 @@ import type { DatabaseSync } from "node:sqlite";
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
 import type { ChatReader } from "@parley/chat/reader";
-import type { ApplyRequest, ChatStore } from "@parley/chat/server";
+import type { ApplyRequest, ChatStore } from "@parley/chat/service";
 import type { Membership } from "@parley/cluster";
 import { ChatFile } from "./chat-file.ts";
 import { VirtualChatStore } from "./chat-store.ts";
-import { CopyDisk } from "./copy-disk.ts";
 import type { LogDisk } from "./log-disk.ts";
 import type { VirtualLogStore } from "./log-store.ts";
 import type { Prng } from "./prng.ts";
 import type { VirtualProcess } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
+import { SnapshotDisk } from "./snapshot-disk.ts";
 
 export interface ChatDiskOptions {
   readonly applyUsMean: number;
@@ -58,7 +58,7 @@ export class ChatDisk {
   readonly #options: ChatDiskOptions;
   readonly #observer: ChatDiskObserver;
   readonly #log: LogDisk;
-  readonly copyDisk: CopyDisk;
+  readonly snapshotDisk: SnapshotDisk;
   /** By generation. */
   readonly #files = new Map<number, ChatFile>();
   #stalledUntilUs = 0;
@@ -76,7 +76,7 @@ export class ChatDisk {
     this.#options = options;
     this.#observer = observer;
     this.#log = log;
-    this.copyDisk = new CopyDisk(scheduler, random.branch("copies"), {
+    this.snapshotDisk = new SnapshotDisk(scheduler, random.branch("copies"), {
       bytesPerSecond: options.copyBytesPerSecond,
       freeBytes: () => log.freeBytes(),
       source: () => this.#committed()?.db,
@@ -85,7 +85,7 @@ export class ChatDisk {
 
   /** The chat store of one process, whose program knows state versions up to `stateVersion`. */
   openFor(process: VirtualProcess, log: VirtualLogStore, stateVersion: number): ChatStore {
-    const copies = this.copyDisk.openFor(process);
+    const copies = this.snapshotDisk.openFor(process);
     const store = new VirtualChatStore(this, process, log, copies, stateVersion);
     process.onDeath(() => store.die());
     this.#current = store;
@@ -125,7 +125,7 @@ export class ChatDisk {
   /** Everything on it is gone. */
   wipe(): void {
     this.#forget(() => true);
-    this.copyDisk.wipe();
+    this.snapshotDisk.wipe();
     this.#current = undefined;
   }
 

@@ -4,7 +4,7 @@
 import { DatabaseSync } from "node:sqlite";
 import type { AppliedBatch } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
-import type { ApplyRequest } from "@parley/chat/server";
+import type { ApplyRequest } from "@parley/chat/service";
 import { encodeConfState } from "@parley/store";
 import { Crash, CrashingDatabase } from "./crashing-database.ts";
 import type { Prng } from "./prng.ts";

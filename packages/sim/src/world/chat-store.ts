@@ -3,16 +3,21 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { type AppliedBatch, type ChatAnswer, type ChatQuery, versionNeeded } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
-import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
-import type { CopyHead, Erasure, Membership } from "@parley/cluster";
+import type {
+  ApplyRequest,
+  ChatStore,
+  ChatStoreState,
+  InstalledSnapshot,
+} from "@parley/chat/service";
+import type { Erasure, Membership, SnapshotHead } from "@parley/cluster";
 import { Command } from "@parley/protocol";
 import type { HardState } from "@parley/raft";
 import { decodeConfState } from "@parley/store";
 import type { ChatDisk, OpenChat } from "./chat-disk.ts";
 import { applyTo } from "./chat-file.ts";
-import type { VirtualCopies } from "./copy-disk.ts";
 import type { VirtualLogStore } from "./log-store.ts";
 import type { VirtualProcess } from "./process.ts";
+import type { VirtualSnapshots } from "./snapshot-disk.ts";
 
 /** Asks for the bytes of the file that the database would be. */
 const SIZE = "SELECT page_count * page_size AS bytes FROM pragma_page_count(), pragma_page_size()";
@@ -22,7 +27,7 @@ export class VirtualChatStore implements ChatStore {
   readonly #disk: ChatDisk;
   readonly #process: VirtualProcess;
   readonly #log: VirtualLogStore;
-  readonly copies: VirtualCopies;
+  readonly copies: VirtualSnapshots;
   readonly #stateVersion: number;
   opened: OpenChat | undefined;
   #size: StatementSync | undefined;
@@ -40,7 +45,7 @@ export class VirtualChatStore implements ChatStore {
     disk: ChatDisk,
     process: VirtualProcess,
     log: VirtualLogStore,
-    copies: VirtualCopies,
+    copies: VirtualSnapshots,
     stateVersion: number,
   ) {
     this.#stateVersion = stateVersion;
@@ -62,10 +67,10 @@ export class VirtualChatStore implements ChatStore {
     });
   }
 
-  async install(head: CopyHead, hardState: HardState | undefined): Promise<InstalledCopy> {
+  async install(head: SnapshotHead, hardState: HardState | undefined): Promise<InstalledSnapshot> {
     const { index, term } = head;
     const generation = await this.#later(() => this.#disk.prepare(index, this.copies.take(head)));
-    this.#disk.copyDisk.installing();
+    this.#disk.snapshotDisk.installing();
     const log = await this.#log.install({ generation, position: { index, term }, hardState });
     return await this.#later(() => ({ log, chat: this.#openOn(this.#disk.installed()) }));
   }

@@ -1,6 +1,6 @@
 // Password hashing with the interface and the slowness of the real thing, and none of its cost.
 import { createHash } from "node:crypto";
-import type { PasswordHasher } from "@parley/chat/server";
+import type { PasswordHasher } from "@parley/chat/service";
 import type { ProcessClock } from "./clock.ts";
 
 const HASHING_MS = 15;

@@ -1,5 +1,5 @@
 // The peers' and the clients' transports as thin layers over the virtual network.
-import type { FrameSink } from "@parley/chat/server";
+import type { FrameSink } from "@parley/chat/service";
 import type {
   IncomingLink,
   IncomingLinkEvents,
@@ -53,8 +53,8 @@ export function peerTransport(
       network.dial(process, machine, machineOf(address), PEER_SERVICE, { onOpen, ...noEvents }),
     dial: dial(PEER_SERVICE),
     listen: listen(PEER_SERVICE),
-    dialCopy: dial(COPY_SERVICE),
-    listenForCopies: listen(COPY_SERVICE),
+    dialSnapshot: dial(COPY_SERVICE),
+    listenForSnapshots: listen(COPY_SERVICE),
   };
 }
 

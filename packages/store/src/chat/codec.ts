@@ -13,7 +13,7 @@ import type {
   Delivery,
   Outcome,
 } from "@parley/chat";
-import type { ApplyRequest } from "@parley/chat/server";
+import type { ApplyRequest } from "@parley/chat/service";
 import { ByteReader, ByteWriter, wholeBuffer } from "../bytes.ts";
 import { encodeConfState } from "../conf-state-codec.ts";
 

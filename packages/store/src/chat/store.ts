@@ -2,22 +2,27 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
-import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
-import type { CopyHead, Erasure, Membership, Repair } from "@parley/cluster/ports";
+import type {
+  ApplyRequest,
+  ChatStore,
+  ChatStoreState,
+  InstalledSnapshot,
+} from "@parley/chat/service";
+import type { Erasure, Membership, Repair, SnapshotHead } from "@parley/cluster/ports";
 import type { HardState } from "@parley/raft";
 import { attempt, StorageError } from "../errors.ts";
 import {
   chatGenerations,
   chatPath,
   corruptPath,
-  removeCopies,
   removeOtherChats,
+  removeSnapshots,
   removeWithSidecars,
   suffixesOf,
   syncDirectoryOf,
 } from "../files.ts";
 import type { DiskLogStore } from "../log/store.ts";
-import { SnapshotStore } from "../snapshots/store.ts";
+import { SnapshotFiles } from "../snapshots/store.ts";
 import { type Health, Thread } from "../thread.ts";
 import type { ApplyApi } from "./apply-worker.ts";
 import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
@@ -46,7 +51,7 @@ export interface SqliteChatStoreOptions {
 
 /** Every rejection is a StorageError, and all but `invalid` reads are final. */
 export class SqliteChatStore implements ChatStore {
-  readonly copies: SnapshotStore;
+  readonly copies: SnapshotFiles;
   /** Everything up to this index survives a power cut without the log. */
   durableApplied = 0;
   private readonly options: SqliteChatStoreOptions;
@@ -75,14 +80,14 @@ export class SqliteChatStore implements ChatStore {
     this.path = `${dbPath}-chat`;
     this.applier = new Thread(APPLY_WORKER, module, this.path, this.health);
     this.readers = { first: new Thread(READ_WORKER, module, this.path, this.health) };
-    this.copies = new SnapshotStore({ dbPath, module, pagesMax }, (read) => this.longRead(read));
+    this.copies = new SnapshotFiles({ dbPath, module, pagesMax }, (read) => this.longRead(read));
   }
 
   async open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
     const { dbPath, owner } = this.options;
     try {
       const expected = owner.durableApplied;
-      removeCopies(dbPath);
+      removeSnapshots(dbPath);
       await this.findCurrent();
       const current = chatPath(dbPath, owner.chatGeneration);
       const existed = Boolean(statSync(current, { throwIfNoEntry: false })?.size);
@@ -194,7 +199,7 @@ export class SqliteChatStore implements ChatStore {
   }
 
   /** The new file gets its name, then the raft file points to it. Only then does the old one go. */
-  async install(head: CopyHead, hardState: HardState | undefined): Promise<InstalledCopy> {
+  async install(head: SnapshotHead, hardState: HardState | undefined): Promise<InstalledSnapshot> {
     const { dbPath, owner } = this.options;
     const { index, term } = head;
     try {

@@ -1,7 +1,12 @@
 /** A witness's `ChatStore`. It has no chat, only the membership, in a row of the raft file. */
 import type { AppliedBatch, ChatAnswer } from "@parley/chat";
-import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
-import type { CopyHead, CopyStore, Membership, WitnessState } from "@parley/cluster/ports";
+import type {
+  ApplyRequest,
+  ChatStore,
+  ChatStoreState,
+  InstalledSnapshot,
+} from "@parley/chat/service";
+import type { Membership, SnapshotHead, SnapshotStore, WitnessState } from "@parley/cluster/ports";
 import type { HardState } from "@parley/raft";
 import { ByteReader, ByteWriter } from "../bytes.ts";
 import { decodeConfState, encodeConfState } from "../conf-state-codec.ts";
@@ -30,7 +35,7 @@ const VERSION = 1;
 const refuse = (): Promise<never> =>
   Promise.reject(new StorageError("invalid", NAME, "a witness has no chat to copy"));
 
-const NO_COPIES: CopyStore = {
+const NO_SNAPSHOTS: SnapshotStore = {
   make: refuse,
   read: refuse,
   receive: refuse,
@@ -41,7 +46,7 @@ const NO_COPIES: CopyStore = {
 };
 
 export class WitnessStore implements ChatStore {
-  readonly copies: CopyStore = NO_COPIES;
+  readonly copies: SnapshotStore = NO_SNAPSHOTS;
   durableApplied = 0;
   private readonly file: WitnessFile;
   private state: AppliedWitness | undefined;
@@ -93,7 +98,7 @@ export class WitnessStore implements ChatStore {
     return "done";
   }
 
-  async install(head: CopyHead, hardState: HardState | undefined): Promise<InstalledCopy> {
+  async install(head: SnapshotHead, hardState: HardState | undefined): Promise<InstalledSnapshot> {
     const { index, term, witness } = head;
     if (witness === undefined)
       throw new StorageError("invalid", NAME, "a witness stores no messages");

@@ -2,13 +2,13 @@
 import { createHash } from "node:crypto";
 import { fstatSync, fsyncSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
-import type { CopyHead } from "@parley/cluster/ports";
+import type { SnapshotHead } from "@parley/cluster/ports";
 import { type ChatModule, openVerified } from "../chat/verify.ts";
 import { decodeConfState, encodeConfiguration } from "../conf-state-codec.ts";
 import { StorageError } from "../errors.ts";
 import { readAt, syncDirectoryOf, withFile } from "../files.ts";
 
-type SnapshotState = Pick<CopyHead, "index" | "term" | "confState" | "stateHash">;
+type SnapshotState = Pick<SnapshotHead, "index" | "term" | "confState" | "stateHash">;
 
 const BLOCK_BYTES = 1024 * 1024;
 
@@ -24,7 +24,7 @@ export function verifyContent(db: DatabaseSync, name: string, module: ChatModule
   return { index, term, confState: decodeConfState(confState), stateHash };
 }
 
-export function hashAndSync(path: string): Pick<CopyHead, "bytes" | "sha256"> {
+export function hashAndSync(path: string): Pick<SnapshotHead, "bytes" | "sha256"> {
   return withFile(path, "r+", (fd) => {
     fsyncSync(fd);
     const hash = createHash("sha256");
@@ -35,7 +35,7 @@ export function hashAndSync(path: string): Pick<CopyHead, "bytes" | "sha256"> {
   });
 }
 
-export function isSameCopy(a: CopyHead, b: CopyHead): boolean {
+export function isSameSnapshot(a: SnapshotHead, b: SnapshotHead): boolean {
   return a.copyId === b.copyId && a.bytes === b.bytes && sameBytes(a.sha256, b.sha256);
 }
 

@@ -12,7 +12,7 @@ import {
   rmSync,
 } from "node:fs";
 import { crc32 } from "node:zlib";
-import type { CopyHead, CopyPiece } from "@parley/cluster/ports";
+import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
 import { ByteReader, ByteWriter } from "../bytes.ts";
 import { type ChatModule, withDatabase } from "../chat/verify.ts";
 import { encodeConfiguration } from "../conf-state-codec.ts";
@@ -24,13 +24,13 @@ import {
   syncDirectoryOf,
   writeAll,
 } from "../files.ts";
-import { hashAndSync, isSameCopy, isSameState, verifyContent } from "./head.ts";
+import { hashAndSync, isSameSnapshot, isSameState, verifyContent } from "./head.ts";
 
 /** After a crash no more than this has to be sent again. */
 const SYNC_BYTES = 4 * 1024 * 1024;
 
 interface Receiving {
-  readonly head: CopyHead;
+  readonly head: SnapshotHead;
   readonly fd: number;
   received: number;
   durable: number;
@@ -41,7 +41,7 @@ export class IncomingSnapshot {
   private readonly headPath: string;
   private readonly module: ChatModule;
   private receiving: Receiving | undefined;
-  private verified: CopyHead | undefined;
+  private verified: SnapshotHead | undefined;
 
   constructor(dbPath: string, module: ChatModule) {
     this.path = incomingPath(dbPath);
@@ -50,10 +50,10 @@ export class IncomingSnapshot {
   }
 
   /** Returns how many bytes of this snapshot are durably here. */
-  begin(head: CopyHead): number {
+  begin(head: SnapshotHead): number {
     this.verified = undefined;
     const current = this.receiving;
-    if (current !== undefined && isSameCopy(current.head, head)) {
+    if (current !== undefined && isSameSnapshot(current.head, head)) {
       this.sync(current);
       return current.durable;
     }
@@ -68,7 +68,7 @@ export class IncomingSnapshot {
     return this.receiving.durable;
   }
 
-  write(offset: number, { bytes, crc32: checksum }: CopyPiece): void {
+  write(offset: number, { bytes, crc32: checksum }: SnapshotPiece): void {
     const { receiving } = this;
     if (receiving === undefined) throw this.error("no snapshot is being received");
     if (offset !== receiving.received || offset + bytes.length > receiving.head.bytes) {
@@ -88,14 +88,14 @@ export class IncomingSnapshot {
   }
 
   /** Verifies SHA-256, structure, rows and membership. A snapshot that fails is dropped. */
-  finish(head: CopyHead): void {
+  finish(head: SnapshotHead): void {
     const { receiving } = this;
-    if (receiving === undefined || !isSameCopy(receiving.head, head)) {
+    if (receiving === undefined || !isSameSnapshot(receiving.head, head)) {
       throw this.error("this snapshot is not being received");
     }
     this.close();
     try {
-      if (!isSameCopy({ ...head, ...hashAndSync(this.path) }, head)) {
+      if (!isSameSnapshot({ ...head, ...hashAndSync(this.path) }, head)) {
         throw this.error("the snapshot is corrupt: SHA-256 mismatch");
       }
       const found = withDatabase(this.path, {}, (db) => verifyContent(db, this.path, this.module));
@@ -110,8 +110,8 @@ export class IncomingSnapshot {
   }
 
   /** Gives the verified copy its final name, durably. Nothing refers to it yet. */
-  moveTo(head: CopyHead, target: string): void {
-    if (this.verified === undefined || !isSameCopy(this.verified, head)) {
+  moveTo(head: SnapshotHead, target: string): void {
+    if (this.verified === undefined || !isSameSnapshot(this.verified, head)) {
       throw this.error("this snapshot has not been verified");
     }
     removeWithSidecars(target);
@@ -141,7 +141,7 @@ export class IncomingSnapshot {
   }
 
   /** How much of this snapshot an earlier process has left. Undefined = nothing of use. */
-  private found(head: CopyHead): number | undefined {
+  private found(head: SnapshotHead): number | undefined {
     try {
       const saved = readFileSync(this.headPath);
       const durable = new ByteReader(saved.subarray(-8)).u53();
@@ -156,7 +156,7 @@ export class IncomingSnapshot {
   }
 }
 
-function encodeHead(head: CopyHead, durable: number): Uint8Array {
+function encodeHead(head: SnapshotHead, durable: number): Uint8Array {
   const writer = new ByteWriter().text(head.copyId).u53(head.index).u53(head.term);
   writer.bytes(encodeConfiguration(head.confState)).u53(head.bytes).bytes(head.sha256);
   const body = writer.text(head.stateHash).u53(durable).finish();

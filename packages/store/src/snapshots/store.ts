@@ -1,7 +1,7 @@
 /** Snapshots of the chat file behind their port. The work is done in `worker.ts`. */
 import { statSync } from "node:fs";
 import { crc32 } from "node:zlib";
-import type { CopyHead, CopyPiece, CopyStore } from "@parley/cluster/ports";
+import type { SnapshotHead, SnapshotPiece, SnapshotStore } from "@parley/cluster/ports";
 import { wholeBuffer } from "../bytes.ts";
 import { StorageError } from "../errors.ts";
 import { incomingPath } from "../files.ts";
@@ -11,9 +11,9 @@ import type { SnapshotApi, SnapshotOptions } from "./worker.ts";
 const WORKER = new URL("./worker.ts", import.meta.url);
 
 /** Runs `read` on the current chat file, and keeps checkpoints from waiting for it. */
-type LongRead = (read: (chatFile: string) => Promise<CopyHead>) => Promise<CopyHead>;
+type LongRead = (read: (chatFile: string) => Promise<SnapshotHead>) => Promise<SnapshotHead>;
 
-export class SnapshotStore implements CopyStore {
+export class SnapshotFiles implements SnapshotStore {
   private readonly options: SnapshotOptions;
   private readonly longRead: LongRead;
   /** Most nodes never need the thread. */
@@ -26,7 +26,7 @@ export class SnapshotStore implements CopyStore {
     this.lastSeenMs = this.incomingChangedMs();
   }
 
-  make(copyId: string): Promise<CopyHead> {
+  make(copyId: string): Promise<SnapshotHead> {
     return this.longRead(async (chatFile) => {
       const made = await this.thread.call("make", copyId, chatFile);
       if (typeof made === "string") throw StorageError.at("corrupt", chatFile, made);
@@ -34,7 +34,7 @@ export class SnapshotStore implements CopyStore {
     });
   }
 
-  async read(copyId: string, offset: number, length: number): Promise<CopyPiece> {
+  async read(copyId: string, offset: number, length: number): Promise<SnapshotPiece> {
     const bytes = new Uint8Array(await this.thread.call("read", copyId, offset, length));
     return { bytes, crc32: crc32(bytes) };
   }
@@ -43,19 +43,19 @@ export class SnapshotStore implements CopyStore {
     return this.thread.call("remove", copyId);
   }
 
-  receive(head: CopyHead): Promise<number> {
+  receive(head: SnapshotHead): Promise<number> {
     return this.thread.call("receive", head);
   }
 
-  write(offset: number, { bytes, crc32 }: CopyPiece): Promise<void> {
+  write(offset: number, { bytes, crc32 }: SnapshotPiece): Promise<void> {
     return this.thread.call("write", offset, { bytes: wholeBuffer(bytes), crc32 });
   }
 
-  finish(head: CopyHead): Promise<void> {
+  finish(head: SnapshotHead): Promise<void> {
     return this.thread.call("finish", head);
   }
 
-  moveTo(head: CopyHead, target: string): Promise<void> {
+  moveTo(head: SnapshotHead, target: string): Promise<void> {
     return this.thread.call("move", head, target);
   }
 

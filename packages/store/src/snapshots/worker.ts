@@ -1,6 +1,6 @@
 /** The snapshot thread: makes snapshots, hands out their bytes, and receives those of peers. */
 import { workerData } from "node:worker_threads";
-import type { CopyHead, CopyPiece } from "@parley/cluster/ports";
+import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
 import { ChatFileDamage, loadChat, markSuspect, READ_ONLY, withDatabase } from "../chat/verify.ts";
 import { StorageError } from "../errors.ts";
 import { copyPath, readAt, removeWithSidecars, withFile } from "../files.ts";
@@ -20,7 +20,7 @@ const chat = await loadChat(module);
 const incoming = new IncomingSnapshot(dbPath, chat);
 
 /** Answers with a string if the chat file itself is damaged. A failure leaves nothing behind. */
-function make(copyId: string, chatFile: string): CopyHead | string {
+function make(copyId: string, chatFile: string): SnapshotHead | string {
   const path = copyPath(dbPath, copyId);
   removeWithSidecars(path);
   try {
@@ -53,10 +53,10 @@ const api = {
   make,
   read,
   remove: (copyId: string) => removeWithSidecars(copyPath(dbPath, copyId)),
-  receive: (head: CopyHead) => incoming.begin(head),
-  write: (offset: number, piece: CopyPiece) => incoming.write(offset, piece),
-  finish: (head: CopyHead) => incoming.finish(head),
-  move: (head: CopyHead, target: string) => incoming.moveTo(head, target),
+  receive: (head: SnapshotHead) => incoming.begin(head),
+  write: (offset: number, piece: SnapshotPiece) => incoming.write(offset, piece),
+  finish: (head: SnapshotHead) => incoming.finish(head),
+  move: (head: SnapshotHead, target: string) => incoming.moveTo(head, target),
   discard: () => incoming.discard(),
   close: () => incoming.close(),
 };

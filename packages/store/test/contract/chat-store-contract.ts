@@ -3,7 +3,7 @@
 import { DatabaseSync } from "node:sqlite";
 import type { AppliedBatch } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
-import type { ChatStore } from "@parley/chat/server";
+import type { ChatStore } from "@parley/chat/service";
 import type { Membership } from "@parley/cluster/ports";
 import { HistoryRequest, HistoryResponse, messageOf } from "@parley/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import type { ChatStore } from "@parley/chat/server";
+import type { ChatStore } from "@parley/chat/service";
 import type { LogStore } from "@parley/cluster/ports";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore, SqliteLogStore, type StorageError } from "../../src/index.ts";

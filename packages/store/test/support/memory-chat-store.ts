@@ -3,13 +3,18 @@ import { DatabaseSync } from "node:sqlite";
 import type { AppliedBatch, ChatAnswer, ChatQuery } from "@parley/chat";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
-import type { ApplyRequest, ChatStore, ChatStoreState, InstalledCopy } from "@parley/chat/server";
-import type { CopyHead, Erasure, Membership } from "@parley/cluster/ports";
+import type {
+  ApplyRequest,
+  ChatStore,
+  ChatStoreState,
+  InstalledSnapshot,
+} from "@parley/chat/service";
+import type { Erasure, Membership, SnapshotHead } from "@parley/cluster/ports";
 import type { HardState } from "@parley/raft";
 import { decodeConfState, encodeConfState } from "../../src/conf-state-codec.ts";
 import { StorageError } from "../../src/errors.ts";
-import { MemoryCopies } from "./memory-copies.ts";
 import type { MemoryLogStore } from "./memory-log-store.ts";
+import { MemorySnapshots } from "./memory-snapshots.ts";
 
 /** What outlives a `MemoryChatStore`: open another one on it to restart. */
 export class MemoryChatDisk {
@@ -22,7 +27,7 @@ interface Opened {
 }
 
 export class MemoryChatStore implements ChatStore {
-  readonly copies: MemoryCopies = new MemoryCopies(() => this.disk.db);
+  readonly copies: MemorySnapshots = new MemorySnapshots(() => this.disk.db);
   private readonly disk: MemoryChatDisk;
   private readonly owner: MemoryLogStore | undefined;
   private opened: Opened | undefined;
@@ -45,7 +50,7 @@ export class MemoryChatStore implements ChatStore {
     return this.openedOn(machine);
   }
 
-  async install(head: CopyHead, hardState: HardState | undefined): Promise<InstalledCopy> {
+  async install(head: SnapshotHead, hardState: HardState | undefined): Promise<InstalledSnapshot> {
     this.usable();
     if (this.owner === undefined) throw new StorageError("invalid", "memory", "there is no log");
     const db = new DatabaseSync(":memory:");

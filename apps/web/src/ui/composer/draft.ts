@@ -1,6 +1,6 @@
 import { LIMITS } from "@parley/client/browser";
 import { useState } from "react";
-import { savedDraft } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/local-storage.ts";
 import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { t } from "../../text/t.ts";

@@ -2,7 +2,7 @@
 import type { OutboxFile } from "@parley/client/browser";
 import { useEffect, useEffectEvent, useLayoutEffect, useRef } from "react";
 import { flushSync } from "react-dom";
-import { persistIfSlow } from "../../chat/saved.ts";
+import { persistIfSlow } from "../../chat/local-storage.ts";
 import { useChat, useMayNotWrite } from "../common/chat-context.ts";
 import { useStore } from "../common/hooks.ts";
 import { useOpenDialog } from "../common/open-dialog.ts";

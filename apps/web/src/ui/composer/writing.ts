@@ -1,6 +1,6 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { type RefObject, useEffect, useMemo, useState } from "react";
-import { savedDraft } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/local-storage.ts";
 import { useChat } from "../common/chat-context.ts";
 import type { Place } from "../messages/place.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { write } from "../../chat/saved.ts";
+import { write } from "../../chat/local-storage.ts";
 import { emojiTable } from "./emoji.ts";
 import { saveEmojiUse, withOftenUsed } from "./often-used.ts";
 

@@ -1,6 +1,6 @@
 // The picker's first category: recently used emoji, then popular ones.
 import type { EmojiData } from "frimousse";
-import { keptValue, write } from "../../chat/saved.ts";
+import { keptValue, write } from "../../chat/local-storage.ts";
 
 const KEY = "parley:emoji";
 /** Two rows of the picker. */

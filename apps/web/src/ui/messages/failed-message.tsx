@@ -1,6 +1,6 @@
 import type { OutboxItem } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
-import { savedDraft } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { CopyButton } from "../common/copy-button.tsx";

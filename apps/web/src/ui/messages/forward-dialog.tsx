@@ -2,7 +2,7 @@
 import { type Attachment, asQuote, type Message, type Room } from "@parley/client/browser";
 import { downloadFile } from "@parley/client/files";
 import { useRef, useState } from "react";
-import { savedDraft } from "../../chat/saved.ts";
+import { savedDraft } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { useAuthor, useChat, useRooms } from "../common/chat-context.ts";
 import { useAction } from "../common/hooks.ts";

@@ -1,7 +1,7 @@
 import type { Account } from "@parley/client/browser";
 import { useState } from "react";
 import { type Colours, chooseColours, coloursChosen } from "../../chat/colours.ts";
-import { saveTellsTyping, tellsTyping } from "../../chat/saved.ts";
+import { saveTellsTyping, tellsTyping } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { useChat } from "../common/chat-context.ts";
 import { Choice, Switch } from "../common/form.tsx";

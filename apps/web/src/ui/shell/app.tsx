@@ -7,7 +7,7 @@ import {
   SIGN_IN,
   savedSignIn,
   saveSignIn,
-} from "../../chat/saved.ts";
+} from "../../chat/local-storage.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { t } from "../../text/t.ts";
 import { DialogBoundary } from "../common/boundary.tsx";

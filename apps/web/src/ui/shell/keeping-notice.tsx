@@ -1,6 +1,6 @@
 // Warns of what a reload would lose when storage is blocked or full.
 import type { ParleyError } from "@parley/client/browser";
-import { type KeepingProblem, keeping } from "../../chat/saved.ts";
+import { type KeepingProblem, keeping } from "../../chat/local-storage.ts";
 import { formatList } from "../../text/locale.ts";
 import { t } from "../../text/t.ts";
 import { useStore } from "../common/hooks.ts";

@@ -2,7 +2,7 @@
 // room they have left.
 import { deleteOutbox, leftovers, outboxName } from "@parley/client/browser";
 import { useState } from "react";
-import { draftsOfOthers, forgetOthers } from "../../chat/saved.ts";
+import { draftsOfOthers, forgetOthers } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { useChat, useOutbox, useRooms } from "../common/chat-context.ts";
 import { useLoaded } from "../common/hooks.ts";

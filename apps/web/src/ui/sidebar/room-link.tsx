@@ -1,7 +1,7 @@
 // There may be thousands of these, so their props are minimal and stable.
 import type { Account, Room } from "@parley/client/browser";
 import { type MouseEvent, memo, useState, useSyncExternalStore } from "react";
-import { draftedRooms } from "../../chat/saved.ts";
+import { draftedRooms } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { useChat, usePresent } from "../common/chat-context.ts";
 import { mentionsOf, peerOf, roomName, waitingIn } from "../common/format.ts";

@@ -1,8 +1,8 @@
 import type { Room } from "@parley/client/browser";
 import { memo, type ReactNode, useMemo } from "react";
 import type { Chat } from "../../chat/chat.ts";
+import { draftedRooms } from "../../chat/local-storage.ts";
 import { keepQuiet, QUIET_ALWAYS, quietUntil } from "../../chat/notify-choice.ts";
-import { draftedRooms } from "../../chat/saved.ts";
 import { keyNames } from "../../text/keys.ts";
 import { t } from "../../text/t.ts";
 import { HealthPill } from "../cluster/health-pill.tsx";

@@ -1,5 +1,5 @@
 // Where a password reset link leads.
-import type { SavedSignIn } from "../../chat/saved.ts";
+import type { SavedSignIn } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { PasswordField, type Submit } from "../common/form.tsx";
 import { useAction } from "../common/hooks.ts";

@@ -1,8 +1,8 @@
 import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
 import { useEffect, useState } from "react";
+import { keeping, type SavedSignIn } from "../../chat/local-storage.ts";
 import { forgetNotifications } from "../../chat/notified.ts";
 import { notifyChoice, quietUntil } from "../../chat/notify-choice.ts";
-import { keeping, type SavedSignIn } from "../../chat/saved.ts";
 import { forgetOwnPush } from "../../chat/shared-cookie.ts";
 import { t } from "../../text/t.ts";
 import { Field, PasswordField, type Submit } from "../common/form.tsx";

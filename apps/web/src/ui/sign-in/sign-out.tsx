@@ -1,6 +1,6 @@
 // Signing out wipes what the browser keeps, so unsent texts and files are shown first.
 import { useState } from "react";
-import { draftsOf } from "../../chat/saved.ts";
+import { draftsOf } from "../../chat/local-storage.ts";
 import { rich, t } from "../../text/t.ts";
 import { useChat, useOutbox } from "../common/chat-context.ts";
 import { Modal } from "../common/modal.tsx";

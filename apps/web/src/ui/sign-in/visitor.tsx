@@ -1,7 +1,7 @@
 // Shared by the pages that come before signing in.
 import { type CallResult, ParleyClient, webSocketTransport } from "@parley/client/browser";
 import { type PropsWithChildren, useEffect, useState } from "react";
-import { type SavedSignIn, savedServers } from "../../chat/saved.ts";
+import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
 import { t } from "../../text/t.ts";
 import { Form, type Submit } from "../common/form.tsx";
 

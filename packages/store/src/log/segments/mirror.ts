@@ -57,7 +57,7 @@ export class MirroredState {
 
   private choose(host: LogHost, own: Found, mirror: Found): RaftState {
     const { dbPath } = this;
-    if (isState(mirror) && newerCopy(own, mirror) === mirror) {
+    if (isState(mirror) && newerSnapshot(own, mirror) === mirror) {
       const found =
         own === undefined ? "is missing" : isState(own) ? "is out of date" : "is damaged";
       this.repairs.push({ file: "raft", found: `${dbPath} ${found}; rebuilt from its mirror` });
@@ -108,7 +108,7 @@ function isState(found: Found): found is RaftState {
 }
 
 /** A mirror that came from another disk says nothing about this one. */
-export function newerCopy(own: Found, mirror: Found): RaftState | undefined {
+export function newerSnapshot(own: Found, mirror: Found): RaftState | undefined {
   if (!isState(own)) return isState(mirror) ? mirror : undefined;
   if (!isState(mirror) || own.serial >= mirror.serial) return own;
   return own.identity && own.identity.serverUuid !== mirror.identity?.serverUuid ? own : mirror;

@@ -4,7 +4,7 @@ import { segmentNumbers } from "../../files.ts";
 import { placeOf, type ReadResult } from "../codec.ts";
 import { decodeRows, type LogContents, type RaftState } from "../raft-state.ts";
 import { readEntries } from "./files.ts";
-import { newerCopy, readMirror } from "./mirror.ts";
+import { newerSnapshot, readMirror } from "./mirror.ts";
 import { LogScan } from "./scan.ts";
 
 export interface SurvivingLog extends LogContents {
@@ -19,7 +19,7 @@ export const SLICE_BYTES = 4 * 1024 * 1024;
 
 /** `own`: what the raft file holds, if it is readable. */
 export function surveySegments(disk: Disk, dbPath: string, own?: RaftState): SurvivingLog {
-  const saved = newerCopy(own, readMirror(disk, dbPath));
+  const saved = newerSnapshot(own, readMirror(disk, dbPath));
   const logBegin = placeOf(segmentNumbers(dbPath, disk)[0] ?? 1, 1);
   const scan = new LogScan(disk, dbPath, saved ?? { ...decodeRows([], dbPath), logBegin });
   const { last, index } = scan;

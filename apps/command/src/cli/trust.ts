@@ -1,0 +1,120 @@
+// A command's credentials, from flags, the environment or files beside the configuration.
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createSecureContext } from "node:tls";
+import { attempt, reasonOf } from "@parley/platform/errors";
+import { UsageError } from "@parley/platform/usage-error";
+import { ParleyError } from "@parley/protocol";
+import { parseAddress } from "@parley/server/config/addresses";
+import { CA_FILE, CERTS_FOLDER } from "@parley/server/config/defaults";
+import { givenPath } from "@parley/server/config/paths";
+import { OPERATOR_TOKEN_FILE, readSecret } from "@parley/server/start/secrets";
+import { verdictText } from "@parley/server/tls/caller";
+import { handshake } from "@parley/server/tls/inspect";
+import type { CommonFlags } from "./connection.ts";
+import { savedSignIns } from "./saved-sign-ins.ts";
+import { devFolderOf } from "./servers.ts";
+
+export interface Trust {
+  readonly tls: { readonly ca: Buffer; readonly cert?: Buffer; readonly key?: Buffer };
+  readonly caFile: string;
+}
+
+const LOOK_TIMEOUT_MS = 2_000;
+/** Enough to tell, since all servers share one CA. */
+const SERVERS_LOOKED_AT_MAX = 8;
+
+function existing(...parts: string[]): string | undefined {
+  return existsSync(join(...parts)) ? join(...parts) : undefined;
+}
+
+function read(file: string): Buffer {
+  try {
+    return readFileSync(file);
+  } catch (cause) {
+    throw new UsageError(`${file} cannot be read (${reasonOf(cause)}).`);
+  }
+}
+
+/** Undefined: plain text. Throws a UsageError for files that cannot be used. */
+export function resolveTrust(
+  flags: Partial<CommonFlags>,
+  servers: readonly string[],
+  environment: NodeJS.ProcessEnv = process.env,
+  folder = process.cwd(),
+): Trust | undefined {
+  if (flags.insecure === true) return undefined;
+  const path = (variable?: string) => (variable ? givenPath(variable) : undefined);
+  const given = flags.ca ?? path(environment.PARLEY_CA);
+  const caFile = given ?? existing(devFolderOf(servers, folder) ?? folder, CERTS_FOLDER, CA_FILE);
+  const cert = flags.cert ?? path(environment.PARLEY_CERT);
+  const key = flags.key ?? path(environment.PARLEY_KEY);
+  if ((cert === undefined) !== (key === undefined)) {
+    throw new UsageError("Use both --cert and --key, or neither.");
+  }
+  if (caFile === undefined) {
+    if (cert === undefined) return undefined;
+    throw new UsageError("Specify the cluster's CA with --ca as well.");
+  }
+  const ownKey = key ?? existing(dirname(caFile), "client.key");
+  const own = cert ?? (ownKey && existing(dirname(caFile), "client.crt"));
+  const hasOwn = own !== undefined && ownKey !== undefined;
+  const tls = { ca: read(caFile), ...(hasOwn && { cert: read(own), key: read(ownKey) }) };
+  try {
+    createSecureContext(tls);
+  } catch (cause) {
+    throw new UsageError(
+      `The certificates (${[caFile, own, ownKey].filter(Boolean).join(", ")}) cannot be used: ${reasonOf(cause)}.`,
+    );
+  }
+  return { tls, caFile };
+}
+
+/** Why this server can't be trusted; "" if it can, undefined if it does not answer. */
+async function distrustOfOne(address: string, trust?: Trust): Promise<string | undefined> {
+  const outcome = await handshake(address, { servername: "", ca: trust?.tls.ca }, LOOK_TIMEOUT_MS);
+  if (outcome === "unreachable") return undefined;
+  if (trust === undefined) {
+    if (outcome === "no-tls") return "";
+    return `${address} uses TLS. Specify the cluster's CA with --ca ca.crt or PARLEY_CA.`;
+  }
+  if (outcome === "no-tls") {
+    return `${address} doesn't use TLS, but ${trust.caFile} was found. Is it a different cluster? Use --insecure to connect anyway.`;
+  }
+  const { certificate, errorCode } = outcome;
+  if (certificate === undefined) return `${address} sent no certificate.`;
+  if (errorCode === undefined) return "";
+  if (errorCode === "ERR_TLS_CERT_ALTNAME_INVALID") {
+    return (
+      `The certificate of ${address} is not for ${parseAddress(address)?.host}: it names ${certificate.subjectAltName ?? "no host"}. ` +
+      "Use one of those names, or add this one with `parley certs node --host`."
+    );
+  }
+  return `${address} is not trusted: ${verdictText(errorCode, certificate)} (in ${trust.caFile}).`;
+}
+
+/** Why TLS fails with every server that answers; undefined if one is fine or none answers. */
+export async function distrustOf(
+  servers: readonly string[],
+  trust: Trust | undefined,
+): Promise<ParleyError | undefined> {
+  const asked = servers.slice(0, SERVERS_LOOKED_AT_MAX);
+  const answers = await Promise.all(asked.map((address) => distrustOfOne(address, trust)));
+  const heard = answers.filter((answer) => answer !== undefined);
+  const [first] = heard;
+  if (first === undefined || heard.includes("")) return undefined;
+  return new ParleyError("CERTIFICATE_REFUSED", first);
+}
+
+/** The token for operators' calls. A certificate can stand in for it. */
+export function operatorBearer(
+  servers: readonly string[],
+  environment: NodeJS.ProcessEnv = process.env,
+  folder = process.cwd(),
+): string | undefined {
+  const dev = devFolderOf(servers, folder);
+  // It can't be read if the dev cluster is another user's.
+  const devToken = dev && attempt(() => readSecret(join(dev, OPERATOR_TOKEN_FILE)));
+  const { PARLEY_OPERATOR_TOKEN, PARLEY_TOKEN } = environment;
+  return PARLEY_OPERATOR_TOKEN || devToken || PARLEY_TOKEN || savedSignIns().find(servers)?.token;
+}

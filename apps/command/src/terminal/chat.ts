@@ -1,0 +1,309 @@
+// The terminal chat: its parts, its life cycle and its input. Start reading here.
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  type CallName,
+  type CallResult,
+  ParleyClient,
+  ParleyError,
+  QUORUM_PATIENCE_MS,
+  type RoomMember,
+  type SearchFields,
+  type SendOptions,
+  type SubscriptionItem,
+  Typists,
+} from "@parley/client";
+import { grpcTransport } from "@parley/client/grpc";
+import { pc } from "@parley/platform/colours";
+import { LIMITS, type Message, type RequestOf } from "@parley/protocol";
+import { explainOldServer } from "../cli/connection.ts";
+import { printable } from "../cli/format.ts";
+import { listRooms } from "../cli/rooms.ts";
+import { Args, type Command } from "./commands/args.ts";
+import { withEmoji } from "./emoji.ts";
+import { greet } from "./greeting.ts";
+import { Incoming } from "./incoming.ts";
+import { parseInput } from "./input.ts";
+import { notifyChoice } from "./kept.ts";
+import { OpenRoom } from "./open-room.ts";
+import { OutboxSlot } from "./outbox-slot.ts";
+import { People } from "./people.ts";
+import { RoomBook } from "./room-book.ts";
+import type { ChatScreen } from "./screen/screen.ts";
+import { plainStatusText, statusText } from "./screen/status-text.ts";
+import type { ChatSignIn } from "./sign-in.ts";
+import { TabNames } from "./tab-names.ts";
+import { WaitingSends } from "./waiting-sends.ts";
+
+export interface ChatOptions {
+  /** Input or output is a pipe. */
+  readonly isPlain: boolean;
+  readonly tellsTyping: boolean;
+}
+
+export type ChatEnd = "quit" | "signed-out" | "unreachable";
+
+/** How long to wait for a server once the input has ended. */
+const GIVE_UP_MS = 10_000;
+/** How long unsent messages may delay quitting. */
+const QUIT_GRACE_MS = 3_000;
+/** How long a piped command waits for earlier messages, so that it sees them. */
+const SCRIPT_WAIT_MS = 3_000;
+/** How long a running command may delay /quit. */
+const QUIT_PATIENCE_MS = 1_000;
+const STATUS_EVERY_MS = 1_000;
+const WAITING_SHOWN_AFTER_MS = 1_500;
+
+export class Chat {
+  readonly screen: ChatScreen;
+  readonly signIn: ChatSignIn;
+  readonly client: ParleyClient;
+  readonly book = new RoomBook();
+  readonly open: OpenRoom;
+  readonly people = new People();
+  readonly names = new TabNames(this);
+  readonly waiting = new WaitingSends(this);
+  notify = notifyChoice();
+  /** Where a bare /search continues. */
+  nextSearch: SearchFields | undefined;
+  /** Where `/saved more` continues. */
+  nextSaved = "";
+  isHandling = false;
+  readonly #options: ChatOptions;
+  readonly #incoming = new Incoming(this);
+  readonly #typists: Typists;
+  readonly #outbox: OutboxSlot;
+  readonly #begun = Promise.withResolvers<void>();
+  readonly #ended = Promise.withResolvers<ChatEnd>();
+  /** Rejects when the user quits while a command hangs. */
+  readonly #leaving = Promise.withResolvers<never>();
+  /** Lines are handled in order, once the rooms are known. */
+  #lines = this.#begun.promise;
+  #hasBegun = false;
+  #giveUpTimer: NodeJS.Timeout | undefined;
+
+  constructor(screen: ChatScreen, signIn: ChatSignIn, options: ChatOptions) {
+    this.screen = screen;
+    this.signIn = signIn;
+    this.#options = options;
+    this.#leaving.promise.catch(() => {});
+    this.#outbox = new OutboxSlot(signIn.key, (why) =>
+      this.note(`unsent messages can't be kept on disk and will be lost when you quit: ${why}`),
+    );
+    this.client = new ParleyClient({
+      ...signIn,
+      transport: grpcTransport({ tls: signIn.tls }),
+      outbox: this.#outbox,
+      quorumPatienceMs: QUORUM_PATIENCE_MS,
+    });
+    this.#typists = new Typists(this.client);
+    this.open = new OpenRoom({
+      client: this.client,
+      book: this.book,
+      print: (text) => this.print(text),
+      named: (message) => this.named(message),
+      isBlocked: (accountId) => this.#incoming.isBlocked(accountId),
+      onChange: () => {
+        this.showStatus();
+        if (!options.isPlain) this.names.seeMembers().catch(() => {});
+      },
+    });
+  }
+
+  /** Runs until the user quits or is signed out. */
+  async run(): Promise<ChatEnd> {
+    const offState = this.client.onState(this.showStatus);
+    this.#typists.subscribe(this.showStatus);
+    this.client.onOutbox((change) => this.waiting.take(change));
+    this.client.onSignedOut(() => {
+      this.warn("You were signed out. Run `parley chat` to sign in again.");
+      this.#ended.resolve("signed-out");
+    });
+    await this.client.start();
+    const statusTimer = setInterval(this.showStatus, STATUS_EVERY_MS);
+    this.showStatus();
+    void this.#begin();
+    const end = await this.#ended.promise;
+    clearInterval(statusTimer);
+    offState();
+    await this.#leave(end);
+    return end;
+  }
+
+  enter(line: string): void {
+    const input = parseInput(line);
+    if (!this.#options.isPlain && input.kind === "command" && input.name === "quit") {
+      if (this.#hasBegun) setTimeout(() => this.#abandonCommand(), QUIT_PATIENCE_MS).unref();
+      else {
+        this.quit();
+        return;
+      }
+    }
+    this.#lines = this.#lines.then(() => this.#handle(line));
+  }
+
+  /** Others see that the user types a message, but not a command. */
+  typing(line: string): void {
+    this.names.typing(line).catch(() => {});
+    const isText = this.#options.tellsTyping && parseInput(line).kind === "text";
+    if (isText && this.open.id !== 0) this.client.typing(this.open.id);
+  }
+
+  /** The input has ended. Quits after the last line, or soon if no server answers. */
+  finish(): void {
+    this.#lines = this.#lines.then(() => this.quit());
+    if (this.#hasBegun) return;
+    this.#giveUpTimer ??= setTimeout(() => {
+      this.warn(`Can't reach a server at ${this.signIn.servers.join(", ")}.`);
+      this.#ended.resolve("unreachable");
+    }, GIVE_UP_MS);
+  }
+
+  quit(): void {
+    this.#ended.resolve("quit");
+  }
+
+  get ownId(): number {
+    return this.client.account?.id ?? 0;
+  }
+
+  /** Throws if no room is open. */
+  get roomId(): number {
+    return this.open.require().id;
+  }
+
+  /** Calls an operation on the open room. */
+  inRoom<N extends CallName>(name: N, fields: Partial<RequestOf<N>> = {}): Promise<CallResult<N>> {
+    return this.client.call(name, { ...fields, roomId: this.roomId });
+  }
+
+  async members(): Promise<RoomMember[]> {
+    return (await this.inRoom("listMembers", { pageSize: LIMITS.membersPageMax })).members;
+  }
+
+  async loadRooms(): Promise<void> {
+    this.book.load((await listRooms(this.client)).rooms);
+  }
+
+  /** The message with its author as people read it. Pipes get the bare username. */
+  named(message: Message): Message {
+    return this.#options.isPlain ? message : { ...message, author: this.people.authorOf(message) };
+  }
+
+  /** Reports a message that the outbox refuses. `WaitingSends` reports later failures. */
+  send(text: string, options: SendOptions = {}, roomId = this.roomId) {
+    const queued = this.client.enqueue(roomId, text, options);
+    queued.stored.catch((cause: unknown) => {
+      const hint = this.#options.isPlain ? "" : "  (press ↑ to edit it)";
+      this.warn(`Not sent: ${ParleyError.from(cause).message}`, hint);
+    });
+    return queued;
+  }
+
+  print(...lines: readonly string[]): void {
+    for (const line of lines) this.screen.print(line);
+  }
+
+  list(lines: readonly string[], ifEmpty?: string): void {
+    for (const line of lines) this.print(`  ${line}`);
+    if (lines.length === 0 && ifEmpty !== undefined) this.note(ifEmpty);
+  }
+
+  note(text: string): void {
+    this.print(pc.dim(`-- ${text}`));
+  }
+
+  warn(text: string, hint = ""): void {
+    this.print(pc.red(text) + (hint && pc.dim(hint)));
+  }
+
+  readonly showStatus = (): void => {
+    const input = {
+      state: this.client.state,
+      atMs: Date.now(),
+      username: this.client.account?.username ?? "",
+      unreadElsewhere: this.book.waitingExcept(this.open.id),
+      typists: this.#typists.of(this.open.id).map(({ username }) => printable(username)),
+    };
+    this.screen.setPrompt(`${pc.cyan(this.open.title)}> `);
+    this.screen.setStatus(this.#options.isPlain ? plainStatusText(input) : statusText(input));
+  };
+
+  async #begin(): Promise<void> {
+    try {
+      await this.client.online();
+      const onItem = (item: SubscriptionItem) => this.#incoming.take(item);
+      this.client.subscribe({ maxCatchUpEvents: 10_000, onItem });
+      await this.loadRooms();
+      await this.#incoming.loadBlocked().catch(() => {});
+      if (!this.#options.isPlain) await this.people.load(this.client);
+      await greet(this);
+    } catch (cause) {
+      const { reason, message } = ParleyError.from(cause);
+      if (reason !== "CANCELLED" && reason !== "UNAUTHENTICATED") this.warn(message);
+    }
+    this.#hasBegun = true;
+    clearTimeout(this.#giveUpTimer);
+    this.#begun.resolve();
+  }
+
+  async #leave(end: ChatEnd): Promise<void> {
+    this.open.stop();
+    this.waiting.stop();
+    this.#typists.close();
+    await this.#untilSent(QUIT_GRACE_MS);
+    const { pendingSends } = this.client.state;
+    if (pendingSends > 0) {
+      const messages = pendingSends === 1 ? "1 message is" : `${pendingSends} messages are`;
+      const fate = this.#outbox.isDurable ? "kept, to be sent when you next open the chat" : "lost";
+      this.note(`${messages} unsent: ${fate}`);
+    }
+    // An unsaved sign-in would only clutter the list of sessions.
+    if (this.signIn.isOwn && end === "quit") {
+      await this.client.logout({ deadlineMs: 1_000 }).catch(() => {});
+    }
+    await this.client.close();
+  }
+
+  async #untilSent(timeoutMs: number): Promise<void> {
+    const deadline = performance.now() + timeoutMs;
+    while (this.client.state.pendingSends > 0 && performance.now() < deadline) await sleep(10);
+  }
+
+  async #handle(line: string): Promise<void> {
+    const input = parseInput(await withEmoji(line));
+    this.isHandling = true;
+    try {
+      if (input.kind === "text") this.send(input.text);
+      else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
+      else if (input.kind === "unknown") {
+        this.print(pc.yellow(`There is no /${printable(input.word)}. Type /help for commands.`));
+      }
+    } catch (cause) {
+      this.warn(ParleyError.from(cause).message);
+    }
+    this.isHandling = false;
+  }
+
+  async #runCommand({ usage, run }: Command, rest: string, line: string): Promise<void> {
+    const { isPlain } = this.#options;
+    if (isPlain) await this.#untilSent(SCRIPT_WAIT_MS);
+    else this.print(pc.dim(`> ${printable(line.trim())}`));
+    const done = run(this, new Args(usage, rest));
+    const slow = setTimeout(() => {
+      const { phase, hasQuorum } = this.client.state;
+      const why = phase !== "online" || !hasQuorum ? " for servers to come back" : "";
+      this.note(`waiting${why} …`);
+    }, WAITING_SHOWN_AFTER_MS);
+    // A script may run any number of commands, and each race with `#leaving` would leak memory.
+    const ends = isPlain ? [done] : [done, this.#leaving.promise];
+    await Promise.race(ends)
+      .catch(explainOldServer)
+      .finally(() => clearTimeout(slow));
+  }
+
+  /** Closes the room too: later lines may be meant for the room that the command was opening. */
+  #abandonCommand(): void {
+    if (this.isHandling) this.open.close();
+    this.#leaving.reject(new ParleyError("CANCELLED", "Cancelled."));
+  }
+}

@@ -1,0 +1,55 @@
+// Reports the user's own messages that are slow to commit, or fail.
+import type { OutboxChange, OutboxItem } from "@parley/client";
+import { pc } from "@parley/platform/colours";
+import { printable } from "../cli/format.ts";
+import type { Chat } from "./chat.ts";
+
+const SHOWN_AFTER_MS = 700;
+
+export class WaitingSends {
+  readonly #chat: Chat;
+  readonly #timers = new Map<string, NodeJS.Timeout>();
+  readonly #shown = new Set<string>();
+
+  constructor(chat: Chat) {
+    this.#chat = chat;
+  }
+
+  take(change: OutboxChange): void {
+    const { clientMessageId: id, withdrawal, body } = change.item;
+    this.#cancel(id);
+    if (change.kind === "queued") {
+      const timer = setTimeout(() => this.#show(change.item), SHOWN_AFTER_MS);
+      this.#timers.set(id, timer);
+    } else if (change.kind === "failed") {
+      this.#shown.delete(id);
+      const what = withdrawal === undefined ? "Not sent" : "Not deleted";
+      this.#chat.warn(`${what}: ${change.error.message}`, `  (${printable(body)})`);
+    } else if (change.kind === "removed") this.#shown.delete(id);
+  }
+
+  /** Returns whether the message had been shown as waiting. */
+  arrived(clientMessageId: string): boolean {
+    this.#cancel(clientMessageId);
+    return this.#shown.delete(clientMessageId);
+  }
+
+  stop(): void {
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+    this.#timers.clear();
+  }
+
+  #show({ clientMessageId, roomId, body }: OutboxItem): void {
+    const { book, open, client } = this.#chat;
+    this.#shown.add(clientMessageId);
+    const where = book.get(roomId) && roomId !== open.id ? ` to ${book.title(roomId)}` : "";
+    const refusal = client.whyUnsent(clientMessageId);
+    const why = refusal === undefined ? "" : ` (${refusal.message})`;
+    this.#chat.print(pc.dim(`      waiting to send${where}${why}: ${printable(body)}`));
+  }
+
+  #cancel(clientMessageId: string): void {
+    clearTimeout(this.#timers.get(clientMessageId));
+    this.#timers.delete(clientMessageId);
+  }
+}

@@ -1,0 +1,84 @@
+// Why a request to a bucket failed, whether another try can help, and what to tell the operator.
+import { codeOf } from "@parley/platform/errors";
+
+/** The service answered, but not with what was asked for. */
+export class Refusal extends Error {
+  /** 0: the answer is not S3's. */
+  readonly status: number;
+  readonly retryAfterMs: number;
+
+  constructor(status: number, code: string, retryAfterMs = 0) {
+    super(`${status} ${code}`.trim());
+    this.status = status;
+    this.retryAfterMs = retryAfterMs;
+  }
+
+  static async of(response: Response): Promise<Refusal> {
+    const code = /<Code>(\w{1,80})</.exec(await response.text())?.[1] ?? "";
+    // Seconds, or a date.
+    const after = response.headers.get("retry-after") ?? "";
+    const afterMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.now();
+    return new Refusal(response.status, code, afterMs || 0);
+  }
+
+  static notS3(): Refusal {
+    return new Refusal(0, "");
+  }
+}
+
+/** What Google's and Amazon's own clients try again. A full bucket (507) stays full. */
+const PASSING = /^(408|429|5(?!01|07)\d\d)\b|RequestTimeout|BadDigest|IncompleteBody|SlowDown/;
+const BAD_CERTIFICATE = /CERT|LEAF/;
+
+/** By S3's error code or the HTTP status. The first match counts. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/TimeTooSkewed|RequestExpired/, "Set this machine's clock: it differs from the bucket's."],
+  [/InvalidAccessKeyId|SignatureDoesNotMatch/, "Check the access key and its secret."],
+  [/AuthorizationHeaderMalformed|^30/, "Check backup.region and backup.endpoint."],
+  [
+    /VirtualHost|PathStyle|SecondLevelDomain/,
+    "Put the bucket's name into backup.endpoint, as in https://BUCKET.s3.example.org.",
+  ],
+  [/NoSuchBucket/, "Create the bucket, or correct its name."],
+  [/InvalidObjectState/, "The backup is archived. Have the service bring it back first."],
+  [/Quota|StorageFull|EntityTooLarge|^(413|507)/, "Free up bucket space, or raise its quota."],
+  [/^404/, "Check the name and backup.endpoint."],
+];
+
+export function rootOf(error: unknown): unknown {
+  return error instanceof Error && error.cause instanceof Error ? rootOf(error.cause) : error;
+}
+
+export function mayPass(cause: unknown): boolean {
+  if (cause instanceof Refusal) return PASSING.test(cause.message);
+  return !BAD_CERTIFICATE.test(codeOf(cause));
+}
+
+/** Continues a sentence that begins with the bucket. `right` is what the request needs. */
+export function explain(cause: unknown, right: string, timeoutMs: number): string {
+  if (cause instanceof Refusal) {
+    if (cause.status === 0) return "doesn't answer as S3 does. Check backup.endpoint.";
+    const isDenied = cause.status === 401 || cause.status === 403;
+    const otherwise = isDenied ? `Allow this key ${right} there.` : "Check the bucket's service.";
+    const [, advice = otherwise] = ADVICE.find(([pattern]) => pattern.test(cause.message)) ?? [];
+    return `refused (${cause.message}). ${advice}`;
+  }
+  if (cause instanceof Error && cause.name === "TimeoutError") {
+    return `did not answer within ${timeoutMs / 1_000} s. Check the service and the network, or raise backup.timeout.${proxyAdvice()}`;
+  }
+  const code = codeOf(cause).slice(0, 100);
+  const advice = BAD_CERTIFICATE.test(code)
+    ? "Check its certificate and this machine's clock; for a private CA, set NODE_EXTRA_CA_CERTS."
+    : `Check backup.endpoint, the service and the network.${proxyAdvice()}`;
+  return `can't be reached (${code}). ${advice}`;
+}
+
+/** Node ignores these variables unless it is told otherwise. */
+function proxyAdvice(): string {
+  const { env } = process;
+  const name = ["https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY"].find((key) => env[key]);
+  if (name === undefined) return "";
+  return env.NODE_USE_ENV_PROXY === "1"
+    ? ` Check the proxy in ${name} too.`
+    : ` To use the proxy in ${name}, set NODE_USE_ENV_PROXY=1.`;
+}

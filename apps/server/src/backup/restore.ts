@@ -1,0 +1,63 @@
+// `parley restore`: fills the empty places of a new cluster's nodes from one backup.
+import { constants, copyFileSync, renameSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { codeOf } from "@parley/platform/errors";
+import { StorageError } from "@parley/store";
+import { restoreNode, restoreWitness } from "@parley/store/restore";
+import type { ServerNode } from "../config/load.ts";
+import { type OpenBackup, verifyRest } from "./backup-file.ts";
+import { decrypterFor } from "./encryption.ts";
+import { writeOrigin } from "./origin.ts";
+import { find, newestOn, openBackup, type Wanted } from "./retrieve.ts";
+import { remainsAt, UnfinishedRestore } from "./unfinished-restore.ts";
+
+type Place = Pick<ServerNode, "dbPath" | "isWitness">;
+
+/** `identity` is the private key's file. It can be run again after any failure or interruption. */
+export async function restore(
+  wanted: Wanted & { readonly identity?: string | undefined },
+  nodes: readonly Place[],
+): Promise<{ location: string; revision: number }> {
+  const key = wanted.identity === undefined ? undefined : decrypterFor(wanted.identity);
+  const isResumed = nodes.some(({ dbPath }) => remainsAt(dbPath) === "interrupted");
+  const places = new Map<UnfinishedRestore, Place>();
+  try {
+    for (const node of nodes) {
+      // The interrupted run got as far as this node.
+      if (isResumed && remainsAt(node.dbPath) === "placed") continue;
+      places.set(new UnfinishedRestore(node.dbPath), node);
+    }
+    const found = await find(wanted);
+    const source = "series" in found ? newestOn(found, wanted.warn) : found;
+    const backup = await openBackup(source, key);
+    const drafts = [...places].map(([{ draftPath }, node]) => ({ ...node, dbPath: draftPath }));
+    await fill(drafts, backup);
+    for (const place of places.keys()) place.moveIntoPlace();
+    return { location: source.location, revision: backup.head.revision };
+  } catch (cause) {
+    const isFull = cause instanceof StorageError && cause.kind === "disk-full";
+    if (!isFull && codeOf(cause) !== "ENOSPC") throw cause;
+    throw new Error("The disk is full. Make room for the whole chat, and restore again.");
+  } finally {
+    for (const place of places.keys()) place.close();
+  }
+}
+
+async function fill(drafts: readonly Place[], backup: OpenBackup): Promise<void> {
+  const { head, chat } = backup;
+  const [first, ...others] = drafts.filter(({ isWitness }) => !isWitness);
+  if (first === undefined) await verifyRest(backup);
+  else {
+    const download = join(dirname(first.dbPath), `download-of-${basename(first.dbPath)}`);
+    await writeFile(download, chat, { mode: 0o600 });
+    for (const { dbPath } of others) {
+      restoreNode(dbPath, head, (path) => copyFileSync(download, path, constants.COPYFILE_FICLONE));
+    }
+    restoreNode(first.dbPath, head, (path) => renameSync(download, path));
+  }
+  for (const { dbPath, isWitness } of drafts) {
+    if (isWitness) restoreWitness(dbPath, head);
+    else writeOrigin(dbPath, head.clusterId);
+  }
+}

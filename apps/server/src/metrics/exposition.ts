@@ -1,0 +1,184 @@
+// The node's numbers in Prometheus's format. No label names an account or a room (P11).
+import type { ChatNode, NodeMetrics } from "@parley/node";
+import { VERSION } from "@parley/platform/version";
+import { Counter, collectDefaultMetrics, Gauge, type Metric, Registry } from "prom-client";
+import type { BackupSchedule } from "../backup/schedule.ts";
+import type { PushCounts } from "../push/push.ts";
+import { diskUse } from "./disk-use.ts";
+
+export interface MetricsSources {
+  readonly dbPath: string;
+  /** Undefined until the node belongs to a cluster. */
+  readonly node: () => NodeMetrics | undefined;
+  /** Known from the start, and after the node has stopped serving. */
+  readonly condition?: () => ChatNode["condition"];
+  readonly isReady?: () => boolean;
+  readonly connections: () => number;
+  readonly httpConnections: () => number;
+  /** Undefined without TLS. */
+  readonly certificateExpiresAtMs: () => number | undefined;
+  readonly pushes?: () => PushCounts | undefined;
+  /** Undefined without a schedule. */
+  readonly backups?: () => BackupSchedule | undefined;
+}
+
+/** How finely the stalls of the loop are measured; finer costs more timers. */
+const LOOP_RESOLUTION_MS = 20;
+
+/** By name, without `parley_`. Names ending in `_total` are counters, and the rest are gauges. */
+const HELP = {
+  leader: "1 if this node is the leader",
+  leader_id: "Id of the leader known to this node; 0 = none",
+  term: "Current Raft term",
+  commit_index: "Highest committed index",
+  applied_index: "Highest applied index",
+  quorum: "1 if this node can reach a majority",
+  ready: "1 if this node has caught up since it started, and votes if it is meant to",
+  problems: "How many things are wrong with this node's log or state; parley status names them",
+  diverged: "1 if this node has stopped serving, because it differs in the entries first to last",
+  repairs_total: "Damage that this node has repaired in its files, by kind of file",
+  setting_differs: "1 for each setting on which the connected members disagree",
+  state_hashes_compared_total: "Comparisons of this node's state with a peer's",
+  stale_seconds: "Age of this node's data when there is no majority",
+  sessions: "Open client sessions",
+  event_streams: "Open Subscribe streams",
+  subscribers: "Live event subscribers, across sessions and streams",
+  disk_stall_seconds: "How long the oldest pending log write has waited for the disk",
+  sent_files_bytes: "Total size of uploaded files",
+  sent_files_max_bytes: "Quota for uploaded files; see parley file-quota",
+  clock_ahead_seconds: "Offset of this machine's clock from cluster time; negative = behind",
+  leaders_seen_total:
+    "Leaders seen since this node started, including itself; each took an election",
+  loop_stalls_total: "Times the process stalled for an election timeout",
+  forwards_total: "Client writes forwarded to the leader",
+  forwards_answered_total: "Client writes received from other nodes",
+  proposals_replaced_total: "Writes that had to be proposed again",
+  copies_made_total: "Snapshots created on this node",
+  copies_sent_total: "Snapshots sent in full to other members",
+  copies_installed_total: "Snapshots received from other members",
+  log_compactions_total: "Log compactions",
+  member_lag_entries: "Entries behind the leader's commit index",
+  member_last_contact_seconds: "Time since this node last heard from the member",
+  member_healthy: "1 if the member is reachable and keeping up",
+  member_diverged: "1 if the member has stopped serving, because its history differs",
+  member_voter: "1 if the member votes, 0 for a learner",
+  queue_depth: "Items queued on this node, by kind",
+  refusals_total: "Refused or failed requests, by reason",
+  connections: "Open gRPC connections from clients and peers",
+  http_connections: "Open HTTP connections, including browser sessions",
+  disk_free_bytes: "Free space on the data disk",
+  file_bytes: "Size of the node's files, by kind",
+  certificate_expiry_timestamp_seconds:
+    "When the node's certificate or an authority above it expires, in Unix time; absent without TLS",
+  backup_age_seconds:
+    "Time since the cluster's last scheduled backup, or since startup if there is none",
+  backup_interval_seconds: "Time between scheduled backups; absent without a schedule",
+  backup_failing:
+    "1 if this node's tries at the backup now due have failed, 0 if none is due; otherwise absent",
+  backup_failures_total: "Failed tries at a scheduled backup on this node",
+  pushes_total: "Attempts to send a push notification, by result",
+  build_info: "Always 1; the labels give the versions",
+};
+const LABELS = [
+  ...["member", "queue", "reason", "result", "file", "version", "node"],
+  ...["setting", "first", "last"],
+] as const;
+const LABELLED_COUNTERS = ["refusals_total", "pushes_total", "repairs_total"];
+
+type Name = keyof typeof HELP;
+type Labels = Partial<Record<(typeof LABELS)[number], string>>;
+type Sample = (name: Name, value: number | undefined, labels?: Labels) => void;
+
+const seconds = (ms: number) => ms / 1_000;
+
+function sampleNode(sample: Sample, node: NodeMetrics): void {
+  sample("leader", node.isLeader ? 1 : 0);
+  sample("leader_id", node.leaderId);
+  sample("term", node.term);
+  sample("commit_index", node.commitIndex);
+  sample("applied_index", node.appliedIndex);
+  sample("quorum", node.hasQuorum ? 1 : 0);
+  sample("stale_seconds", seconds(node.staleMs));
+  sample("problems", node.problems);
+  for (const setting of node.differingSettings) sample("setting_differs", 1, { setting });
+  sample("state_hashes_compared_total", node.hashesCompared);
+  sample("sessions", node.sessions);
+  sample("event_streams", node.eventStreams);
+  sample("subscribers", node.subscribers);
+  sample("disk_stall_seconds", seconds(node.diskStallMs));
+  sample("sent_files_bytes", node.sentFileBytes);
+  sample("sent_files_max_bytes", node.sentFileBytesMax);
+  sample("clock_ahead_seconds", seconds(node.clockAheadMs));
+  sample("leaders_seen_total", node.leadersSeen);
+  sample("loop_stalls_total", node.stalls);
+  sample("forwards_total", node.forwarded);
+  sample("forwards_answered_total", node.forwardsAnswered);
+  sample("proposals_replaced_total", node.replaced);
+  sample("copies_made_total", node.copiesMade);
+  sample("copies_sent_total", node.copiesSent);
+  sample("copies_installed_total", node.copiesInstalled);
+  sample("log_compactions_total", node.compactions);
+  sample("queue_depth", node.proposals, { queue: "proposals" });
+  sample("queue_depth", node.pendingWrites, { queue: "writes" });
+  sample("queue_depth", node.pendingReads, { queue: "reads" });
+  for (const [reason, count] of node.refusals) sample("refusals_total", count, { reason });
+  for (const { id, lag, lastContactMs, healthy, isVoter, diverged } of node.members) {
+    const member = String(id);
+    sample("member_lag_entries", lag, { member });
+    sample("member_last_contact_seconds", seconds(lastContactMs), { member });
+    sample("member_healthy", healthy ? 1 : 0, { member });
+    sample("member_diverged", diverged ? 1 : 0, { member });
+    sample("member_voter", isVoter ? 1 : 0, { member });
+  }
+}
+
+function sampleCondition(sample: Sample, { diverged, repairs }: ChatNode["condition"]): void {
+  const range = diverged && { first: `${diverged.firstIndex}`, last: `${diverged.lastIndex}` };
+  sample("diverged", diverged ? 1 : 0, range);
+  const { log, raft, state: chat } = repairs.counts;
+  for (const [file, count] of Object.entries({ log, raft, chat })) {
+    sample("repairs_total", count, { file });
+  }
+}
+
+/** Created at the first scrape: measuring the loop's lag nearly doubles an idle node's work. */
+export function createExposition(sources: MetricsSources, syncTimes: object) {
+  const registry = new Registry();
+  registry.registerMetric(syncTimes as Metric);
+  const metrics = new Map<string, Gauge | Counter>();
+  for (const [name, help] of Object.entries(HELP)) {
+    const options = { name: `parley_${name}`, help, labelNames: LABELS, registers: [registry] };
+    metrics.set(name, name.endsWith("_total") ? new Counter(options) : new Gauge(options));
+  }
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_RESOLUTION_MS });
+  const sample: Sample = (name, value, labels = {}) => {
+    if (value !== undefined) metrics.get(name)?.inc(labels, value);
+  };
+  return async (): Promise<string> => {
+    const { freeBytes, files } = await diskUse(sources.dbPath);
+    // Members and reasons come and go. An unknown value is absent: no index or term was ever 0.
+    for (const [name, metric] of metrics) {
+      metric.reset();
+      if (name.endsWith("_total") && !LABELLED_COUNTERS.includes(name)) metric.inc(0);
+    }
+    const [node, expiresAtMs] = [sources.node(), sources.certificateExpiresAtMs()];
+    if (node !== undefined) sampleNode(sample, node);
+    if (sources.condition !== undefined) sampleCondition(sample, sources.condition());
+    sample("ready", sources.isReady && Number(sources.isReady()));
+    sample("connections", sources.connections());
+    sample("http_connections", sources.httpConnections());
+    sample("disk_free_bytes", freeBytes);
+    for (const [file, bytes] of Object.entries(files)) sample("file_bytes", bytes, { file });
+    sample("certificate_expiry_timestamp_seconds", expiresAtMs && seconds(expiresAtMs));
+    const backups = sources.backups?.();
+    sample("backup_age_seconds", backups && seconds(backups.ageMs));
+    sample("backup_interval_seconds", backups && seconds(backups.intervalMs));
+    sample("backup_failing", backups?.isFailing === undefined ? undefined : +backups.isFailing);
+    sample("backup_failures_total", backups?.failuresTotal);
+    for (const [result, count] of Object.entries(sources.pushes?.() ?? {})) {
+      sample("pushes_total", count, { result });
+    }
+    sample("build_info", 1, { version: VERSION, node: process.versions.node });
+    return await registry.metrics();
+  };
+}

@@ -1,0 +1,154 @@
+// Links to and from peers: plain sockets, or Raft.Peer calls if one end has only gRPC. Snapshots
+// use Raft.InstallCopy.
+import type { Socket } from "node:net";
+import { Metadata } from "@grpc/grpc-js";
+import type { CallerCertificate } from "@parley/chat/service";
+import type {
+  IncomingLink,
+  IncomingLinkEvents,
+  Logger,
+  OutgoingLink,
+  OutgoingLinkEvents,
+  PeerTransport,
+} from "@parley/cluster";
+import { ParleyError } from "@parley/protocol";
+import { type DuplexCall, failStream, StreamOutbox, whenGone } from "../grpc/calls.ts";
+import { type Gate, peerOf } from "../grpc/gate.ts";
+import type { NodeTls } from "../tls/node-tls.ts";
+import { GrpcLink, NOT_OUR_USER, type PeerSecurity, type RaftStream } from "./grpc-link.ts";
+import { knock } from "./probe.ts";
+import { PeerProblems } from "./problems.ts";
+import { PEER_ACCEPTED, PeerDialler, PeerSocket } from "./socket-link.ts";
+
+/** The answering direction carries a hello and a refusal, nothing else. */
+const ANSWER_BACKLOG_BYTES_MAX = 1024 * 1024;
+/** A backstop: the node itself keeps 256, and evicts the oldest that has not said hello. */
+const INCOMING_LINKS_MAX = 1_024;
+const RETRY_AFTER_MS = 100;
+
+type Callers = Pick<Gate, "certificateOf" | "isOwn">;
+
+/** The id in a node's certificate, or a refusal. */
+function certifiedId(certificate: CallerCertificate): number | ParleyError {
+  const refuse = (why: string) =>
+    new ParleyError(
+      "CERTIFICATE_REFUSED",
+      `this node only accepts peers from its own cluster: ${why}`,
+    );
+  if (certificate.kind === "none") return refuse("no certificate was presented");
+  if (certificate.kind === "refused") return refuse(certificate.why);
+  if (certificate.role === "node") return Number(certificate.name);
+  return refuse(`the certificate names ${certificate.role} ${certificate.name}, not a node`);
+}
+
+export class PeerNetwork implements PeerTransport {
+  readonly #security: PeerSecurity | undefined;
+  readonly #accept = new Map<RaftStream, (link: IncomingLink) => IncomingLinkEvents>();
+  readonly #dialler = new PeerDialler();
+  readonly knock = knock;
+  #incoming = 0;
+
+  /** `security` left out: anybody who reaches this node may be a peer. */
+  constructor(security?: { readonly tls: NodeTls | undefined; readonly logger: Logger }) {
+    if (security === undefined) return;
+    const { tls, logger } = security;
+    this.#security = { tls, problems: new PeerProblems(logger) };
+  }
+
+  /** The caller's certified id, undefined if it needs none, or a refusal. */
+  async #callerOf(peer: string, callers?: Callers): Promise<number | undefined | ParleyError> {
+    const certificate = callers?.certificateOf(peer);
+    if (certificate !== undefined) return certifiedId(certificate);
+    if (this.#security === undefined || (await callers?.isOwn(peer))) return undefined;
+    this.#security.problems.tell({ address: "a caller", nodeId: 0 }, NOT_OUR_USER);
+    return new ParleyError("CERTIFICATE_REFUSED", NOT_OUR_USER);
+  }
+
+  dial(address: string, events: OutgoingLinkEvents, nodeId = 0): OutgoingLink {
+    return this.#dialler.dial({ address, nodeId, security: this.#security }, events);
+  }
+
+  listen(accept: (link: IncomingLink) => IncomingLinkEvents): void {
+    this.#accept.set("peer", accept);
+  }
+
+  dialSnapshot(address: string, events: OutgoingLinkEvents, nodeId = 0): OutgoingLink {
+    return new GrpcLink({ address, nodeId, security: this.#security }, "installCopy", events);
+  }
+
+  listenForSnapshots(accept: (link: IncomingLink) => IncomingLinkEvents): void {
+    this.#accept.set("installCopy", accept);
+  }
+
+  /** A connection that began with PEER_PREFACE. A refused caller hears why by gRPC. */
+  async onSocket(socket: Socket, callers: Callers): Promise<void> {
+    const remote = peerOf(socket);
+    const certifiedId = await this.#callerOf(remote, callers);
+    if (certifiedId instanceof ParleyError || socket.destroyed) {
+      socket.destroy();
+      return;
+    }
+    socket.write(PEER_ACCEPTED);
+    const link = new PeerSocket(socket, {
+      onFrame: (frame) => events?.onFrame(frame),
+      onEnd: () => events?.onEnd(),
+      onDrain: () => {},
+    });
+    const events = this.#accept.get("peer")?.({
+      remote,
+      certifiedId,
+      send: (frame) => socket.writableLength < ANSWER_BACKLOG_BYTES_MAX && link.send(frame),
+      close: () => link.close(),
+    });
+    if (events === undefined) link.close();
+  }
+
+  /** Handler of Raft.Peer and Raft.InstallCopy. */
+  async onCall(call: DuplexCall, stream: RaftStream, callers?: Callers): Promise<void> {
+    call.on("error", () => {});
+    const id = await this.#callerOf(call.getPeer(), callers);
+    if (id instanceof ParleyError) return failStream(call, id);
+    const accept = this.#accept.get(stream);
+    if (accept === undefined || this.#incoming >= INCOMING_LINKS_MAX) {
+      const reason = accept === undefined ? "NOT_READY" : "OVERLOADED";
+      const options = { retryAfterMs: RETRY_AFTER_MS };
+      return failStream(
+        call,
+        new ParleyError(reason, "this node is not accepting peers right now", options),
+      );
+    }
+    this.#incoming += 1;
+    const outbox = new StreamOutbox(call);
+    let ended = false;
+    const end = () => {
+      if (ended) return;
+      ended = true;
+      this.#incoming -= 1;
+      outbox.discard();
+      events.onEnd();
+    };
+    // Tells the dialler that the stream is open, before any frame.
+    call.sendMetadata(new Metadata());
+    const events = accept({
+      remote: call.getPeer(),
+      certifiedId: id,
+      send: (frame) => {
+        if (ended || outbox.backlogBytes() + frame.length > ANSWER_BACKLOG_BYTES_MAX) return false;
+        outbox.send(frame);
+        return true;
+      },
+      close: () => {
+        if (!ended) call.end();
+      },
+    });
+    call.on("data", (frame: Uint8Array) => {
+      if (!ended) events.onFrame(frame);
+    });
+    call.once("end", () => {
+      end();
+      call.end();
+    });
+    whenGone(call, end);
+    call.once("close", end);
+  }
+}

@@ -1,0 +1,69 @@
+// How a server's process ends: on a signal, or on a fatal error.
+import { StartupError } from "@parley/cluster";
+import { reasonOf } from "@parley/platform/errors";
+import { ExitCode } from "@parley/platform/exit-codes";
+import { onStopSignals } from "@parley/platform/hang-up";
+import type { ProcessLogger } from "@parley/platform/logger";
+import { stackInSources } from "@parley/platform/stack";
+import { StorageError } from "@parley/store";
+import { CertificateError, ClockError } from "../tls/reading.ts";
+import { ListenError } from "./listen-address.ts";
+import { SecretError } from "./secrets.ts";
+import type { ParleyServer } from "./server.ts";
+
+/** How long a stop may take to hand over and drain. */
+const STOP_GRACE_MS = 3_000;
+/** When even that hangs, the process ends anyway. */
+const STOP_FORCED_MS = 6_000;
+
+/** Failures whose message says it all, with their exit codes. Others are logged with a stack. */
+const EXPECTED = [
+  [ListenError, ExitCode.addressInUse],
+  // A service manager retries this code, and by then the clock may be right.
+  [ClockError, ExitCode.failure],
+  [CertificateError, ExitCode.usage],
+  [SecretError, ExitCode.usage],
+  [StorageError, ExitCode.failure],
+  [StartupError, ExitCode.failure],
+] as const;
+
+export function expectedExitCode(error: unknown): number | undefined {
+  return EXPECTED.find(([kind]) => error instanceof kind)?.[1];
+}
+
+function exitWith(logger: ProcessLogger, error: unknown): never {
+  const code = expectedExitCode(error);
+  const stack = code === undefined && error instanceof Error ? stackInSources(error) : undefined;
+  const name = error instanceof Error ? error.name : "Error";
+  logger.fatal({ event: "fatal", error: name, stack }, reasonOf(error));
+  process.exit(code ?? ExitCode.failure);
+}
+
+type Stoppable = Pick<ParleyServer, "stop">;
+
+export function watchProcess(logger: ProcessLogger) {
+  let isStopping = false;
+  const onFatal = (error: unknown): void => {
+    if (!isStopping) exitWith(logger, error);
+  };
+  const stop = async (server: Stoppable, why: string) => {
+    isStopping = true;
+    logger.info({ event: "signal", why }, `shutting down: ${why}`);
+    setTimeout(() => {
+      logger.fatal({ event: "fatal" }, "shutdown took too long; exiting now");
+      process.exit(ExitCode.failure);
+    }, STOP_FORCED_MS);
+    await server.stop(STOP_GRACE_MS).catch((error) => exitWith(logger, error));
+    logger.info({ event: "stopped" }, "stopped");
+    logger.flush();
+    process.exit(ExitCode.ok);
+  };
+  const stopOnSignals = (server: Stoppable): void => {
+    const force = () => process.exit(ExitCode.failure);
+    const signal = onStopSignals((why) => void stop(server, why), force);
+    // Without its supervisor, nobody would ever stop this process.
+    process.on("disconnect", () => signal("the supervisor is gone"));
+  };
+  process.on("uncaughtException", onFatal).on("unhandledRejection", onFatal);
+  return { onFatal, stopOnSignals };
+}

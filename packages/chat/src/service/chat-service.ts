@@ -1,0 +1,266 @@
+// The chat as clients meet it, on one node: unary calls, sessions and event streams over one table
+// of operations, and the fan-out of what was applied. Transports turn it into gRPC and WebSocket.
+import {
+  CLIENT_FRAME_BOUNDS,
+  type Codec,
+  decodeUntrusted,
+  LIMITS,
+  OPERATIONS,
+  type OperationName,
+  ParleyError,
+  type Reason,
+  SubscribeRequest,
+} from "@parley/protocol";
+import { type Authentication, unauthenticated } from "./authentication.ts";
+import type { CallContext, Identity, ServiceParts } from "./context.ts";
+import { Dispatcher } from "./dispatcher.ts";
+import { Expiries } from "./expiries.ts";
+import { FanOut } from "./fan-out.ts";
+import { FlushScheduler } from "./flush-scheduler.ts";
+import type { FrameSink } from "./ports.ts";
+import { Presence, PresenceWatch } from "./presence.ts";
+import { ReadReceipts } from "./read-receipts.ts";
+import { Session, type SessionHandler, type SessionParts } from "./session.ts";
+import { SessionRegistry, shuttingDown } from "./session-registry.ts";
+import { EventStream } from "./subscription.ts";
+import { Typing } from "./typing.ts";
+import { witnessError } from "./witness-error.ts";
+
+const RETRY_AFTER_MS = 1_000;
+
+/** Numbers for operators. */
+export interface ServiceLoad {
+  readonly sessions: number;
+  readonly eventStreams: number;
+  readonly subscribers: number;
+  readonly pendingWrites: number;
+  readonly pendingReads: number;
+  /** Since the start, by reason. */
+  readonly refusals: ReadonlyMap<Reason, number>;
+}
+
+export class ChatService {
+  readonly #parts: ServiceParts;
+  readonly #dispatcher: Dispatcher;
+  readonly #fanOut: FanOut;
+  readonly #receipts: ReadReceipts;
+  readonly #expiries: Expiries;
+  readonly #registry: SessionRegistry;
+  readonly #sessionParts: SessionParts;
+  readonly #streams = new Set<EventStream>();
+
+  constructor(parts: ServiceParts) {
+    const { replica, clock, tuning } = parts;
+    this.#parts = parts;
+    this.#dispatcher = new Dispatcher(parts);
+    this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
+    this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
+    this.#expiries = new Expiries(parts);
+    const flushScheduler = new FlushScheduler(clock);
+    this.#registry = new SessionRegistry(clock, flushScheduler, tuning.sessionsMax, () =>
+      replica.positions(),
+    );
+    this.#sessionParts = {
+      ...parts,
+      flushScheduler,
+      fanOut: this.#fanOut,
+      dispatcher: this.#dispatcher,
+      reads: this.#dispatcher.reads,
+      presence: new Presence(replica, clock),
+      presenceWatch: new PresenceWatch(replica, clock),
+      typing: new Typing({ replica, clock, fanOut: this.#fanOut }),
+      registry: this.#registry,
+    };
+    const tellView = () => this.#registry.viewChanged(() => replica.view());
+    replica.onApplied(this.#fanOut);
+    replica.onApplied({
+      onChange: (change) => {
+        if (change.kind === "read") this.#receipts.onRead(change);
+        else if (change.kind === "session-ended") this.#loginSessionEnded(change.sessionId);
+        else if (change.kind === "state-version") tellView();
+        else if (change.kind === "time") this.#keepStreamsAlive();
+      },
+      onBatchEnd: () => {
+        this.#registry.cursorsMoved();
+        flushScheduler.flush();
+      },
+      onJump: () => {
+        tellView();
+        this.#endLoginSessions();
+        this.#registry.cursorsMoved();
+      },
+    });
+    replica.onViewChanged(tellView);
+  }
+
+  /** Checks tokens; the operators' service shares it. */
+  get authentication(): Authentication {
+    return this.#dispatcher.authentication;
+  }
+
+  get load(): ServiceLoad {
+    return {
+      sessions: this.#registry.size,
+      eventStreams: this.#streams.size,
+      subscribers: this.#fanOut.liveCount,
+      pendingWrites: this.#dispatcher.writes.pending,
+      pendingReads: this.#dispatcher.reads.pending,
+      refusals: this.#dispatcher.refusals.byReason,
+    };
+  }
+
+  /** Whether clients should be sent here: in touch with a quorum, and not shutting down. */
+  ready(): boolean {
+    if (this.#parts.isWitness === true || this.#registry.isClosing) return false;
+    return this.#parts.replica.view().hasQuorum;
+  }
+
+  /** One unary call, encoded both ways. Rejects with a ParleyError. */
+  call(
+    operation: OperationName,
+    requestBytes: Uint8Array,
+    context: CallContext,
+  ): Promise<Uint8Array> {
+    return this.#call(operation, requestBytes, context).catch((cause: unknown) => {
+      throw this.#dispatcher.refused(cause);
+    });
+  }
+
+  /**
+   * A new connection. `sink` takes encoded ServerFrames. Never throws: a node that can take no more
+   * says so in a farewell.
+   */
+  openSession(sink: FrameSink, remote: string): SessionHandler {
+    const refusal = this.#parts.isWitness === true ? witnessError() : this.#registry.refusal();
+    const session = new Session(this.#sessionParts, sink, remote);
+    if (refusal === undefined) this.#registry.add(session);
+    else {
+      this.#dispatcher.refusals.count(refusal);
+      session.leave(refusal.reason, refusal.retryAfterMs);
+    }
+    return session;
+  }
+
+  /**
+   * Subscribe: `sink` takes encoded Events. A failure ends the sink with a ParleyError; the call
+   * itself never throws. `cancel` when the reader is gone.
+   */
+  subscribe(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
+    let stream: EventStream | undefined;
+    let cancelled = false;
+    const open = async () => {
+      this.#refuseWhenClosing();
+      const request = decodeUntrusted(SubscribeRequest, requestBytes, CLIENT_FRAME_BOUNDS);
+      const { clusterId } = this.#parts.replica.view();
+      if (request.clusterId !== "" && request.clusterId !== clusterId) {
+        throw new ParleyError("WRONG_CLUSTER", "the cursor is from another cluster");
+      }
+      const deadlineMs = this.#parts.clock.monotonicMs() + LIMITS.behindWaitMsMax;
+      const identity = await this.#authenticate({ ...context, deadlineMs });
+      if (cancelled) return;
+      this.#refuseWhenClosing();
+      if (this.#streams.size >= this.#parts.tuning.sessionsMax) {
+        throw new ParleyError("OVERLOADED", "the node has too many event streams", {
+          retryAfterMs: RETRY_AFTER_MS,
+        });
+      }
+      const start = {
+        accountId: identity.accountId,
+        identity,
+        afterRevision: request.afterRevision,
+        eventsMax: 0,
+        resyncReason: undefined,
+      };
+      stream = new EventStream(this.#sessionParts, start, sink, (ended) =>
+        this.#streams.delete(ended),
+      );
+      this.#streams.add(stream);
+      stream.start();
+    };
+    open().catch((cause: unknown) => {
+      const error = this.#dispatcher.refused(cause);
+      if (!cancelled) sink.end(error);
+    });
+    return {
+      cancel: () => {
+        cancelled = true;
+        stream?.cancel();
+      },
+    };
+  }
+
+  /**
+   * Sends everybody away: sessions as soon as they have their answers, all of them after `graceMs`.
+   * Resolves when nobody is left.
+   */
+  async close(graceMs: number): Promise<void> {
+    const error = shuttingDown();
+    this.#expiries.close();
+    for (const stream of [...this.#streams]) stream.fail(error);
+    await this.#registry.close(graceMs);
+    this.#sessionParts.presence.close();
+    this.#dispatcher.renewals.close();
+    this.#receipts.close();
+    this.#sessionParts.presenceWatch.close();
+  }
+
+  async #call(
+    operation: OperationName,
+    requestBytes: Uint8Array,
+    context: CallContext,
+  ): Promise<Uint8Array> {
+    this.#refuseWhenClosing();
+    const codec: Codec<object> = OPERATIONS[operation].request;
+    const request = decodeUntrusted(codec, requestBytes, CLIENT_FRAME_BOUNDS);
+    const latestMs = this.#parts.clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
+    const deadlineMs = Math.min(context.deadlineMs, latestMs);
+    const identity =
+      OPERATIONS[operation].auth === "none"
+        ? undefined
+        : await this.#authenticate({ ...context, deadlineMs });
+    return this.#dispatcher.execute(operation, request, {
+      identity,
+      remote: context.remote,
+      deadlineMs,
+      signal: context.signal,
+    });
+  }
+
+  #refuseWhenClosing(): void {
+    if (this.#parts.isWitness === true) throw witnessError();
+    if (this.#registry.isClosing) {
+      throw shuttingDown();
+    }
+  }
+
+  async #authenticate(context: CallContext): Promise<Identity> {
+    const { authentication } = this.#dispatcher;
+    return (
+      authentication.lookUp(context.token) ?? authentication.lookUpCurrent(context.token, context)
+    );
+  }
+
+  /** Sessions do the same in their sweep. */
+  #keepStreamsAlive(): void {
+    for (const stream of this.#streams) {
+      if (!this.authentication.keepAlive(stream.identity)) stream.fail(unauthenticated());
+    }
+  }
+
+  /** Ends what was opened under login sessions that have ended unseen. */
+  #endLoginSessions(): void {
+    const { accessCache } = this.#parts.replica;
+    const ids = new Set(this.#registry.loginSessionIds);
+    for (const stream of this.#streams) ids.add(stream.identity.sessionId);
+    for (const id of ids) if (!accessCache.session(id)) this.#loginSessionEnded(id);
+  }
+
+  #loginSessionEnded(loginSessionId: number): void {
+    this.#registry.loginSessionEnded(loginSessionId);
+    for (const stream of [...this.#streams]) {
+      if (stream.identity.sessionId === loginSessionId) {
+        stream.fail(new ParleyError("UNAUTHENTICATED", "the token has been revoked"));
+      }
+    }
+  }
+}

@@ -1,0 +1,173 @@
+// Checks passwords: throttled, equally slow whether or not the account exists, and a second time
+// on a node that may be behind (P4).
+import { type Command, ParleyError, type Reason } from "@parley/protocol";
+import type { ChatAnswer } from "../types.ts";
+import { unauthenticated } from "./authentication.ts";
+import type { Caller } from "./context.ts";
+import type { Dispatcher } from "./dispatcher.ts";
+import { becomeCurrent } from "./freshness.ts";
+import { LoginThrottle } from "./limits.ts";
+import type { PasswordHasher } from "./ports.ts";
+import { expectAnswer } from "./reads.ts";
+
+/** Each of these refusals cost a hash and a log entry, so it counts as a failed attempt. */
+const UNWELCOME: ReadonlySet<Reason> = new Set([
+  "REGISTRATION_CLOSED",
+  "INVITE_REQUIRED",
+  "INVITE_NOT_FOUND",
+  "PASSWORD_LINK_NOT_FOUND",
+  "SETUP_TOKEN_REQUIRED",
+]);
+
+type Stored = Extract<ChatAnswer, { kind: "credentials" }>;
+
+export class Credentials {
+  readonly throttle: LoginThrottle;
+  readonly #dispatcher: Dispatcher;
+  readonly #passwords: Passwords;
+
+  constructor(dispatcher: Dispatcher) {
+    const { hasher, clock, tuning } = dispatcher.parts;
+    this.#dispatcher = dispatcher;
+    this.#passwords = new Passwords(hasher);
+    this.throttle = new LoginThrottle(clock, tuning);
+  }
+
+  /** Submits a command for a caller without an account. Resolves with the response. */
+  async submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array> {
+    try {
+      return (await this.#dispatcher.submit(command, caller)).response;
+    } catch (cause) {
+      if (UNWELCOME.has(ParleyError.from(cause).reason)) this.throttle.remoteFailed(caller.remote);
+      throw cause;
+    }
+  }
+
+  async verifyOwn(passwords: readonly string[], caller: Caller): Promise<Stored> {
+    const account = this.#dispatcher.accessCache.account(caller.identity?.accountId ?? 0);
+    if (account === undefined || account.deleted) throw unauthenticated();
+    return this.verify(account.usernameKey, passwords, caller);
+  }
+
+  /** A PHC string. The password must have been validated. */
+  hash(password: string, caller: Caller): Promise<string> {
+    return this.#passwords.hash(password.normalize("NFKC"), this.#deadlineGuard(caller));
+  }
+
+  /**
+   * Throws once the caller has left, or has too little time left to use a hash. Otherwise a long
+   * queue would spend all its work on requests that time out and come again.
+   */
+  #deadlineGuard({ deadlineMs, signal }: Caller): () => void {
+    const { clock } = this.#dispatcher.parts;
+    const reserveMs = (deadlineMs - clock.monotonicMs()) * RESERVED_SHARE;
+    return () => {
+      if (signal?.aborted || clock.monotonicMs() + reserveMs > deadlineMs) throw overloaded();
+    };
+  }
+
+  /**
+   * Rejects with WRONG_CREDENTIALS (whichever of name and password is wrong), RATE_LIMITED, or
+   * NO_QUORUM when this node can't be sure that what it has is current. Several passwords: one of
+   * them must be right.
+   */
+  async verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Stored> {
+    const checkDeadline = this.#deadlineGuard(caller);
+    // Checked again after queueing, since the failures ahead of it count too.
+    const guard = () => {
+      this.throttle.check(usernameKey, caller.remote);
+      checkDeadline();
+    };
+    guard();
+    const stored = await this.#read(usernameKey, caller);
+    if (await this.#matches(stored, passwords, guard)) {
+      this.throttle.succeeded(usernameKey);
+      return stored;
+    }
+    // Counted before anything can fail: without a quorum guessing must not be free.
+    this.throttle.failed(usernameKey, caller.remote);
+    // Registered, or changed, on another node a moment ago? Only the log can tell.
+    await becomeCurrent(this.#dispatcher.parts.replica, this.#dispatcher.parts.clock, caller);
+    const current = await this.#read(usernameKey, caller);
+    const changed =
+      current.accountId !== stored.accountId ||
+      current.credentialsRevision !== stored.credentialsRevision;
+    if (changed && (await this.#matches(current, passwords, guard))) {
+      this.throttle.succeeded(usernameKey);
+      return current;
+    }
+    throw new ParleyError("WRONG_CREDENTIALS", "wrong username or password");
+  }
+
+  async #matches(
+    stored: Stored,
+    passwords: readonly string[],
+    guard: () => void,
+  ): Promise<boolean> {
+    const { passwordHash } = stored;
+    for (const password of passwords) {
+      const right = await this.#passwords.verify(password.normalize("NFKC"), passwordHash, guard);
+      if (right && stored.accountId !== 0) return true;
+    }
+    return false;
+  }
+
+  async #read(usernameKey: string, caller: Caller): Promise<Stored> {
+    const answer = await this.#dispatcher.reads.query({ kind: "credentials", usernameKey }, caller);
+    return expectAnswer(answer, "credentials", "credentials");
+  }
+}
+
+const RUNNING_MAX = 4;
+const WAITING_MAX = 256;
+/** The part of a request's time that is kept for the hash itself and the write after it. */
+const RESERVED_SHARE = 0.25;
+
+function overloaded(): ParleyError {
+  return new ParleyError("OVERLOADED", "too many sign-ins at once", { retryAfterMs: 1_000 });
+}
+
+/** Bounds how many hashes run and wait. Each takes tens of milliseconds and megabytes (P11). */
+export class Passwords {
+  readonly #hasher: PasswordHasher;
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+
+  constructor(hasher: PasswordHasher) {
+    this.#hasher = hasher;
+  }
+
+  hash(password: string, guard: () => void): Promise<string> {
+    return this.#run(guard, () => this.#hasher.hash(password));
+  }
+
+  /**
+   * False as well, after the same work, when there is nothing to verify against (`phc` empty).
+   * `guard` throws if, by the time that it is this one's turn, it should not be done any more.
+   */
+  verify(password: string, phc: string, guard: () => void = () => {}): Promise<boolean> {
+    return this.#run(guard, async () => {
+      if (phc !== "") return this.#hasher.verify(password, phc);
+      await this.#hasher.hash(password);
+      return false;
+    });
+  }
+
+  async #run<T>(guard: () => void, work: () => Promise<T>): Promise<T> {
+    if (this.#running >= RUNNING_MAX) {
+      if (this.#waiting.length >= WAITING_MAX) throw overloaded();
+      // A finished hash hands its slot straight to the next one.
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    } else {
+      this.#running += 1;
+    }
+    try {
+      guard();
+      return await work();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running -= 1;
+      else next();
+    }
+  }
+}

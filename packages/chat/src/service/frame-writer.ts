@@ -1,0 +1,225 @@
+// What a session has to say, gathered until the end of the turn and written as few frames as
+// possible, by joining fields that are already encoded. Knows when its reader is too slow (P11).
+import {
+  ClusterView,
+  type Codec,
+  envelope,
+  GoAway,
+  joinBytes,
+  LIMITS,
+  lengthDelimitedField,
+  Pong,
+  Positions,
+  PresenceNews,
+  ReadReceipts,
+  type Reason,
+  Resync,
+  Typist,
+  Welcome,
+} from "@parley/protocol";
+import type { FrameSink } from "./ports.ts";
+
+const FIELD = {
+  welcome: 1,
+  resync: 2,
+  replies: 3,
+  events: 4,
+  cursor: 5,
+  cluster: 6,
+  pong: 7,
+  goAway: 8,
+  positions: 9,
+  typists: 10,
+  readReceipts: 11,
+  presence: 12,
+} as const;
+/** A frame that has grown past this is closed; one part may overshoot it. */
+const FRAME_BYTES = 512 * 1024;
+/** Replies are bounded by what the client asked for; past this nobody reads them. */
+const REPLY_BACKLOG_BYTES_MAX = 4 * LIMITS.sessionBacklogBytesMax;
+
+/** Encodes a message as a field of a ServerFrame, so that many sessions can share the bytes. */
+function fieldOf<T>(fieldNumber: number, codec: Codec<T>): (message: T) => Uint8Array {
+  return (message) => lengthDelimitedField(fieldNumber, codec.encode(message).finish());
+}
+export const clusterField = fieldOf(FIELD.cluster, ClusterView);
+export const positionsField = fieldOf(FIELD.positions, Positions);
+export const typistField = fieldOf(FIELD.typists, Typist);
+export const readReceiptsField = fieldOf(FIELD.readReceipts, ReadReceipts);
+const presenceField = fieldOf(FIELD.presence, PresenceNews);
+
+export class FrameWriter {
+  readonly #sink: FrameSink;
+  #frames: Uint8Array[] = [];
+  #parts: Uint8Array[] = [];
+  #partsBytes = 0;
+  #framesBytes = 0;
+  #cluster: Uint8Array | undefined;
+  #positions: Uint8Array | undefined;
+  /** The revision of the last event gathered, 0 when the open frame holds none. */
+  #openRevision = 0;
+  #hasEvents = false;
+  #openHasPresence = false;
+  /** The last cursor written into a frame, and the last one in a frame that the sink has. */
+  #cursor = 0;
+  #sentCursor = 0;
+
+  constructor(sink: FrameSink) {
+    this.#sink = sink;
+  }
+
+  /** Where a subscription starts: the reader has everything up to there. */
+  startCursor(revision: number): void {
+    this.#cursor = revision;
+    this.#sentCursor = revision;
+  }
+
+  get gatheredBytes(): number {
+    return this.#framesBytes + this.#partsBytes;
+  }
+
+  /** Bytes that the reader has not taken yet, here and in the transport. */
+  get backlogBytes(): number {
+    return this.gatheredBytes + this.#sink.backlogBytes();
+  }
+
+  /** Whether the reader is further behind than a subscriber, or anybody, may be. */
+  get tooSlow(): boolean {
+    const backlog = this.backlogBytes;
+    if (backlog > REPLY_BACKLOG_BYTES_MAX) return true;
+    return this.#hasEvents && backlog > LIMITS.sessionBacklogBytesMax;
+  }
+
+  welcome(welcome: Welcome): void {
+    this.#control(FIELD.welcome, Welcome.encode(welcome).finish());
+  }
+
+  resync(reason: string, revision: number): void {
+    this.#control(FIELD.resync, Resync.encode({ reason, revision }).finish());
+    // Until the reader has this frame, no cursor is of use to it.
+    this.#cursor = revision;
+    this.#sentCursor = 0;
+  }
+
+  /** `resultField` is the field of Reply.result with the encoded response or error in it. */
+  reply(requestId: number, resultField: number, result: Uint8Array): void {
+    if (this.#partsBytes > FRAME_BYTES) this.#closeFrame(this.#openRevision);
+    this.add(lengthDelimitedField(FIELD.replies, envelope(requestId, resultField, result)));
+  }
+
+  /** Events come in revision order; those of one revision stay in one frame. */
+  event(revision: number, event: SharedEvent): void {
+    if (this.#partsBytes > FRAME_BYTES && revision !== this.#openRevision) {
+      this.#closeFrame(this.#openRevision);
+    }
+    this.add(event.frameField);
+    this.#openRevision = revision;
+    this.#hasEvents = true;
+  }
+
+  /** A `clusterField`; it replaces one that was not sent yet. */
+  cluster(field: Uint8Array): void {
+    this.#cluster = field;
+  }
+
+  /** A `positionsField`; it replaces one that was not sent yet. */
+  positions(field: Uint8Array): void {
+    this.#positions = field;
+  }
+
+  /** A frame has one such field. A second would replace the first, so it opens the next frame. */
+  presence(news: PresenceNews): void {
+    if (this.#openHasPresence) this.#closeFrame(this.#openRevision);
+    this.add(presenceField(news));
+    this.#openHasPresence = true;
+  }
+
+  pong(nonce: number, serverTimeMs: number): void {
+    this.add(lengthDelimitedField(FIELD.pong, Pong.encode({ nonce, serverTimeMs }).finish()));
+  }
+
+  /**
+   * Hands everything to the sink. `cursor`: everything visible up to it has been gathered by now;
+   * 0 = no subscription.
+   */
+  flush(cursor: number): void {
+    if (this.#cluster !== undefined) {
+      this.add(this.#cluster);
+      this.#cluster = undefined;
+    }
+    if (this.#positions !== undefined) {
+      this.add(this.#positions);
+      this.#positions = undefined;
+    }
+    this.#closeFrame(cursor);
+    this.#hasEvents = false;
+    this.#sentCursor = this.#cursor;
+    if (this.#frames.length === 0) return;
+    const frames = this.#frames;
+    this.#frames = [];
+    this.#framesBytes = 0;
+    for (const frame of frames) this.#sink.send(frame);
+  }
+
+  /** The last frame, then the end. What was gathered is dropped when the reader does not read. */
+  goAway(reason: Reason, cursor: number, retryAfterMs: number): void {
+    const slow = this.tooSlow;
+    if (slow) this.clear();
+    else this.flush(cursor);
+    const goAway = { reason, cursor: slow ? this.#sentCursor : cursor, retryAfterMs };
+    this.#sink.send(lengthDelimitedField(FIELD.goAway, GoAway.encode(goAway).finish()));
+    this.#sink.end();
+  }
+
+  clear(): void {
+    this.#frames = [];
+    this.#parts = [];
+    this.#partsBytes = 0;
+    this.#framesBytes = 0;
+    this.#cluster = undefined;
+    this.#positions = undefined;
+    this.#openRevision = 0;
+    this.#hasEvents = false;
+  }
+
+  /** Fields of a frame are handled in the order of their numbers, so these open a new frame. */
+  #control(fieldNumber: number, message: Uint8Array): void {
+    this.#closeFrame(this.#openRevision);
+    this.add(lengthDelimitedField(fieldNumber, message));
+  }
+
+  add(part: Uint8Array): void {
+    this.#parts.push(part);
+    this.#partsBytes += part.length;
+  }
+
+  #closeFrame(cursor: number): void {
+    const hasMoved = cursor > this.#cursor;
+    if (hasMoved) this.#cursor = cursor;
+    this.#openRevision = 0;
+    this.#openHasPresence = false;
+    if (this.#parts.length === 0 && !hasMoved) return;
+    const frame = joinBytes(this.#parts, FIELD.cursor, hasMoved ? cursor : 0);
+    this.#parts = [];
+    this.#partsBytes = 0;
+    this.#frames.push(frame);
+    this.#framesBytes += frame.length;
+  }
+}
+
+/** An event for many subscribers. It is wrapped for their frames once. */
+export class SharedEvent {
+  /** An encoded `parley.v1.Event`. */
+  readonly event: Uint8Array;
+  #frameField: Uint8Array | undefined;
+
+  constructor(event: Uint8Array) {
+    this.event = event;
+  }
+
+  /** The event as a field of a ServerFrame; made when first asked for, then shared. */
+  get frameField(): Uint8Array {
+    this.#frameField ??= lengthDelimitedField(FIELD.events, this.event);
+    return this.#frameField;
+  }
+}

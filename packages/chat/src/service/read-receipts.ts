@@ -1,0 +1,73 @@
+// Tells the members of small rooms how far the others have read. Every node applies every read
+// position, so each tells its own subscribers: at most one frame a second for each room.
+import { LIMITS } from "@parley/protocol";
+import type { AccessChange } from "../types.ts";
+import type { FanOut } from "./fan-out.ts";
+import { readReceiptsField } from "./frame-writer.ts";
+import { BoundedTable } from "./limits.ts";
+import type { Clock, Timer } from "./ports.ts";
+import type { Replica } from "./replica.ts";
+
+/** Rooms with untold positions. Beyond this, the quietest are dropped. */
+const ROOMS_MAX = 5_000;
+
+export interface ReadReceiptsParts {
+  readonly replica: Pick<Replica, "accessCache">;
+  readonly clock: Clock;
+  readonly fanOut: Pick<FanOut, "isIdle" | "liveIn" | "liveCount">;
+}
+
+export class ReadReceipts {
+  readonly #parts: ReadReceiptsParts;
+  /** By room, how far each has read who has read on. */
+  readonly #moved = new BoundedTable<number, Map<number, number>>(ROOMS_MAX);
+  #timer: Timer | undefined;
+
+  constructor(parts: ReadReceiptsParts) {
+    this.#parts = parts;
+  }
+
+  onRead({ roomId, accountId, seq }: Extract<AccessChange, { kind: "read" }>): void {
+    if (this.#parts.fanOut.liveCount === 0) return;
+    const moved = this.#moved.get(roomId) ?? new Map<number, number>();
+    moved.set(accountId, seq);
+    this.#moved.set(roomId, moved);
+    this.#arm();
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  #arm(): void {
+    this.#timer ??= this.#parts.clock.after(LIMITS.receiptsGapMs, () => {
+      this.#timer = undefined;
+      // While events wait, the subscribers have not been told yet who has come and gone.
+      if (!this.#parts.fanOut.isIdle) this.#arm();
+      else for (const [roomId, moved] of this.#moved.takeAll()) this.#tell(roomId, moved);
+    });
+  }
+
+  /** Only between current members who show receipts and have not blocked each other. */
+  #tell(roomId: number, moved: ReadonlyMap<number, number>): void {
+    const { replica, fanOut } = this.#parts;
+    const { accessCache } = replica;
+    if (accessCache.memberCount(roomId) > LIMITS.receiptMembersMax) return;
+    const isShown = (accountId: number) => accessCache.account(accountId)?.readsHidden === false;
+    const positions = [...moved]
+      .filter(([accountId]) => accessCache.isMember(roomId, accountId) && isShown(accountId))
+      .map(([accountId, seq]) => ({ accountId, seq }));
+    if (positions.length === 0) return;
+    const field = readReceiptsField({ roomId, positions });
+    for (const subscriber of fanOut.liveIn(roomId)) {
+      if (!isShown(subscriber.accountId)) continue;
+      const told = positions.filter(
+        ({ accountId }) => !accessCache.areApart(subscriber.accountId, accountId),
+      );
+      if (told.length === positions.length) subscriber.outlet.notify(field);
+      else if (told.length > 0) {
+        subscriber.outlet.notify(readReceiptsField({ roomId, positions: told }));
+      }
+    }
+  }
+}

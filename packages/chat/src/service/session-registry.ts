@@ -1,0 +1,224 @@
+// All sessions of this node: their limit, their tokens, and the periodic work on them.
+import { type ClusterView, ParleyError, type Positions } from "@parley/protocol";
+import { SetMap } from "../collections.ts";
+import type { FlushScheduler } from "./flush-scheduler.ts";
+import { clusterField, positionsField } from "./frame-writer.ts";
+import type { Clock, Timer } from "./ports.ts";
+import type { Session } from "./session.ts";
+
+const SWEEP_MS = 1_000;
+/** A connection that has not said hello by then is not a client. */
+const HELLO_MS_MAX = 10_000;
+/** Between two cursor updates to idle subscribers; longer with many sessions. */
+const CURSOR_MS_MIN = 500;
+const CURSOR_MS_PER_SESSION = 0.5;
+const RETRY_AFTER_MS = 1_000;
+
+export class SessionRegistry {
+  readonly #clock: Clock;
+  readonly #flushScheduler: FlushScheduler;
+  readonly #sessionsMax: number;
+  readonly #sessions = new Set<Session>();
+  readonly #byLoginSession = new SetMap<Session>();
+  #sweepTimer: Timer | undefined;
+  #cursorTimer: Timer | undefined;
+  #viewTimer: Timer | undefined;
+  readonly #positions: PositionsPush;
+  #closing = false;
+  #emptied: (() => void) | undefined;
+
+  constructor(
+    clock: Clock,
+    flushScheduler: FlushScheduler,
+    sessionsMax: number,
+    positions: () => Positions,
+  ) {
+    this.#clock = clock;
+    this.#positions = new PositionsPush({
+      clock,
+      positions,
+      sessions: () => this.#sessions.size,
+      push: (moved) => {
+        const field = positionsField(moved);
+        for (const session of this.#sessions) session.positions(field);
+      },
+    });
+    this.#flushScheduler = flushScheduler;
+    this.#sessionsMax = sessionsMax;
+  }
+
+  get isClosing(): boolean {
+    return this.#closing;
+  }
+
+  get size(): number {
+    return this.#sessions.size;
+  }
+
+  /** Why no further session is taken; undefined = there is room. */
+  refusal(): ParleyError | undefined {
+    const retryAfterMs = RETRY_AFTER_MS;
+    if (this.#closing) return shuttingDown();
+    if (this.#sessions.size >= this.#sessionsMax) {
+      return new ParleyError("OVERLOADED", "the node has too many sessions", { retryAfterMs });
+    }
+    return undefined;
+  }
+
+  add(session: Session): void {
+    this.#sessions.add(session);
+    this.#sweepTimer ??= this.#clock.after(SWEEP_MS, () => this.#sweep());
+  }
+
+  /** A session has caught up, and is to be told where the disks are. */
+  wentLive(): void {
+    this.#positions.joined();
+  }
+
+  remove(session: Session): void {
+    this.#sessions.delete(session);
+    if (this.#sessions.size === 0) this.#emptied?.();
+  }
+
+  signedIn(session: Session, loginSessionId: number): void {
+    this.#byLoginSession.add(loginSessionId, session);
+  }
+
+  signedOut(session: Session, loginSessionId: number): void {
+    this.#byLoginSession.remove(loginSessionId, session);
+  }
+
+  get loginSessionIds(): IterableIterator<number> {
+    return this.#byLoginSession.keys();
+  }
+
+  loginSessionEnded(loginSessionId: number): void {
+    for (const session of [...this.#byLoginSession.of(loginSessionId)]) session.revoke();
+  }
+
+  /** Tells all sessions, once for all the changes of a turn. */
+  viewChanged(view: () => ClusterView): void {
+    this.#viewTimer ??= this.#clock.after(0, () => {
+      this.#viewTimer = undefined;
+      const field = clusterField(view());
+      for (const session of this.#sessions) session.cluster(field);
+    });
+  }
+
+  /** Something was applied: move the cursors of those who saw nothing of it, soon. */
+  cursorsMoved(): void {
+    this.#positions.moved();
+    if (this.#cursorTimer !== undefined || this.#sessions.size === 0) return;
+    const delayMs = Math.max(CURSOR_MS_MIN, this.#sessions.size * CURSOR_MS_PER_SESSION);
+    this.#cursorTimer = this.#clock.after(delayMs, () => {
+      this.#cursorTimer = undefined;
+      for (const session of this.#sessions) {
+        if (session.isLive) this.#flushScheduler.gather(session);
+      }
+    });
+  }
+
+  /** Ends each session once its requests are answered, and all of them after `graceMs`. */
+  async close(graceMs: number): Promise<void> {
+    this.#closing = true;
+    for (const session of [...this.#sessions]) {
+      session.leaveWhenAnswered("SHUTTING_DOWN", RETRY_AFTER_MS);
+    }
+    if (this.#sessions.size > 0) {
+      await new Promise<void>((resolve) => {
+        const timer = this.#clock.after(graceMs, resolve);
+        this.#emptied = () => {
+          timer.cancel();
+          resolve();
+        };
+      });
+    }
+    for (const session of [...this.#sessions]) session.leave("SHUTTING_DOWN", RETRY_AFTER_MS);
+    this.#sweepTimer?.cancel();
+    this.#cursorTimer?.cancel();
+    this.#viewTimer?.cancel();
+  }
+
+  #sweep(): void {
+    this.#sweepTimer = undefined;
+    const nowMs = this.#clock.monotonicMs();
+    for (const session of this.#sessions) session.sweep(nowMs, HELLO_MS_MAX);
+    if (this.#sessions.size > 0) {
+      this.#sweepTimer = this.#clock.after(SWEEP_MS, () => this.#sweep());
+    }
+  }
+}
+
+export function shuttingDown(): ParleyError {
+  return new ParleyError("SHUTTING_DOWN", "the node is shutting down", {
+    retryAfterMs: RETRY_AFTER_MS,
+  });
+}
+
+/** Between two pushes; longer when there are very many sessions. */
+export const PUSH_MS_MIN = 250;
+const PUSH_MS_PER_SESSION = 0.5;
+/** While a member lags and nothing moves, it is looked at this often. */
+export const LAG_MS = 1_000;
+
+export interface PositionsPushOptions {
+  readonly clock: Clock;
+  readonly positions: () => Positions;
+  readonly sessions: () => number;
+  readonly push: (positions: Positions) => void;
+}
+
+/** Tells sessions how far the members' disks are: a few times a second, not for each message. */
+export class PositionsPush {
+  readonly #options: PositionsPushOptions;
+  #timer: Timer | undefined;
+  #pushed: Positions = { nodes: [] };
+
+  constructor(options: PositionsPushOptions) {
+    this.#options = options;
+  }
+
+  /** A new subscriber needs the positions even if they have not changed. */
+  joined(): void {
+    this.#pushed = { nodes: [] };
+    this.#arm(PUSH_MS_MIN);
+  }
+
+  /** Something was applied: others have it on disk, or will. */
+  moved(): void {
+    this.#arm(PUSH_MS_MIN);
+  }
+
+  #arm(delayMs: number): void {
+    const sessions = this.#options.sessions();
+    if (this.#timer !== undefined || sessions === 0) return;
+    const leastMs = Math.max(delayMs, sessions * PUSH_MS_PER_SESSION);
+    this.#timer = this.#options.clock.after(leastMs, () => {
+      this.#timer = undefined;
+      this.#look();
+    });
+  }
+
+  #look(): void {
+    if (this.#options.sessions() === 0) return;
+    const positions = this.#options.positions();
+    if (!samePositions(positions, this.#pushed)) {
+      this.#pushed = positions;
+      this.#options.push(positions);
+      this.#arm(PUSH_MS_MIN);
+    } else if (lags(positions)) this.#arm(LAG_MS);
+  }
+}
+
+function samePositions(one: Positions, other: Positions): boolean {
+  if (one.nodes.length !== other.nodes.length) return false;
+  return one.nodes.every(({ nodeId, revision }, at) => {
+    const twin = other.nodes[at];
+    return twin?.nodeId === nodeId && twin.revision === revision;
+  });
+}
+
+/** A member that is behind another will move without anything being applied here. */
+function lags({ nodes }: Positions): boolean {
+  return new Set(nodes.map(({ revision }) => revision)).size > 1;
+}

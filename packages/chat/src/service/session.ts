@@ -1,0 +1,399 @@
+// One client's connection: hello, requests and replies, events, farewell. The same for a gRPC
+// stream, a WebSocket and the simulator's wire.
+import {
+  CLIENT_FRAME_BOUNDS,
+  ClientFrame,
+  decodeUntrusted,
+  type Hello,
+  LIMITS,
+  ParleyError,
+  PROTOCOL_VERSION,
+  type PresenceNews,
+  type Reason,
+  type Request,
+} from "@parley/protocol";
+import { unauthenticated } from "./authentication.ts";
+import type { Identity } from "./context.ts";
+import type { Dispatcher } from "./dispatcher.ts";
+import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
+import { FrameWriter, type SharedEvent } from "./frame-writer.ts";
+import type { FrameSink, Logger } from "./ports.ts";
+import type { Presence, PresenceWatch, PresenceWatcher } from "./presence.ts";
+import type { SessionRegistry } from "./session-registry.ts";
+import { SessionRequests, timeoutMsOf } from "./session-requests.ts";
+import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
+import type { Typing } from "./typing.ts";
+
+/** Frames that may wait while a hello is answered, in bytes. */
+const INBOX_BYTES_MAX = 4 * LIMITS.clientFrameBytesMax;
+/** A frame of this size does not wait for more events. */
+const GATHERED_BYTES_MAX = 16 * 1024;
+const RETRY_AFTER_MS = 200;
+/** How long requests under way may delay the farewell of a session whose token ended. */
+const REVOKED_GRACE_MS = 1_000;
+
+/** What a transport tells a session. Neither call ever throws. */
+export interface SessionHandler {
+  /** An encoded ClientFrame. */
+  onFrame(bytes: Uint8Array): void;
+  /** The connection is gone. */
+  onEnd(): void;
+}
+
+export interface SessionParts extends SubscriptionParts {
+  readonly nodeId: number;
+  readonly logger: Logger;
+  readonly dispatcher: Dispatcher;
+  readonly presence: Presence;
+  readonly typing: Typing;
+  readonly presenceWatch: PresenceWatch;
+  readonly registry: SessionRegistry;
+  readonly flushScheduler: FlushScheduler;
+}
+
+export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushable {
+  readonly openedMs: number;
+  readonly #parts: SessionParts;
+  readonly #remote: string;
+  readonly #writer: FrameWriter;
+  readonly #requests: SessionRequests;
+  /** Registering or logging in signs an anonymous session in. */
+  readonly #onSignIn = (identity: Identity) => {
+    if (!this.hasEnded && this.#identity === undefined) this.#signIn(identity);
+  };
+  readonly #abort = new AbortController();
+  #state: "new" | "greeting" | "open" | "ended" = "new";
+  #identity: Identity | undefined;
+  #subscription: Subscription | undefined;
+  #revokedAtMs: number | undefined;
+  #leaving: { readonly reason: Reason; readonly retryAfterMs: number } | undefined;
+  #inbox: Uint8Array[] = [];
+  #inboxBytes = 0;
+
+  constructor(parts: SessionParts, sink: FrameSink, remote: string) {
+    this.#parts = parts;
+    this.#remote = remote;
+    this.#writer = new FrameWriter(sink);
+    this.#requests = new SessionRequests(parts.dispatcher, this.#writer, () =>
+      parts.flushScheduler.add(this),
+    );
+    this.openedMs = parts.clock.monotonicMs();
+  }
+
+  get hasEnded(): boolean {
+    return this.#state === "ended";
+  }
+
+  /** Whether its subscriber follows the newest entries, so that its cursor may be moved. */
+  get isLive(): boolean {
+    return this.#subscription?.isLive === true;
+  }
+
+  onFrame(bytes: Uint8Array): void {
+    try {
+      this.#take(bytes);
+    } catch (cause) {
+      this.#parts.logger.error({ err: cause }, "a session failed");
+      this.leave("INTERNAL");
+    }
+  }
+
+  onEnd(): void {
+    this.#release();
+  }
+
+  // ---- Frames in -----------------------------------------------------------------------------
+
+  #take(bytes: Uint8Array): void {
+    if (this.#state === "ended") return;
+    if (this.#state === "greeting") {
+      this.#inboxBytes += bytes.length + 64;
+      if (this.#inboxBytes > INBOX_BYTES_MAX) this.leave("OVERLOADED", RETRY_AFTER_MS);
+      else this.#inbox.push(bytes);
+      return;
+    }
+    let frame: ClientFrame;
+    try {
+      frame = decodeUntrusted(ClientFrame, bytes, CLIENT_FRAME_BOUNDS);
+    } catch (cause) {
+      this.leave(ParleyError.from(cause).reason);
+      return;
+    }
+    this.#handle(frame);
+  }
+
+  #handle(frame: ClientFrame): void {
+    if (frame.hello !== undefined) {
+      const { registry, replica } = this.#parts;
+      if (frame.hello.protocolVersion !== PROTOCOL_VERSION) this.leave("PROTOCOL_VERSION");
+      else if (registry.isClosing) this.leave("SHUTTING_DOWN", RETRY_AFTER_MS);
+      else if (replica.view().clusterId === "") this.leave("NOT_READY", RETRY_AFTER_MS);
+      if (this.hasEnded) return;
+      const greeted = this.#greet(frame.hello);
+      if (greeted !== undefined) {
+        this.#state = "greeting";
+        greeted.then(
+          () => this.#greetingDone(frame),
+          (cause: unknown) => this.fail(ParleyError.from(cause)),
+        );
+        return;
+      }
+      if (!this.hasEnded) this.#state = "open";
+    } else if (this.#state === "new") {
+      this.leave("MALFORMED");
+      return;
+    }
+    this.#handleRest(frame);
+  }
+
+  #greetingDone(frame: ClientFrame): void {
+    if (this.hasEnded) return;
+    this.#state = "open";
+    this.#handleRest(frame);
+    const inbox = this.#inbox;
+    this.#inbox = [];
+    this.#inboxBytes = 0;
+    // A further hello among them makes the rest wait again, in order.
+    for (const bytes of inbox) this.onFrame(bytes);
+  }
+
+  #handleRest(frame: ClientFrame): void {
+    if (this.hasEnded) return;
+    if (frame.requests.length > LIMITS.requestsPerFrameMax) {
+      this.leave("TOO_LARGE");
+      return;
+    }
+    for (const request of frame.requests) {
+      if (this.hasEnded) return;
+      this.#request(request);
+    }
+    if (frame.ping !== undefined && !this.hasEnded) {
+      this.#writer.pong(frame.ping.nonce, this.#parts.clock.wallMs());
+      this.flush();
+    }
+    if (frame.typing && this.#identity && this.#isServed) {
+      this.#parts.typing.said(frame.typing.roomId, this.#identity.accountId);
+    }
+    if (frame.watch !== undefined) this.#watch(frame.watch.accountIds);
+  }
+
+  #watch(accountIds: readonly number[]): void {
+    if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE");
+    else if (this.#isServed) this.#parts.presenceWatch.watch(this, accountIds);
+  }
+
+  /** Signed in, and neither revoked nor ended. */
+  get #isServed(): boolean {
+    return this.#identity !== undefined && this.#revokedAtMs === undefined && !this.hasEnded;
+  }
+
+  /** Resolves when the hello is answered; undefined = it was answered at once. */
+  #greet(hello: Hello): Promise<void> | undefined {
+    const { authentication } = this.#parts.dispatcher;
+    this.#signOut();
+    const identity = authentication.lookUp(hello.token);
+    if (hello.token === "" || identity !== undefined) {
+      this.#welcome(hello, identity);
+      return undefined;
+    }
+    const patience = {
+      deadlineMs: this.#parts.clock.monotonicMs() + LIMITS.behindWaitMsMax,
+      signal: this.#abort.signal,
+    };
+    return authentication.lookUpCurrent(hello.token, patience).then((found) => {
+      if (!this.hasEnded) this.#welcome(hello, found);
+    });
+  }
+
+  #welcome(hello: Hello, identity: Identity | undefined): void {
+    const { replica, clock, nodeId, fanOut } = this.#parts;
+    if (identity !== undefined) this.#signIn(identity);
+    const cluster = replica.view();
+    this.#writer.startCursor(0);
+    this.#writer.welcome({
+      protocolVersion: PROTOCOL_VERSION,
+      nodeId,
+      account: identity && this.#parts.dispatcher.ownAccount(identity),
+      cluster,
+      revision: replica.appliedRevision,
+      serverTimeMs: clock.wallMs(),
+    });
+    const foreign = hello.clusterId !== "" && hello.clusterId !== cluster.clusterId;
+    if (hello.subscribe && identity !== undefined) {
+      if (!foreign) this.#writer.startCursor(hello.afterRevision);
+      const start = {
+        accountId: identity.accountId,
+        afterRevision: hello.afterRevision,
+        eventsMax: hello.maxCatchUpEvents,
+        resyncReason: foreign ? "foreign cluster" : undefined,
+      };
+      this.flush();
+      this.#subscription = new Subscription(this.#parts, start, this);
+      this.#subscription.start();
+    } else if (foreign) {
+      this.#writer.resync("foreign cluster", fanOut.applied);
+    }
+    this.flush();
+  }
+
+  #request(request: Request): void {
+    if (request.id === 0) {
+      this.leave("MALFORMED");
+    } else if (this.#revokedAtMs !== undefined) {
+      this.#requests.refuse(request.id, unauthenticated());
+    } else if (this.#leaving !== undefined || this.#parts.registry.isClosing) {
+      const error = new ParleyError("SHUTTING_DOWN", "the session is ending", {
+        retryAfterMs: RETRY_AFTER_MS,
+      });
+      this.#requests.refuse(request.id, error);
+    } else {
+      const { op } = request;
+      if (op?.$case === "send" && this.#identity !== undefined) {
+        this.#parts.typing.sent(op.value.roomId, this.#identity.accountId);
+      }
+      this.#requests.start(request, {
+        identity: this.#identity,
+        remote: this.#remote,
+        deadlineMs: this.#parts.clock.monotonicMs() + timeoutMsOf(request),
+        signal: this.#abort.signal,
+        onSignIn: this.#onSignIn,
+      });
+    }
+  }
+
+  // ---- Events out ----------------------------------------------------------------------------
+
+  event(revision: number, event: SharedEvent): void {
+    if (this.hasEnded) return;
+    this.#writer.event(revision, event);
+    const { gatheredBytes } = this.#writer;
+    if (gatheredBytes > LIMITS.sessionBacklogBytesMax) this.flush();
+    else if (gatheredBytes > GATHERED_BYTES_MAX) this.#parts.flushScheduler.add(this);
+    else this.#parts.flushScheduler.gather(this);
+  }
+
+  notify(field: Uint8Array, backlogBytesMax = Number.POSITIVE_INFINITY): void {
+    if (this.hasEnded) return;
+    if (this.#writer.backlogBytes < backlogBytesMax) this.#writer.add(field);
+    this.#parts.flushScheduler.add(this);
+  }
+
+  live(): void {
+    this.#parts.registry.wentLive();
+  }
+
+  presence(news: PresenceNews): void {
+    if (this.hasEnded) return;
+    this.#writer.presence(news);
+    this.#parts.flushScheduler.add(this);
+  }
+
+  resync(reason: string, revision: number): void {
+    this.#writer.resync(reason, revision);
+    this.#parts.flushScheduler.add(this);
+  }
+
+  backlogBytes(): number {
+    return this.#writer.backlogBytes;
+  }
+
+  fail(error: ParleyError): void {
+    this.leave(error.reason, error.retryAfterMs);
+  }
+
+  /** The cluster changed: a `clusterField`. */
+  cluster(field: Uint8Array): void {
+    if (this.#state !== "open") return;
+    this.#writer.cluster(field);
+    this.#parts.flushScheduler.add(this);
+  }
+
+  /** Members' disks moved: a `positionsField`. Only subscribers show it. */
+  positions(field: Uint8Array): void {
+    if (this.#state !== "open" || !this.isLive) return;
+    this.#writer.positions(field);
+    this.#parts.flushScheduler.gather(this);
+  }
+
+  flush(): void {
+    if (this.hasEnded) return;
+    if (this.#writer.tooSlow) {
+      this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
+      return;
+    }
+    this.#writer.flush(this.#subscription?.position ?? 0);
+    const leaving = this.#leaving;
+    if (leaving !== undefined && this.#requests.unanswered === 0) {
+      this.leave(leaving.reason, leaving.retryAfterMs);
+    }
+  }
+
+  // ---- The end -------------------------------------------------------------------------------
+
+  /** Its token was revoked, or the account deleted: what is under way may still be answered. */
+  revoke(): void {
+    if (this.hasEnded || this.#revokedAtMs !== undefined) return;
+    this.#revokedAtMs = this.#parts.clock.monotonicMs();
+    this.#parts.presenceWatch.end(this);
+    this.#subscription?.end();
+    this.leaveWhenAnswered("UNAUTHENTICATED");
+  }
+
+  /** Leaves as soon as no request is unanswered; nothing new is taken from now on. */
+  leaveWhenAnswered(reason: Reason, retryAfterMs = 0): void {
+    if (this.hasEnded) return;
+    this.#leaving ??= { reason, retryAfterMs };
+    this.#parts.flushScheduler.add(this);
+  }
+
+  /** Called once a second: ends what has waited too long. */
+  sweep(nowMs: number, helloMsMax: number): void {
+    if (this.hasEnded) return;
+    if (this.#state === "new" && nowMs - this.openedMs > helloMsMax) {
+      this.leave("DEADLINE_EXCEEDED");
+    } else if (this.#revokedAtMs !== undefined && nowMs - this.#revokedAtMs > REVOKED_GRACE_MS) {
+      this.leave("UNAUTHENTICATED");
+    } else if (this.#identity && !this.#parts.dispatcher.authentication.keepAlive(this.#identity)) {
+      this.revoke();
+    } else if (this.#writer.tooSlow) {
+      this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
+    }
+  }
+
+  /** Says farewell, with the cursor to resume from, and ends. */
+  leave(reason: Reason, retryAfterMs = 0): void {
+    if (this.hasEnded) return;
+    const position = this.#subscription?.position ?? 0;
+    this.#release();
+    this.#writer.goAway(reason, position, retryAfterMs);
+    this.#writer.clear();
+  }
+
+  #signIn(identity: Identity): void {
+    this.#identity = identity;
+    this.#parts.presence.enter(identity.accountId);
+    this.#parts.registry.signedIn(this, identity.sessionId);
+  }
+
+  #signOut(): void {
+    this.#subscription?.end();
+    this.#subscription = undefined;
+    const identity = this.#identity;
+    if (identity === undefined) return;
+    this.#identity = undefined;
+    this.#parts.presence.leave(identity.accountId);
+    this.#parts.presenceWatch.end(this);
+    this.#parts.registry.signedOut(this, identity.sessionId);
+  }
+
+  #release(): void {
+    if (this.hasEnded) return;
+    this.#state = "ended";
+    this.#signOut();
+    this.#requests.close();
+    this.#abort.abort();
+    this.#inbox = [];
+    this.#parts.flushScheduler.remove(this);
+    this.#parts.registry.remove(this);
+  }
+}

@@ -1,0 +1,303 @@
+// One subscriber's way from its cursor to live: pages from the chat file while it is far behind,
+// then the ring of recent entries, then the fan-out (P5). At every moment it has everything that it
+// may see up to `position`, once.
+
+import { LIMITS, ParleyError } from "@parley/protocol";
+import type { Identity } from "./context.ts";
+import { withLeader } from "./dispatcher.ts";
+import type { FanOut, LiveSubscriber } from "./fan-out.ts";
+import { SharedEvent } from "./frame-writer.ts";
+import type { Clock, FrameSink, Timer } from "./ports.ts";
+import { expectAnswer, type Reads } from "./reads.ts";
+import type { Replica } from "./replica.ts";
+import type { SessionParts } from "./session.ts";
+
+const BACKLOG_POLL_MS = 10;
+/** A subscriber that takes nothing for so long while it catches up is too slow. */
+const STALL_MS_MAX = 30_000;
+
+/** Where a subscription's events go: a session or a stream of events. */
+export interface Outlet {
+  event(revision: number, event: SharedEvent): void;
+  /** A frame's field that is not an event. It is dropped from this backlog on. */
+  notify(field: Uint8Array, backlogBytesMax?: number): void;
+  /** It has caught up. */
+  live(): void;
+  /** Writes what was gathered, then the subscription's position. */
+  flush(): void;
+  backlogBytes(): number;
+  /** The cursor is of no use; events follow from `revision`. */
+  resync(reason: string, revision: number): void;
+  /** The subscription can't go on. */
+  fail(error: ParleyError): void;
+}
+
+export interface SubscriptionStart {
+  readonly accountId: number;
+  readonly afterRevision: number;
+  /** More events than this are answered with a resync; 0 = no limit. */
+  readonly eventsMax: number;
+  /** Why the cursor is of no use at all; undefined = it is this cluster's. */
+  readonly resyncReason: string | undefined;
+}
+
+export interface SubscriptionParts {
+  readonly replica: Replica;
+  readonly reads: Pick<Reads, "catchUp">;
+  readonly clock: Clock;
+  readonly fanOut: FanOut;
+}
+
+export class Subscription implements LiveSubscriber {
+  readonly accountId: number;
+  readonly #parts: SubscriptionParts;
+  readonly #start: SubscriptionStart;
+  readonly outlet: Outlet;
+  readonly #abort = new AbortController();
+  #position: number;
+  #live = false;
+  #ended = false;
+  #timer: Timer | undefined;
+
+  constructor(parts: SubscriptionParts, start: SubscriptionStart, outlet: Outlet) {
+    this.#parts = parts;
+    this.#start = start;
+    this.outlet = outlet;
+    this.accountId = start.accountId;
+    this.#position = start.afterRevision;
+  }
+
+  /** Begins; the outlet must be ready to take events during the call. */
+  start(): void {
+    this.#run(() => this.#begin(this.#start));
+  }
+
+  /** Everything visible up to here has been given to the outlet. */
+  get position(): number {
+    return this.#live ? Math.max(this.#position, this.#parts.fanOut.dispatched) : this.#position;
+  }
+
+  get isLive(): boolean {
+    return this.#live;
+  }
+
+  get liveAfter(): number {
+    return this.#position;
+  }
+
+  fallBack(): void {
+    this.#position = this.position;
+    this.#live = false;
+    this.#timer = this.#parts.clock.after(0, () => this.#run(() => this.#catchUp()));
+  }
+
+  end(): void {
+    if (this.#ended) return;
+    // The position stays where it was, for the cursor of a farewell.
+    this.#position = this.position;
+    this.#ended = true;
+    this.#live = false;
+    this.#parts.fanOut.leave(this);
+    this.#timer?.cancel();
+    this.#abort.abort();
+  }
+
+  #run(work: () => Promise<void>): void {
+    work().catch((cause: unknown) => {
+      if (!this.#ended) this.outlet.fail(ParleyError.from(cause));
+    });
+  }
+
+  async #begin(start: SubscriptionStart): Promise<void> {
+    if (start.resyncReason !== undefined) {
+      this.#resync(start.resyncReason, this.#parts.fanOut.applied);
+    } else if (!(await this.#reachCursor())) {
+      if (this.#ended) return;
+      this.#resync("cursor from the future", this.#parts.fanOut.applied);
+    } else if (start.eventsMax > 0 && !this.#ended) {
+      const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
+        kind: "catch-up-count",
+        accountId: this.accountId,
+        afterRevision: this.#position,
+        countMax: start.eventsMax + 1,
+      });
+      const counted = expectAnswer(answer, "count", "a catch-up");
+      if (this.#ended) return;
+      if (counted.count > start.eventsMax) this.#resync("too many changes", counted.revision);
+    }
+    await this.#catchUp();
+  }
+
+  /**
+   * Waits until this node has applied the cursor's revision (P4). False if the cluster has no such
+   * revision. Rejects with BEHIND if that is unknown or takes too long.
+   */
+  async #reachCursor(): Promise<boolean> {
+    const { replica, fanOut, clock } = this.#parts;
+    if (fanOut.applied >= this.#position) return true;
+    const options = {
+      deadlineMs: clock.monotonicMs() + LIMITS.behindWaitMsMax,
+      signal: this.#abort.signal,
+    };
+    try {
+      if (this.#position > (await replica.readIndex(options))) return false;
+    } catch {
+      // Without a quorum nobody can say whether the revision exists; another node may have it.
+      throw new ParleyError("BEHIND", "this node has not applied the cursor's revision", {
+        revision: fanOut.applied,
+        retryAfterMs: LIMITS.behindWaitMsMax,
+      });
+    }
+    await replica.waitApplied(this.#position, options);
+    return true;
+  }
+
+  #resync(reason: string, revision: number): void {
+    this.#position = revision;
+    this.outlet.resync(reason, revision);
+  }
+
+  async #catchUp(): Promise<void> {
+    while (!this.#ended && !this.#goLive()) {
+      await this.#backlogTaken();
+      if (this.#ended) return;
+      const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
+        kind: "catch-up",
+        accountId: this.accountId,
+        afterRevision: this.#position,
+        bytesMax: this.#parts.fanOut.limits.pageBytes,
+      });
+      const page = expectAnswer(answer, "page", "a catch-up");
+      // The file may be ahead of the main loop, and a page omits what its state has superseded. So
+      // what follows the page must know at least that state.
+      await this.#reachState(page.revision);
+      if (this.#ended) return;
+      for (const { revision, event } of page.events) {
+        this.outlet.event(revision, new SharedEvent(event));
+      }
+      this.#position = Math.max(this.#position, page.upToRevision);
+      this.outlet.flush();
+    }
+  }
+
+  async #reachState(revision: number): Promise<void> {
+    const { replica, clock } = this.#parts;
+    if (this.#ended || replica.appliedRevision >= revision) return;
+    const deadlineMs = clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
+    await replica.waitApplied(revision, { deadlineMs, signal: this.#abort.signal });
+  }
+
+  /** Goes live if the ring has the missing events. It is synchronous, so nothing slips by. */
+  #goLive(): boolean {
+    const { fanOut } = this.#parts;
+    if (!fanOut.covers(this.#position)) return false;
+    const missing: { revision: number; event: SharedEvent }[] = [];
+    let bytes = 0;
+    for (const recent of fanOut.recentFor(this.accountId, this.#position)) {
+      missing.push(recent);
+      bytes += recent.event.event.length;
+      if (bytes > fanOut.limits.handOverBytesMax) return false;
+    }
+    for (const { revision, event } of missing) this.outlet.event(revision, event);
+    // Taking them may have shown the reader to be too slow.
+    if (this.#ended) return true;
+    this.#position = Math.max(this.#position, fanOut.applied);
+    this.#live = true;
+    fanOut.join(this);
+    this.outlet.live();
+    this.outlet.flush();
+    return true;
+  }
+
+  async #backlogTaken(): Promise<void> {
+    const { clock } = this.#parts;
+    const startedMs = clock.monotonicMs();
+    while (this.outlet.backlogBytes() > LIMITS.sessionBacklogBytesMax / 2) {
+      if (clock.monotonicMs() - startedMs > STALL_MS_MAX) {
+        throw new ParleyError("SLOW_SUBSCRIBER", "the subscriber is not reading its events", {
+          retryAfterMs: 1_000,
+        });
+      }
+      await new Promise<void>((resolve) => {
+        this.#timer = clock.after(BACKLOG_POLL_MS, resolve);
+      });
+      if (this.#ended) return;
+    }
+  }
+}
+
+const RETRY_AFTER_MS = 200;
+
+/** The Subscribe RPC: events alone, one by one, for tools that can't use a session. */
+export class EventStream implements Outlet {
+  readonly identity: Identity;
+  readonly #sink: FrameSink;
+  readonly #parts: SessionParts;
+  readonly #onEnd: (stream: EventStream) => void;
+  readonly #subscription: Subscription;
+  #ended = false;
+
+  constructor(
+    parts: SessionParts,
+    start: SubscriptionStart & { readonly identity: Identity },
+    sink: FrameSink,
+    onEnd: (stream: EventStream) => void,
+  ) {
+    this.identity = start.identity;
+    this.#sink = sink;
+    this.#parts = parts;
+    this.#onEnd = onEnd;
+    parts.presence.enter(start.accountId);
+    this.#subscription = new Subscription(parts, start, this);
+  }
+
+  start(): void {
+    this.#subscription.start();
+  }
+
+  event(_revision: number, event: SharedEvent): void {
+    if (this.#ended) return;
+    if (this.#sink.backlogBytes() > LIMITS.sessionBacklogBytesMax) {
+      this.fail(
+        new ParleyError("SLOW_SUBSCRIBER", "the client is reading events too slowly", {
+          retryAfterMs: RETRY_AFTER_MS,
+        }),
+      );
+      return;
+    }
+    this.#sink.send(event.event);
+  }
+
+  notify(): void {}
+
+  live(): void {}
+
+  flush(): void {}
+
+  backlogBytes(): number {
+    return this.#sink.backlogBytes();
+  }
+
+  /** There is no frame for it in this stream: the tool must start again, from 0. */
+  resync(reason: string): void {
+    this.fail(new ParleyError("WRONG_CLUSTER", `subscribe again from 0: ${reason}`));
+  }
+
+  fail(error: ParleyError): void {
+    if (this.#release()) this.#sink.end(withLeader(error, this.#parts.replica));
+  }
+
+  /** The reader is gone. */
+  cancel(): void {
+    if (this.#release()) this.#sink.end(new ParleyError("CANCELLED", "the reader disconnected"));
+  }
+
+  #release(): boolean {
+    if (this.#ended) return false;
+    this.#ended = true;
+    this.#subscription.end();
+    this.#parts.presence.leave(this.#subscription.accountId);
+    this.#onEnd(this);
+    return true;
+  }
+}

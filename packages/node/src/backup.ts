@@ -1,0 +1,100 @@
+// Streams a snapshot of the chat to an operator or a schedule while the node goes on.
+
+import type { Clock, FrameSink, SnapshotHead } from "@parley/chat/service/ports";
+import { type ReplicatedLog, sleep } from "@parley/cluster";
+import {
+  type BackupHead,
+  type BackupReport,
+  BackupResponse,
+  messageOf,
+  ParleyError,
+  type StatusResponse,
+} from "@parley/protocol";
+
+/** The layout of a backup and of the chat file in it. Older readers refuse a newer one. */
+const FORMAT_VERSION = 1;
+const PIECE_BYTES = 256 * 1024;
+/** Above this backlog the backup waits for its reader, for STALL_MS_MAX at most. */
+const BACKLOG_BYTES_MAX = 1024 * 1024;
+const STALL_MS_MAX = 60_000;
+const POLL_MS = 5;
+
+export type SnapshotSource = ReplicatedLog["snapshotCache"];
+
+function headOf(copy: SnapshotHead, clusterId: string, clock: Clock): BackupHead {
+  const origin = { clusterId, revision: copy.index, madeAtMs: Math.floor(clock.wallMs()) };
+  return { ...copy, ...origin, formatVersion: FORMAT_VERSION };
+}
+
+/** What a backup schedule needs of its node. */
+export interface BackupSource {
+  status(): StatusResponse;
+  announce(report: BackupReport): void;
+  /** A revision that includes all that was acknowledged before. Needs a majority. */
+  revision(): Promise<number>;
+  /** Lends `save` a snapshot with all that was acknowledged before. Needs a majority. */
+  snapshot<T>(save: (head: BackupHead, chat: AsyncIterable<Uint8Array>) => Promise<T>): Promise<T>;
+}
+
+export function backupSourceOf(log: ReplicatedLog): BackupSource {
+  const { snapshotCache, reads, time, view, status } = log;
+  async function* piecesOf({ copyId, bytes }: SnapshotHead) {
+    for (let offset = 0; offset < bytes; offset += PIECE_BYTES) {
+      const length = Math.min(PIECE_BYTES, bytes - offset);
+      yield (await snapshotCache.copies.read(copyId, offset, length)).bytes;
+    }
+  }
+  return {
+    status: () => status.now(),
+    announce: (report) => status.setBackup(report),
+    revision: () => reads.readIndex(time.monotonicMs() + STALL_MS_MAX),
+    async snapshot(save) {
+      const deadlineMs = time.monotonicMs() + STALL_MS_MAX;
+      await reads.waitApplied(await reads.readIndex(deadlineMs), deadlineMs);
+      const copy = await snapshotCache.take(log.applied);
+      snapshotCache.hold(copy);
+      try {
+        return await save(headOf(copy, view.now().clusterId, time), piecesOf(copy));
+      } finally {
+        snapshotCache.release(copy);
+      }
+    },
+  };
+}
+
+export async function streamBackup(
+  source: SnapshotSource,
+  copy: SnapshotHead,
+  clusterId: string,
+  clock: Clock,
+  sink: FrameSink,
+  signal: AbortSignal,
+): Promise<void> {
+  const send = (response: Partial<BackupResponse>) => {
+    if (signal.aborted) return;
+    sink.send(BackupResponse.encode(messageOf(BackupResponse, response)).finish());
+  };
+  source.hold(copy);
+  try {
+    send({ head: headOf(copy, clusterId, clock) });
+    for (let offset = 0; offset < copy.bytes && !signal.aborted; ) {
+      await roomIn(sink, clock, signal);
+      const length = Math.min(PIECE_BYTES, copy.bytes - offset);
+      const { bytes: data, crc32 } = await source.copies.read(copy.copyId, offset, length);
+      send({ data, crc32 });
+      offset += data.length;
+    }
+  } finally {
+    source.release(copy);
+  }
+}
+
+async function roomIn(sink: FrameSink, clock: Clock, signal: AbortSignal): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + STALL_MS_MAX;
+  while (!signal.aborted && sink.backlogBytes() > BACKLOG_BYTES_MAX) {
+    if (clock.monotonicMs() > deadlineMs) {
+      throw new ParleyError("DEADLINE_EXCEEDED", "the client is reading the backup too slowly");
+    }
+    await sleep(clock, POLL_MS);
+  }
+}

@@ -1,0 +1,130 @@
+// Who is online and who types. Both travel between nodes as gossip, and never enter the log.
+
+import type { PresenceListener, TypingListener } from "@parley/chat/service/replica";
+import { type Gossip, Interval, type ReplicatedLog } from "@parley/cluster";
+import { encode, type PeerFrame, PresenceReport, TypingReport } from "@parley/protocol";
+
+/** Field numbers of PeerFrame. */
+const PRESENCE_FIELD = 6;
+const TYPING_FIELD = 13;
+/** The accounts of a peer that is silent for this long count as offline. */
+const PRESENCE_KEPT_MS = 10_000;
+/** Both are far more than a correct peer reports (P11). */
+const TYPING_PER_FRAME_MAX = 1_000;
+const ACCOUNTS_PER_PEER_MAX = 200_000;
+
+export class Signals implements Gossip {
+  readonly presence = new Presence();
+  readonly typingListeners: TypingListener[] = [];
+  readonly #log: ReplicatedLog;
+  /** A peer that heard nothing for a while has forgotten everything, even if its link held. */
+  readonly #fullReports = new Interval(PRESENCE_KEPT_MS);
+  readonly #toGreet = new Set<number>();
+
+  constructor(log: ReplicatedLog) {
+    this.#log = log;
+  }
+
+  /** The full report waits for `tell`, because a frame can carry only one. */
+  greet(peerId: number): void {
+    this.#toGreet.add(peerId);
+  }
+
+  tell(): void {
+    const { mesh, liveness, time } = this.#log;
+    const isFullDue = this.#fullReports.isDue(time);
+    const changes = this.presence.takeChanges();
+    for (const peerId of mesh.peerIds) {
+      if (liveness.lastContactMs(peerId) > PRESENCE_KEPT_MS) this.presence.forget(peerId);
+      const report = isFullDue || this.#toGreet.has(peerId) ? this.presence.full() : changes;
+      if (report !== undefined)
+        mesh.to(peerId)?.queue(PRESENCE_FIELD, encode(PresenceReport, report));
+    }
+    this.#toGreet.clear();
+  }
+
+  tellTyping(roomId: number, accountId: number): void {
+    const { mesh, driver } = this.#log;
+    const report = encode(TypingReport, { roomId, accountId });
+    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(TYPING_FIELD, report);
+    driver.schedulePump();
+  }
+
+  receive(peerId: number, { presence, typing }: PeerFrame): void {
+    if (presence !== undefined) this.presence.take(peerId, presence);
+    for (const { roomId, accountId } of typing.slice(0, TYPING_PER_FRAME_MAX)) {
+      for (const listener of this.typingListeners) listener(roomId, accountId);
+    }
+  }
+}
+
+/** The accounts that have a session, node by node. */
+export class Presence {
+  readonly #local = new Set<number>();
+  readonly #remote = new Map<number, Set<number>>();
+  readonly #changed = new Set<number>();
+  readonly #listeners: PresenceListener[] = [];
+
+  /** Called for an account that came or went on one node. It may also be on another. */
+  onChanged(listener: PresenceListener): void {
+    this.#listeners.push(listener);
+  }
+
+  setLocal(accountId: number, online: boolean): void {
+    if (online === this.#local.has(accountId)) return;
+    if (online) this.#local.add(accountId);
+    else this.#local.delete(accountId);
+    // Reported in the order of their last change.
+    this.#changed.delete(accountId);
+    this.#changed.add(accountId);
+    this.#tell([accountId]);
+  }
+
+  isOnline(accountId: number): boolean {
+    if (this.#local.has(accountId)) return true;
+    for (const accounts of this.#remote.values()) if (accounts.has(accountId)) return true;
+    return false;
+  }
+
+  full(): PresenceReport {
+    return { full: true, onlineAccountIds: [...this.#local], offlineAccountIds: [] };
+  }
+
+  /** What changed since the last call, for all peers; undefined = nothing. */
+  takeChanges(): PresenceReport | undefined {
+    if (this.#changed.size === 0) return undefined;
+    const changed = [...this.#changed];
+    this.#changed.clear();
+    return {
+      full: false,
+      onlineAccountIds: changed.filter((id) => this.#local.has(id)),
+      offlineAccountIds: changed.filter((id) => !this.#local.has(id)),
+    };
+  }
+
+  take(peerId: number, report: PresenceReport): void {
+    const before = this.#remote.get(peerId) ?? new Set();
+    const accounts = report.full ? new Set<number>() : before;
+    for (const id of report.offlineAccountIds) accounts.delete(id);
+    for (const id of report.onlineAccountIds) {
+      if (accounts.size >= ACCOUNTS_PER_PEER_MAX) break;
+      accounts.add(id);
+    }
+    this.#remote.set(peerId, accounts);
+    this.#tell(report.offlineAccountIds);
+    this.#tell(report.onlineAccountIds);
+    if (report.full) this.#tell(before);
+  }
+
+  forget(peerId: number): void {
+    const gone = this.#remote.get(peerId);
+    this.#remote.delete(peerId);
+    if (gone !== undefined) this.#tell(gone);
+  }
+
+  #tell(accountIds: Iterable<number>): void {
+    for (const accountId of accountIds) {
+      for (const listener of this.#listeners) listener(accountId);
+    }
+  }
+}
