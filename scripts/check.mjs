@@ -17,6 +17,7 @@ const steps = [
   ["sizes", process.execPath, [join(root, "scripts/check-shape.mjs")]],
   ["texts of the web app", bin("vitest"), ["run", "apps/web/src/text/literals.test.ts"]],
   ["generated code", process.execPath, [join(root, "scripts/generate.mjs"), "--check"]],
+  ["the reference", process.execPath, [join(root, "scripts/reference/main.ts"), "--check"]],
 ];
 
 function run([name, command, args]) {
