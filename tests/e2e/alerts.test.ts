@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { segmentNumbers, segmentPath } from "@parley/store/files";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { writePair } from "../../apps/command/src/certs/folder.ts";
+import { writePair } from "../../apps/command/src/operator/certs/folder.ts";
 import { Ann } from "../harness/ann.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { deployed, Prometheus } from "../harness/prometheus.ts";

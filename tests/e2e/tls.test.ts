@@ -16,7 +16,7 @@ import {
   RoomVisibility,
 } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { writePair } from "../../apps/command/src/certs/folder.ts";
+import { writePair } from "../../apps/command/src/operator/certs/folder.ts";
 import { parley } from "../harness/command.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
 import { EXPIRED, NOT_YET, TestAuthority } from "../harness/test-authority.ts";

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
-import { askStatus } from "../../apps/command/src/cli/cluster-client.ts";
+import { askStatus } from "../../apps/command/src/connect/cluster-client.ts";
 import {
   type ClusterFile,
   type ClusterFileNode,
   readClusterFile,
-} from "../../apps/command/src/cli/dev-cluster.ts";
+} from "../../apps/command/src/connect/dev-cluster.ts";
 import {
   askSupervisor,
   type ControlReply,

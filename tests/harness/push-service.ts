@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf, PushSubscription } from "@parley/protocol";
 import type { TestContext } from "vitest";
-import { issue, makeAuthority } from "../../apps/command/src/certs/issue.ts";
+import { issue, makeAuthority } from "../../apps/command/src/operator/certs/issue.ts";
 import { DevCluster, until } from "./dev-cluster.ts";
 
 export const ALLOW_LOOPBACK = "push: {allow_networks: [127.0.0.1], timeout: 5min}";

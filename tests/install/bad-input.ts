@@ -1,7 +1,7 @@
 // What goes wrong on a new machine. Each case ends with an explanation, not a stack trace.
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { writePair } from "../../apps/command/src/certs/folder.ts";
+import { writePair } from "../../apps/command/src/operator/certs/folder.ts";
 import { EXPIRED, TestAuthority } from "../harness/test-authority.ts";
 import {
   COMMAND,

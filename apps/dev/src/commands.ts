@@ -1,5 +1,5 @@
 // The commands of the development cluster. What they run is loaded on demand.
-import { nodeNumber, wholeNumber } from "@parley/command/cli/arguments";
+import { nodeNumber, wholeNumber } from "@parley/command/framework/arguments";
 import {
   AS_JSON,
   argument,
@@ -10,7 +10,7 @@ import {
   plain,
   printLines,
   type Values,
-} from "@parley/command/cli/entry";
+} from "@parley/command/framework/entry";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { DEV_FOLDER } from "@parley/server/config/defaults";
 import { givenPath } from "@parley/server/config/paths";

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { DEFAULT_BASE_PORT, HOST, readClusterFile } from "@parley/command/cli/dev-cluster";
+import { DEFAULT_BASE_PORT, HOST, readClusterFile } from "@parley/command/connect/dev-cluster";
 import { attempt } from "@parley/platform/errors";
 import { replaceDurably } from "@parley/platform/files";
 import { UsageError } from "@parley/platform/usage-error";

@@ -1,6 +1,6 @@
 // Where the nodes of a dev cluster listen.
 import { createServer, type Server } from "node:net";
-import { HOST } from "@parley/command/cli/dev-cluster";
+import { HOST } from "@parley/command/connect/dev-cluster";
 import { HTTP_PORT_OFFSET } from "@parley/server/config/defaults";
 
 const BASE_STEP = 20;

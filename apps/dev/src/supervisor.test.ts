@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { askStatus } from "@parley/command/cli/cluster-client";
+import { askStatus } from "@parley/command/connect/cluster-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { DevRun, isDead, leaderSeenBy } from "../../../tests/harness/dev-run.ts";
 import { eventually } from "../../../tests/harness/running-server.ts";

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { type AskOptions, askAnyStatus, askStatus } from "@parley/command/cli/cluster-client";
-import { readClusterFile, writeClusterFile } from "@parley/command/cli/dev-cluster";
-import { printLines } from "@parley/command/cli/entry";
+import { type AskOptions, askAnyStatus, askStatus } from "@parley/command/connect/cluster-client";
+import { readClusterFile, writeClusterFile } from "@parley/command/connect/dev-cluster";
+import { printLines } from "@parley/command/framework/entry";
 import { pc } from "@parley/platform/colours";
 import { reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";
@@ -278,7 +278,7 @@ class Supervisor {
       restart: () => act("restart"),
       status: async () => {
         const status = await this.#status();
-        const { statusLines } = await import("@parley/command/cli/status-table");
+        const { statusLines } = await import("@parley/command/operator/status-table");
         if (status === undefined) note(pc.red("can't reach any node"));
         else printLines(["", statusLines(status), ""]);
       },

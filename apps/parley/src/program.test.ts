@@ -1,15 +1,15 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { addressList, wholeNumber } from "@parley/command/cli/arguments";
-import { chatJson, clusterJson } from "@parley/command/cli/json";
-import { askedToChange } from "@parley/command/cli/membership-commands";
-import { searchLines } from "@parley/command/cli/message-commands";
-import { findRoom } from "@parley/command/cli/rooms";
-import { describeError, exitCodeOf, runProgram } from "@parley/command/cli/run";
-import { SavedSignIns, savedSignIns } from "@parley/command/cli/saved-sign-ins";
-import { resolveServers, whereSignedIn } from "@parley/command/cli/servers";
-import { formatTable } from "@parley/command/cli/table";
+import { findRoom } from "@parley/command/connect/rooms";
+import { SavedSignIns, savedSignIns } from "@parley/command/connect/saved-sign-ins";
+import { resolveServers, whereSignedIn } from "@parley/command/connect/servers";
+import { searchLines } from "@parley/command/features/history";
+import { addressList, wholeNumber } from "@parley/command/framework/arguments";
+import { describeError, exitCodeOf, runProgram } from "@parley/command/framework/run";
+import { askedToChange } from "@parley/command/operator/membership";
+import { chatJson, clusterJson } from "@parley/command/text/json";
+import { formatTable } from "@parley/command/text/table";
 import { UsageError } from "@parley/platform/usage-error";
 import {
   Account,

@@ -1,27 +1,27 @@
 // The commands, in the order of the help.
 
-import { addCommands } from "@parley/command/cli/entry";
+import { addCommands } from "@parley/command/framework/entry";
 import { VERSION } from "@parley/platform/version";
 import { Command } from "commander";
 
 /** Loaded in this order until the command is found, so that a server starts without the rest. */
 const FILES = [
   () => import("@parley/dev/commands"),
-  () => import("@parley/command/cli/server-command"),
-  () => import("@parley/command/cli/certs-commands"),
-  () => import("@parley/command/cli/cluster-commands"),
-  () => import("@parley/command/cli/membership-commands"),
-  () => import("@parley/command/cli/backup-commands"),
-  () => import("@parley/command/cli/rejoin-command"),
-  () => import("@parley/command/cli/recover-command"),
-  () => import("@parley/command/cli/account-commands"),
-  () => import("@parley/command/cli/profile-commands"),
-  () => import("@parley/command/cli/room-commands"),
-  () => import("@parley/command/cli/moderation-commands"),
-  () => import("@parley/command/cli/invite-commands"),
-  () => import("@parley/command/cli/send-commands"),
-  () => import("@parley/command/cli/message-commands"),
-  () => import("@parley/command/cli/file-commands"),
+  () => import("@parley/command/operator/server"),
+  () => import("@parley/command/operator/certs/commands"),
+  () => import("@parley/command/operator/status"),
+  () => import("@parley/command/operator/membership"),
+  () => import("@parley/command/operator/backup"),
+  () => import("@parley/command/operator/rejoin"),
+  () => import("@parley/command/operator/recover"),
+  () => import("@parley/command/features/sign-in"),
+  () => import("@parley/command/features/profile"),
+  () => import("@parley/command/features/rooms"),
+  () => import("@parley/command/features/moderation"),
+  () => import("@parley/command/features/invites"),
+  () => import("@parley/command/features/sending"),
+  () => import("@parley/command/features/history"),
+  () => import("@parley/command/features/files"),
 ];
 
 const EXIT_CODES = `

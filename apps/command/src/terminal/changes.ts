@@ -1,6 +1,6 @@
 // Describes how a message has changed.
 import type { Message, Reaction } from "@parley/protocol";
-import { bodyText, printable, reactionsText } from "../cli/format.ts";
+import { bodyText, printable, reactionsText } from "../text/format.ts";
 
 export interface Names {
   readonly ownId: number;

@@ -15,11 +15,10 @@ import {
 import { grpcTransport } from "@parley/client/grpc";
 import { pc } from "@parley/platform/colours";
 import { LIMITS, type Message, type RequestOf } from "@parley/protocol";
-import { explainOldServer } from "../cli/connection.ts";
-import { printable } from "../cli/format.ts";
-import { listRooms } from "../cli/rooms.ts";
-import { Args, type Command } from "./commands/args.ts";
-import { withEmoji } from "./emoji.ts";
+import { explainOldServer } from "../connect/connection.ts";
+import { listRooms } from "../connect/rooms.ts";
+import { withEmoji } from "../text/emoji.ts";
+import { printable } from "../text/format.ts";
 import { greet } from "./greeting.ts";
 import { Incoming } from "./incoming.ts";
 import { parseInput } from "./input.ts";
@@ -31,6 +30,7 @@ import { RoomBook } from "./room-book.ts";
 import type { ChatScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
 import type { ChatSignIn } from "./sign-in.ts";
+import { Args, type Command } from "./slash.ts";
 import { TabNames } from "./tab-names.ts";
 import { WaitingSends } from "./waiting-sends.ts";
 

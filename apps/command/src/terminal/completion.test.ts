@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { emojiNames, emojiOf, withEmoji } from "../text/emoji.ts";
 import { commonBeginning, completions } from "./completion.ts";
-import { emojiNames, emojiOf, withEmoji } from "./emoji.ts";
 import { filesFrom } from "./file-names.ts";
 
 const sources = {

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { attempt } from "@parley/platform/errors";
 import { withHome } from "@parley/server/config/paths";
-import { printable } from "../cli/format.ts";
+import { printable } from "../text/format.ts";
 
 const OFFERED_MAX = 200;
 

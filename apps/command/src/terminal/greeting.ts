@@ -1,7 +1,7 @@
 import { unreadOf } from "@parley/client";
 import { pc } from "@parley/platform/colours";
-import { printable, unreadText } from "../cli/format.ts";
-import { listRooms } from "../cli/rooms.ts";
+import { listRooms } from "../connect/rooms.ts";
+import { printable, unreadText } from "../text/format.ts";
 import type { Chat } from "./chat.ts";
 
 /** Says who is signed in and what is unread, and opens the busiest room. */

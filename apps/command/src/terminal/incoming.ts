@@ -2,9 +2,9 @@
 import { followedThread, isToldOf, mentionsAccount, type SubscriptionItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { type Event, type Message, RoomRole } from "@parley/protocol";
-import { serverTime } from "../cli/connection.ts";
-import { clockTime, messageLine, printable } from "../cli/format.ts";
-import { mutedText } from "../cli/room-commands.ts";
+import { serverTime } from "../connect/connection.ts";
+import { mutedText } from "../features/rooms.ts";
+import { clockTime, messageLine, printable } from "../text/format.ts";
 import { changeLines } from "./changes.ts";
 import type { Chat } from "./chat.ts";
 

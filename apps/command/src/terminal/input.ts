@@ -1,11 +1,11 @@
 // The table of slash commands, and the parser for a line of input.
 import { pc } from "@parley/platform/colours";
 import { ACCOUNT_COMMANDS } from "./commands/account.ts";
-import { type Command, command, splitFirst } from "./commands/args.ts";
 import { MEMBER_COMMANDS } from "./commands/members.ts";
 import { MESSAGE_COMMANDS } from "./commands/messages.ts";
 import { READING_COMMANDS } from "./commands/reading.ts";
 import { ROOM_COMMANDS } from "./commands/rooms.ts";
+import { type Command, command, splitFirst } from "./slash.ts";
 
 const help = command("/help [all]", "show basic commands, or all of them", (chat, args) => {
   chat.print(...helpLines(args.is("all")));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Notify } from "@parley/client";
 import { attempt } from "@parley/platform/errors";
 import { LIMITS } from "@parley/protocol";
-import { keepState, stateFolder } from "../cli/state-folder.ts";
+import { keepState, stateFolder } from "../connect/state-folder.ts";
 
 export const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
 

@@ -2,7 +2,8 @@
 import { othersIn, type ParleyClient, ParleyError } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { HistoryRequest, Message, Room } from "@parley/protocol";
-import { serverTime } from "../cli/connection.ts";
+import { serverTime } from "../connect/connection.ts";
+import { messageOf, roomTitle, roomTopic } from "../connect/rooms.ts";
 import {
   clockTime,
   dayName,
@@ -10,8 +11,7 @@ import {
   messageLine,
   personStatus,
   printable,
-} from "../cli/format.ts";
-import { messageOf, roomTitle, roomTopic } from "../cli/rooms.ts";
+} from "../text/format.ts";
 import { Quotes } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
 

@@ -4,7 +4,7 @@ import type { OutboxItem, OutboxStore } from "@parley/client";
 import { FileOutbox } from "@parley/client/file-outbox";
 import { ParleyError } from "@parley/protocol";
 import { makeFolder } from "@parley/store/files";
-import { stateFolder } from "../cli/state-folder.ts";
+import { stateFolder } from "../connect/state-folder.ts";
 
 const SLOTS = 8;
 

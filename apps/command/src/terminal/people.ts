@@ -1,8 +1,8 @@
 // Everyone's display names, kept current by events. Messages carry only a username.
 import { othersIn, type ParleyClient } from "@parley/client";
 import type { Account, Event, Message } from "@parley/protocol";
-import { listAccounts } from "../cli/account-commands.ts";
-import { truncate } from "./width.ts";
+import { listAccounts } from "../features/sign-in.ts";
+import { truncate } from "../text/width.ts";
 
 /** On larger instances, the rest are learned from the rooms that the user opens. */
 const LOADED_MAX = 1_000;

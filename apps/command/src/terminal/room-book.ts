@@ -8,8 +8,8 @@ import {
   withAccount,
 } from "@parley/client";
 import type { Event, Room } from "@parley/protocol";
-import { printable } from "../cli/format.ts";
-import { findRoom, roomTitle } from "../cli/rooms.ts";
+import { findRoom, roomTitle } from "../connect/rooms.ts";
+import { printable } from "../text/format.ts";
 
 /** A room marked as unread counts as one message. */
 function markedIn({ markedSeq }: Room): number {

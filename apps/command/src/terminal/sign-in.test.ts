@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { savedSignIns } from "../cli/saved-sign-ins.ts";
+import { savedSignIns } from "../connect/saved-sign-ins.ts";
 import { signInToChat } from "./sign-in.ts";
 
 const STREAMS = [process.stdin, process.stderr];

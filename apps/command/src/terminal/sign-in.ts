@@ -4,7 +4,6 @@ import { QUORUM_PATIENCE_MS } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError, StatusCode } from "@parley/protocol";
-import { MODES, registrationText } from "../cli/account-commands.ts";
 import {
   type CommonFlags,
   type Connected,
@@ -15,12 +14,13 @@ import {
   passwordFor,
   resumed,
   withGuest,
-} from "../cli/connection.ts";
-import { inviteSecretOf } from "../cli/invite-commands.ts";
-import { ask, askHidden, isInteractive } from "../cli/prompt.ts";
-import { savedSignIns } from "../cli/saved-sign-ins.ts";
-import { serversOf, whereSignedIn } from "../cli/servers.ts";
-import { resolveTrust } from "../cli/trust.ts";
+} from "../connect/connection.ts";
+import { savedSignIns } from "../connect/saved-sign-ins.ts";
+import { serversOf, whereSignedIn } from "../connect/servers.ts";
+import { resolveTrust } from "../connect/trust.ts";
+import { inviteSecretOf } from "../features/invites.ts";
+import { MODES, registrationText } from "../features/sign-in.ts";
+import { ask, askHidden, isInteractive } from "../framework/prompt.ts";
 
 export interface ChatSignIn extends ReturnType<typeof resumed> {
   readonly servers: readonly string[];

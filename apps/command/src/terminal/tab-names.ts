@@ -1,10 +1,10 @@
 // Collects the names for Tab completion.
 import { type NamedEmoji, othersIn } from "@parley/client";
-import { printable } from "../cli/format.ts";
-import { listRooms, roomTitle } from "../cli/rooms.ts";
+import { listRooms, roomTitle } from "../connect/rooms.ts";
+import { emojiNames } from "../text/emoji.ts";
+import { printable } from "../text/format.ts";
 import type { Chat } from "./chat.ts";
 import { completions } from "./completion.ts";
-import { emojiNames } from "./emoji.ts";
 import { filesFrom } from "./file-names.ts";
 
 const PEOPLE_MAX = 1_000;

@@ -3,13 +3,13 @@ import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../../tests/harness/running-server.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
-import { splitFirst } from "./commands/args.ts";
+import { textWidth, truncate } from "../text/width.ts";
 import { CHAT_COMMANDS, helpLines, parseInput } from "./input.ts";
 import { RoomBook } from "./room-book.ts";
 import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
 import { wrap } from "./screen/wrap.ts";
-import { textWidth, truncate } from "./width.ts";
+import { splitFirst } from "./slash.ts";
 
 describe("a line of input", () => {
   it("is a text, a command, or nothing", () => {

@@ -4,7 +4,7 @@ import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { attempt } from "@parley/platform/errors";
 import { withHome } from "@parley/server/config/paths";
-import { splitFirst } from "./commands/args.ts";
+import { splitFirst } from "./slash.ts";
 
 /** Completion leaves a folder's quote open. Terminals write an apostrophe as '\''. */
 const QUOTED = /^(?:["“„]([^"“”]+)["“”]?|'((?:'\\''|[^'])+)')(?:\s+|$)/;

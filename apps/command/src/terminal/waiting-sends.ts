@@ -1,7 +1,7 @@
 // Reports the user's own messages that are slow to commit, or fail.
 import type { OutboxChange, OutboxItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
-import { printable } from "../cli/format.ts";
+import { printable } from "../text/format.ts";
 import type { Chat } from "./chat.ts";
 
 const SHOWN_AFTER_MS = 700;

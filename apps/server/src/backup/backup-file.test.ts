@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { crc32 } from "node:zlib";
-import { FileTarget } from "@parley/command/cli/backup-target";
+import { FileTarget } from "@parley/command/operator/backup-target";
 import { BackupHead, messageOf } from "@parley/protocol";
 import { syncDirectoryOf } from "@parley/store/files";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

@@ -1,6 +1,6 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { resolveTrust } from "@parley/command/cli/trust";
+import { resolveTrust } from "@parley/command/connect/trust";
 import { expect, test, vi } from "vitest";
 import { buildProgram } from "../../../parley/src/program.ts";
 import { givenPath } from "./paths.ts";

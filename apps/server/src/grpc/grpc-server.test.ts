@@ -15,7 +15,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { channelSecurity, type TlsOptions } from "@parley/client/grpc";
-import type { Issued } from "@parley/command/certs/issue";
+import type { Issued } from "@parley/command/operator/certs/issue";
 import {
   ClientFrame,
   CreateRoomRequest,

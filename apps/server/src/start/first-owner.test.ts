@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
-import { askStatus } from "@parley/command/cli/cluster-client";
+import { askStatus } from "@parley/command/connect/cluster-client";
 import { createLogger } from "@parley/platform/logger";
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@parley/cluster";
-import { writePair } from "@parley/command/certs/folder";
+import { writePair } from "@parley/command/operator/certs/folder";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { EXPIRED, NOT_YET, TestAuthority } from "../../../../tests/harness/test-authority.ts";
 import { NodeTls } from "./node-tls.ts";

@@ -1,17 +1,17 @@
 // Commands about accounts, the servers and this terminal.
 import { type Notify, newSecret, passwordPath, typedStatus } from "@parley/client";
 import { LIMITS } from "@parley/protocol";
-import { MODE_NAMES, MODES, registrationText, sessionTable } from "../../cli/account-commands.ts";
-import { checkedDuration, UNIT_MS } from "../../cli/arguments.ts";
-import { askAnyStatus } from "../../cli/cluster-client.ts";
-import { serverTime } from "../../cli/connection.ts";
-import { accountText, personLine, personStatus, printable } from "../../cli/format.ts";
-import { linkLine } from "../../cli/invite-commands.ts";
-import { receiptsText } from "../../cli/room-commands.ts";
-import { statusLines } from "../../cli/status-table.ts";
-import { splitEmoji } from "../emoji.ts";
+import { askAnyStatus } from "../../connect/cluster-client.ts";
+import { serverTime } from "../../connect/connection.ts";
+import { linkLine } from "../../features/invites.ts";
+import { receiptsText } from "../../features/rooms.ts";
+import { MODE_NAMES, MODES, registrationText, sessionTable } from "../../features/sign-in.ts";
+import { checkedDuration, UNIT_MS } from "../../framework/arguments.ts";
+import { statusLines } from "../../operator/status-table.ts";
+import { splitEmoji } from "../../text/emoji.ts";
+import { accountText, personLine, personStatus, printable } from "../../text/format.ts";
 import { NOTIFY, saveNotifyChoice } from "../kept.ts";
-import { command } from "./args.ts";
+import { command } from "../slash.ts";
 
 const STATUS_TIMEOUT_MS = 2_000;
 

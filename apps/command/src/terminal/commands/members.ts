@@ -1,17 +1,17 @@
 // Commands about a room's members.
 import { bannedFrom } from "@parley/client";
 import { LIMITS } from "@parley/protocol";
-import { printable } from "../../cli/format.ts";
 import {
   INVITE_DAYS_DEFAULT,
   inviteDays,
   inviteLines,
   inviteTable,
   makeInvite,
-} from "../../cli/invite-commands.ts";
-import { ROLE_NAMES, ROLES } from "../../cli/moderation-commands.ts";
-import { memberLines, muteTime } from "../../cli/room-commands.ts";
-import { command, splitFirst } from "./args.ts";
+} from "../../features/invites.ts";
+import { ROLE_NAMES, ROLES } from "../../features/moderation.ts";
+import { memberLines, muteTime } from "../../features/rooms.ts";
+import { printable } from "../../text/format.ts";
+import { command, splitFirst } from "../slash.ts";
 
 export const MEMBER_COMMANDS = [
   command("/who", "list this room's members", async (chat) =>

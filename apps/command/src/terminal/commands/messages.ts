@@ -2,15 +2,15 @@
 import type { OutboxItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { ParleyError, Reaction } from "@parley/protocol";
-import { filesOf, saveFile, uploadPath } from "../../cli/files.ts";
-import { messageLine, printable } from "../../cli/format.ts";
-import { forwardable, forwardOf } from "../../cli/forward.ts";
-import { editMessage } from "../../cli/message-commands.ts";
-import { destination, messageOf, roomTitle } from "../../cli/rooms.ts";
+import { destination, messageOf, roomTitle } from "../../connect/rooms.ts";
+import { filesOf, saveFile, uploadPath } from "../../features/file-transfer.ts";
+import { forwardable, forwardOf } from "../../features/forwarding.ts";
+import { editMessage } from "../../features/history.ts";
+import { emojiOf, noSuchEmoji } from "../../text/emoji.ts";
+import { messageLine, printable } from "../../text/format.ts";
 import type { Chat } from "../chat.ts";
-import { emojiOf, noSuchEmoji } from "../emoji.ts";
+import { command, splitQuoted } from "../slash.ts";
 import { typedFile, typedFolder } from "../typed-path.ts";
-import { command, splitQuoted } from "./args.ts";
 
 export const MESSAGE_COMMANDS = [
   command("/reply N TEXT", "reply to message N", (chat, args) =>

@@ -1,18 +1,18 @@
 // Commands that find messages and keep track of what was read.
 import { type SearchFields, searchLocalDays } from "@parley/client";
 import { pc } from "@parley/platform/colours";
+import { messageOf, roomTitle } from "../../connect/rooms.ts";
+import { seenLines } from "../../features/rooms.ts";
 import {
   BODY_INDENT,
   mentionsText,
   messageLine,
   searchLine,
   unreadText,
-} from "../../cli/format.ts";
-import { seenLines } from "../../cli/room-commands.ts";
-import { messageOf, roomTitle } from "../../cli/rooms.ts";
+} from "../../text/format.ts";
 import type { Chat } from "../chat.ts";
 import { threadNews } from "../open-room.ts";
-import { command } from "./args.ts";
+import { command } from "../slash.ts";
 
 const HISTORY_DEFAULT = 20;
 const HISTORY_MAX = 200;

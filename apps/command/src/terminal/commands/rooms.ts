@@ -1,11 +1,11 @@
 // Commands that open rooms and change their settings.
 import type { Room } from "@parley/protocol";
-import { printable } from "../../cli/format.ts";
-import { HISTORIES, VISIBILITIES } from "../../cli/moderation-commands.ts";
-import { roomLines } from "../../cli/room-commands.ts";
-import { findDirect, joinByReference, listRooms, openDirect } from "../../cli/rooms.ts";
+import { findDirect, joinByReference, listRooms, openDirect } from "../../connect/rooms.ts";
+import { HISTORIES, VISIBILITIES } from "../../features/moderation.ts";
+import { roomLines } from "../../features/rooms.ts";
+import { printable } from "../../text/format.ts";
 import type { Chat } from "../chat.ts";
-import { command } from "./args.ts";
+import { command } from "../slash.ts";
 
 export const ROOM_COMMANDS = [
   command("/rooms", "list your rooms and those you can join", async (chat) => {

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { textWidth } from "../width.ts";
+import { textWidth } from "../../text/width.ts";
 import { wrap } from "./wrap.ts";
 
 describe("wrapping", () => {

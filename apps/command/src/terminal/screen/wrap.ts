@@ -1,5 +1,5 @@
 // Word wrapping with a hanging indent.
-import { graphemes, graphemeWidth } from "../width.ts";
+import { graphemes, graphemeWidth } from "../../text/width.ts";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one
 const SGR = /(\u001b\[[0-9;]*m)/;

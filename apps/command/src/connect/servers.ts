@@ -1,0 +1,144 @@
+// Which servers a command talks to.
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { UsageError } from "@parley/platform/usage-error";
+import { ParleyError } from "@parley/protocol";
+import { DEV_FOLDER, DEV_NODES } from "@parley/server/config/defaults";
+import { addressList } from "../framework/arguments.ts";
+import type { CommonFlags } from "./connection.ts";
+import { clusterFilePath, DEFAULT_BASE_PORT, HOST, readClusterFile } from "./dev-cluster.ts";
+import { LOCAL_FILE, type LocalCluster } from "./local-cluster.ts";
+import { savedSignIns } from "./saved-sign-ins.ts";
+
+/** The dev cluster's data folder at or above `folder`, as `git` finds its repository. */
+function devFolderAbove(folder: string): string | undefined {
+  for (let at = folder; ; at = dirname(at)) {
+    const candidate = join(at, DEV_FOLDER);
+    if (existsSync(clusterFilePath(candidate))) return candidate;
+    if (dirname(at) === at) return undefined;
+  }
+}
+
+/** The dev cluster's folder, if these are its servers. */
+export function devFolderOf(servers: readonly string[], folder: string): string | undefined {
+  const found = devFolderAbove(folder);
+  const nodes = found === undefined ? [] : readClusterFile(found)?.nodes;
+  return nodes?.some(({ grpc }) => servers.includes(grpc)) ? found : undefined;
+}
+
+const DEFAULT_SERVERS = Array.from(
+  { length: DEV_NODES },
+  (_, at) => `${HOST}:${DEFAULT_BASE_PORT + at + 1}`,
+);
+
+function fromEnvironment({ PARLEY_SERVER = "" }: NodeJS.ProcessEnv): readonly string[] | undefined {
+  if (PARLEY_SERVER === "") return undefined;
+  try {
+    return addressList(PARLEY_SERVER);
+  } catch (cause) {
+    throw new UsageError(`PARLEY_SERVER: ${(cause as Error).message}`);
+  }
+}
+
+function ofDevCluster(folder: string): readonly string[] | undefined {
+  const devFolder = devFolderAbove(folder);
+  const listed = devFolder === undefined ? undefined : readClusterFile(devFolder)?.nodes;
+  // Witnesses serve no clients.
+  const nodes = listed?.filter(({ role }) => role !== "witness") ?? [];
+  return nodes.length === 0 ? undefined : nodes.map((node) => node.grpc);
+}
+
+export function resolveServers(
+  given: readonly string[] | undefined,
+  environment: NodeJS.ProcessEnv = process.env,
+  folder = process.cwd(),
+): readonly string[] {
+  return given ?? fromEnvironment(environment) ?? ofDevCluster(folder) ?? DEFAULT_SERVERS;
+}
+
+/** Whether these are only the default ports of a dev cluster. */
+export function areGuessed(servers: readonly string[]): boolean {
+  return servers === DEFAULT_SERVERS;
+}
+
+function hasToken({ PARLEY_TOKEN, PARLEY_OPERATOR_TOKEN }: NodeJS.ProcessEnv): boolean {
+  return Boolean(PARLEY_TOKEN || PARLEY_OPERATOR_TOKEN);
+}
+
+/** Whether the command brings its own username or token. */
+function isSomebodyElse({ username }: Partial<CommonFlags>, environment: NodeJS.ProcessEnv) {
+  return Boolean(username ?? hasToken(environment));
+}
+
+/** A config.yaml comes just before the default ports. It has no say in where a token goes. */
+export function serversOf({ server, local }: Partial<CommonFlags>): readonly string[] {
+  const servers = resolveServers(server);
+  const isOpen = server === undefined && areGuessed(servers) && !hasToken(process.env);
+  return isOpen && local?.servers.length ? local.servers : servers;
+}
+
+function isLocal(servers: readonly string[], local?: LocalCluster): boolean {
+  return servers.some((server) => local?.servers.includes(server));
+}
+
+/**
+ * Falls back to the servers and CA of the last sign-in. That applies only if nothing names a
+ * cluster and nobody is signed in at the default ports, or if config.yaml lists that cluster too.
+ */
+export function whereSignedIn<Flags extends Partial<CommonFlags>>(
+  flags: Flags,
+  environment: NodeJS.ProcessEnv = process.env,
+  folder = process.cwd(),
+): Flags {
+  if (flags.server !== undefined || isSomebodyElse(flags, environment)) return flags;
+  if (!areGuessed(resolveServers(undefined, environment, folder))) return flags;
+  const saved = savedSignIns();
+  const { latest } = saved;
+  if (latest === undefined) return flags;
+  if (saved.find(DEFAULT_SERVERS) !== undefined && !isLocal(latest.servers, flags.local)) {
+    return flags.local?.servers.length ? { ...flags, server: DEFAULT_SERVERS } : flags;
+  }
+  const ca = flags.ca ?? (environment.PARLEY_CA || latest.ca);
+  return { ...flags, server: latest.servers, ...(ca !== undefined && { ca }) };
+}
+
+/** A change follows config.yaml only if `parley status` shows that cluster too. */
+export function serversToChange(flags: CommonFlags): readonly string[] {
+  const isShown = isLocal(serversOf(whereSignedIn(flags)), flags.local);
+  return isShown ? serversOf(flags) : resolveServers(flags.server);
+}
+
+/** Warns when a change goes to the default ports although another cluster was used last. */
+export function tellWhichCluster(flags: CommonFlags): void {
+  if (flags.json || isSomebodyElse(flags, process.env)) return;
+  if (!areGuessed(serversToChange(flags))) return;
+  const saved = savedSignIns();
+  const [here, latest] = [saved.find(DEFAULT_SERVERS), saved.latest];
+  if (here === undefined || latest === undefined || here.token === latest.token) return;
+  process.stderr.write(
+    `Using the cluster at ${DEFAULT_SERVERS[0]}, where ${here.username} is signed in. For the one you used last, add --server ${latest.servers[0]}\n`,
+  );
+}
+
+function adviceFor(servers: readonly string[], local?: LocalCluster): string {
+  const { servers: [listed] = [], whyIgnored } = local ?? {};
+  if (isLocal(servers, local)) {
+    return `Start each node with \`parley server --id N --config ${LOCAL_FILE}\`.`;
+  }
+  if (listed !== undefined) return `For the cluster in ${LOCAL_FILE}, use --server ${listed}`;
+  if (areGuessed(servers) && whyIgnored !== undefined) {
+    return `${LOCAL_FILE} was ignored, because ${whyIgnored}. Use --server host:port,…`;
+  }
+  if (areGuessed(servers) || devFolderOf(servers, process.cwd()) !== undefined) {
+    return "Start a cluster with `parley dev`, or use --server host:port,…";
+  }
+  return "Check that it runs and that its port is open, or try others with --server host:port,…";
+}
+
+/** `problem`: what the first of them did instead of answering. */
+export function noServerAt(servers: readonly string[], local?: LocalCluster, problem = "") {
+  const where = servers.length > 3 ? `${servers.slice(0, 3).join(", ")} …` : servers.join(", ");
+  const why = problem === "" ? "" : ` (${problem})`;
+  const message = `Can't reach a server at ${where}${why}. ${adviceFor(servers, local)}`;
+  return new ParleyError("NOT_READY", message);
+}

@@ -1,0 +1,93 @@
+// What others see of a person: display name, status and picture.
+import { typedStatus } from "@parley/client";
+import { UsageError } from "@parley/platform/usage-error";
+import { LIMITS, ParleyError } from "@parley/protocol";
+import { givenPath } from "@parley/server/config/paths";
+import { reworded, serverTime } from "../connect/connection.ts";
+import { ACCOUNT, signedIn } from "../connect/kinds.ts";
+import { duration, UNIT_MS } from "../framework/arguments.ts";
+import { argument, type Commands, flag, option, rest } from "../framework/entry.ts";
+import { splitEmoji, withEmoji } from "../text/emoji.ts";
+import { personLine, personStatus, printable } from "../text/format.ts";
+import { readFileUpTo } from "./file-transfer.ts";
+
+const statusDuration = duration(LIMITS.statusMsMax);
+const { avatarBytesMax, avatarSidePixelsMax: side } = LIMITS;
+
+export const commands: Commands = {
+  whois: signedIn({
+    help: "show someone's name and status",
+    takes: { account: ACCOUNT },
+    async run({ account }, { client, call, print }) {
+      const reply = await call("getAccount", { username: account });
+      print(reply, reply.account !== undefined && personLine(reply.account, serverTime(client)));
+    },
+  }),
+
+  "display-name": signedIn({
+    help: "show or change your display name",
+    takes: { displayName: argument("[name]", "new value").or("") },
+    async run({ displayName }, { call, print }) {
+      const reply =
+        displayName === ""
+          ? await call("getAccount")
+          : await call("updateProfile", { displayName });
+      print(reply, `Others see you as ${printable(reply.account?.displayName ?? "")}.`);
+    },
+  }),
+
+  "my-status": signedIn({
+    help: "show, set or clear your status",
+    takes: {
+      words: rest("[text...]", "new status, e.g. :palm_tree: On holiday; off clears it"),
+      forMs: option(
+        "--for <time>",
+        "e.g. 90m, 2h or 7d (default: as the text says, or 1d)",
+        statusDuration,
+      ),
+      clear: flag("--clear", "clear your status"),
+    },
+    check({ words, forMs, clear }) {
+      if (clear && words.length > 0) throw new UsageError("Give a status or --clear, not both.");
+      if (forMs && words.length === 0) throw new UsageError("--for needs a status to set.");
+    },
+    async run({ words, forMs, clear }, { client, call, print }) {
+      const [text, durationMs] = forMs ? [words.join(" "), forMs] : asInChat(words.join(" "));
+      const status = { ...splitEmoji(await withEmoji(text)), durationMs };
+      const isChange = clear || words.length > 0;
+      const reply = isChange ? await call("setStatus", status) : await call("getAccount");
+      print(reply, personStatus(reply.account, serverTime(client)) || "No status set.");
+    },
+  }),
+
+  picture: signedIn({
+    help: "set or remove your profile picture",
+    takes: {
+      file: argument(
+        "[file]",
+        `PNG, JPEG or WebP, up to ${side} × ${side} pixels and ${avatarBytesMax / 1024} KiB`,
+        givenPath,
+      ),
+      remove: flag("--remove", "remove your picture"),
+    },
+    check({ file, remove }) {
+      if (remove === (file !== undefined)) throw new UsageError("Give either a file or --remove.");
+    },
+    async run({ file }, { call, print }) {
+      const data = file === undefined ? undefined : await readFileUpTo(file, avatarBytesMax);
+      // Sending no bytes would remove the current picture.
+      if (data?.length === 0) throw new ParleyError("INVALID_ARGUMENT", `${file} is empty.`);
+      const advice = "Resize it, or let the web app do that for you.";
+      const advise = reworded("TOO_LARGE", ({ message }) => `${message} ${advice}`);
+      const reply = await call("setAvatar", data ? { data } : {}).catch(advise);
+      print(reply, file === undefined ? "Picture removed." : "Picture updated.");
+    },
+  }),
+};
+
+/** Ends or clears as /my-status does. But the text stays whole, since scripts read it back. */
+function asInChat(text: string): readonly [text: string, durationMs: number] {
+  const { words, durationMs } = typedStatus(text);
+  if (durationMs === undefined) return [words && text, UNIT_MS.d];
+  return [text, Math.min(durationMs, LIMITS.statusMsMax) || UNIT_MS.d];
+}

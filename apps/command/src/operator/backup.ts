@@ -1,0 +1,225 @@
+// Backing up, restoring and verifying the chat.
+import { setTimeout as delay } from "node:timers/promises";
+import type { ServiceError } from "@grpc/grpc-js";
+import { ExitCode } from "@parley/platform/exit-codes";
+import { writePrivately } from "@parley/platform/files";
+import { UsageError } from "@parley/platform/usage-error";
+import {
+  type BackupResponse,
+  type Member,
+  MemberRole,
+  ParleyError,
+  type StatusResponse,
+} from "@parley/protocol";
+import { type BackupTarget, BackupWriter } from "@parley/server/backup/backup-file";
+import { givenPath } from "@parley/server/config/paths";
+import { askNode, connectTo, errorOf } from "../connect/cluster-client.ts";
+import { asOperator } from "../connect/kinds.ts";
+import { nodeNumber } from "../framework/arguments.ts";
+import {
+  AS_JSON,
+  argument,
+  type Commands,
+  flag,
+  option,
+  plain,
+  printLines,
+  required,
+} from "../framework/entry.ts";
+import { clusterJson, printer } from "../text/json.ts";
+import { FileTarget, outputTarget } from "./backup-target.ts";
+import { type Asked, asked, bestStatus } from "./status.ts";
+
+/** Nodes keep the state hash at multiples of this revision. */
+const HASH_INTERVAL = 256;
+const ATTEMPTS_MAX = 20;
+const PAUSE_MS = 200;
+
+const IDENTITY = option("--identity <file>", "the private key of an encrypted backup", givenPath);
+
+export const commands: Commands = {
+  backup: asOperator({
+    help: "back up the chat from a running node",
+    takes: { file: argument("<file>", "file to write (- for standard output)", givenPath) },
+    async run({ file, ...flags }) {
+      const from = asked(flags);
+      const source = backupSource(from.servers, await bestStatus(from));
+      if (source === undefined) throw new ParleyError("NOT_READY", "Can't reach any node.");
+      const isPiped = file === "-";
+      const target = isPiped ? outputTarget() : new FileTarget(file);
+      const { revision, bytes, clusterId, stateHash } = await fetchBackup(source, from, target);
+      const line = flags.json
+        ? clusterJson({ file, revision, bytes, clusterId, stateHash })
+        : `${isPiped ? "standard output" : file}: everything up to revision ${revision}, ${bytes} bytes, from ${source}`;
+      printLines([line], isPiped ? process.stderr : process.stdout);
+    },
+  }),
+
+  "backup-key": plain({
+    help: "create a key pair for encrypted backups",
+    takes: { file: argument("<file>", "a new file for the private key", givenPath) },
+    async run({ file }) {
+      const { writeKey } = await import("@parley/server/backup/encryption");
+      printLines([await writeKey(file)]);
+      const advice = `Set backup.encrypt_to to this public key. Keep ${file} safe and off the servers: you can't restore without it.`;
+      printLines([advice], process.stderr);
+    },
+  }),
+
+  backups: plain({
+    help: "list the backups in a folder or bucket, or verify them",
+    takes: {
+      place: argument(
+        "[place]",
+        "a folder or s3://bucket/prefix (default: backup.to), or one backup to verify",
+        givenPath,
+      ),
+      config: option("--config <file>", "a YAML configuration with a backup section", givenPath),
+      newest: flag("--newest", "only the one that `parley restore` would take"),
+      verify: flag("--verify", "read each to its end, and check its checksum"),
+      identity: IDENTITY,
+      json: AS_JSON,
+    },
+    async run({ place, config, ...flags }) {
+      const { loadConfig } = await import("@parley/server/config/load");
+      // Nothing will listen, so the file needs no certificates.
+      const access = config ? loadConfig(config, { forCertificates: true }).backup : undefined;
+      const from = place ?? access?.to;
+      if (from === undefined) {
+        throw new UsageError("Name a folder or bucket, or a --config file with a backup section.");
+      }
+      const { listBackups } = await import("./backup-list.ts");
+      await listBackups({ from, access, warn }, flags);
+    },
+  }),
+
+  restore: plain({
+    help: "restore a backup into a new cluster's empty data folders",
+    takes: {
+      file: argument(
+        "<file>",
+        "a file or s3://bucket/object, the newest in a folder or s3://bucket/prefix, or - for standard input",
+        givenPath,
+      ),
+      config: required("--config <file>", "the new cluster's YAML configuration", givenPath),
+      id: option("--id <n>", "restore only this node (default: all)", nodeNumber),
+      identity: IDENTITY,
+      insecure: flag("--insecure", "same as for `parley server`"),
+    },
+    async run({ file, config, id, identity, insecure }) {
+      const { loadConfig } = await import("@parley/server/config/load");
+      const { nodes, backup } = loadConfig(config, { insecure });
+      const chosen = id === undefined ? nodes : nodes.filter((node) => node.id === id);
+      if (chosen.length === 0) throw new UsageError(`${config} has no node ${id}.`);
+      writePrivately();
+      const { restore } = await import("@parley/server/backup/restore");
+      const wanted = { from: file, identity, access: backup, warn };
+      const { revision, location } = await restore(wanted, chosen);
+      const others = nodes.filter((node) => !chosen.includes(node));
+      printLines([
+        location !== file && `the newest backup is ${location}`,
+        `restored ${namesOf(chosen)} to revision ${revision}`,
+        others.length > 0
+          ? `Restore ${namesOf(others)} from the same file on their own machines, then start all nodes.`
+          : "Start all nodes to form the new cluster. Clients will reload their history.",
+        backup !== undefined &&
+          `The new cluster will back up to ${backup.to}. For a trial, remove the backup section first.`,
+      ]);
+    },
+  }),
+
+  verify: asOperator({
+    help: "check that all running nodes have the same state",
+    takes: { deep: flag("--deep", "also recompute each node's hash from its tables") },
+    async run(flags) {
+      const { revision, nodes } = await compareHashes(asked(flags), flags.deep);
+      const equal = new Set(nodes.map(({ hash }) => hash)).size === 1;
+      const sound = equal && nodes.every(({ isSound }) => isSound !== false);
+      const lines = nodes.map(({ node, hash, isSound }) => {
+        const tables = flags.deep ? `   tables: ${isSound ? "sound" : "DAMAGED"}` : "";
+        return `n${node}   ${hash}${tables}`;
+      });
+      const verdict = equal ? `all ${nodes.length} nodes hold the same state` : "the nodes DIFFER";
+      // Scripts know `isSound` by this name, so it must not become snake case.
+      const print = printer(flags.json, JSON.stringify);
+      print({ revision, equal, sound, nodes }, lines, `${verdict} at revision ${revision}`);
+      if (!sound) process.exitCode = ExitCode.failure;
+    },
+  }),
+};
+
+function warn(message: string): void {
+  printLines([`parley: ${message}`], process.stderr);
+}
+
+function namesOf(nodes: readonly { readonly id: number }[]): string {
+  return nodes.map(({ id }) => `n${id}`).join(", ");
+}
+
+function hasChat({ targetRole }: Member): boolean {
+  return targetRole !== MemberRole.MEMBER_ROLE_WITNESS;
+}
+
+/** The one server named, or else a follower if possible, since it is less busy. */
+export function backupSource(
+  servers: readonly string[],
+  { members, leaderId }: Pick<StatusResponse, "members" | "leaderId">,
+): string | undefined {
+  const [named, ...others] = servers;
+  if (others.length === 0) return named;
+  const able = members.filter((member) => member.healthy && hasChat(member));
+  const followers = able.filter(({ id }) => id !== leaderId).sort((a, b) => a.lag - b.lag);
+  return (followers[0] ?? able[0])?.address;
+}
+
+/** Leaves nothing behind if the backup is incomplete. */
+async function fetchBackup(address: string, from: Asked, target: BackupTarget) {
+  const { client, metadata } = await connectTo(address, from);
+  const call = client.backup({}, metadata);
+  // The loop below throws the same error.
+  call.on("error", () => {});
+  const writer = new BackupWriter(target);
+  try {
+    for await (const { head, data, crc32 } of call as AsyncIterable<BackupResponse>) {
+      if (head === undefined) await writer.add(data, crc32);
+      else await writer.begin(head);
+    }
+    return writer.finish();
+  } catch (cause) {
+    call.cancel();
+    target.abandon?.();
+    throw cause instanceof Error && "details" in cause
+      ? errorOf(cause as ServiceError, address)
+      : cause;
+  } finally {
+    client.close();
+  }
+}
+
+/** Every node's hash at one revision. `isSound`: its tables still yield the hash it recorded. */
+async function compareHashes(from: Asked, deep: boolean) {
+  for (let attempt = 1; ; attempt += 1) {
+    const members = (await bestStatus(from)).members.filter(hasChat);
+    const absent = members.filter((member) => !member.healthy);
+    if (absent.length > 0) {
+      const message = `Can't reach ${namesOf(absent)}. All nodes must be running to verify.`;
+      throw new ParleyError("NOT_READY", message);
+    }
+    const applied = members.map((member) => member.appliedIndex);
+    const common = Math.floor(Math.min(...applied) / HASH_INTERVAL) * HASH_INTERVAL;
+    // Before the first interval only the newest hash is kept. An idle cluster agrees on it.
+    const revision = common > 0 ? common : Math.max(...applied);
+    try {
+      const answers = members.map(async ({ id, address }) => {
+        const answer = await askNode(address, "stateHash", { atIndex: revision, deep }, from);
+        const isSound = deep ? answer.recomputedHash === answer.recomputedKeptHash : undefined;
+        return { node: id, hash: answer.hash, isSound };
+      });
+      return { revision, nodes: await Promise.all(answers) };
+    } catch (cause) {
+      const isGone = cause instanceof ParleyError && cause.reason === "INVALID_ARGUMENT";
+      if (!isGone || attempt >= ATTEMPTS_MAX) throw cause;
+      await delay(PAUSE_MS);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+// The state of the cluster.
+
+import { ExitCode } from "@parley/platform/exit-codes";
+import { ParleyError, type StatusResponse } from "@parley/protocol";
+import { askAnyStatus, askStatus } from "../connect/cluster-client.ts";
+import type { CommonFlags } from "../connect/connection.ts";
+import { asOperator } from "../connect/kinds.ts";
+import { noServerAt, serversOf, whereSignedIn } from "../connect/servers.ts";
+import { distrustOf, operatorBearer, resolveTrust } from "../connect/trust.ts";
+import { nodeNumber } from "../framework/arguments.ts";
+import { type Commands, option } from "../framework/entry.ts";
+import { whyNotStop } from "./can-stop.ts";
+import { awaitLeader, orAsGuest } from "./leader.ts";
+import { statusLines } from "./status-table.ts";
+
+const ATTEMPT_TIMEOUT_MS = 2_000;
+
+export const commands: Commands = {
+  status: asOperator({
+    help: "show each node's role, term, progress, address and health",
+    takes: {
+      id: option(
+        "--can-stop <id>",
+        "only say whether the chat goes on without that node: exit code 0 if so, 1 if not",
+        nodeNumber,
+      ),
+    },
+    async run({ id, ...flags }, print) {
+      const status = await shownStatus(asked(flags));
+      if (id === undefined) return print(status, statusLines(status));
+      const reason = whyNotStop(status, id);
+      const answer = reason === undefined ? `n${id} can stop.` : `Don't stop n${id}: ${reason}.`;
+      print({ id, canStop: reason === undefined, reason: reason ?? "" }, answer);
+      if (reason !== undefined) process.exitCode = ExitCode.failure;
+    },
+  }),
+
+  leader: asOperator({
+    help: "show the leader, waiting up to --timeout for one",
+    async run(flags, print) {
+      const known = leaderStatus(asked(flags)).catch(orAsGuest(whereSignedIn(flags)));
+      const { leaderId, term, members } = await known;
+      const { address = "", httpAddress = "" } = members.find(({ id }) => id === leaderId) ?? {};
+      print({ leaderId, term, address, httpAddress }, `n${leaderId} ${address} (term ${term})`);
+    },
+  }),
+};
+
+export type Asked = ReturnType<typeof asked>;
+
+/** Which servers to ask, with what credentials, and for how long. */
+export function asked(given: CommonFlags) {
+  const flags = whereSignedIn(given);
+  const servers = serversOf(flags);
+  const trust = resolveTrust(flags, servers);
+  const timeoutMs = flags.timeout * 1_000;
+  const { local } = flags;
+  const accessTo = process.env.PARLEY_OPERATOR_TOKEN ? undefined : local?.accessTo;
+  const token = operatorBearer(servers);
+  return { servers, local, token, accessTo, trust, tls: trust?.tls, timeoutMs };
+}
+
+/** The leader's view if it answers, since it knows most; otherwise any node's. */
+export async function bestStatus(from: Asked, timeoutMs = from.timeoutMs): Promise<StatusResponse> {
+  const { servers, trust } = from;
+  const askedMs = performance.now();
+  // A busy cluster gets the whole time. A closed port fails at once anyway.
+  const status = await askAnyStatus(servers, { ...from, timeoutMs }).catch(async (cause) => {
+    if (cause instanceof ParleyError) throw cause;
+    const where = servers.join(", ");
+    const silence = `No server responded within ${timeoutMs / 1_000} s at ${where}. The machine may be busy or the network down. Raise --timeout, or try others with --server host:port,…`;
+    const isSilent = performance.now() - askedMs >= timeoutMs;
+    const error = isSilent
+      ? new ParleyError("NOT_READY", silence)
+      : noServerAt(servers, from.local);
+    throw (await distrustOf(servers, trust)) ?? error;
+  });
+  const leader = status.members.find((member) => member.id === status.leaderId);
+  if (leader === undefined || status.nodeId === status.leaderId) return status;
+  const briefly = { ...from, timeoutMs: Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS) };
+  return await askStatus(leader.address, briefly).catch(() => status);
+}
+
+/** A removed server that is asked alone reports its removal itself. */
+async function shownStatus(from: Asked): Promise<StatusResponse> {
+  const status = await bestStatus(from);
+  const [asked, ...others] = from.servers;
+  if (asked === undefined || others.length > 0) return status;
+  const options = { ...from, timeoutMs: ATTEMPT_TIMEOUT_MS };
+  const own = await askStatus(asked, options).catch(() => undefined);
+  return own?.removed === true ? own : status;
+}
+
+export function leaderStatus(from: Asked): Promise<StatusResponse> {
+  return awaitLeader(() => bestStatus(from), from.timeoutMs);
+}
