@@ -139,7 +139,7 @@ export default defineConfig({
             // A group takes its imports along, unless an earlier one has them.
             { name: "sign-in-page", test: /\/(?:sign-in|password)-page\.tsx$/ },
             // The late parts are all fetched after sign-in, so they are one chunk too.
-            { name: "parts", test: /\/src\/ui\/.*\.tsx$/ },
+            { name: "parts", test: /\/web\/src\/.*\.tsx$/ },
           ],
         },
         entryFileNames: ({ name }) =>

@@ -1,13 +1,13 @@
 // The entry point. `chat/` holds state without React, and `ui/` renders it.
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { showColours } from "./chat/colours.ts";
 import { probeKeeping } from "./chat/local-storage.ts";
+import { refuseOtherDrops } from "./core/composer/drops.ts";
+import { App } from "./core/shell/app.tsx";
+import { showColours } from "./features/theme/colours.ts";
 import { direction, locale } from "./text/locale.ts";
 import { loadProblemTexts } from "./text/problem-text.ts";
-import { PageBoundary } from "./ui/common/boundary.tsx";
-import { refuseOtherDrops } from "./ui/composer/drops.ts";
-import { App } from "./ui/shell/app.tsx";
+import { PageBoundary } from "./ui/boundary.tsx";
 import "./styles.css";
 
 const root = document.getElementById("root");

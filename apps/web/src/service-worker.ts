@@ -1,6 +1,6 @@
 // Caches the page and its assets, so that a reload works when the node that served it is dead. It
 // also shows pushes and handles clicks on them. Chat traffic uses WebSockets and bypasses it.
-import { inTurn, NOTIFIED_CACHE, STOPPED_TAG } from "./chat/notified.ts";
+import { inTurn, NOTIFIED_CACHE, STOPPED_TAG } from "./features/notifications/notified.ts";
 import { notifications as texts } from "./text/english/notifications.ts";
 import { lineOf } from "./ui/markdown/blocks.ts";
 

@@ -24,10 +24,11 @@ import {
   tabPeers,
   webSocketTransport,
 } from "@parley/client/browser";
+import { ClusterWatch } from "../features/cluster/cluster-watch.ts";
+import { Thread } from "../features/threads/thread.ts";
 import { t } from "../text/t.ts";
 import { arrivedStore, keptFiles } from "./arrived.ts";
 import { Avatars } from "./avatars.ts";
-import { ClusterWatch } from "./cluster-watch.ts";
 import {
   forgetDrafts,
   forgetKept,
@@ -42,7 +43,6 @@ import { NodesOfPage } from "./nodes-of-page.ts";
 import { People } from "./people.ts";
 import { ReadMarks } from "./read-marks.ts";
 import { Subjects } from "./subjects.ts";
-import { Thread } from "./thread.ts";
 import { Timeline, type TimelineSource } from "./timeline.ts";
 import { Uploads } from "./uploads.ts";
 

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { english } from "./english.ts";
 
 const SOURCES = fileURLToPath(new URL("../", import.meta.url));
-const FOLDERS = ["ui", "chat", "text"];
+const FOLDERS = ["chat", "core", "features", "text", "ui"];
 
 interface Syntax {
   readonly type: string;

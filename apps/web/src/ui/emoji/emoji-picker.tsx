@@ -2,11 +2,11 @@
 import type { EmojiPickerListEmojiProps, EmojiPickerListRowProps } from "frimousse";
 import { type KeyboardEvent, useState } from "react";
 import { t } from "../../text/t.ts";
-import { DialogBoundary } from "../common/boundary.tsx";
-import { useLoaded } from "../common/hooks.ts";
-import { isComposing } from "../common/keyboard.ts";
-import { Alert, Status } from "../common/parts.tsx";
-import { Popover, type PopupProps } from "../common/popover.tsx";
+import { DialogBoundary } from "../boundary.tsx";
+import { useLoaded } from "../hooks.ts";
+import { isComposing } from "../keyboard.ts";
+import { Alert, Status } from "../parts.tsx";
+import { Popover, type PopupProps } from "../popover.tsx";
 import { emojiTable } from "./emoji.ts";
 import { saveEmojiUse, withOftenUsed } from "./often-used.ts";
 

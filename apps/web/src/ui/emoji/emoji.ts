@@ -8,7 +8,7 @@ import {
   namedEmoji,
 } from "@parley/client/browser";
 import type { EmojiData, SkinTone } from "frimousse";
-import { bytesOf } from "../common/format.ts";
+import { bytesOf } from "../format.ts";
 
 /** In the order of the table's `tone`, which counts from 1. */
 const TONES = ["light", "medium-light", "medium", "medium-dark", "dark"] as const;

@@ -1,7 +1,7 @@
 // Fenced code. It is plain until a worker has coloured it, or if that fails. The grammars are
 // large, and some take quadratic time on odd input, which must not hold up the page (P11).
 import { memo, useMemo } from "react";
-import { useLoaded } from "../common/hooks.ts";
+import { useLoaded } from "../hooks.ts";
 import type { Piece } from "./highlight.ts";
 
 type Pieces = readonly Piece[] | undefined;

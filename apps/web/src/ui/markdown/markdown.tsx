@@ -1,9 +1,9 @@
 // Renders the syntax tree as React elements. No HTML is ever built, so user text can't run.
 import type { Message } from "@parley/client/browser";
 import { createElement, Fragment, memo, type ReactNode } from "react";
-import { plainName } from "../common/format.ts";
-import { Icon } from "../common/icon.tsx";
-import { linkTo, parse as parseRoute } from "../common/route.ts";
+import { plainName } from "../format.ts";
+import { Icon } from "../icon.tsx";
+import { linkTo, parse as parseRoute } from "../route.ts";
 import { lineOf, parse } from "./blocks.ts";
 import { CodeBlock } from "./code-block.tsx";
 import type { Syntax } from "./inline.ts";

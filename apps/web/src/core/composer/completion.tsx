@@ -1,0 +1,137 @@
+// Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
+import type { Account } from "@parley/client/browser";
+import { type ReactNode, useEffect, useState, useSyncExternalStore } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { emojiFinder } from "../../ui/emoji/emoji.ts";
+import { isDirect, personName, plainName } from "../../ui/format.ts";
+import { useLoaded, useWindowEvent } from "../../ui/hooks.ts";
+import { Listbox, useListbox } from "../../ui/listbox.tsx";
+import { Avatar } from "../people/avatar.tsx";
+import { usePeopleNamed } from "../people/find-people.ts";
+import { COMMANDS, usageOf } from "./commands.tsx";
+import { edit } from "./edits.ts";
+import { keepFocus } from "./format-bar.tsx";
+import { matching, tokenOf } from "./suggest.ts";
+import type { FieldKey, FieldRef } from "./text-field.tsx";
+
+const LOW_SCREEN_MAX = 4;
+
+interface Offer {
+  /** What is inserted. */
+  readonly word: string;
+  readonly name: string;
+  readonly sign?: ReactNode;
+  readonly hint?: string;
+}
+
+export function useCompletion(field: FieldRef, roomId: number, hasCommands: boolean) {
+  const [token, setToken] = useState("");
+  const [dismissed, setDismissed] = useState("");
+  const isOff = token === dismissed || (token.startsWith("/") && !hasCommands);
+  const isCommand = token !== "" && field.current?.value.startsWith("/") === true;
+  const offers = useOffers(roomId, isOff ? "" : token, isCommand);
+  const list = useListbox(
+    matchMedia("(max-height: 34rem)").matches ? offers.slice(0, LOW_SCREEN_MAX) : offers,
+  );
+  const look = () => {
+    const { value = "", selectionStart, selectionEnd } = field.current ?? {};
+    const hasCursor = document.activeElement === field.current && selectionStart === selectionEnd;
+    const now = hasCursor ? tokenOf(value.slice(0, selectionEnd)) : "";
+    if (now === token) return;
+    setToken(now);
+    setDismissed("");
+    list.reset();
+  };
+  useWindowEvent("input", look);
+  useWindowEvent("keyup", look);
+  useWindowEvent("click", look);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: catches up with what is already typed
+  useEffect(look, []);
+  const { active } = list;
+  useEffect(() => {
+    for (const [name, value] of Object.entries(list.aria)) {
+      if (active && value) field.current?.setAttribute(name, value);
+      else field.current?.removeAttribute(name);
+    }
+  });
+  const complete = ({ word }: Offer) =>
+    edit(field.current, ({ text, to }) => {
+      if (!text.endsWith(token, to)) return undefined;
+      return { from: to - token.length, to: text[to] === " " ? to + 1 : to, insert: `${word} ` };
+    });
+  /** Returns whether it used the key. */
+  const onKey = (event: FieldKey): boolean => {
+    const { key, shiftKey, ctrlKey, metaKey, altKey } = event;
+    if (active === undefined || shiftKey || ctrlKey || metaKey || altKey) return false;
+    if (key === "Tab" || (key === "Enter" && active.word !== token)) return complete(active);
+    if (key === "Escape" || key === "Enter") setDismissed(token);
+    return key === "Escape" || list.onArrow(event);
+  };
+  const popup = active && (
+    <div className="suggestions" onMouseDownCapture={keepFocus}>
+      <Listbox list={list} className="names" label={t("composer.offers")} onPick={complete}>
+        {offerView}
+      </Listbox>
+    </div>
+  );
+  return { popup, onKey };
+}
+
+function offerView({ sign, name, hint }: Offer) {
+  return (
+    <>
+      {sign} <bdi>{name}</bdi>{" "}
+      {hint && (
+        <span className="hint">
+          <bdi>{hint}</bdi>
+        </span>
+      )}
+    </>
+  );
+}
+
+function offerOf(person: Account): Offer {
+  const name = personName(person);
+  const word = `@${person.username}`;
+  return { word, name, sign: <Avatar id={person.id} name={name} />, hint: plainName(word) };
+}
+
+/** A command may name people outside the room. */
+function useOffers(roomId: number, token: string, isCommand: boolean): readonly Offer[] {
+  const { people, sync } = useChat();
+  const [sign, typed] = [token[0], token.slice(1)];
+  const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
+  const others = usePeopleNamed(isCommand && sign === "@" ? typed : "").people;
+  // The table loads at the first `:`. If that fails, nothing is offered.
+  const { value: findEmoji } = useLoaded(
+    async () => (sign === ":" ? await emojiFinder() : undefined),
+    sign === ":",
+  );
+  const best = (offers: readonly Offer[]) =>
+    matching(offers, typed, ({ word, name }) => [word.slice(1), sign === "@" ? name : ""]);
+  switch (sign) {
+    case "@": {
+      const byId = new Map([...members, ...others].map((one) => [one.id, offerOf(one)]));
+      const everyone = { word: "@room", name: "@room", hint: t("composer.everyone") };
+      return best([...byId.values(), ...(isCommand ? [] : [everyone])]);
+    }
+    case "#": {
+      // "#12" is more likely a ticket than part of a room's name.
+      if (/^\d+$/.test(typed)) return [];
+      const rooms = sync.rooms.getSnapshot().rooms.filter((room) => !isDirect(room));
+      return best(rooms.map(({ name }) => ({ word: `#${name}`, name: `#${plainName(name)}` })));
+    }
+    case "/":
+      return best(
+        COMMANDS.map((one) => ({ word: `/${one.name}`, name: usageOf(one), hint: t(one.about) })),
+      );
+    case ":":
+      return (findEmoji?.(typed.toLowerCase()) ?? []).map(({ emoji, names }) => {
+        const name = names.find((one) => one.startsWith(typed)) ?? names[0];
+        return { word: emoji, sign: emoji, name: `:${name}:` };
+      });
+    default:
+      return [];
+  }
+}

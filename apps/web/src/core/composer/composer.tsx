@@ -1,0 +1,100 @@
+import { type ChangeEvent, type SyntheticEvent, useEffect, useRef } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { isDirect, roomName } from "../../ui/format.ts";
+import { useIsPhone } from "../../ui/hooks.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useDraft } from "./draft.ts";
+import { useDroppedFiles } from "./drops.ts";
+import { Notices } from "./notices.tsx";
+import { useSubmit } from "./sending.ts";
+import { type FieldKey, TextField } from "./text-field.tsx";
+import type { Writing } from "./writing.ts";
+
+const UploadList = lazyPart(async () => (await import("./upload-list.tsx")).UploadList);
+
+interface ComposerProps {
+  readonly writing: Writing;
+  /** Called for ↑ in an empty field. */
+  readonly onEditLast: () => void;
+}
+
+export function Composer({ writing, onEditLast }: ComposerProps) {
+  const { room, threadRootSeq, field, replying, acts } = writing;
+  const chat = useChat();
+  const draft = useDraft(writing);
+  const { submit, canSubmit, isMuted } = useSubmit(writing, draft);
+  useDroppedFiles(field, draft.attach);
+  useEffect(() => {
+    // On a phone the keyboard would cover the room that was just opened.
+    if (matchMedia("(pointer: fine)").matches) field.current?.focus();
+  }, [field]);
+  const name = `${isDirect(room) ? "" : "#"}${roomName(room, chat.accountId)}`;
+  const label = threadRootSeq > 0 ? t("composer.thread") : t("composer.label", { name });
+  // The buttons leave no room for a name, which the header shows anyway.
+  const short = useIsPhone() && t(threadRootSeq > 0 ? "composer.threadShort" : "composer.short");
+  const onSubmit = (event: SyntheticEvent) => {
+    event.preventDefault();
+    void submit();
+  };
+  const onKey = ({ key, altKey }: FieldKey) => {
+    if (key === "Escape" && replying) acts.cancel();
+    else if (key === "ArrowUp" && !altKey && draft.text === "") onEditLast();
+    else return false;
+    return true;
+  };
+  return (
+    <form className="composer" onSubmit={onSubmit}>
+      <Notices writing={writing} draft={draft} isMuted={isMuted} />
+      <UploadList uploads={draft.uploads} isAwaited={draft.awaitsFiles} />
+      <TextField
+        field={field}
+        roomId={room.id}
+        hasCommands
+        value={draft.text}
+        aria-label={label}
+        placeholder={short || label}
+        onChange={({ target }) => {
+          draft.change(target.value);
+          if (!isMuted && /^\s*[^\s/]/.test(target.value)) chat.typing(room.id);
+        }}
+        onKey={onKey}
+        onEnter={submit}
+        onFiles={draft.attach}
+        onHugeText={(text) => draft.setAside(draft.aside === "" ? text : `${draft.aside}\n${text}`)}
+      >
+        <AttachButton onFiles={draft.attach} />
+        <IconButton
+          icon="send"
+          label={t("composer.send")}
+          className="primary"
+          type="submit"
+          disabled={!canSubmit}
+          // Keeps a phone's keyboard open.
+          onMouseDown={(event) => event.preventDefault()}
+        />
+      </TextField>
+    </form>
+  );
+}
+
+function AttachButton({ onFiles }: { readonly onFiles: (files: FileList | null) => void }) {
+  const picker = useRef<HTMLInputElement>(null);
+  const onChange = ({ target }: ChangeEvent<HTMLInputElement>) => {
+    onFiles(target.files);
+    // Allows picking the same file again.
+    target.value = "";
+  };
+  return (
+    <>
+      <input ref={picker} type="file" multiple hidden onChange={onChange} />
+      <IconButton
+        icon="attach"
+        className="attach"
+        label={t("files.attach")}
+        onClick={() => picker.current?.click()}
+      />
+    </>
+  );
+}

@@ -1,0 +1,57 @@
+import { LIMITS } from "@parley/client/browser";
+import { useState } from "react";
+import { savedDraft } from "../../chat/local-storage.ts";
+import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
+import { sayProblem } from "../../text/problem-text.ts";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { tooLongText } from "../../ui/format.ts";
+import type { Writing } from "./writing.ts";
+
+export type Draft = ReturnType<typeof useDraft>;
+
+/** Shown until the text changes. */
+export interface Note {
+  readonly kind: "done" | "problem" | "unknownCommand";
+  readonly text: string;
+}
+
+/** The text and files in a composer. The text is saved on every key. */
+export function useDraft({ room, threadRootSeq, field }: Writing) {
+  const chat = useChat();
+  const saved = savedDraft(chat.scope, room.id, threadRootSeq);
+  const [text, setText] = useState(saved.get);
+  /** A paste that is too long for the field. */
+  const [aside, showAside] = useState(saved.aside.get);
+  const [note, setNote] = useState<Note>();
+  const uploads = chat.uploads(room.id, threadRootSeq);
+  /** Send once the uploads finish. Typing calls that off. */
+  const [awaitsFiles, setAwaitsFiles] = useState(uploads.pending?.text === text);
+  const warn = (why: string) => setNote({ kind: "problem", text: why });
+  const fail = (cause: unknown) => sayProblem(cause, warn);
+  /** Still right after the user has left the room. */
+  const current = () => field.current?.value ?? saved.get();
+  const change = (next: string) => {
+    setText(next);
+    setNote(undefined);
+    setAwaitsFiles(false);
+    saved.set(next);
+  };
+  const setAside = (next: string) => {
+    saved.aside.set(next);
+    showAside(next);
+  };
+  const attach = (files: Iterable<File> | null): boolean => {
+    try {
+      uploads.add([...(files ?? [])]);
+      setNote(undefined);
+      return true;
+    } catch {
+      warn(t("files.tooMany", { most: DRAFT_FILES_MAX }));
+      return false;
+    }
+  };
+  const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
+  const state = { field, text, aside, tooLong, note, uploads, awaitsFiles };
+  return { ...state, current, change, attach, fail, setAside, setNote, setAwaitsFiles };
+}

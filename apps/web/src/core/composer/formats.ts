@@ -1,0 +1,108 @@
+// Markdown formatting. Applying a format twice removes it.
+import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
+import { asBlock, type Change, type Editing, type Selected } from "./edits.ts";
+
+const ITEM = /^([ \t]*)(?:(\d{1,9})([.)])|([-*+>])) (\[[ x]\] )?/;
+const LIST_MARKER = /^(?:\d{1,9}[.)]|[-*+]) /;
+const FENCE = "```";
+
+/** Marks next to a space would not count. */
+function trimmed({ text, from, to }: Selected) {
+  const inner = text.slice(from, to).trim();
+  const start = inner === "" ? to : text.indexOf(inner, from);
+  return { from: start, to: start + inner.length, inner };
+}
+
+function selecting(from: number, to: number, insert: string, margin = 0): Change {
+  return { from, to, insert, select: [margin, insert.length - margin] };
+}
+
+function isMarked(text: string, mark: string): boolean {
+  let run = 0;
+  while (2 * run + 1 < text.length && text[run] === mark[0] && text.at(-1 - run) === mark[0]) run++;
+  // Two stars are bold, and three are bold and italic.
+  return mark === "*" ? run % 2 === 1 : run >= mark.length;
+}
+
+/** Leaves the line's indentation and list marker outside. */
+function toggled(line: string, mark: string): string {
+  const words = line.replace(ITEM, "").trim();
+  if (words === "") return line;
+  const at = line.lastIndexOf(words);
+  const next = isMarked(words, mark) ? words.slice(mark.length, -mark.length) : mark + words + mark;
+  return line.slice(0, at) + next + line.slice(at + words.length);
+}
+
+function inline(mark: string): Editing {
+  return (now) => {
+    const { text } = now;
+    const { from, to, inner } = trimmed(now);
+    let run = 0;
+    while (text[from - 1 - run] === mark[0] && text[to + run] === mark[0]) run++;
+    if (run >= mark.length && isMarked(text.slice(from - run, to + run), mark)) {
+      return selecting(from - mark.length, to + mark.length, inner);
+    }
+    // Ctrl B, a word, Ctrl B: the cursor steps out of the marks.
+    if (inner === "" && run === 0 && text.startsWith(mark, to) && /\S/.test(text[to - 1] ?? "")) {
+      return { from, to: to + mark.length, insert: mark };
+    }
+    if (!inner.includes("\n") && !ITEM.test(inner) && !isMarked(inner, mark)) {
+      return selecting(from, to, mark + inner + mark, mark.length);
+    }
+    const lines = inner.split("\n").map((line) => toggled(line, mark));
+    return selecting(from, to, lines.join("\n"));
+  };
+}
+
+function linesAround({ text, from, to }: Selected) {
+  const end = text.indexOf("\n", Math.max(from, to - 1));
+  return { from: text.slice(0, from).lastIndexOf("\n") + 1, to: end < 0 ? text.length : end };
+}
+
+function prefixed(own: RegExp, replaced: RegExp, marker: (at: number) => string): Editing {
+  return (now) => {
+    const { from, to } = linesAround(now);
+    const lines = now.text.slice(from, to).split("\n");
+    const isSet = lines.every((line) => own.test(line));
+    const next = lines.map((line, at) => (isSet ? "" : marker(at)) + line.replace(replaced, ""));
+    const insert = next.join("\n");
+    return now.from === now.to ? { from, to, insert } : selecting(from, to, insert);
+  };
+}
+
+const link: Editing = (now) => {
+  const { from, to, inner } = trimmed(now);
+  if (/^https?:\/\/\S+$/.test(inner)) return { from, to, insert: `[](${inner})`, select: [1, 1] };
+  const insert = `[${inner}](url)`;
+  const select = inner === "" ? ([1, 1] as const) : ([inner.length + 3, inner.length + 6] as const);
+  return { from, to, insert, select };
+};
+
+const code: Editing = (now) => {
+  const lines = now.text.slice(now.from, now.to).trimEnd().split("\n");
+  if (lines.length === 1) return inline("`")(now);
+  const isFenced = lines[0]?.startsWith(FENCE) && lines.at(-1) === FENCE;
+  return asBlock(now, (isFenced ? lines.slice(1, -1) : [FENCE, ...lines, FENCE]).join("\n"), 1);
+};
+
+export const FORMATS = {
+  bold: inline("**"),
+  italic: inline("*"),
+  strike: inline("~~"),
+  link,
+  list: prefixed(/^[-*+] /, LIST_MARKER, () => "- "),
+  numberedList: prefixed(/^\d{1,9}[.)] /, LIST_MARKER, (at) => `${at + 1}. `),
+  quote: prefixed(/^> /, /^> /, () => "> "),
+  code,
+};
+
+/** A line break continues a list or quote. After an empty item it ends it. */
+export const continueList: Editing = ({ text, from, to }) => {
+  const line = linesAround({ text, from, to: from });
+  const item = ITEM.exec(text.slice(line.from, from));
+  if (item === null || isCodeOpen(text.slice(0, from))) return undefined;
+  const [marker, indent, number, dot, bullet, box] = item;
+  if (line.from + marker.length === line.to) return { ...line, insert: line.from > 0 ? "\n" : "" };
+  const next = bullet ?? `${Number(number) + 1}${dot}`;
+  return { from, to, insert: `\n${indent}${next} ${box ? "[ ] " : ""}` };
+};

@@ -1,0 +1,93 @@
+// Everything that helps with typing. It listens to the field, so a plain key renders none of it.
+import { memo, type Ref, useEffect, useImperativeHandle, useRef, useState } from "react";
+import { t } from "../../text/t.ts";
+import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
+import { withEmoji } from "../../ui/emoji/with-emoji.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
+import { tableOf } from "./cells.ts";
+import { useCompletion } from "./completion.tsx";
+import { asBlock, type Change, edit, type Selected } from "./edits.ts";
+import { FormatBar, onFormatKey } from "./format-bar.tsx";
+import { continueList } from "./formats.ts";
+import type { FieldHandlers, FieldRef } from "./text-field.tsx";
+
+interface ToolsProps {
+  readonly handlers: Ref<FieldHandlers>;
+  readonly field: FieldRef;
+  readonly roomId: number;
+  readonly hasCommands: boolean;
+}
+
+export const Tools = memo(({ handlers, field, roomId, hasCommands }: ToolsProps) => {
+  const completion = useCompletion(field, roomId, hasCommands);
+  const [anchor, setAnchor] = useState<Element>();
+  const isPlainPaste = useRef(false);
+  useEffect(() => (field.current ? autoFormat(field.current) : undefined), [field]);
+  useImperativeHandle(handlers, () => ({
+    onKey: (event) => {
+      const { shiftKey, ctrlKey, metaKey, code } = event;
+      isPlainPaste.current = shiftKey && (ctrlKey || metaKey) && code === "KeyV";
+      return completion.onKey(event) || onFormatKey(event);
+    },
+    onPaste: (data) => !isPlainPaste.current && edit(field.current, (now) => cells(now, data)),
+  }));
+  return (
+    <>
+      {completion.popup}
+      <FormatBar field={field} />
+      <IconButton
+        icon="emoji"
+        className="pick-emoji"
+        label={t("composer.emoji")}
+        aria-haspopup="dialog"
+        onClick={({ currentTarget }) => setAnchor(currentTarget)}
+      />
+      {anchor && (
+        <EmojiPopover
+          label={t("composer.pick")}
+          anchor={anchor}
+          side="top"
+          onPick={(insert) => edit(field.current, ({ from, to }) => ({ from, to, insert }))}
+          onClose={() => setAnchor(undefined)}
+        />
+      )}
+    </>
+  );
+});
+
+function cells(now: Selected, data: DataTransfer): Change | undefined {
+  if (isCodeOpen(now.text.slice(0, now.from))) return undefined;
+  const table = tableOf(data.getData("text/plain"), data.getData("text/html"));
+  // What is typed next must not end up in the last row.
+  const end = now.to === now.text.length ? "\n\n" : "";
+  return table === undefined ? undefined : asBlock(now, table + end, 2);
+}
+
+/** Continues lists and replaces shortcodes. Returns how to stop it. */
+function autoFormat(field: HTMLTextAreaElement): () => void {
+  let isComposing = false;
+  const replaceShortcodes = async () => {
+    const before = field.value.slice(0, field.selectionEnd);
+    const after = await withEmoji(before);
+    const isBusy = isComposing || field.hasAttribute("data-sending");
+    if (after === before || isBusy || document.activeElement !== field) return;
+    const start = before.indexOf(":");
+    const shift = after.length - before.length - start;
+    // The user may have typed on while the emoji loaded.
+    edit(field, ({ text, from, to }) => {
+      if (!text.startsWith(before) || from < before.length) return undefined;
+      const select = [from + shift, to + shift] as const;
+      return { from: start, to: before.length, insert: after.slice(start), select };
+    });
+  };
+  // Touch keyboards send no usable key events.
+  const onBeforeInput = (event: InputEvent) => {
+    const { inputType, data } = event;
+    isComposing = event.isComposing;
+    if (inputType === "insertLineBreak" && edit(field, continueList)) event.preventDefault();
+    if (inputType === "insertFromPaste" || data === ":") setTimeout(replaceShortcodes);
+  };
+  field.addEventListener("beforeinput", onBeforeInput);
+  return () => field.removeEventListener("beforeinput", onBeforeInput);
+}

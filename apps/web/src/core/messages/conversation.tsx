@@ -1,0 +1,64 @@
+// A message list with its composer, for a room or a thread.
+import { useState } from "react";
+import { TypingLine } from "../../features/typing/typing-line.tsx";
+import { t } from "../../text/t.ts";
+import { useAction } from "../../ui/hooks.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { Alert } from "../../ui/parts.tsx";
+import { Composer } from "../composer/composer.tsx";
+import { useWriting, type Writing } from "../composer/writing.ts";
+import { useMessageActs } from "./message-acts.ts";
+import { type ListProps, MessageList } from "./message-list.tsx";
+import type { Place } from "./place.ts";
+import { stillSelected } from "./selection.ts";
+
+const MessagePopup = lazyPart(async () => (await import("./message-menu.tsx")).MessagePopup);
+const SelectionBar = lazyPart(async () => (await import("./selection-bar.tsx")).SelectionBar);
+
+interface ConversationProps extends Place, Pick<ListProps, "empty" | "children"> {
+  readonly field: Writing["field"];
+  readonly isClosed?: boolean;
+}
+
+export function Conversation({ field, isClosed, ...place }: ConversationProps) {
+  const { room, threadRootSeq, view } = place;
+  const { run, problem, dismiss } = useAction();
+  const writing = useWriting(place, field);
+  const { acts, editedSeq, popup, closePopup, selection, stopSelecting } = useMessageActs(
+    place,
+    writing,
+    run,
+  );
+  const [notice, setNotice] = useState("");
+  const seqs = selection && stillSelected(selection, view.messages);
+  return (
+    <>
+      <MessageList
+        {...place}
+        sends={writing.sends}
+        selected={selection?.seqs}
+        editedSeq={editedSeq}
+        activeSeq={popup?.message.seq}
+        acts={acts}
+      >
+        {place.children}
+        {notice !== "" && (
+          <p className="float toast" role="status" onAnimationEnd={() => setNotice("")}>
+            {notice}
+          </p>
+        )}
+      </MessageList>
+      {popup && (
+        <MessagePopup {...popup} acts={acts} run={run} onNotice={setNotice} onClose={closePopup} />
+      )}
+      {threadRootSeq === 0 && <TypingLine roomId={room.id} />}
+      {seqs && <SelectionBar roomId={room.id} seqs={seqs} onDone={stopSelecting} />}
+      <Alert text={problem} onDismiss={dismiss} />
+      {isClosed ? (
+        <p className="empty">{t("thread.over")}</p>
+      ) : (
+        <Composer key={writing.key} writing={writing} onEditLast={acts.editLast} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,46 @@
+// A message outside its room: found, pinned or saved.
+import type { Message } from "@parley/client/browser";
+import type { PropsWithChildren } from "react";
+import { t } from "../../text/t.ts";
+import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
+import { clockTime, dayName, isDirect, roomName } from "../../ui/format.ts";
+import { useStore } from "../../ui/hooks.ts";
+import { summaryOf } from "../../ui/markdown/markdown.tsx";
+import type { Closable } from "../../ui/modal.tsx";
+import { goToMessage } from "../../ui/route.ts";
+import { Avatar } from "../people/avatar.tsx";
+import { useName } from "../people/names.tsx";
+
+export function Excerpt({ message, children }: PropsWithChildren<{ readonly message: Message }>) {
+  const chat = useChat();
+  const { authorId, roomId, sentAtMs } = message;
+  const author = useName(authorId, message.author);
+  const text = useBlocked().has(authorId) ? t("message.blocked") : children;
+  const room = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
+  const where = room
+    ? `${room.group ? "" : isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`
+    : t("search.elsewhere");
+  return (
+    <span className="excerpt">
+      <Avatar id={authorId} name={author} />
+      <small>
+        <bdi>{where}</bdi> · {dayName(sentAtMs, serverNowMs(chat))}, {clockTime(sentAtMs)}
+      </small>
+      <span>
+        <bdi className="author">{author}</bdi> <bdi>{text}</bdi>
+      </span>
+    </span>
+  );
+}
+
+export function ExcerptButton({ message, onClose }: Closable & { readonly message: Message }) {
+  const open = () => {
+    onClose();
+    goToMessage(message);
+  };
+  return (
+    <button type="button" className="pick" onClick={open}>
+      <Excerpt message={message}>{summaryOf(message)}</Excerpt>
+    </button>
+  );
+}

@@ -1,0 +1,33 @@
+import { type FocusEvent, type PropsWithChildren, useRef, useState } from "react";
+import { flushSync } from "react-dom";
+import { t } from "../../text/t.ts";
+import { QuietButton } from "../../ui/parts.tsx";
+
+const LINES_MAX = 24;
+/** About what fits on a line of a wide screen. */
+const LINE_CHARACTERS = 120;
+
+/** Shows only the start of a long `text`. Measuring it instead would make the row jump. */
+export function Folded({ text, children }: PropsWithChildren<{ text: string }>) {
+  const [isOpen, setIsOpen] = useState(false);
+  const box = useRef<HTMLDivElement>(null);
+  const lines = text
+    .split("\n")
+    .reduce((sum, { length }) => sum + 1 + Math.floor(length / LINE_CHARACTERS), 0);
+  if (lines <= LINES_MAX) return children;
+  const toggle = () => {
+    flushSync(() => setIsOpen(!isOpen));
+    if (isOpen) box.current?.scrollIntoView({ block: "nearest" });
+  };
+  // Tab may reach a link in the hidden part.
+  const onFocus = ({ target }: FocusEvent) => target.matches(":focus-visible") && setIsOpen(true);
+  const label = t(isOpen ? "message.showLess" : "message.showMore");
+  return (
+    <>
+      <div ref={box} className={isOpen ? "unfolded" : "folded"} onFocusCapture={onFocus}>
+        {children}
+      </div>
+      <QuietButton label={label} aria-expanded={isOpen} onClick={toggle} />
+    </>
+  );
+}

@@ -1,0 +1,75 @@
+import type { Message } from "@parley/client/browser";
+import { useMemo, useState } from "react";
+import { useChat } from "../../ui/chat-context.ts";
+import { isDirect, isRoomAdmin } from "../../ui/format.ts";
+import type { Run } from "../../ui/hooks.ts";
+import type { Writing } from "../composer/writing.ts";
+import type { Place } from "./place.ts";
+import { extended, NOTHING_SELECTED, type Selection, toggled } from "./selection.ts";
+
+export type MessageActs = ReturnType<typeof useMessageActs>["acts"];
+
+/** A sheet follows a long press, so it also has what the toolbar has. */
+export interface Popup {
+  readonly kind: "menu" | "sheet" | "emoji";
+  readonly message: Message;
+  readonly anchor: Element;
+}
+
+/** What the user can do with a message. `acts` is stable, so that rows need not re-render. */
+export function useMessageActs(place: Place, { acts: writing, field }: Writing, run: Run) {
+  const { client, accountId, subjects } = useChat();
+  const [selection, setSelection] = useState<Selection>();
+  const { room, source } = place;
+  const isInRoom = place.threadRootSeq === 0;
+  const [popup, setPopup] = useState<Popup>();
+  // An unsaved edit reopens when the user comes back.
+  const [editedSeq, setEditedSeq] = useState(
+    () => listed(source, isInRoom).findLast((one) => subjects.editOf(one))?.seq,
+  );
+  const isAdmin = isRoomAdmin(room);
+  const mayPin = isDirect(room) || isAdmin;
+  const acts = useMemo(() => {
+    const mayRemove = (one: Message) => !one.deleted && (isAdmin || one.authorId === accountId);
+    return {
+      ...writing,
+      isInRoom,
+      mayPin,
+      mayRemove,
+      open: (kind: Popup["kind"], message: Message, anchor: Element) =>
+        setPopup({ kind, message, anchor }),
+      edit: ({ seq }: Message) => setEditedSeq(seq),
+      editLast: () => {
+        const isEditable = (one: Message) => one.authorId === accountId && !one.deleted;
+        setEditedSeq(listed(source, isInRoom).findLast(isEditable)?.seq);
+      },
+      stopEditing: ({ seq }: Message) => {
+        setEditedSeq((now) => (now === seq ? undefined : now));
+        field.current?.focus();
+      },
+      react: ({ roomId, seq }: Message, emoji: string, add: boolean) =>
+        run(() => client.call("react", { roomId, seq, emoji, add })),
+      select: ({ seq }: Message, isRange = false) => {
+        const seqs = listed(source, isInRoom)
+          .filter(mayRemove)
+          .map((one) => one.seq);
+        setSelection((now = NOTHING_SELECTED) =>
+          isRange ? extended(now, seqs, seq) : toggled(now, seq),
+        );
+      },
+    };
+  }, [client, accountId, source, isInRoom, isAdmin, mayPin, writing, field, run]);
+  const closePopup = () => setPopup(undefined);
+  return {
+    acts,
+    editedSeq,
+    popup,
+    closePopup,
+    selection,
+    stopSelecting: () => setSelection(undefined),
+  };
+}
+
+function listed(source: Place["source"], isInRoom: boolean): readonly Message[] {
+  return source.getSnapshot().messages.filter((one) => !isInRoom || one.threadRootSeq === 0);
+}

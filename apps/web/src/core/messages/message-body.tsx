@@ -1,0 +1,83 @@
+import type { Message } from "@parley/client/browser";
+import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
+import { Attachments } from "../../features/files/attachments.tsx";
+import { t } from "../../text/t.ts";
+import { useAuthor, useBlocked, useChat, useIsSaved } from "../../ui/chat-context.ts";
+import { fullTime } from "../../ui/format.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { Markdown, summaryOf } from "../../ui/markdown/markdown.tsx";
+import { QuietButton } from "../../ui/parts.tsx";
+import { linkTo } from "../../ui/route.ts";
+import { useName } from "../people/names.tsx";
+import { Folded } from "./folded.tsx";
+import { referencesIn } from "./references.tsx";
+
+export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
+  const { body, deleted, pinned } = message;
+  const [isShown, setIsShown] = useState(false);
+  const isSaved = useIsSaved(message);
+  const newProse = useCallback(() => referencesIn(message), [message]);
+  return (
+    <div className="body" dir="auto">
+      {deleted ? (
+        <p className="deleted">{t("message.deleted")}</p>
+      ) : isBlocked && !isShown ? (
+        <p className="deleted">
+          {t("message.blocked")}{" "}
+          <QuietButton label={t("app.show")} onClick={() => setIsShown(true)} />
+        </p>
+      ) : (
+        <>
+          <Folded text={body}>
+            <Markdown text={body} newProse={newProse} />
+          </Folded>
+          <Attachments files={message.attachments} />
+        </>
+      )}
+      {pinned && !deleted && (
+        <small className="pinned">
+          <Icon name="pin" />
+          {t("message.pinned")}
+        </small>
+      )}
+      {isSaved && !deleted && (
+        <small className="saved">
+          <Icon name="bookmark" />
+          {t("saved.mark")}
+        </small>
+      )}
+      {message.version > 0 && !deleted && (
+        <small className="edited" title={fullTime(message.editedAtMs)}>
+          {t("message.edited")}
+        </small>
+      )}
+    </div>
+  );
+}
+
+/** The message that `message` replies to. It is fetched unless the list has it `loaded`. */
+export function Quote({ message, loaded }: { message: Message; loaded: Message | undefined }) {
+  const { roomId, replyToSeq: seq } = message;
+  const chat = useChat();
+  const { quotes } = useMemo(() => chat.timeline(roomId), [chat, roomId]);
+  const found = useSyncExternalStore(quotes.subscribe, () => quotes.of(seq));
+  const quoted = loaded ?? found;
+  const author = useName(quoted?.authorId ?? 0, useAuthor(quoted ?? undefined));
+  const blocked = useBlocked().has(quoted?.authorId ?? 0) && t("message.blocked");
+  const isMissing = quoted === undefined;
+  useEffect(() => {
+    if (isMissing) quotes.want(seq);
+  }, [quotes, seq, isMissing]);
+  return (
+    <a className="quote" {...linkTo(roomId, seq, quoted?.threadRootSeq)}>
+      {quoted == null ? (
+        t("message.answers", { seq: `${seq}` })
+      ) : (
+        <>
+          <bdi className="author">{author}</bdi>{" "}
+          <bdi>{quoted.deleted ? t("message.quoteDeleted") : blocked || summaryOf(quoted)}</bdi>
+        </>
+      )}
+    </a>
+  );
+}

@@ -1,0 +1,98 @@
+import type { Message } from "@parley/client/browser";
+import { useSyncExternalStore } from "react";
+import { ForwardDialog } from "../../features/forward/forward-dialog.tsx";
+import { type PlainKey, t } from "../../text/t.ts";
+import { useChat, useIsSaved, useIsUpgraded } from "../../ui/chat-context.ts";
+import { confirm } from "../../ui/confirm.tsx";
+import { isCopied } from "../../ui/copy-button.tsx";
+import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
+import type { Run } from "../../ui/hooks.ts";
+import type { IconName } from "../../ui/icon.tsx";
+import { wordsOf } from "../../ui/markdown/markdown.tsx";
+import { MenuPopup } from "../../ui/menu.tsx";
+import type { Closable } from "../../ui/modal.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { goTo, pathOf } from "../../ui/route.ts";
+import { type ActionProps, QuickReactions } from "./message-actions.tsx";
+import type { Popup } from "./message-acts.ts";
+
+interface MessagePopupProps extends Popup, ActionProps, Closable {
+  readonly run: Run;
+  readonly onNotice: (text: string) => void;
+}
+
+export function MessagePopup(props: MessagePopupProps) {
+  const { kind, message, anchor, acts, onClose } = props;
+  const items = useItems(props);
+  const popup = { anchor, onClose };
+  if (kind === "emoji") {
+    const react = (emoji: string) => acts.react(message, emoji, true);
+    return <EmojiPopover label={t("message.emoji")} onPick={react} {...popup} />;
+  }
+  return (
+    <MenuPopup label={t("message.actions")} className="message-menu" items={items} {...popup}>
+      {kind === "sheet" && (
+        <div className="quick-reactions">
+          <QuickReactions message={message} acts={acts} role="menuitem" onClick={onClose} />
+        </div>
+      )}
+      <Stored message={message} />
+    </MenuPopup>
+  );
+}
+
+function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupProps) {
+  const { client, accountId } = useChat();
+  const open = useOpenDialog();
+  const { roomId, seq, threadRootSeq: thread, body, pinned } = message;
+  const isSaved = useIsSaved(message);
+  const isUpgraded = useIsUpgraded();
+  const path = pathOf({ roomId, seq, thread });
+  const [isSheet, mayRemove] = [kind === "sheet", acts.mayRemove(message)];
+  const item = (icon: IconName, key: PlainKey, onSelect: () => unknown) => ({
+    icon,
+    label: t(key),
+    onSelect,
+  });
+  const copy = async (text: string) =>
+    onNotice(t((await isCopied(text)) ? "copy.done" : "copy.failed"));
+  const forward = () =>
+    open(({ onClose }) => <ForwardDialog message={message} path={path} onClose={onClose} />);
+  const pin = () => run(() => client.call("pin", { roomId, seq, pinned: !pinned }));
+  const save = () => run(() => client.call("saveMessage", { roomId, seq, saved: !isSaved }));
+  const markUnread = () => run(() => client.call("setRoomPreference", { roomId, markedSeq: seq }));
+  const remove = async () =>
+    (await confirm({
+      title: t("message.confirmDelete"),
+      text: wordsOf(message),
+      action: t("app.delete"),
+    })) && run(() => client.call("delete", { roomId, seqs: [seq] }));
+  return [
+    isSheet && item("react", "message.reactOther", () => acts.open("emoji", message, anchor)),
+    isSheet && item("reply", "message.reply", () => acts.reply(message)),
+    isSheet && acts.isInRoom && item("thread", "message.thread", () => goTo(roomId, 0, seq)),
+    message.authorId === accountId && item("edit", "message.edit", () => acts.edit(message)),
+    body !== "" && item("copy", "message.copyText", () => copy(body)),
+    item("link", "message.copyLink", () => copy(location.origin + path)),
+    item("forward", "message.forward", forward),
+    isUpgraded && item("bookmark", isSaved ? "saved.remove" : "saved.add", save),
+    acts.mayPin && item("pin", pinned ? "message.unpin" : "message.pin", pin),
+    acts.isInRoom && item("unread", "message.markUnread", markUnread),
+    acts.isInRoom && mayRemove && item("select", "message.select", () => acts.select(message)),
+    mayRemove && { ...item("delete", "app.delete", remove), isDanger: true, startsGroup: true },
+  ];
+}
+
+/** On how many disks the message is (P1). */
+function Stored({ message: { authorId, clientMessageId, revision } }: { message: Message }) {
+  const { deliveries, accountId } = useChat();
+  const id = authorId === accountId ? clientMessageId : "";
+  const delivery = useSyncExternalStore(deliveries.subscribe, () => deliveries.of(id, revision));
+  return (
+    <div className="stored soft" role="menuitem" aria-disabled="true" tabIndex={-1}>
+      {delivery?.kind === "committed"
+        ? t("message.committedOn", { ...delivery, count: delivery.nodes })
+        : t("message.committed")}
+    </div>
+  );
+}

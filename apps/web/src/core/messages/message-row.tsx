@@ -1,0 +1,120 @@
+import { type Message, mentionsAccount } from "@parley/client/browser";
+import { type ComponentProps, memo, type SyntheticEvent, useState } from "react";
+import { ThreadLink } from "../../features/threads/thread-links.tsx";
+import { t } from "../../text/t.ts";
+import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
+import { clockTime, fullTime } from "../../ui/format.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useLongPress } from "../../ui/long-press.ts";
+import { Button } from "../../ui/parts.tsx";
+import { linkTo } from "../../ui/route.ts";
+import { Author } from "../people/author.tsx";
+import { Avatar } from "../people/avatar.tsx";
+import { useName } from "../people/names.tsx";
+import { MessageActions } from "./message-actions.tsx";
+import type { MessageActs } from "./message-acts.ts";
+import { MessageBody, Quote } from "./message-body.tsx";
+import { Reactions } from "./reactions.tsx";
+import { Withdrawn } from "./unsent-row.tsx";
+
+const Editor = lazyPart(async () => (await import("../composer/message-editor.tsx")).MessageEditor);
+
+interface MessageRowProps {
+  readonly message: Message;
+  readonly isGrouped: boolean;
+  readonly isTarget: boolean;
+  readonly isEdited: boolean;
+  readonly isActive: boolean;
+  /** The message it replies to, if that is loaded. */
+  readonly quoted: Message | undefined;
+  /** Undefined unless it can be selected right now. */
+  readonly isSelected: boolean | undefined;
+  readonly unreadReplies: number;
+  readonly acts: MessageActs;
+}
+
+export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
+  const { message, isGrouped, isTarget, quoted, isSelected, unreadReplies, acts } = props;
+  const { roomId, seq, threadRootSeq, sentAtMs } = message;
+  const { accountId } = useChat();
+  const author = useAuthor(message);
+  const name = useName(message.authorId, author);
+  const isEdited = props.isEdited && !message.deleted;
+  const longPress = useLongPress((row) => acts.open("sheet", message, row));
+  const isBlocked = useBlocked().has(message.authorId);
+  const isOwn = message.authorId === accountId;
+  const isForMe = !isOwn && !isBlocked && mentionsAccount(message, accountId);
+  const { tabIndex, isVisited, handlers } = useRowFocus();
+  const when = fullTime(sentAtMs);
+  const link = linkTo(roomId, seq, threadRootSeq);
+  // Tab stops only at the first time of a group.
+  const time = (
+    <a className="time" {...link} title={when} tabIndex={isGrouped ? tabIndex : undefined}>
+      <time dateTime={new Date(sentAtMs).toISOString()}>{clockTime(sentAtMs)}</time>
+    </a>
+  );
+  const hasActions = !message.deleted && !isEdited && isSelected === undefined;
+  return (
+    <article
+      tabIndex={-1}
+      {...handlers}
+      {...(hasActions && longPress)}
+      data-active={props.isActive || isEdited}
+      className={`message${isGrouped ? " grouped" : ""}${isTarget ? " target" : ""}${isForMe ? " for-me" : ""}`}
+      data-seq={seq}
+    >
+      {isSelected !== undefined && (
+        <input
+          type="checkbox"
+          checked={isSelected}
+          aria-label={t("message.choose", { author: name, when })}
+          onChange={({ nativeEvent }) =>
+            acts.select(message, nativeEvent instanceof MouseEvent && nativeEvent.shiftKey)
+          }
+        />
+      )}
+      {isGrouped ? time : <Avatar id={message.authorId} name={name} />}
+      <div className="content">
+        {!isGrouped && (
+          <header>
+            <Author accountId={message.authorId} username={author} tabIndex={tabIndex} />
+            {time}
+          </header>
+        )}
+        {message.replyToSeq > 0 && <Quote message={message} loaded={quoted} />}
+        {isEdited ? (
+          <Editor message={message} onDone={() => acts.stopEditing(message)} />
+        ) : (
+          <MessageBody message={message} isBlocked={isBlocked} />
+        )}
+        {isOwn && <Withdrawn message={message} />}
+        {message.reactions.length > 0 && <Reactions message={message} onReact={acts.react} />}
+        {acts.isInRoom && <ThreadLink message={message} unread={unreadReplies} />}
+      </div>
+      {hasActions && (isVisited ? <MessageActions {...props} tabIndex={tabIndex} /> : <Reveal />)}
+    </article>
+  );
+});
+
+function useRowFocus() {
+  // Tab skips a row's controls unless the row itself has been focused.
+  const [tabIndex, setTabIndex] = useState<0 | -1>(-1);
+  // The toolbar costs more to render than the row, so it waits for a pointer or the focus.
+  const [isVisited, setIsVisited] = useState(false);
+  const handlers: ComponentProps<"article"> = {
+    onPointerEnter: () => setIsVisited(true),
+    onFocus: ({ currentTarget, target }) => {
+      setIsVisited(true);
+      if (target === currentTarget) setTabIndex(0);
+    },
+    onBlur: (event) => event.currentTarget.contains(event.relatedTarget) || setTabIndex(-1),
+  };
+  return { tabIndex, isVisited, handlers };
+}
+
+/** Lets a screen reader bring up the toolbar. It then disappears, so it passes the focus on. */
+function Reveal() {
+  const pass = (event: SyntheticEvent) => event.currentTarget.closest("article")?.focus();
+  const label = t("message.actions");
+  return <Button className="sr-only" label={label} tabIndex={-1} onFocus={pass} onClick={pass} />;
+}

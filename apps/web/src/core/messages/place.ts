@@ -1,0 +1,56 @@
+import type { Room } from "@parley/client/browser";
+import { useEffect, useMemo, useRef, useState } from "react";
+import { PAGE, type TimelineView } from "../../chat/paged-messages.ts";
+import type { Timeline } from "../../chat/timeline.ts";
+import type { Thread } from "../../features/threads/thread.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { useStore } from "../../ui/hooks.ts";
+import { correct } from "../../ui/route.ts";
+
+/** The messages of a room or a thread, and where to open them. In the numbers, 0 means none. */
+export interface Place {
+  readonly room: Room;
+  readonly threadRootSeq: number;
+  readonly source: Timeline | Thread;
+  readonly view: TimelineView;
+  /** Fixed on opening, so that the "New" line stays put while the user reads. */
+  readonly unreadFrom: number;
+  readonly markedSeq: number;
+  /** The first unread message is above the newest page, and is still loading. */
+  readonly isOpening: boolean;
+  /** The message that the URL points at. */
+  readonly target: number;
+}
+
+/** Opens a room at the route's `seq`, or at its first unread message. */
+export function useTimeline(room: Room, seq: number, thread: number): Place {
+  const chat = useChat();
+  const source = useMemo(() => chat.timeline(room.id), [chat, room.id]);
+  const view = useStore(source);
+  // While a thread is open, the room stays where it is.
+  const stays = useRef(0);
+  if (thread === 0) stays.current = seq;
+  const target = stays.current;
+  const [unreadFrom] = useState(room.unreadCount > 0 ? room.readSeq + 1 : 0);
+  // Opening the room clears its unread mark, but the line stays.
+  const [markedSeq, setMarkedSeq] = useState(room.markedSeq);
+  if (room.markedSeq > 0 && room.markedSeq !== markedSeq) setMarkedSeq(room.markedSeq);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: later marks are for the next visit
+  useEffect(() => chat.unmark(room), [chat, room.id]);
+  const [firstNew] = useState(markedSeq > 0 ? markedSeq : unreadFrom);
+  const [isOpening, setIsOpening] = useState(
+    target === 0 && firstNew > 0 && (view.loaded || room.lastSeq - firstNew >= PAGE),
+  );
+  useEffect(() => {
+    if (target > 0) void source.show(target);
+    else if (!isOpening) void source.open();
+    else void source.show(firstNew).then(() => setIsOpening(false));
+  }, [source, target, isOpening, firstNew]);
+  // A URL may point at a reply without naming its thread.
+  const linked = thread === 0 && seq > 0 ? view.messages.find((one) => one.seq === seq) : undefined;
+  const rootSeq = linked?.threadRootSeq ?? 0;
+  useEffect(() => {
+    if (rootSeq > 0) correct({ roomId: room.id, seq, thread: rootSeq });
+  }, [room.id, seq, rootSeq]);
+  return { room, threadRootSeq: 0, source, view, unreadFrom, markedSeq, isOpening, target };
+}

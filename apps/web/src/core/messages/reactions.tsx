@@ -1,0 +1,45 @@
+import type { Message } from "@parley/client/browser";
+import { useSyncExternalStore } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { plainName } from "../../ui/format.ts";
+import type { MessageActs } from "./message-acts.ts";
+
+interface ReactionsProps {
+  readonly message: Message;
+  readonly onReact: MessageActs["react"];
+}
+
+export function Reactions({ message, onReact }: ReactionsProps) {
+  const { accountId, people } = useChat();
+  // Names may load after the message.
+  useSyncExternalStore(people.subscribe, () => people.of(message.roomId));
+  return (
+    <ul className="reactions" aria-label={t("message.reactions")}>
+      {message.reactions.map(({ emoji, count, accountIds }) => {
+        const isMine = accountIds.includes(accountId);
+        const names = accountIds
+          .map((id) => people.nameOf(id) || people.usernameOf(id))
+          .filter((name) => name !== "");
+        return (
+          <li key={emoji}>
+            <button
+              type="button"
+              aria-pressed={isMine}
+              aria-label={`${emoji}, ${count}`}
+              title={names.map(plainName).join(", ") + (names.length < count ? " …" : "")}
+              onClick={() => onReact(message, emoji, !isMine)}
+            >
+              {emoji} {count}
+            </button>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+export function isGiven(message: Message, emoji: string, accountId: number): boolean {
+  const reaction = message.reactions.find((one) => one.emoji === emoji);
+  return reaction?.accountIds.includes(accountId) ?? false;
+}

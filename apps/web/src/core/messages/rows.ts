@@ -1,0 +1,74 @@
+// Turns messages into rows, with day headings and the "New" line.
+import type { Message, OutboxItem } from "@parley/client/browser";
+import { dayKey } from "../../ui/format.ts";
+
+/** `hidden` stands for history the user can't see. A grouped row continues the one above. */
+export type Row = Readonly<
+  | { kind: "hidden" | "unread"; key: string }
+  | { kind: "day"; key: string; atMs: number }
+  | { kind: "message"; key: string; message: Message; isGrouped: boolean }
+  | { kind: "unsent"; key: string; item: OutboxItem; isGrouped: boolean }
+>;
+
+const GROUP_MS = 5 * 60 * 1000;
+
+export interface RowsOf {
+  readonly messages: readonly Message[];
+  readonly unsent: readonly OutboxItem[];
+  /** Earlier history is hidden from the user. */
+  readonly isHiddenAbove: boolean;
+  readonly ownId: number;
+  /** The line goes above the first message by someone else from here on. 0 for none. */
+  readonly unreadFrom: number;
+  /** The line goes above this message, whoever wrote it. 0 for none. */
+  readonly markedSeq: number;
+  /** The list holds on to its top row, which must not be a heading that older messages remove. */
+  readonly hasOlder?: boolean;
+  /** These were once at the top. They keep their headers, so that nothing below them moves. */
+  readonly pageStarts?: ReadonlySet<number>;
+}
+
+/** A row keeps its key when its message is committed. */
+export function rowsOf(given: RowsOf): readonly Row[] {
+  const { messages, unsent, isHiddenAbove, ownId, unreadFrom, markedSeq } = given;
+  const rows: Row[] = isHiddenAbove ? [{ kind: "hidden", key: "hidden" }] : [];
+  const own = new Set<string>();
+  let before: Message | undefined;
+  let hasLine = unreadFrom === 0 && markedSeq === 0;
+  for (const message of messages) {
+    const { authorId, clientMessageId, sentAtMs, seq } = message;
+    if (authorId === ownId) own.add(clientMessageId);
+    const isNewDay =
+      before === undefined ? !given.hasOlder : dayKey(before.sentAtMs) !== dayKey(sentAtMs);
+    if (isNewDay) rows.push({ kind: "day", key: `day:${seq}`, atMs: sentAtMs });
+    const isNew = markedSeq > 0 ? seq >= markedSeq : seq >= unreadFrom && authorId !== ownId;
+    const isLine = !hasLine && isNew;
+    if (isLine) {
+      hasLine = true;
+      rows.push({ kind: "unread", key: "unread" });
+    }
+    const isGrouped =
+      !isNewDay &&
+      !isLine &&
+      !given.pageStarts?.has(seq) &&
+      before !== undefined &&
+      before.authorId === authorId &&
+      message.replyToSeq === 0 &&
+      sentAtMs - before.sentAtMs < GROUP_MS;
+    const key = authorId === ownId ? `own:${clientMessageId}` : `seq:${seq}`;
+    rows.push({ kind: "message", key, message, isGrouped });
+    before = message;
+  }
+  let lastOwnMs = before?.authorId === ownId ? before.sentAtMs : Number.NEGATIVE_INFINITY;
+  for (const item of unsent) {
+    const { clientMessageId, queuedAtMs, replyToSeq, failure, withdrawal } = item;
+    // Already committed, though perhaps not in this list.
+    if (own.has(clientMessageId) || (withdrawal?.seq ?? 0) > 0) continue;
+    // Group it as it will be once committed, so that nothing moves.
+    const isPlain = failure === undefined && withdrawal === undefined;
+    const isGrouped = isPlain && replyToSeq === 0 && queuedAtMs - lastOwnMs < GROUP_MS;
+    rows.push({ kind: "unsent", key: `own:${clientMessageId}`, item, isGrouped });
+    lastOwnMs = queuedAtMs;
+  }
+  return rows;
+}

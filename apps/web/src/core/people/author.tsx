@@ -1,0 +1,46 @@
+import type { ComponentProps, MouseEvent } from "react";
+import { useAccount } from "../../ui/chat-context.ts";
+import { isSameName, plainName } from "../../ui/format.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { useName } from "./names.tsx";
+import { StatusMark } from "./status.tsx";
+
+const Card = lazyPart(async () => (await import("./person-dialog.tsx")).PersonDialog);
+
+interface PersonProps extends ComponentProps<"button"> {
+  readonly accountId: number;
+  readonly username: string;
+}
+
+/** A name that opens the person's card. `children` go before the name. */
+export function PersonLink({ accountId, username, children, ...rest }: PersonProps) {
+  const open = useOpenDialog();
+  const name = useName(accountId, username);
+  const show = ({ currentTarget: anchor }: MouseEvent) =>
+    open(({ onClose }) => <Card {...{ accountId, name, anchor, onClose }} />);
+  return (
+    <button type="button" onClick={show} {...rest}>
+      {children}
+      <bdi>{name}</bdi>
+    </button>
+  );
+}
+
+/** The username follows in small print, because anyone can take any display name. */
+export function Author(props: PersonProps) {
+  const username = plainName(props.username);
+  const name = useName(props.accountId, username);
+  const account = useAccount(props.accountId);
+  return (
+    <>
+      <PersonLink className="author" {...props} />
+      <StatusMark account={account} />
+      {!isSameName(username, name.split(" ")[0] ?? "") && name !== username && (
+        <small>
+          <bdi>@{username}</bdi>
+        </small>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,104 @@
+import { t } from "../../text/t.ts";
+import { serverNowMs, useChat, usePresent } from "../../ui/chat-context.ts";
+import { isDirect, peerOf, plainName, presenceText, roomName } from "../../ui/format.ts";
+import { Icon, IconButton } from "../../ui/icon.tsx";
+import { Menu } from "../../ui/menu.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { goTo } from "../../ui/route.ts";
+import { Handle } from "../people/names.tsx";
+import { StatusMark, useStatus } from "../people/status.tsx";
+import { preferenceItems } from "../rooms/preference-items.ts";
+import { RoomMark } from "../rooms/room-mark.tsx";
+import type { PanelTab, RoomPartProps } from "../rooms/room-panel.tsx";
+
+export function RoomHeader({
+  room,
+  run,
+  onPanel,
+}: RoomPartProps & { onPanel: (tab: PanelTab) => void }) {
+  const chat = useChat();
+  const open = useOpenDialog();
+  const { muted, memberCount } = room;
+  const { star, mute } = preferenceItems(chat.client, { room, run });
+  const settings = {
+    label: t("members.change"),
+    icon: "settings",
+    onSelect: () => onPanel("settings"),
+  } as const;
+  return (
+    <header>
+      <IconButton icon="back" label={t("room.back")} className="back" onClick={() => goTo(0)} />
+      <Title room={room} />
+      <IconButton
+        icon={muted ? "bellOff" : "bell"}
+        label={t("room.mute")}
+        aria-pressed={muted}
+        title={t(muted ? "room.muteOn" : "room.muteOff")}
+        className="for-keyboards"
+        onClick={mute.onSelect}
+      />
+      <IconButton
+        icon="search"
+        label={t("room.search")}
+        title={t("room.searchHere")}
+        onClick={() => open("search-here")}
+      />
+      <IconButton
+        icon="pin"
+        label={t("room.pins")}
+        className="for-keyboards"
+        onClick={() => open("pins")}
+      />
+      <IconButton
+        icon="help"
+        label={t("room.shortcuts")}
+        className="for-keyboards"
+        onClick={() => open("shortcuts")}
+      />
+      {!peerOf(room) && (
+        <button
+          type="button"
+          className="icon-button members"
+          aria-label={t("room.members", { count: memberCount })}
+          title={t(room.group ? "panel.members" : "room.membersHint")}
+          onClick={() => onPanel("members")}
+        >
+          <Icon name="people" /> {memberCount}
+        </button>
+      )}
+      <Menu
+        label={t("room.more")}
+        items={[
+          star,
+          mute,
+          { label: t("room.pins"), icon: "pin", onSelect: () => open("pins") },
+          !isDirect(room) && settings,
+        ]}
+      />
+    </header>
+  );
+}
+
+function Title({ room }: Pick<RoomPartProps, "room">) {
+  const chat = useChat();
+  const peer = usePresent(peerOf(room));
+  const status = useStatus(peer);
+  const presence = peer && peer.id !== chat.accountId ? presenceText(peer, serverNowMs(chat)) : "";
+  const topic = room.topic === "" ? undefined : plainName(room.topic);
+  return (
+    <>
+      {isDirect(room) && <RoomMark room={room} />}
+      <h1>
+        {!isDirect(room) && <RoomMark room={room} />}
+        <bdi>{roomName(room, chat.accountId)}</bdi>
+        <Handle account={peer} />
+      </h1>
+      <StatusMark account={peer} />
+      <p className="topic" title={topic}>
+        {status?.text && <bdi>{plainName(status.text)}</bdi>}
+        {status?.text && presence && " · "}
+        <bdi>{isDirect(room) ? presence : topic}</bdi>
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,43 @@
+import type { Account } from "@parley/client/browser";
+import { useState } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { personName } from "../../ui/format.ts";
+import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
+import { usePeopleNamed } from "../people/find-people.ts";
+import { Person } from "../people/person.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
+
+export function InviteForm({ room, run }: RoomPartProps) {
+  const { client } = useChat();
+  const [text, setText] = useState("");
+  const list = useListbox(usePeopleNamed(text).people);
+  const invite = async (person: Pick<Account, "username" | "displayName">) => {
+    const request = { roomId: room.id, username: person.username };
+    const done = t("members.isIn", { name: personName(person) });
+    if (await run(() => client.call("inviteMember", request), done)) setText("");
+  };
+  const typed = { username: text.trim(), displayName: "" };
+  return (
+    <div>
+      <Combobox
+        list={list}
+        aria-label={t("members.invite")}
+        aria-expanded={list.items.length > 0}
+        placeholder={t("members.invite")}
+        autoCapitalize="none"
+        value={text}
+        onText={setText}
+        onEnter={() => typed.username !== "" && invite(list.active ?? typed)}
+      />
+      <Listbox list={list} className="picks invitees" label={t("directory.people")} onPick={invite}>
+        {(account) => (
+          <>
+            <Person account={account} />
+            <span className="action">{t("members.inviteButton")}</span>
+          </>
+        )}
+      </Listbox>
+    </div>
+  );
+}

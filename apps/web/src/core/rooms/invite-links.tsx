@@ -1,0 +1,63 @@
+import { type Invite, invitePath, newSecret } from "@parley/client/browser";
+import { useState } from "react";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { CopyButton } from "../../ui/copy-button.tsx";
+import { Choice, LinkField } from "../../ui/form.tsx";
+import { DAY_MS, momentName, personName } from "../../ui/format.ts";
+import { useLoaded } from "../../ui/hooks.ts";
+import { PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
+
+const DURATIONS: readonly [number, string][] = [
+  [DAY_MS, t("links.day")],
+  [7 * DAY_MS, t("links.week")],
+  [0, t("links.always")],
+];
+
+export function InviteLinks({ room: { id: roomId }, run }: RoomPartProps) {
+  const { client } = useChat();
+  const [ttlMs, setTtlMs] = useState(7 * DAY_MS);
+  const [link, setLink] = useState("");
+  const { value, reload } = useLoaded(() => client.call("listInvites", { roomId }), roomId);
+  const create = async () => {
+    const secret = newSecret();
+    await client.call("createInvite", { roomId, secret, ttlMs });
+    setLink(`${location.origin}${invitePath(secret)}`);
+    await reload();
+  };
+  const revoke = (inviteId: number) =>
+    run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
+  return (
+    <>
+      <p className="soft">{t("links.what")}</p>
+      <Choice label={t("links.duration")} value={ttlMs} options={DURATIONS} onChange={setTtlMs} />
+      <PrimaryButton label={t("links.make")} onClick={() => run(create, t("links.made"))} />
+      {link !== "" && (
+        <div className="line">
+          <LinkField label={t("links.link")} link={link} />
+          <CopyButton key={link} label={t("app.copy")} text={link} />
+        </div>
+      )}
+      <ul className="people">
+        {value?.invites.map((invite) => (
+          <li key={invite.id}>
+            <small className="spacer">{summaryOf(invite)}</small>
+            <QuietButton
+              className="quiet danger"
+              label={t("links.revoke")}
+              onClick={() => revoke(invite.id)}
+            />
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function summaryOf({ maker, useCount: count, usesMax: most, expiresAtMs }: Invite): string {
+  const values = { maker: maker ? personName(maker) : t("name.somebody"), count, most };
+  const uses = most === 0 ? t("links.used", values) : t("links.usedOf", values);
+  if (expiresAtMs === 0) return uses;
+  return `${uses} · ${t("links.expires", { when: momentName(expiresAtMs, Date.now()) })}`;
+}

@@ -1,0 +1,19 @@
+import type { ParleyClient } from "@parley/client/browser";
+import { t } from "../../text/t.ts";
+import type { MenuItem } from "../../ui/menu.tsx";
+import type { RoomPartProps } from "./room-panel.tsx";
+
+export function preferenceItems(client: ParleyClient, { room, run }: RoomPartProps) {
+  const { id: roomId, starred, muted } = room;
+  const star: MenuItem = {
+    label: t(starred ? "sidebar.starOn" : "sidebar.starOff"),
+    icon: "star",
+    onSelect: () => run(() => client.call("setRoomPreference", { roomId, starred: !starred })),
+  };
+  const mute: MenuItem = {
+    label: t(muted ? "room.unmute" : "room.mute"),
+    icon: muted ? "bell" : "bellOff",
+    onSelect: () => run(() => client.call("setRoomPreference", { roomId, muted: !muted })),
+  };
+  return { star, mute };
+}

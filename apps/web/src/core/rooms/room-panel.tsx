@@ -1,0 +1,48 @@
+// Members, invite links and settings, beside the room. In a narrow window it replaces the room.
+import { type Room, RoomVisibility } from "@parley/client/browser";
+import { useEffect, useRef } from "react";
+import { t } from "../../text/t.ts";
+import { isRoomAdmin, plainName } from "../../ui/format.ts";
+import { type Run, useAction, useWindowEvent } from "../../ui/hooks.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { isFreeEscape, type RoomDialogProps, useLayer } from "../../ui/modal.tsx";
+import { Outcome } from "../../ui/parts.tsx";
+import { Tabs } from "../../ui/tabs.tsx";
+import { InviteLinks } from "./invite-links.tsx";
+import { Members } from "./members.tsx";
+import { RoomSettings } from "./room-form.tsx";
+
+export interface RoomPartProps {
+  readonly room: Room;
+  readonly run: Run;
+}
+
+export type PanelTab = "members" | "settings";
+
+export function RoomPanel({ room, tab, onClose }: RoomDialogProps & { readonly tab: PanelTab }) {
+  const action = useAction();
+  const ref = useRef<HTMLElement>(null);
+  useLayer(onClose);
+  useEffect(() => ref.current?.focus(), []);
+  useWindowEvent("keydown", (event) => isFreeEscape(event) && onClose());
+  const title = room.group ? t("group.title") : t("panel.title", { room: plainName(room.name) });
+  const mayLink = isRoomAdmin(room) || room.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+  const part = { room, run: action.run };
+  return (
+    <section ref={ref} className="side-panel" role="dialog" aria-label={title} tabIndex={-1}>
+      <header>
+        <h1>{title}</h1>
+        <IconButton icon="close" label={t("app.close")} onClick={onClose} />
+      </header>
+      <Tabs
+        initial={t(`panel.${tab}`)}
+        tabs={[
+          [t("panel.members"), <Members key="members" {...part} />],
+          mayLink && [t("links.title"), <InviteLinks key="links" {...part} />],
+          !room.group && [t("panel.settings"), <RoomSettings key="settings" {...part} />],
+        ]}
+      />
+      <Outcome {...action} />
+    </section>
+  );
+}

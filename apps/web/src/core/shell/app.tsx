@@ -1,0 +1,108 @@
+import type { ParleyError } from "@parley/client/browser";
+import { type PropsWithChildren, useCallback, useEffect, useState } from "react";
+import { Chat } from "../../chat/chat.ts";
+import {
+  hasUnkeptDraft,
+  type SavedSignIn,
+  SIGN_IN,
+  savedSignIn,
+  saveSignIn,
+} from "../../chat/local-storage.ts";
+import { sayProblem } from "../../text/problem-text.ts";
+import { t } from "../../text/t.ts";
+import { DialogBoundary } from "../../ui/boundary.tsx";
+import { ChatContext } from "../../ui/chat-context.ts";
+import { useWindowEvent } from "../../ui/hooks.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { Status } from "../../ui/parts.tsx";
+import { forgetLink, goTo, inviteInAddress, passwordLinkInAddress } from "../../ui/route.ts";
+import { Shell } from "./shell.tsx";
+
+const SignInPage = lazyPart(async () => (await import("../sign-in/sign-in-page.tsx")).SignInPage);
+const Reset = lazyPart(async () => (await import("../sign-in/password-page.tsx")).PasswordPage);
+const Invited = lazyPart(async () => (await import("../rooms/invite-dialog.tsx")).InviteDialog);
+
+export function App() {
+  const [signIn, setSignIn] = useState(savedSignIn);
+  const [notice, setNotice] = useState("");
+  // Another tab signed in or out, or cleared the storage.
+  useWindowEvent("storage", ({ key }) => [SIGN_IN, null].includes(key) && setSignIn(savedSignIn()));
+  const [invite, setInvite] = useState(inviteInAddress);
+  const [passwordLink, setPasswordLink] = useState(passwordLinkInAddress);
+  const linkDone = () => {
+    forgetLink();
+    setInvite(undefined);
+    setPasswordLink(undefined);
+  };
+  const onSignedIn = (fresh: SavedSignIn, roomId = 0) => {
+    saveSignIn(fresh);
+    setNotice("");
+    setSignIn(fresh);
+    if (roomId === 0) return;
+    linkDone();
+    goTo(roomId);
+  };
+  const onSignedOut = useCallback((why: string) => {
+    setNotice(why);
+    setSignIn(undefined);
+  }, []);
+  // A reset link wins even if someone else is signed in.
+  if (passwordLink)
+    return <Reset secret={passwordLink} onSignedIn={onSignedIn} onClose={linkDone} />;
+  if (!signIn) return <SignInPage notice={notice} invite={invite} onSignedIn={onSignedIn} />;
+  return (
+    <SignedIn key={signIn.token} signIn={signIn} onSignedOut={onSignedOut}>
+      <DialogBoundary onClose={linkDone}>
+        {invite !== undefined && <Invited secret={invite} onClose={linkDone} />}
+      </DialogBoundary>
+    </SignedIn>
+  );
+}
+
+interface SignedInProps extends PropsWithChildren {
+  readonly signIn: SavedSignIn;
+  readonly onSignedOut: (why: string) => void;
+}
+
+function SignedIn({ signIn, onSignedOut, children }: SignedInProps) {
+  const [chat, setChat] = useState<Chat>();
+  const [durability, setDurability] = useState<ParleyError>();
+  const [problem, setProblem] = useState("");
+  useEffect(() => {
+    let isGone = false;
+    const opening = Chat.open(signIn, {
+      onSignedOut: (why) => !isGone && onSignedOut(why),
+      onDurability: (now) => !isGone && setDurability(now),
+    });
+    opening.then(
+      (opened) => !isGone && setChat(opened),
+      (cause: unknown) => sayProblem(cause, (text) => !isGone && setProblem(text)),
+    );
+    return () => {
+      isGone = true;
+      opening.then((opened) => opened.close()).catch(() => {});
+    };
+  }, [signIn, onSignedOut]);
+  // Ask before closing a tab that holds the only copy of something.
+  useWindowEvent("beforeunload", (event) => {
+    const hasUnsent = durability !== undefined && chat?.outbox.getSnapshot().length !== 0;
+    if (hasUnsent || hasUnkeptDraft() || chat?.hasUnkept === true) event.preventDefault();
+  });
+  if (problem !== "") {
+    return (
+      <main className="sign-in">
+        <div>
+          <h1>{t("app.cantOpen")}</h1>
+          <p role="alert">{problem}</p>
+        </div>
+      </main>
+    );
+  }
+  if (chat === undefined) return <Status className="opening" text={t("app.loading")} />;
+  return (
+    <ChatContext value={chat}>
+      <Shell durability={durability} onSignOut={() => chat.signOut().then(() => onSignedOut(""))} />
+      {children}
+    </ChatContext>
+  );
+}

@@ -1,0 +1,43 @@
+import { useWindowEvent } from "../../ui/hooks.ts";
+import { arrowStep, isComposing, isTyping } from "../../ui/keyboard.ts";
+import { isDialogOpen } from "../../ui/modal.tsx";
+import type { Dialog, OpenDialog } from "../../ui/open-dialog.ts";
+
+export function useGlobalKeys(open: OpenDialog): void {
+  useWindowEvent("keydown", (event) => {
+    if (isComposing(event) || event.defaultPrevented) return;
+    const dialog = dialogOf(event);
+    if (event.altKey && arrowStep(event) !== 0) {
+      event.preventDefault();
+      toNeighbour(arrowStep(event));
+    } else if (dialog !== undefined) {
+      event.preventDefault();
+      open(dialog);
+    } else if (isStrayText(event) && !isDialogOpen()) {
+      // Moving the focus on keydown makes the character land in the composer.
+      const place = event.target instanceof Element ? event.target : undefined;
+      const panel = place?.closest(".thread-panel, .room-page") ?? document;
+      panel.querySelector<HTMLElement>(".composer textarea")?.focus();
+    }
+  });
+}
+
+function dialogOf({ ctrlKey, metaKey, shiftKey, key, code }: KeyboardEvent): Dialog | undefined {
+  if (!ctrlKey && !metaKey) return undefined;
+  if (key.toLowerCase() === "k") return "switcher";
+  if (key === "/") return "shortcuts";
+  return shiftKey && code === "KeyF" ? "search" : undefined;
+}
+
+/** A character typed outside any field. Space does not count: it scrolls or presses a button. */
+function isStrayText(event: KeyboardEvent): boolean {
+  const { key, altKey, ctrlKey, metaKey, target } = event;
+  const isLetter = key.length === 1 && key !== " " && !altKey && !ctrlKey && !metaKey;
+  return isLetter && target !== null && !isTyping(target);
+}
+
+function toNeighbour(step: number): void {
+  const links = [...document.querySelectorAll<HTMLAnchorElement>(".sidebar a.room")];
+  const at = links.findIndex((link) => link.getAttribute("aria-current") === "page");
+  links[at < 0 ? 0 : (at + step + links.length) % links.length]?.click();
+}

@@ -1,0 +1,114 @@
+// Shown while no room is open.
+import { type Room, RoomVisibility } from "@parley/client/browser";
+import type { Chat } from "../../chat/chat.ts";
+import { keyNames } from "../../text/keys.ts";
+import { rich, t } from "../../text/t.ts";
+import { useChat, useRooms } from "../../ui/chat-context.ts";
+import { plainName, roomName, waitingIn } from "../../ui/format.ts";
+import { type Run, useAction, useLoaded } from "../../ui/hooks.ts";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
+import { enterRoom, goTo } from "../../ui/route.ts";
+import { useName } from "../people/names.tsx";
+import { Joinable } from "../rooms/directory.tsx";
+import { GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
+import { RoomMark } from "../rooms/room-mark.tsx";
+
+interface WelcomeProps {
+  /** The URL names a room that the user is not in. */
+  readonly isMissing: boolean;
+  readonly notice: string;
+}
+
+export function Welcome({ isMissing, notice }: WelcomeProps) {
+  const chat = useChat();
+  const open = useOpenDialog();
+  const { loaded, rooms } = useRooms();
+  const { run, problem } = useAction();
+  const name = useName(chat.accountId, chat.signIn.username);
+  if (!loaded)
+    return (
+      <div className="welcome">
+        <h1 className="sr-only">{t("app.name")}</h1>
+        <p role="status">{t("welcome.loading")}</p>
+      </div>
+    );
+  return (
+    <div className="welcome">
+      <Status text={notice} />
+      {isMissing && <p className="notice">{t("welcome.missing")}</p>}
+      <h1>{rich("welcome.hello", { name: <bdi>{name}</bdi> })}</h1>
+      {rooms.length === 0 ? (
+        <OpenRooms run={run} />
+      ) : (
+        <>
+          <News rooms={rooms} />
+          <p>{rich("welcome.choose", { keys: <kbd>{keyNames("Ctrl K")}</kbd> })}</p>
+        </>
+      )}
+      <p className="row-buttons">
+        <Button label={t("sidebar.find")} onClick={() => open("directory")} />
+        <Button label={t("welcome.newRoom")} onClick={() => open("new-room")} />
+      </p>
+      <Alert text={problem} />
+    </div>
+  );
+}
+
+async function createOrJoinGeneral({ client }: Chat) {
+  const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+  return await client.call("createRoom", { name: GENERAL, visibility }).catch(async () => {
+    const { rooms } = await client.call("listRooms", { public: true, pattern: GENERAL });
+    return await client.call("joinRoom", { roomId: rooms[0]?.id ?? 0 });
+  });
+}
+
+const SHOWN_MAX = 5;
+
+function OpenRooms({ run }: { readonly run: Run }) {
+  const chat = useChat();
+  const { client } = chat;
+  const { value: all } = useLoaded(() => livelyRooms(client).catch(() => []));
+  if (all === undefined) return null;
+  const best = all.find(({ lastSeq }) => lastSeq > 0);
+  const named = { room: plainName(best?.name ?? GENERAL) };
+  const rooms = all.filter(({ name }) => name !== named.room).slice(0, SHOWN_MAX);
+  const join = ({ id: roomId }: Room) => run(() => enterRoom(client.call("joinRoom", { roomId })));
+  const start = () => (best ? join(best) : run(() => enterRoom(createOrJoinGeneral(chat))));
+  return (
+    <>
+      <p>{t("welcome.first", named)}</p>
+      <PrimaryButton label={t("welcome.open", named)} onClick={start} />
+      {rooms.length > 0 && <p>{t("welcome.others")}</p>}
+      <ul className="picks news">
+        {rooms.map((room) => (
+          <Joinable key={room.id} room={room} onJoin={() => join(room)} />
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function News({ rooms }: { readonly rooms: readonly Room[] }) {
+  const { accountId } = useChat();
+  const waiting = rooms
+    .filter((room) => waitingIn(room) > 0)
+    .sort((one, other) => waitingIn(other) - waitingIn(one));
+  if (waiting.length === 0) return null;
+  return (
+    <>
+      <p>{t("welcome.new")}</p>
+      <ul className="picks news">
+        {waiting.slice(0, SHOWN_MAX).map((room) => (
+          <li key={room.id}>
+            <button type="button" onClick={() => goTo(room.id)}>
+              <RoomMark room={room} />
+              <bdi>{roomName(room, accountId)}</bdi>
+              <span className="action">{t("welcome.newIn", { count: waitingIn(room) })}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

@@ -1,0 +1,43 @@
+// Signing out wipes what the browser keeps, so unsent texts and files are shown first.
+import { useState } from "react";
+import { draftsOf } from "../../chat/local-storage.ts";
+import { rich, t } from "../../text/t.ts";
+import { useChat, useOutbox } from "../../ui/chat-context.ts";
+import { Modal } from "../../ui/modal.tsx";
+import { Alert, PrimaryButton } from "../../ui/parts.tsx";
+import { TextsToCopy } from "../../ui/texts-to-copy.tsx";
+import { useName } from "../people/names.tsx";
+import type { DialogProps } from "../shell/dialogs.tsx";
+
+const NAMES_MAX = 5;
+
+export function SignOut({ onClose, onSignOut }: DialogProps) {
+  const chat = useChat();
+  const ownName = useName(chat.accountId, chat.signIn.username);
+  const waiting = useOutbox().filter(({ withdrawal }) => withdrawal === undefined);
+  const [drafts] = useState(() => draftsOf(chat.scope));
+  const unsent = [...waiting.map(({ body }) => body), ...drafts, ...chat.subjects.edits].filter(
+    Boolean,
+  );
+  const attached = waiting.flatMap(({ files = [] }) => files.map(({ name }) => name));
+  const files = [...attached, ...chat.draftedFiles];
+  const names = files.slice(0, NAMES_MAX).join(", ") + (files.length > NAMES_MAX ? ", …" : "");
+  const isLoss = unsent.length + files.length > 0;
+  return (
+    <Modal title={t("signOut.title")} onClose={onClose}>
+      <p>{rich("signOut.what", { name: <bdi>{ownName}</bdi> })}</p>
+      {unsent.length > 0 && (
+        <>
+          <Alert text={t("signOut.lost", { count: unsent.length })} />
+          <TextsToCopy texts={unsent} label={t("signOut.texts")} />
+        </>
+      )}
+      {files.length > 0 && <Alert text={t("signOut.lostFiles", { count: files.length, names })} />}
+      <PrimaryButton
+        className={isLoss ? "primary danger" : "primary"}
+        label={t(isLoss ? "signOut.loseThem" : "signOut.leave")}
+        onClick={onSignOut}
+      />
+    </Modal>
+  );
+}

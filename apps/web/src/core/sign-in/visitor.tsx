@@ -1,0 +1,47 @@
+// Shared by the pages that come before signing in.
+import { type CallResult, ParleyClient, webSocketTransport } from "@parley/client/browser";
+import { type PropsWithChildren, useEffect, useState } from "react";
+import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
+import { t } from "../../text/t.ts";
+import { Form, type Submit } from "../../ui/form.tsx";
+
+export function useVisitor() {
+  const [client, setClient] = useState<ParleyClient>();
+  const [isOffline, setOffline] = useState(false);
+  useEffect(() => {
+    const visitor = new ParleyClient({ servers: savedServers(), transport: webSocketTransport() });
+    const stop = visitor.onState((now) => setOffline(now.phase !== "online" && now.problem !== ""));
+    void visitor.start();
+    setClient(visitor);
+    return () => {
+      stop();
+      void visitor.close();
+    };
+  }, []);
+  return { client, isOffline };
+}
+
+type Session = Pick<CallResult<"login">, "account" | "token" | "revision">;
+
+export function signInOf(client: ParleyClient, { account, token, revision }: Session): SavedSignIn {
+  const { id: accountId = 0, username = "" } = account ?? {};
+  return { token, tokenRevision: revision, clusterId: client.state.clusterId, accountId, username };
+}
+
+export async function logIn(client: ParleyClient, username: string, password: string) {
+  const device = t("signIn.device", { host: location.host });
+  return signInOf(client, await client.login({ username, password, device }));
+}
+
+export function VisitorForm(props: PropsWithChildren<{ lead: string; onSubmit: Submit }>) {
+  return (
+    <main className="sign-in">
+      <Form onSubmit={props.onSubmit}>
+        <img src="/icon.svg" alt="" width="56" height="56" />
+        <h1>{t("app.name")}</h1>
+        <p className="lead">{props.lead}</p>
+        {props.children}
+      </Form>
+    </main>
+  );
+}

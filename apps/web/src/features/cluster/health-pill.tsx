@@ -1,0 +1,48 @@
+import type { Health } from "@parley/client/browser";
+import { t } from "../../text/t.ts";
+import { useHealth } from "../../ui/chat-context.ts";
+import { clockTime } from "../../ui/format.ts";
+
+export function healthText(health: Health): string {
+  switch (health.kind) {
+    case "connecting":
+      return withWaiting(t("health.connecting"), health.waiting);
+    case "online": {
+      const [node, nodes] = [`${health.nodeId}`, health.unreached.join(", ")];
+      const count = health.unreached.length;
+      return count === 0
+        ? t("health.online", { node })
+        : t("health.onlineUnreached", { node, nodes, count });
+    }
+    case "reconnecting":
+      return withWaiting(t("health.reconnecting"), health.waiting);
+    case "read-only":
+      return withWaiting(t("health.readOnly", { time: clockTime(health.asOfMs) }), health.waiting);
+    case "closed":
+      return t("health.closed");
+  }
+}
+
+function withWaiting(status: string, count: number): string {
+  return count === 0 ? status : t("health.waiting", { status, count });
+}
+
+export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
+  const health = useHealth();
+  const isWell = health.kind === "online" && health.unreached.length === 0;
+  return (
+    <button
+      type="button"
+      className="pill"
+      data-kind={health.kind}
+      data-node={health.kind === "online" ? health.nodeId : undefined}
+      onClick={onOpen}
+      title={t("health.show")}
+    >
+      <span className="dot" aria-hidden="true" />
+      <span role="status" className={isWell ? "sr-only" : undefined}>
+        {isWell ? t("health.well") : healthText(health)}
+      </span>
+    </button>
+  );
+}

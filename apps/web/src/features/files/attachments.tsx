@@ -1,0 +1,31 @@
+import type { Attachment, OutboxFile } from "@parley/client/browser";
+import { t } from "../../text/t.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { FileChip, isPicture, OneFile } from "./one-file.tsx";
+
+export { FileChip };
+
+const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
+
+/** The files of a sent or unsent message. Pictures come first, as a grid. */
+export function Attachments({ files }: { readonly files: readonly (Attachment | OutboxFile)[] }) {
+  const open = useOpenDialog();
+  if (files.length === 0) return null;
+  const pictures = files.filter((file) => "fileId" in file).filter(isPicture);
+  const show = (first: Attachment) =>
+    open(({ onClose }) => <Viewer files={pictures} first={first} onClose={onClose} />);
+  return (
+    <ul className="files" data-pictures={pictures.length} aria-label={t("files.of")}>
+      {[...new Set([...pictures, ...files])].map((file) =>
+        "clientFileId" in file ? (
+          <li key={file.clientFileId}>
+            <FileChip file={file} />
+          </li>
+        ) : (
+          <OneFile key={file.fileId} file={file} onShow={() => show(file)} />
+        ),
+      )}
+    </ul>
+  );
+}

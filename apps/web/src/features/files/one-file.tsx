@@ -1,0 +1,72 @@
+// Shows pictures inline and offers every file for saving. The page never runs or opens a file.
+import type { Attachment } from "@parley/client/browser";
+import type { PropsWithChildren } from "react";
+import { t } from "../../text/t.ts";
+import { fileSize, plainName } from "../../ui/format.ts";
+import { useAction } from "../../ui/hooks.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { Alert, QuietButton } from "../../ui/parts.tsx";
+import { SaveButton } from "./save-button.tsx";
+import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
+
+/** Larger pictures without a preview load on request. */
+const SHOWN_UNASKED_BYTES_MAX = 1024 * 1024;
+
+/** A guess for the layout. Only the bytes decide what is shown. */
+export function isPicture({ name, previewSize }: Attachment): boolean {
+  return previewSize > 0 || /\.(png|jpe?g|jfif|gif|webp|avif)$/i.test(name);
+}
+
+export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void }) {
+  const name = plainName(file.name);
+  const isSmall = isPicture(file) && file.size <= SHOWN_UNASKED_BYTES_MAX;
+  const what = file.previewSize > 0 ? "preview" : isSmall ? "unasked" : "nothing";
+  const state = usePicture(file, what);
+  const { run, problem } = useAction();
+  const label = t("files.showNamed", { name });
+  const save = <SaveButton file={file} run={run} />;
+  const alert = <Alert as="small" text={state.kind === "failed" ? state.problem : problem} />;
+  // The tile has its height before the picture loads, so the list does not move.
+  if (state.kind === "shown" || (state.kind === "waiting" && what !== "nothing")) {
+    return (
+      <li className="tile">
+        <button type="button" className="picture" aria-label={label} title={name} onClick={onShow}>
+          {state.kind === "shown" && <img {...state.image} alt={name} />}
+        </button>
+        {save}
+        {alert}
+      </li>
+    );
+  }
+  // The file may be a picture even if its preview is not.
+  const why = state.kind === "none" && what === "unasked" ? state.why : undefined;
+  const note = why ?? (/\.hei[cf]$/i.test(name) ? "heic" : undefined);
+  return (
+    <li>
+      <FileChip file={file}>
+        {isPicture(file) && (!why || why === "large") && (
+          <QuietButton label={t("files.show")} aria-label={label} onClick={onShow} />
+        )}
+        {save}
+      </FileChip>
+      {note && <small>{t(WHY_NOT_SHOWN[note])}</small>}
+      {alert}
+    </li>
+  );
+}
+
+/** A long name is cut before its extension. */
+export function FileChip(props: PropsWithChildren<{ file: Pick<Attachment, "name" | "size"> }>) {
+  const { name, size } = props.file;
+  const [stem, extension] = plainName(name).split(/(?=\.\w{1,8}$)/);
+  return (
+    <span className="file">
+      <Icon name="file" />{" "}
+      <bdi>
+        <span>{stem}</span>
+        {extension}
+      </bdi>{" "}
+      <small>{fileSize(size)}</small> {props.children}
+    </span>
+  );
+}

@@ -1,0 +1,48 @@
+import { useSyncExternalStore } from "react";
+import { t } from "../../text/t.ts";
+import { Switch } from "../../ui/form.tsx";
+import { useStore } from "../../ui/hooks.ts";
+import { Alert } from "../../ui/parts.tsx";
+import {
+  chooseHiddenText,
+  choosePush,
+  hidesText,
+  notifySettings,
+  pushChoice,
+} from "./notify-choice.ts";
+import { type PushState, pushStatus } from "./push.ts";
+
+export const PUSH_PROBLEMS: Partial<Record<PushState, string>> = {
+  unsaved: t("push.unsaved"),
+  failing: t("push.failing"),
+  blocked: t("push.blocked"),
+  refused: t("push.refused"),
+};
+
+export function PushSettings() {
+  const state = useStore(pushStatus);
+  const isOn = useSyncExternalStore(notifySettings.subscribe, pushChoice) === true;
+  const isHidden = useSyncExternalStore(notifySettings.subscribe, hidesText);
+  const isUnavailable = state === "unavailable";
+  return (
+    <>
+      {(isOn || state !== "unknown") && (
+        <div>
+          <Switch
+            label={t("push.switch")}
+            checked={isOn && !isUnavailable}
+            disabled={isUnavailable}
+            onChange={({ target }) => choosePush(target.checked)}
+          />
+          <small>{t(isUnavailable ? "push.unavailable" : "push.hint")}</small>
+        </div>
+      )}
+      {PUSH_PROBLEMS[state] && <Alert text={PUSH_PROBLEMS[state]} />}
+      <Switch
+        label={t("notify.showText")}
+        checked={!isHidden}
+        onChange={({ target }) => chooseHiddenText(!target.checked)}
+      />
+    </>
+  );
+}

@@ -1,0 +1,47 @@
+import { useRef, useState } from "react";
+import { Avatar } from "../../core/people/avatar.tsx";
+import { useName } from "../../core/people/names.tsx";
+import type { SettingProps } from "../../core/settings/settings-dialog.tsx";
+import { type PlainKey, t } from "../../text/t.ts";
+import { useAccount, useChat } from "../../ui/chat-context.ts";
+import { Alert, Button } from "../../ui/parts.tsx";
+import { readPhoto } from "./crop.ts";
+import { CropDialog } from "./crop-dialog.tsx";
+
+export function OwnPicture({ run }: SettingProps) {
+  const { client, accountId, signIn } = useChat();
+  const name = useName(accountId, signIn.username);
+  const hasPicture = useAccount(accountId)?.avatarVersion !== undefined;
+  const input = useRef<HTMLInputElement>(null);
+  const upload = useRef<HTMLButtonElement>(null);
+  const [chosen, setChosen] = useState<ImageBitmap | PlainKey>();
+  const read = (field: HTMLInputElement) => {
+    const [file] = field.files ?? [];
+    // Otherwise choosing the same file again would fire no event.
+    field.value = "";
+    setChosen(undefined);
+    if (file) void run(() => readPhoto(file).then(setChosen));
+  };
+  const remove = () => {
+    upload.current?.focus();
+    void run(() => client.call("setAvatar", {}), t("picture.removed"));
+  };
+  return (
+    <>
+      <div className="own-picture">
+        <Avatar id={accountId} name={name} />
+        <input ref={input} type="file" accept="image/*" hidden onChange={(e) => read(e.target)} />
+        <div className="row-buttons">
+          <Button ref={upload} label={t("picture.upload")} onClick={() => input.current?.click()} />
+          {hasPicture && (
+            <Button className="quiet danger" label={t("picture.remove")} onClick={remove} />
+          )}
+        </div>
+      </div>
+      {typeof chosen === "string" && <Alert text={t(chosen)} />}
+      {typeof chosen === "object" && (
+        <CropDialog photo={chosen} onClose={() => setChosen(undefined)} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,117 @@
+import { type AccountStatus, LIMITS } from "@parley/client/browser";
+import { useState } from "react";
+import { DEFAULT_EMOJI, useStatus } from "../../core/people/status.tsx";
+import { t } from "../../text/t.ts";
+import { serverNowMs, useAccount, useChat } from "../../ui/chat-context.ts";
+import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
+import { Choice, Field, Form, type Submit } from "../../ui/form.tsx";
+import { DAY_MS, dayLeftMs, HOUR_MS } from "../../ui/format.ts";
+import { useAction } from "../../ui/hooks.ts";
+import { useMenu } from "../../ui/menu.tsx";
+import { type Closable, Modal } from "../../ui/modal.tsx";
+import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
+
+interface Draft extends Omit<AccountStatus, "untilMs"> {
+  /** A number is a duration in milliseconds. */
+  readonly end: number | "today" | "custom";
+}
+
+const ENDS = new Map<Draft["end"], string>([
+  [HOUR_MS / 2, t("status.halfHour")],
+  [HOUR_MS, t("status.hour")],
+  [4 * HOUR_MS, t("status.hours")],
+  ["today", t("day.today")],
+  [7 * DAY_MS, t("status.week")],
+  ["custom", t("status.custom")],
+]);
+const PRESETS: readonly Draft[] = [
+  { emoji: "📅", text: t("status.meeting"), end: HOUR_MS },
+  { emoji: "🥪", text: t("status.lunch"), end: HOUR_MS / 2 },
+  { emoji: "🏡", text: t("status.remote"), end: "today" },
+  { emoji: "🤒", text: t("status.sick"), end: "today" },
+  { emoji: "🌴", text: t("status.holiday"), end: 7 * DAY_MS },
+];
+const BLANK: Draft = { emoji: "", text: "", end: "today" };
+
+/** As a `datetime-local` field takes it. */
+function localTime(ms: number): string {
+  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+}
+
+export function StatusDialog({ onClose }: Closable) {
+  const chat = useChat();
+  const status = useStatus(useAccount(chat.accountId));
+  const [draft, setDraft] = useState<Draft>(status ? { ...status, end: "custom" } : BLANK);
+  const change = (part: Partial<Draft>) => setDraft({ ...draft, ...part });
+  const { emoji, text, end } = draft;
+  const { run, isBusy, problem } = useAction();
+  const picker = useMenu();
+  const save: Submit = (value) => {
+    const nowMs = serverNowMs(chat);
+    const leftMs = { today: dayLeftMs(nowMs), custom: Date.parse(value("until")) - nowMs };
+    const durationMs = typeof end === "number" ? end : Math.max(0, Math.ceil(leftMs[end]) || 0);
+    const request = { emoji, text: text.trim(), durationMs };
+    void run(() => chat.client.call("setStatus", request).then(onClose));
+  };
+  const clear = () => run(() => chat.client.call("setStatus", {}).then(onClose));
+  const until = localTime(status?.untilMs ?? serverNowMs(chat) + DAY_MS);
+  return (
+    <Modal title={t("status.set")} className="set-status" onClose={onClose}>
+      <Form onSubmit={save}>
+        <div className="line">
+          <Button
+            {...picker.button}
+            label={emoji || DEFAULT_EMOJI}
+            aria-label={t("status.emoji")}
+            aria-haspopup="dialog"
+          />
+          <input
+            aria-label={t("status.text")}
+            placeholder={t("status.text")}
+            dir="auto"
+            maxLength={LIMITS.statusBytesMax}
+            value={text}
+            onChange={({ target }) => change({ text: target.value })}
+            data-first-focus
+          />
+        </div>
+        <Presets onPick={setDraft} />
+        <Choice
+          label={t("status.end")}
+          value={end}
+          options={[...ENDS]}
+          onChange={(end) => change({ end })}
+        />
+        {end === "custom" && (
+          <Field label={t("status.date")} type="datetime-local" name="until" defaultValue={until} />
+        )}
+        <Alert text={problem} />
+        <footer className="row-buttons">
+          {status && <Button label={t("status.clear")} onClick={clear} />}
+          <PrimaryButton type="submit" label={t("members.save")} aria-busy={isBusy} />
+        </footer>
+      </Form>
+      {picker.popup && (
+        <EmojiPopover
+          {...picker.popup}
+          label={t("status.emoji")}
+          align="start"
+          onPick={(emoji) => change({ emoji })}
+        />
+      )}
+    </Modal>
+  );
+}
+
+function Presets({ onPick }: { readonly onPick: (draft: Draft) => void }) {
+  return (
+    <div>
+      {PRESETS.map((preset) => (
+        <button key={preset.emoji} type="button" className="pick" onClick={() => onPick(preset)}>
+          <span aria-hidden="true">{preset.emoji}</span> {preset.text}
+          <small>{ENDS.get(preset.end)}</small>
+        </button>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,57 @@
+// A thread beside its room. On a narrow screen it replaces the room.
+
+import { followedThread } from "@parley/client/browser";
+import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react";
+import { Conversation } from "../../core/messages/conversation.tsx";
+import { t } from "../../text/t.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { roomName } from "../../ui/format.ts";
+import { useAction, useStore } from "../../ui/hooks.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { isFreeEscape, type RoomDialogProps } from "../../ui/modal.tsx";
+import { Alert, QuietButton } from "../../ui/parts.tsx";
+
+interface ThreadPanelProps extends RoomDialogProps {
+  readonly rootSeq: number;
+  /** The reply that the URL points at, or 0. */
+  readonly seq: number;
+}
+
+export function ThreadPanel({ room, rootSeq, seq, onClose }: ThreadPanelProps) {
+  const chat = useChat();
+  const thread = useMemo(() => chat.thread(room.id, rootSeq), [chat, room.id, rootSeq]);
+  const view = useStore(thread);
+  const { run, problem, dismiss } = useAction();
+  const field = useRef<HTMLTextAreaElement>(null);
+  const followed = followedThread(room, rootSeq);
+  const [unreadFrom] = useState(followed?.unreadCount ? followed.readSeq + 1 : 0);
+  useEffect(() => void thread.show(seq), [thread, seq]);
+  const toggle = { roomId: room.id, seq: rootSeq, follow: followed === undefined };
+  const onKey = (event: KeyboardEvent) => {
+    if (!isFreeEscape(event)) return;
+    event.preventDefault();
+    onClose();
+  };
+  const isClosed = view.loaded && thread.root?.deleted === true;
+  const label = t("thread.label", { room: roomName(room, chat.accountId) });
+  const place = { room, threadRootSeq: rootSeq, source: thread, view, unreadFrom, target: seq };
+  return (
+    <aside className="thread-panel" aria-label={label} onKeyDown={onKey}>
+      <header>
+        {/* On a phone this is the page's only heading. */}
+        <h1>{t("thread.title")}</h1>
+        {(followed || !isClosed) && (
+          <QuietButton
+            label={t(followed ? "thread.following" : "thread.follow")}
+            aria-pressed={followed !== undefined}
+            title={t("thread.followHint")}
+            onClick={() => run(() => chat.client.call("followThread", toggle))}
+          />
+        )}
+        <IconButton icon="close" label={t("room.closeThread")} onClick={onClose} />
+      </header>
+      <Alert text={problem} onDismiss={dismiss} />
+      <Conversation {...place} markedSeq={0} isOpening={false} field={field} isClosed={isClosed} />
+    </aside>
+  );
+}

@@ -1,0 +1,122 @@
+import {
+  type Account,
+  LIMITS,
+  type Message,
+  mayNotWrite,
+  type ParleyClient,
+  PEOPLE_SINCE,
+  type Reader,
+  type Room,
+  type RoomList,
+} from "@parley/client/browser";
+import {
+  createContext,
+  useCallback,
+  useContext,
+  useEffect,
+  useMemo,
+  useSyncExternalStore,
+} from "react";
+import type { Chat } from "../chat/chat.ts";
+import { dayLeftMs } from "./format.ts";
+import { useRenderAfter, useStore } from "./hooks.ts";
+
+export const ChatContext = createContext<Chat | undefined>(undefined);
+
+export function useChat(): Chat {
+  const chat = useContext(ChatContext);
+  if (chat === undefined) throw new Error("no chat above this component");
+  return chat;
+}
+
+export const useHealth = () => useStore(useChat().health);
+export const useOutbox = () => useStore(useChat().outbox);
+export const useBlocked = () => useStore(useChat().blocked);
+
+/** Unread counts reflect what the user has seen, even before the servers know. */
+export function useRooms(): RoomList {
+  const { sync, reads } = useChat();
+  const list = useStore(sync.rooms);
+  const seen = useStore(reads);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `asSeen` depends on `seen`
+  return useMemo(() => {
+    const rooms = list.rooms.map((room) => reads.asSeen(room));
+    return rooms.every((room, at) => room === list.rooms[at]) ? list : { ...list, rooms };
+  }, [list, reads, seen]);
+}
+
+export function useAuthor(message: Message | undefined): string {
+  const { people } = useChat();
+  return useSyncExternalStore(people.subscribe, () => people.authorOf(message));
+}
+
+export function useAccount(accountId: number, loaded?: Account): Account | undefined {
+  const { people } = useChat();
+  return useSyncExternalStore(people.subscribe, () => people.accountOf(accountId, loaded));
+}
+
+export function useIsSaved({ id }: Message): boolean {
+  const { saved } = useChat();
+  return useSyncExternalStore(saved.subscribe, () => saved.getSnapshot().has(id));
+}
+
+/** Follows the client's state. `select` must return the same value until that changes. */
+export function useClient<T>(select: (client: ParleyClient) => T): T {
+  const { client } = useChat();
+  const subscribe = useCallback((listener: () => void) => client.onState(listener), [client]);
+  const get = () => select(client);
+  return useSyncExternalStore(subscribe, get, get);
+}
+
+/** Whether the servers have pictures, status and saved messages. Assumed until one answers. */
+export function useIsUpgraded(): boolean {
+  return useClient((client) => client.cluster === undefined || client.stateVersion >= PEOPLE_SINCE);
+}
+
+/** Read receipts, which only small rooms have. */
+export function useReaders({ id, memberCount }: Room): readonly Reader[] {
+  const { readers } = useChat();
+  const isSmall = memberCount <= LIMITS.receiptMembersMax;
+  useEffect(() => (isSmall ? readers.watch(id) : undefined), [readers, id, isSmall]);
+  return useSyncExternalStore(readers.subscribe, () => readers.of(id));
+}
+
+/** Whether an admin has muted the user. Re-renders when the mute expires. */
+export function useMayNotWrite(room: Room): boolean {
+  const chat = useChat();
+  const nowMs = serverNowMs(chat);
+  const isForbidden = mayNotWrite(room, nowMs);
+  useRenderAfter(isForbidden ? room.writeForbiddenUntilMs - nowMs : 0);
+  return isForbidden;
+}
+
+/** Subscribes to these accounts' presence while mounted. */
+export function useShown(accountIds: readonly number[]): void {
+  const { presences } = useChat();
+  const key = accountIds.join();
+  useEffect(() => presences.show(key === "" ? [] : key.split(",").map(Number)), [presences, key]);
+}
+
+/** The account with its live presence, if known. */
+export function usePresent(account: Account | undefined): Account | undefined {
+  const { presences } = useChat();
+  const presence = useSyncExternalStore(presences.subscribe, () => presences.of(account?.id ?? 0));
+  if (account === undefined || presence === undefined) return account;
+  const { online, leftAtMs = account.lastSeenMs } = presence;
+  return { ...account, online, lastSeenMs: leftAtMs };
+}
+
+const SKEW_SHOWN_MS = 1_000;
+
+/** Server time. Re-renders at midnight and when the clock offset changes. */
+export function useServerNowMs(): number {
+  const nowMs = serverNowMs(useChat());
+  useClient(({ state }) => Math.round(state.clockOffsetMs / SKEW_SHOWN_MS));
+  useRenderAfter(dayLeftMs(nowMs));
+  return nowMs;
+}
+
+/** Server time in Unix milliseconds. The device's clock may be far off. */
+export function serverNowMs(chat: Chat): number {
+  return Date.now() + chat.client.state.clockOffsetMs;
+}

@@ -1,0 +1,119 @@
+import type { Observable } from "@parley/client/browser";
+import {
+  useCallback,
+  useEffect,
+  useEffectEvent,
+  useRef,
+  useState,
+  useSyncExternalStore,
+} from "react";
+import { hasProblemTexts, problemText, sayProblem } from "../text/problem-text.ts";
+
+export function useStore<T>(store: Observable<T>): T {
+  return useSyncExternalStore(store.subscribe, store.getSnapshot);
+}
+
+function onResize(listener: () => void): () => void {
+  window.addEventListener("resize", listener);
+  return () => window.removeEventListener("resize", listener);
+}
+
+/** Matches the style sheets' breakpoint. */
+export function useIsPhone(): boolean {
+  return useSyncExternalStore(onResize, () => matchMedia("(width<=640px)").matches);
+}
+
+export function useIsOnScreen() {
+  const ref = useRef<HTMLSpanElement>(null);
+  const [isOnScreen, setOnScreen] = useState(false);
+  useEffect(() => {
+    if (ref.current === null) return;
+    const observer = new IntersectionObserver((all) => setOnScreen(!!all.at(-1)?.isIntersecting));
+    observer.observe(ref.current);
+    return () => observer.disconnect();
+  }, []);
+  return { ref, isOnScreen };
+}
+
+/** Timers stand still while a device sleeps, so long waits are split. */
+const WAIT_MS_MAX = 60_000;
+
+/** Does nothing unless `leftMs` is positive. */
+export function useRenderAfter(leftMs: number): void {
+  const [, look] = useState(0);
+  useEffect(() => {
+    if (leftMs <= 0) return;
+    const timer = setTimeout(() => look((n) => n + 1), Math.min(leftMs + 50, WAIT_MS_MAX));
+    return () => clearTimeout(timer);
+  });
+}
+
+/** Events of the document bubble to the window. */
+type PageEvents = WindowEventMap & DocumentEventMap;
+
+export function useWindowEvent<Kind extends keyof PageEvents>(
+  kind: Kind,
+  listener: (event: PageEvents[Kind]) => void,
+): void {
+  const onEvent = useEffectEvent(listener as EventListener);
+  useEffect(() => {
+    window.addEventListener(kind, onEvent);
+    return () => window.removeEventListener(kind, onEvent);
+  }, [kind]);
+}
+
+/** Does `work`, then shows `done` or the error. Resolves with whether it succeeded. */
+export type Run = (work: () => Promise<unknown>, done?: string) => Promise<boolean>;
+
+/** Tracks something the user asked for. `run` is stable across renders. */
+export function useAction() {
+  const [isBusy, setIsBusy] = useState(false);
+  const [problem, setProblem] = useState("");
+  const [status, setStatus] = useState("");
+  const run = useCallback<Run>(async (work, done = "") => {
+    setIsBusy(true);
+    setProblem("");
+    setStatus("");
+    try {
+      await work();
+      setStatus(done);
+      return true;
+    } catch (cause) {
+      sayProblem(cause, setProblem);
+      return false;
+    } finally {
+      setIsBusy(false);
+    }
+  }, []);
+  return { run, isBusy, problem, status, dismiss: () => setProblem("") };
+}
+
+/** Loads on mount and when `key` changes. The latest load wins; a failure keeps the old value. */
+export function useLoaded<T>(load: () => Promise<T>, key?: unknown) {
+  const [value, setValue] = useState<T>();
+  const [problem, setProblem] = useState("");
+  const loads = useRef(0);
+  const reload = async () => {
+    const id = ++loads.current;
+    try {
+      const loaded = await load();
+      if (id !== loads.current) return;
+      setValue(() => loaded);
+      setProblem("");
+    } catch (cause) {
+      sayProblem(cause, (text) => id === loads.current && setProblem(text));
+    }
+  };
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `key` stands for the inputs of `load`
+  useEffect(() => void reload(), [key]);
+  return { value, problem, reload };
+}
+
+/** Empty without a cause, and briefly while the error texts load. */
+export function useProblemText(cause: unknown): string {
+  const [isWaiting, setIsWaiting] = useState(() => !hasProblemTexts());
+  useEffect(() => {
+    if (cause !== undefined && isWaiting) sayProblem(cause, () => setIsWaiting(false));
+  }, [cause, isWaiting]);
+  return cause === undefined || isWaiting ? "" : problemText(cause);
+}

@@ -1,0 +1,52 @@
+import type { ComponentProps, PropsWithChildren } from "react";
+import { t } from "../text/t.ts";
+import { Icon, type IconName } from "./icon.tsx";
+
+type ButtonProps = ComponentProps<"button"> & { readonly label: string; readonly icon?: IconName };
+
+export function Button({ label, icon, ...rest }: ButtonProps) {
+  return (
+    <button type="button" {...rest}>
+      {icon && <Icon name={icon} />}
+      {label}
+    </button>
+  );
+}
+
+export const QuietButton = (props: ButtonProps) => <Button className="quiet" {...props} />;
+export const PrimaryButton = (props: ButtonProps) => <Button className="primary" {...props} />;
+
+interface AlertProps extends PropsWithChildren {
+  /** Nothing is shown while this is empty. */
+  readonly text: string;
+  readonly as?: "p" | "small";
+  readonly onDismiss?: () => void;
+}
+
+export function Alert({ text, as: Tag = "p", onDismiss, children }: AlertProps) {
+  if (text === "") return null;
+  return (
+    <Tag className="problem" role="alert">
+      {text} {children} {onDismiss && <QuietButton label={t("app.ok")} onClick={onDismiss} />}
+    </Tag>
+  );
+}
+
+export function Status({ text, className = "notice" }: { text: string; className?: string }) {
+  if (text === "") return null;
+  return (
+    <p className={className} role="status">
+      {text}
+    </p>
+  );
+}
+
+/** How the last action in a dialog or panel went. */
+export function Outcome({ status, problem }: { status: string; problem: string }) {
+  return (
+    <div className="outcome">
+      <p role="status">{status}</p>
+      <Alert text={problem} />
+    </div>
+  );
+}

@@ -1,0 +1,126 @@
+// Routes are `/`, `/r/ROOM` and `/r/ROOM/SEQ`, optionally with `?thread=SEQ`. They name no node, so
+// links work on all of them.
+import { inviteSecretIn, type Message, passwordSecretIn, type Room } from "@parley/client/browser";
+import { type MouseEvent, useEffect, useEffectEvent, useSyncExternalStore } from "react";
+import { Store } from "../chat/store.ts";
+
+export interface Route {
+  /** 0 = none. */
+  readonly roomId: number;
+  /** The message that a permalink points at; 0 = none. */
+  readonly seq: number;
+  /** The root of the open thread, or 0. With a thread, `seq` is one of its replies. */
+  readonly thread: number;
+}
+
+const changes = new Store();
+let current = parse(here());
+/** How many history entries of this page lie behind the current one. Each entry stores its own. */
+let depth = Number(globalThis.history?.state ?? 0);
+/** Closes each open dialog, popup or panel, the topmost last. */
+const layers = new Set<() => void>();
+
+globalThis.addEventListener?.("popstate", () => {
+  const stepsBack = depth - Number(history.state);
+  const close = [...layers].at(-1);
+  if (close !== undefined && stepsBack === 1) {
+    history.forward();
+    return close();
+  }
+  depth -= stepsBack;
+  changed();
+});
+
+/** While mounted, Back calls `onClose` and stays in the room. */
+export function useCloseOnBack(onClose: () => void): void {
+  const close = useEffectEvent(onClose);
+  useEffect(() => {
+    // From the first entry, Back would leave the page without an event.
+    if (depth === 0 && location.hash === "") history.pushState(++depth, "");
+    layers.add(close);
+    return () => void layers.delete(close);
+  }, []);
+}
+
+function here(): string {
+  return globalThis.location === undefined ? "/" : location.pathname + location.search;
+}
+
+/** Invalid numbers become 0. */
+export function parse(path: string): Route {
+  const match = /^\/r\/(\d{1,15})(?:\/(\d{1,15}))?\/?(?:\?(.*))?$/.exec(path);
+  const thread = new URLSearchParams(match?.[3] ?? "").get("thread") ?? "";
+  return {
+    roomId: Number(match?.[1] ?? 0),
+    seq: Number(match?.[2] ?? 0),
+    thread: /^\d{1,15}$/.test(thread) ? Number(thread) : 0,
+  };
+}
+
+export function pathOf({ roomId, seq, thread }: Route): string {
+  if (roomId === 0) return "/";
+  const query = thread === 0 ? "" : `?thread=${thread}`;
+  return (seq === 0 ? `/r/${roomId}` : `/r/${roomId}/${seq}`) + query;
+}
+
+function changed(): void {
+  current = parse(here());
+  changes.notify();
+}
+
+export function goTo(roomId: number, seq = 0, thread = 0): void {
+  const path = pathOf({ roomId, seq, thread });
+  if (path === here()) return;
+  history.pushState(++depth, "", path);
+  changed();
+}
+
+/** The secret of a `/join#SECRET` link. */
+export function inviteInAddress(): string | undefined {
+  return inviteSecretIn(location.pathname + location.hash);
+}
+
+export function passwordLinkInAddress(): string | undefined {
+  return passwordSecretIn(location.pathname + location.hash);
+}
+
+/** Removes a used link's secret from the address and the history. */
+export function forgetLink(): void {
+  if ((inviteInAddress() ?? passwordLinkInAddress()) === undefined) return;
+  history.replaceState(depth, "", "/");
+  changed();
+}
+
+/** Replaces the route without adding a history entry. */
+export function correct(route: Route): void {
+  history.replaceState(depth, "", pathOf(route));
+  changed();
+}
+
+export function goToMessage(message: Message): void {
+  goTo(message.roomId, message.seq, message.threadRootSeq);
+}
+
+export function useRoute(): Route {
+  return useSyncExternalStore(changes.subscribe, () => current);
+}
+
+/** Props for an `<a>` that navigates within the page, unless a modifier key asks otherwise. */
+export function linkTo(roomId: number, seq = 0, thread = 0) {
+  const onClick = (event: MouseEvent) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    goTo(roomId, seq, thread);
+  };
+  return { href: pathOf({ roomId, seq, thread }), onClick };
+}
+
+/** Waits for a call that returns a room, then goes there. */
+export async function enterRoom(
+  call: Promise<{ readonly room?: Room | undefined }>,
+  onClose?: () => void,
+): Promise<void> {
+  const { room } = await call;
+  onClose?.();
+  goTo(room?.id ?? 0);
+}
