@@ -11,6 +11,8 @@ export interface Options {
   readonly peers: readonly Peer[];
   /** The `parley` command whose servers are measured. */
   readonly program: string;
+  /** The `parley` command of another checkout, to compare sends with. */
+  readonly against: string | undefined;
   /** Numbers of writers, ascending. */
   readonly writers: readonly number[];
   readonly rounds: number;
@@ -19,7 +21,6 @@ export interface Options {
   readonly failovers: number;
   readonly sessions: number;
   readonly messages: number;
-  readonly withFloor: boolean;
   readonly writesDocs: boolean;
 }
 
@@ -30,6 +31,7 @@ const FLAGS = {
   quick: { type: "boolean", default: false },
   print: { type: "boolean", default: false },
   checkout: { type: "string" },
+  against: { type: "string" },
   writers: { type: "string" },
   rounds: { type: "string" },
   seconds: { type: "string" },
@@ -50,23 +52,28 @@ export function readOptions(parts: readonly string[]): Options {
 
 function parse(parts: readonly string[]): Options {
   const { values } = parseArgs({ options: FLAGS });
-  const { quick, checkout } = values;
-  const program = resolve(checkout ?? ROOT, "apps/parley/bin/parley.mjs");
-  if (!existsSync(program)) throw new Error(`${checkout} is no checkout of Parley.`);
+  const { quick, checkout, against } = values;
+  const only = against === undefined ? values.only : (values.only ?? "versus");
   const writers = (values.writers ?? (quick ? "16,256" : "1,16,256,1024")).split(",");
   return {
-    parts: chosen(values.only ?? (quick ? "sends" : undefined), parts),
-    program,
+    parts: chosen(only ?? (quick ? "sends" : undefined), parts),
+    program: programIn(checkout ?? ROOT),
+    against: against === undefined ? undefined : programIn(against),
     writers: writers.map((text) => count("writers", text)).sort((a, b) => a - b),
     rounds: count("rounds", values.rounds ?? (quick ? "2" : "3")),
     windowMs: count("seconds", values.seconds ?? (quick ? "2" : "3")) * 1_000,
     failovers: count("failovers", values.failovers),
     sessions: count("sessions", values.sessions),
     messages: count("messages", values.messages),
-    withFloor: !quick,
     writesDocs: !quick && !values.print && checkout === undefined,
     peers: available(chosen(values.peers ?? (quick ? "etcd" : undefined), PEERS), values.install),
   };
+}
+
+function programIn(checkout: string): string {
+  const program = resolve(checkout, "apps/parley/bin/parley.mjs");
+  if (!existsSync(program)) throw new Error(`${checkout} is no checkout of Parley.`);
+  return program;
 }
 
 function available(peers: readonly Peer[], mayInstall: boolean): readonly Peer[] {

@@ -16,11 +16,13 @@ import type { Part, Report } from "./parts/part.ts";
 import { sends } from "./parts/sends.ts";
 import { sessions } from "./parts/sessions.ts";
 import { team } from "./parts/team.ts";
+import { versus } from "./parts/versus.ts";
 import { saveCosts } from "./scaling/costs.ts";
 import { writeScaling } from "./scaling/report.ts";
 
 const PARTS: Record<string, Part> = {
   sends,
+  versus,
   overload,
   hostile,
   floods,

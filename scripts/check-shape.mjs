@@ -1,4 +1,5 @@
 // Keeps the sources easy to read: narrow comments, short files, short functions, few arguments.
+// A file may be longer if its opening comment says why.
 // With paths as arguments, it lists every finding under them.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,10 +10,11 @@ const CODE = "{packages,apps,tests,bench,scripts}/**/*.{ts,tsx,mjs}";
 const SCHEMAS_AND_YAML = ["*.yaml", "{proto,config,deploy}/**/*.{proto,yaml,yml}"];
 const NOT_OURS = ["**/node_modules", "**/generated", "**/dist"];
 const PRODUCT = /^(?!packages\/sim\/|.*\/test\/|.*\.test\.)(packages|apps)\//;
+const REASON = "This file is long because";
 
 const rule = (what, allowed) => ({ what, allowed, found: [] });
 const wideComments = rule("comments over 100 columns", 0);
-const longFiles = rule("files over 400 lines", 6);
+const longFiles = rule(`files over 400 lines that don't open with "${REASON} …"`, 0);
 const longFunctions = rule("functions over 70 lines", 10);
 const longConstructors = rule("constructors with over 6 arguments", 0);
 
@@ -34,7 +36,9 @@ function inspect(file) {
     }
   }
   if (!PRODUCT.test(file)) return;
-  if (lines.length > 400) longFiles.found.push(`${file} (${lines.length})`);
+  const opening = /^(\/\/.*\n)*/.exec(text)[0].replaceAll("\n//", "");
+  if (lines.length > 400 && !opening.includes(REASON))
+    longFiles.found.push(`${file} (${lines.length})`);
   const measure = ({ start, end }) => {
     const { length } = text.slice(start, end).split("\n");
     if (length > 70) longFunctions.found.push(`${file}:${lineAt(start)} (${length})`);

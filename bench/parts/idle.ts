@@ -1,7 +1,6 @@
 // What a cluster costs while nobody is connected.
 import { setTimeout as sleep } from "node:timers/promises";
 import { total, watchCpu } from "../cpu.ts";
-import { startFloor } from "../floor/contestant.ts";
 import type { Options } from "../options.ts";
 import type { Contestant } from "../peers/contestant.ts";
 import { startEtcd } from "../peers/etcd.ts";
@@ -13,9 +12,8 @@ import type { Report } from "./part.ts";
 type Start = (servers: Servers) => Promise<Contestant>;
 
 /** The clusters rest side by side, which leaves the cores nearly free. */
-export async function idle({ program, peers, windowMs, withFloor }: Options): Promise<Report> {
+export async function idle({ program, peers, windowMs }: Options): Promise<Report> {
   const starts: Start[] = [(servers) => startParley(servers, program, "shared")];
-  if (withFloor) starts.push(startFloor);
   if (peers.includes("etcd")) starts.push(startEtcd);
   const rows = await Promise.all(starts.map((start) => rest(start, windowMs)));
   return {

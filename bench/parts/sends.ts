@@ -1,7 +1,6 @@
 // Durable sends per second, for Parley and its peers. They take turns on fresh clusters, because a
 // machine's speed varies over time.
 import { total } from "../cpu.ts";
-import { startFloor } from "../floor/contestant.ts";
 import { closedLoop } from "../load.ts";
 import type { Options } from "../options.ts";
 import type { Contestant } from "../peers/contestant.ts";
@@ -35,7 +34,6 @@ const OURS: readonly Entrant[] = [
     skips: (writers) => writers < BUSY,
   },
 ];
-const FLOOR: Entrant = { id: "floor", start: startFloor };
 const THEIRS: readonly Entrant[] = [
   { id: "etcd", start: startEtcd },
   { id: "rabbitmq", start: startRabbitMq },
@@ -50,7 +48,6 @@ interface Series extends Pick<Contestant, "name" | "durability"> {
 export async function sends(options: Options): Promise<Report> {
   const entrants = [
     ...OURS,
-    ...(options.withFloor ? [FLOOR] : []),
     ...THEIRS.filter(({ id }) => options.peers.some((peer) => peer === id)),
   ];
   const results = new Map<string, Series>();
@@ -63,8 +60,7 @@ export async function sends(options: Options): Promise<Report> {
   }
   const all = [...results.values()];
   const rates = ratesTable(results, options);
-  const products = all.filter((series) => series !== results.get(FLOOR.id));
-  const plot = plotOf(products, options.writers);
+  const plot = plotOf(all, options.writers);
   if (!options.writers.includes(BUSY)) return { sections: { sends: rates }, plot };
   const [shared, sdk] = [at(results.get("shared"), BUSY), at(results.get("sdk"), BUSY)];
   return {
@@ -112,7 +108,7 @@ function ratesTable(results: ReadonlyMap<string, Series>, { writers, rounds }: O
     series.durability,
     ...cells((count) => rate(series, count), whole),
   ]);
-  for (const { id } of [...OURS, FLOOR].filter(({ id }) => results.has(id))) {
+  for (const { id } of OURS.filter(({ id }) => results.has(id))) {
     for (const peer of THEIRS.flatMap((entrant) => results.get(entrant.id) ?? [])) {
       const ratio = (count: number): number => rate(results.get(id), count) / rate(peer, count);
       rows.push([
