@@ -64,6 +64,7 @@ const BANNED_IN_RAFT = [
   [/\basync\s+(?:function|\(|\w+\s*(?:\(|=>))/, "async"],
   [/\bPromise\b/, "Promise"],
   [/\bawait\b/, "await"],
+  [/\b(queueMicrotask|crypto|console|globalThis)\b/, "a global"],
 ];
 
 /** The cluster knows nothing of the chat. `chatBytes` is a released field of the protocol. */

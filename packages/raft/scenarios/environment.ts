@@ -19,10 +19,10 @@ import {
   EMPTY_SNAPSHOT,
   isEmptyHardState,
   isLocalThread,
-  MemoryStorage,
   NO_LIMIT,
   RawNode,
 } from "../src/index.ts";
+import { MemoryStorage } from "./memory-storage.ts";
 import { describeEntries, describeMessage, describeReady } from "./notation.ts";
 import { Output } from "./output.ts";
 

@@ -13,7 +13,6 @@ export {
 export { describeChanges, describeConfChange, parseChanges } from "./confchange-text.ts";
 export { entriesSize, entrySize, payloadsSize } from "./entry.ts";
 export { InvariantViolation } from "./invariant.ts";
-export { MemoryStorage } from "./memory-storage.ts";
 export { RawNode } from "./raw-node.ts";
 export type { Compacted, Storage, Unavailable } from "./storage.ts";
 export { describeProgress } from "./tracker/progress.ts";

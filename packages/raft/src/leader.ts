@@ -7,11 +7,11 @@ import { broadcastAppend, broadcastHeartbeat, maybeCommit, sendAppend } from "./
 import { becomeFollower } from "./roles.ts";
 import type { RaftState } from "./state.ts";
 import { hex } from "./state.ts";
+import { handOverAsWitness, successorOfStuck } from "./succession.ts";
 import type { Progress } from "./tracker/progress.ts";
 import { continueTransfer, startTransfer } from "./transfer.ts";
 import type { Message, NodeId } from "./types.ts";
 import { NONE } from "./types.ts";
-import { handOverAsWitness, successorOfStuck } from "./witness.ts";
 
 const OK: StepResult = { ok: true };
 

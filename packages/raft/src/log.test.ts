@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { MemoryStorage } from "../scenarios/memory-storage.ts";
 import { entriesSize, makeEntry } from "./entry.ts";
 import { InvariantViolation } from "./invariant.ts";
 import { RaftLog } from "./log.ts";
-import { MemoryStorage } from "./memory-storage.ts";
 import type { Entry } from "./types.ts";
 import { EMPTY_CONF_STATE, NO_BYTES, NO_LIMIT } from "./types.ts";
 

@@ -1,12 +1,12 @@
 /** The contract with the application: Ready, storage threads, start and restart. */
 import { describe, expect, it } from "vitest";
+import { MemoryStorage } from "../scenarios/memory-storage.ts";
 import type { MessageType, Ready } from "../src/index.ts";
 import {
   encodeConfChange,
   InvariantViolation,
   LOCAL_APPEND_THREAD,
   LOCAL_APPLY_THREAD,
-  MemoryStorage,
   makeMessage,
   NO_BYTES,
   RawNode,

@@ -6,6 +6,8 @@
  * - Stored terms never decrease, and a vote never changes within its term.
  * - Linearizable reads (thesis, 6.4): a read index covers every commit before the request.
  */
+
+import { MemoryStorage } from "../scenarios/memory-storage.ts";
 import type {
   ConfState,
   Entry,
@@ -17,7 +19,7 @@ import type {
   Snapshot,
   Term,
 } from "../src/index.ts";
-import { decodeConfChange, isLocalThread, MemoryStorage, NO_BYTES, RawNode } from "../src/index.ts";
+import { decodeConfChange, isLocalThread, NO_BYTES, RawNode } from "../src/index.ts";
 
 /** An invariant does not hold: a bug in the core. */
 export class Broken extends Error {

@@ -10,10 +10,9 @@ import {
 import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
 import { type Message, OPERATIONS, type RequestOf } from "@parley/protocol";
 import { outcomeOf } from "./checkers/p7-no-errors.ts";
-import type { Sought } from "./checkers/search.ts";
 import type { ClientHost } from "./client-host.ts";
 import type { History } from "./history.ts";
-import type { Operation } from "./observer.ts";
+import type { Operation, Sought } from "./observer.ts";
 
 /** A file's first bytes stand for its picture, so whoever has both can tell that they match. */
 const PREVIEW_BYTES = 24;

@@ -5,7 +5,6 @@ import type { CallName } from "@parley/client";
 import type { LogWrite, Membership } from "@parley/cluster";
 import type { Message as ChatMessage, Event, Reason, RoomMember } from "@parley/protocol";
 import type { ConfState, Entry } from "@parley/raft";
-import type { Sought } from "./checkers/search.ts";
 
 /** A promise or property was broken. `property` names it as the paper or ARCHITECTURE.md does. */
 export interface Violation {
@@ -46,6 +45,16 @@ export interface Operation {
   readonly invokedUs: number;
   /** The highest revision that this client had been shown when it asked. */
   readonly seenRevision: number;
+}
+
+/** What a search means: all words must match. The last may be a prefix. */
+export interface Sought {
+  /** Lower case, as in the messages. The query may omit diacritics. */
+  readonly words: readonly string[];
+  /** 0 = any author. */
+  readonly authorId: number;
+  /** The most hits requested. */
+  readonly pageSize: number;
 }
 
 export type OperationKind =

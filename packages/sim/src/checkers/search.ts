@@ -2,23 +2,13 @@
 // expected result is built from applied events and membership changes.
 import type { AppliedBatch, AppliedEntry, CommittedEntry } from "@parley/chat";
 import { type Command, Event, type Message } from "@parley/protocol";
-import type { Checker, Operation, Outcome, Report } from "../observer.ts";
+import type { Checker, Operation, Outcome, Report, Sought } from "../observer.ts";
 import { commandOf } from "./first-applied.ts";
 import type { Visibility } from "./hidden-history.ts";
 
 const PROPERTY = "search";
 const NO_COMMAND = new Uint8Array(0);
 const BEGINNING_LENGTH_MIN = 2;
-
-/** All words must match. The last may be a prefix. */
-export interface Sought {
-  /** Lower case, as in the messages. The query may omit diacritics. */
-  readonly words: readonly string[];
-  /** 0 = any author. */
-  readonly authorId: number;
-  /** The most hits requested. */
-  readonly pageSize: number;
-}
 
 /** A message, and the words of its body in lower case. */
 interface Searched extends Message {

@@ -6,8 +6,8 @@ import type { Scheduler } from "../world/scheduler.ts";
 import { ABSENTEES } from "./activities/absentees.ts";
 import { ACCOUNTS } from "./activities/accounts.ts";
 import { MESSAGES } from "./activities/messages.ts";
+import { type Activity, type Company, Person } from "./activities/person.ts";
 import { ROOMS } from "./activities/rooms.ts";
-import { type Activity, Person } from "./person.ts";
 
 const ACTIVITIES = { ...ABSENTEES, ...ACCOUNTS, ...MESSAGES, ...ROOMS };
 
@@ -60,16 +60,13 @@ const WEIGHTS: Record<keyof typeof ACTIVITIES, number> = {
   "search-linearizable": 2,
 };
 
-export class People {
+export class People implements Company {
   readonly all: readonly Person[];
   readonly options: WorldOptions;
-  /** Rooms that were made, and the public ones among them. */
   readonly rooms: number[] = [];
   readonly publicRooms: number[] = [];
-  /** Secrets of the latest invites, and of the latest password reset links. */
   readonly invites: string[] = [];
   readonly links: string[] = [];
-  /** Numbers the texts, so that no two are alike. */
   texts = 0;
   readonly #random: Prng;
   readonly #scheduler: Scheduler;
@@ -87,7 +84,6 @@ export class People {
     this.#scheduler = scheduler;
   }
 
-  /** The secret of a recent invite, if any. */
   someSecret(random: Prng): string | undefined {
     return this.invites.length === 0 ? undefined : random.pick(this.invites);
   }
@@ -97,7 +93,6 @@ export class People {
     return this.links.length === 0 ? undefined : random.pick(this.links);
   }
 
-  /** The first account, but only once all have registered, so that nobody is locked out. */
   owner(): ClientHost | undefined {
     const clients = this.all.map(({ client }) => client);
     if (clients.some(({ accountId }) => accountId === 0)) return undefined;

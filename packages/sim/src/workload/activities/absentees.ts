@@ -1,6 +1,6 @@
 // What people do with accounts that can't read. Those have no client: the owner imports them, gives
 // them passwords and deactivates them, while the others write to them and leave rooms to them.
-import type { Activity, Person } from "../person.ts";
+import type { Activity, Person } from "./person.ts";
 
 const ABSENTEES_MAX = 3;
 const OWNER = 3;

@@ -1,5 +1,5 @@
 // What people do with their accounts, and the owner with the instance.
-import type { Activity } from "../person.ts";
+import type { Activity } from "./person.ts";
 
 const LINKS_MAX = 3;
 /** How many strangers forget their passwords. */

@@ -1,6 +1,6 @@
 // What people do with messages: write, change, read and search them.
 import { LIMITS, type Message } from "@parley/protocol";
-import type { Activity, Person } from "../person.ts";
+import type { Activity, Person } from "./person.ts";
 
 /** Sends of one client that may be under way: beyond it, it waits as a person would. */
 const PENDING_SENDS_MAX = 60;

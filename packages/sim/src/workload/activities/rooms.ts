@@ -1,5 +1,5 @@
 // What people do with rooms and their members.
-import type { Activity, Person } from "../person.ts";
+import type { Activity, Person } from "./person.ts";
 
 const PUBLIC = 1;
 const PRIVATE = 2;

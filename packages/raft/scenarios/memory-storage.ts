@@ -3,11 +3,11 @@
  *
  * The entries follow a *base*: the (index, term) of the last compaction or snapshot (paper, 7).
  */
-import { assert } from "./invariant.ts";
-import { LogSegment } from "./log-segment.ts";
-import type { Compacted, Storage, Unavailable } from "./storage.ts";
-import type { ConfState, Entry, HardState, Index, NodeId, Snapshot, Term } from "./types.ts";
-import { EMPTY_HARD_STATE, EMPTY_SNAPSHOT } from "./types.ts";
+import { assert } from "../src/invariant.ts";
+import { LogSegment } from "../src/log-segment.ts";
+import type { Compacted, Storage, Unavailable } from "../src/storage.ts";
+import type { ConfState, Entry, HardState, Index, NodeId, Snapshot, Term } from "../src/types.ts";
+import { EMPTY_HARD_STATE, EMPTY_SNAPSHOT } from "../src/types.ts";
 
 export class MemoryStorage implements Storage {
   #hardState: HardState = EMPTY_HARD_STATE;

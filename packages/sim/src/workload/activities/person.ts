@@ -1,8 +1,8 @@
 // One of the people, with what the activities need.
-import type { Calls } from "../calls.ts";
-import type { ClientHost } from "../client-host.ts";
-import type { Prng } from "../world/prng.ts";
-import type { People } from "./people.ts";
+import type { Calls } from "../../calls.ts";
+import type { ClientHost } from "../../client-host.ts";
+import type { WorldOptions } from "../../options.ts";
+import type { Prng } from "../../world/prng.ts";
 
 /**
  * `roomId` is one of the person's rooms. The history records a failed call, so an activity rejects
@@ -10,16 +10,35 @@ import type { People } from "./people.ts";
  */
 export type Activity = (me: Person, roomId: number) => unknown;
 
+/** What the people of one world know together. */
+export interface Company {
+  readonly all: readonly Person[];
+  readonly options: WorldOptions;
+  /** Rooms that were made, and the public ones among them. */
+  readonly rooms: number[];
+  readonly publicRooms: number[];
+  /** Secrets of the latest invites, and of the latest password reset links. */
+  readonly invites: string[];
+  readonly links: string[];
+  /** Numbers the texts, so that no two are alike. */
+  texts: number;
+  /** The secret of a recent invite, if any. */
+  someSecret(random: Prng): string | undefined;
+  /** The first account, but only once all have registered, so that nobody is locked out. */
+  owner(): ClientHost | undefined;
+  later(person: Person, act: () => unknown): void;
+}
+
 export class Person {
   readonly client: ClientHost;
   readonly calls: Calls;
   readonly random: Prng;
   readonly username: string;
-  readonly people: People;
+  readonly people: Company;
   /** Where they believe to be a member. */
   readonly rooms = new Set<number>();
 
-  constructor(client: ClientHost, people: People) {
+  constructor(client: ClientHost, people: Company) {
     this.client = client;
     this.calls = client.calls;
     this.random = client.random;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { entrySize, makeEntry } from "./entry.ts";
-import { InvariantViolation } from "./invariant.ts";
-import { MemoryStorage } from "./memory-storage.ts";
-import type { Entry, Snapshot } from "./types.ts";
-import { EMPTY_CONF_STATE, NO_BYTES, NO_LIMIT } from "./types.ts";
+import { MemoryStorage } from "../scenarios/memory-storage.ts";
+import { entrySize, makeEntry } from "../src/entry.ts";
+import { InvariantViolation } from "../src/invariant.ts";
+import type { Entry, Snapshot } from "../src/types.ts";
+import { EMPTY_CONF_STATE, NO_BYTES, NO_LIMIT } from "../src/types.ts";
 
 function run(first: number, ...terms: number[]): Entry[] {
   return terms.map((term, i) => makeEntry("EntryNormal", term, first + i));
