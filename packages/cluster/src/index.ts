@@ -1,12 +1,13 @@
-// A replicated log of bytes. Read state-machine.ts first, then node/node.ts.
+// A replicated log of bytes. Read state-machine.ts first, then node/cluster-node.ts.
+
+export { founderOf } from "./bootstrap/founding.ts";
 export * from "./config.ts";
 export { divergedText, StartupError } from "./errors.ts";
-export { founderOf } from "./membership/founding.ts";
-export type { Operation } from "./membership/leader-requests.ts";
-export { ClusterNode } from "./node/node.ts";
-export type { ReplicatedLog } from "./node/state.ts";
+export { ClusterNode } from "./node/cluster-node.ts";
+export type { ClusterMetrics } from "./node/metrics.ts";
+export type { ReplicatedLog } from "./node/running-node.ts";
 export type * from "./ports.ts";
-export type { ClusterMetrics } from "./status/metrics.ts";
+export type { Operation } from "./reconfiguration/leader-requests.ts";
 export { DIFFERS_MS, spanText } from "./time/cluster-clock.ts";
 export { RareWarnings } from "./time/rare-warnings.ts";
 export { Interval, sleep } from "./time/timers.ts";

@@ -1,4 +1,4 @@
-// What an application supplies: a state machine, its store, and the service on top of both.
+// What runs on the log supplies three things: a state machine, its store, and the application.
 // To the cluster, a command is bytes and a `Result` is a position in the log.
 import type { ClusterView, ParleyError, PeerFrame } from "@parley/protocol";
 import type { ConfState, HardState } from "@parley/raft";
@@ -47,15 +47,15 @@ export interface Disk {
   readonly state: StoredState;
 }
 
-// ---- The service -------------------------------------------------------------------------------
+// ---- The application ---------------------------------------------------------------------------
 
 export interface Batch<Result = LogPosition> {
   readonly appliedIndex: number;
   readonly entries: readonly Result[];
 }
 
-/** What runs on top of the log while the node is a member. */
-export interface Service<Result = LogPosition> {
+/** What serves clients from the log while the node is a member. */
+export interface Application<Result = LogPosition> {
   /** Called for each applied entry in order, before its proposer is told. */
   onEntry(entry: Result): void;
   onBatchEnd(): void;
@@ -67,7 +67,7 @@ export interface Service<Result = LogPosition> {
   close(graceMs: number): Promise<void>;
 }
 
-/** The service's own fields in peer frames. They may be lost, and never enter the log. */
+/** The application's own fields in peer frames. They may be lost, and never enter the log. */
 export interface Gossip {
   /** Called several times a second. */
   tell(): void;

@@ -1,4 +1,5 @@
-// A Parley server: a node of the cluster whose state machine is the chat.
+// A node of the cluster whose state machine is the chat. It builds the parts and hands them out.
+// No request passes through it.
 
 import {
   AccessCache,
@@ -17,12 +18,14 @@ import type { Replica } from "@parley/chat/service/replica";
 import {
   type ClusterMetrics,
   ClusterNode,
+  type ReplicatedLog,
   type StateMachine,
   type StoredState,
 } from "@parley/cluster";
 import { Command, encode } from "@parley/protocol";
 import { type BackupSource, backupSourceOf } from "./backup.ts";
-import { ChatReplica, type NodeServices } from "./chat-replica.ts";
+import { replicaOf } from "./replica.ts";
+import { type NodeServices, servicesOf } from "./services.ts";
 
 /** Nothing in it names an account, a room or a caller. */
 export interface NodeMetrics extends ClusterMetrics, ServiceLoad {
@@ -31,22 +34,31 @@ export interface NodeMetrics extends ClusterMetrics, ServiceLoad {
   readonly sentFileBytesMax: number;
 }
 
+/** What exists once the node is a member and has its state. */
+interface Serving {
+  readonly log: ReplicatedLog;
+  readonly replica: Replica;
+  readonly services: NodeServices;
+  readonly backupSource: BackupSource;
+}
+
 /** All that it offers is undefined until `start` resolves. */
 export class ChatNode {
   readonly #node: ClusterNode<AppliedEntry>;
-  #chat: ChatReplica | undefined;
-  #backupSource: BackupSource | undefined;
+  readonly #accessCache = new AccessCache();
+  #serving: Serving | undefined;
 
   constructor(config: NodeConfig, ports: NodePorts) {
     const { stateVersion = STATE_VERSION, setupTokenHash = new Uint8Array() } = config;
-    const accessCache = new AccessCache();
+    const accessCache = this.#accessCache;
     this.#node = new ClusterNode(
       { ...config, stateVersion, recordFields: { setupTokenHash } },
       { ...ports, store: ports.chatStore, machine: stateMachine(ports.chatStore, accessCache) },
       (log) => {
-        this.#chat = new ChatReplica(log, accessCache, config, ports);
-        this.#backupSource = backupSourceOf(log);
-        return this.#chat;
+        const { replica, application } = replicaOf(log, accessCache, ports.logger);
+        const services = servicesOf(replica, log, config, ports);
+        this.#serving = { log, replica, services, backupSource: backupSourceOf(log) };
+        return { ...application, close: (graceMs) => services.chat.close(graceMs) };
       },
     );
   }
@@ -65,27 +77,31 @@ export class ChatNode {
   }
 
   get replica(): Replica | undefined {
-    return this.#chat?.replica;
+    return this.#serving?.replica;
   }
 
   get backupSource(): BackupSource | undefined {
-    return this.#backupSource;
+    return this.#serving?.backupSource;
   }
 
   get services(): NodeServices | undefined {
-    return this.#chat?.services;
+    return this.#serving?.services;
   }
 
   /** SHA-256 of the set-up token, while the first account is still to come and needs it. */
   get awaitedSetupHash(): Uint8Array | undefined {
-    return this.#chat?.awaitedSetupHash;
+    const log = this.#serving?.log;
+    // Nobody registers on a witness.
+    if (log === undefined || log.isWitness || this.#accessCache.hasOwner) return undefined;
+    const { setupTokenHash } = log.members.record;
+    return setupTokenHash.length > 0 ? setupTokenHash : undefined;
   }
 
   metrics(): NodeMetrics | undefined {
     const cluster = this.#node.metrics();
-    if (cluster === undefined || this.#chat === undefined) return undefined;
-    const { load } = this.#chat.services.chat;
-    const { bytes, quotaBytes } = this.#chat.accessCache.fileUse;
+    if (cluster === undefined || this.#serving === undefined) return undefined;
+    const { load } = this.#serving.services.chat;
+    const { bytes, quotaBytes } = this.#accessCache.fileUse;
     return { ...load, ...cluster, sentFileBytes: bytes, sentFileBytesMax: quotaBytes };
   }
 }

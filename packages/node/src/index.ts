@@ -2,5 +2,5 @@
 
 export type { BackupSource } from "./backup.ts";
 export { ChatNode, type NodeMetrics } from "./chat-node.ts";
-export type { NodeServices } from "./chat-replica.ts";
 export type { ClusterService } from "./cluster-service.ts";
+export type { NodeServices } from "./services.ts";

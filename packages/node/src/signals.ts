@@ -13,15 +13,17 @@ const PRESENCE_KEPT_MS = 10_000;
 const TYPING_PER_FRAME_MAX = 1_000;
 const ACCOUNTS_PER_PEER_MAX = 200_000;
 
+type Needs = Pick<ReplicatedLog, "mesh" | "liveness" | "time" | "driver">;
+
 export class Signals implements Gossip {
   readonly presence = new Presence();
   readonly typingListeners: TypingListener[] = [];
-  readonly #log: ReplicatedLog;
+  readonly #log: Needs;
   /** A peer that heard nothing for a while has forgotten everything, even if its link held. */
   readonly #fullReports = new Interval(PRESENCE_KEPT_MS);
   readonly #toGreet = new Set<number>();
 
-  constructor(log: ReplicatedLog) {
+  constructor(log: Needs) {
     this.#log = log;
   }
 

@@ -1,7 +1,7 @@
 // Two servers whose histories have forked must not talk at all. The one that returns may have the
 // higher term, and Raft would then let it depose a cluster that has long gone on without it.
 import type { LogReach } from "@parley/protocol";
-import type { NodeBase } from "../node/state.ts";
+import type { Logger, MonotonicClock } from "../ports.ts";
 import { forkOf, type History } from "./history.ts";
 
 /** A hello is small. A fork further back shows in the leader's history. */
@@ -28,18 +28,23 @@ function committedOf({ spans, commit }: Log): History {
   return begun.map((span) => ({ ...span, last: Math.min(span.last, commit) }));
 }
 
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+}
+
 /** Forks in which neither side is the working cluster yet. The side that gets a majority stays. */
 export class Standoffs {
   /** By node id. */
   readonly #seen = new Map<number, { readonly text: string; readonly atMs: number }>();
 
-  add({ clock, logger }: NodeBase, nodeId: number, firstIndex: number): void {
+  add({ clock, logger }: Needs, nodeId: number, firstIndex: number): void {
     const text = `its history differs from that of n${nodeId} from entry ${firstIndex} on. Start the other servers: the side without a majority will stop`;
     if (!this.#seen.has(nodeId)) logger.error({ event: "forked", peer: nodeId, firstIndex }, text);
     this.#seen.set(nodeId, { text, atMs: clock.monotonicMs() });
   }
 
-  problem({ clock }: NodeBase): string | undefined {
+  problem({ clock }: Needs): string | undefined {
     for (const [nodeId, { atMs }] of this.#seen) {
       if (clock.monotonicMs() - atMs > REMEMBERED_MS) this.#seen.delete(nodeId);
     }

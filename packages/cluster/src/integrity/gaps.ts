@@ -2,7 +2,7 @@
 // entries can supply them. So servers with damage in different places repair each other.
 import type { LogReach, RaftMessage } from "@parley/protocol";
 import { makeMessage, type RawNode } from "@parley/raft";
-import { encodeMessage, messageFromWire } from "../peers/peer-frames.ts";
+import { encodeMessage, messageFromWire } from "../peers/raft-messages.ts";
 import type { LogPosition, LogState } from "../ports.ts";
 import { continuation } from "../positions.ts";
 import type { LogCache } from "../replication/log-cache.ts";

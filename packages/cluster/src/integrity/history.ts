@@ -1,5 +1,10 @@
-// Which term each part of a log has, kept beyond compaction. Raft takes for granted that a leader
-// has every committed entry. A disk that goes back in time can break that, and only this shows it.
+// A history says which term each part of a log has, and is kept beyond compaction. Raft takes for
+// granted that a leader has every committed entry. A disk that goes back in time can break that,
+// and then two nodes have committed different entries at one index. Comparing histories shows it.
+//
+// Terms only rise along a log. So two histories contradict each other if a span of a later term
+// begins at or before the end of a span of an earlier one. They also do if one term has two nonces,
+// which means that it had two leaders.
 import type { TermSpan } from "@parley/protocol";
 import type { LogPosition } from "../ports.ts";
 

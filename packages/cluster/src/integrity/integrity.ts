@@ -1,9 +1,13 @@
-// Stands between the core and the peers, for disks that went back in time. Read this file first.
+// Raft assumes that a disk keeps what it has synced. This class stands between the core and the
+// peers for the disks that don't (P9). Its invariant is that a node which may have lost a write
+// helps to elect nobody who lacks that write too. A node for which that is too late gets a verdict,
+// and never takes part again. DESIGN.md has the whole picture, and the rules are in these files:
 //
-//   doubt.ts      a log that may have lost writes holds back its vote, until a peer has repaired it
-//   sightings.ts  a disk that has less than its peers saw on it is condemned
-//   history.ts    so is a node with committed entries that the leader lacks
-//   forks.ts      and it is kept from talking to the others, whom it could depose
+//   doubt.ts      A log that may have lost writes withholds its vote until it is shown to be whole.
+//   gaps.ts       Any peer can supply the entries that a damaged log lacks in its middle.
+//   sightings.ts  A disk that holds less than its peers have seen on it counts as wiped.
+//   history.ts    A node with committed entries that the leader lacks has diverged.
+//   forks.ts      Nodes whose histories differ refuse each other's links.
 import {
   encode,
   LogNotes,
@@ -15,12 +19,14 @@ import {
   type Verdict,
 } from "@parley/protocol";
 import type { Message, RawNode } from "@parley/raft";
+import type { Members } from "../membership/members.ts";
 import { standingOf } from "../membership/membership.ts";
-import type { NodeBase } from "../node/state.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
-import type { LogPosition, LogState } from "../ports.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { ClusterPorts, Logger, LogPosition, LogState, MonotonicClock } from "../ports.ts";
 import { isBefore } from "../positions.ts";
 import type { Driver } from "../replication/driver.ts";
+import type { LogCache } from "../replication/log-cache.ts";
 import { Interval } from "../time/timers.ts";
 import { Doubter, type Electorate, hasHeardAll } from "./doubt.ts";
 import { forkBetween, HELLO_SPANS_MAX, type Log, Standoffs } from "./forks.ts";
@@ -33,7 +39,16 @@ import { forgotten, Sightings } from "./sightings.ts";
 /** How often a node in doubt tells its peers where its log ends, while nobody leads. */
 const REACH_MS = 250;
 
-/** One for a process. It outlives the core of a node that first had to fetch its state. */
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "logStore" | "random" | "onFatal">;
+  readonly cache: LogCache;
+  readonly members: Pick<Members, "raftId" | "membership" | "nodeIdOf">;
+  readonly mesh: Pick<PeerMesh, "peerIds" | "isUp" | "to">;
+}
+
+/** A process has one. A node that first fetches its state attaches it to two drivers in turn. */
 export class Integrity {
   readonly repairs: Repairs;
   readonly #onVerdict: (verdict: Verdict) => void;
@@ -43,7 +58,7 @@ export class Integrity {
   readonly #standoffs = new Standoffs();
   readonly #telling = new Interval(REACH_MS);
   /** Set by `attach`, before anything else is called. */
-  #node!: NodeBase;
+  #node!: Needs;
   #driver!: Driver;
   #doubter: Doubter | undefined;
   /** Of this node's committed entries. */
@@ -60,7 +75,8 @@ export class Integrity {
     this.#history = notes.spans;
   }
 
-  attach(node: NodeBase, driver: Driver): void {
+  /** Must be called before the driver starts. */
+  attach(node: Needs, driver: Driver): void {
     const { doubt } = this.#opened;
     const isFirst = this.#node === undefined;
     this.#node = node;
@@ -207,7 +223,7 @@ export class Integrity {
     return { term: raft.term, commit, isLed, spans: spans.slice(-HELLO_SPANS_MAX) };
   }
 
-  /** If so, the link must be refused. The one outside a working cluster is condemned. */
+  /** If true, the link must be refused. If only the other node has a leader, this one diverged. */
   isForkedFrom(nodeId: number, other: LogReach, isLed: boolean): boolean {
     const spans = other.spans.slice(-HELLO_SPANS_MAX);
     const firstIndex = forkBetween(this.#log(isLed), { ...other, spans });

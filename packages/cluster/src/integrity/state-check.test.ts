@@ -9,9 +9,9 @@ test("a node reads its whole state again once a day, and tells of damage", async
   const verify = vi.fn(async () => "the file is damaged");
   const clock = { monotonicMs: () => nowMs };
   const ports = { store: { verify }, random: { int: () => 0 }, clock, logger: { error() {} } };
-  const others = { mesh: { peerIds: [] }, members: {}, raft: { lead: 1 }, driver: {} };
-  // It is stopping anyway, so it doesn't look for a peer that could replace it.
-  const check = new StateCheck(fakeNode({ ports, applied: 1, isStopping: true, ...others }));
+  const others = { mesh: { peerIds: [] }, members: {}, driver: {} };
+  const stop = vi.fn();
+  const check = new StateCheck(fakeNode({ ports, applied: 1, ...others }), stop);
   const lookAt = async (hours: number) => {
     nowMs = hours * HOUR_MS;
     check.look();
@@ -20,4 +20,5 @@ test("a node reads its whole state again once a day, and tells of damage", async
   };
   expect(await lookAt(23)).toEqual([0, []]);
   expect(await lookAt(24)).toEqual([1, [expect.stringContaining("the file is damaged")]]);
+  expect(stop).toHaveBeenCalledOnce();
 });

@@ -3,11 +3,14 @@
 // group stops. Of two equal groups, nobody can tell which is right, so both only report it.
 import { encode, StateSample } from "@parley/protocol";
 import { StartupError } from "../errors.ts";
-import { stopIfReplaceable } from "../node/lifecycle.ts";
-import type { NodeState } from "../node/state.ts";
+import type { Members } from "../membership/members.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import type { Driver } from "../replication/driver.ts";
 import { HASH_INTERVAL } from "../state-machine.ts";
 import { Interval } from "../time/timers.ts";
+import type { Integrity } from "./integrity.ts";
 
 export const ROUND_MS = 5_000;
 /** A node acts once it has differed in so many rounds in a row. By then all peers have spoken. */
@@ -23,10 +26,24 @@ interface Comparison {
   readonly agreedIndex: number;
 }
 
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "store" | "random">;
+  readonly driver: Pick<Driver, "fail" | "schedulePump">;
+  readonly members: Pick<Members, "isWitness" | "nodeIdOf">;
+  readonly mesh: Pick<PeerMesh, "peerIds" | "isUp" | "to">;
+  readonly integrity: Pick<Integrity, "condemn">;
+  readonly applied: number;
+  readonly isWitness: boolean;
+  readonly isStopping: boolean;
+}
+
 export class StateCheck {
   /** Hashes that were compared with a peer's. */
   compared = 0;
-  readonly #node: NodeState;
+  readonly #node: Needs;
+  readonly #stopIfReplaceable: (damage: Error) => void;
   readonly #rounds = new Interval(ROUND_MS);
   /** Peers' samples that wait for this node to apply as much. */
   readonly #waiting = new Map<number, readonly StateSample[]>();
@@ -37,8 +54,10 @@ export class StateCheck {
   /** Why the state's file can't be trusted. */
   #damage: Error | undefined;
 
-  constructor(node: NodeState) {
+  /** `stopIfReplaceable` is called in every round for as long as the state is damaged. */
+  constructor(node: Needs, stopIfReplaceable: (damage: Error) => void) {
     this.#node = node;
+    this.#stopIfReplaceable = stopIfReplaceable;
     // Spread out, so that the servers don't all read their disks at once.
     const spreadMs = node.ports.random.int(VERIFY_MS / 24);
     this.#verifyAtMs = node.clock.monotonicMs() + VERIFY_MS - spreadMs;
@@ -56,7 +75,7 @@ export class StateCheck {
   onDamage(damage: Error): void {
     if (this.#damage === undefined) this.#node.logger.error({ event: "damaged" }, damage.message);
     this.#damage = damage;
-    stopIfReplaceable(this.#node, damage);
+    this.#stopIfReplaceable(damage);
   }
 
   receive(peerId: number, samples: readonly StateSample[]): void {

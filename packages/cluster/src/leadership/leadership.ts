@@ -1,8 +1,14 @@
 // Who leads next: quick elections when the leader is gone (P7), and leadership transfer when it
 // should not go on (thesis 3.10).
+
+import type { RawNode } from "@parley/raft";
+import type { ClusterConfig, ClusterTuning } from "../config.ts";
+import type { Members } from "../membership/members.ts";
 import { isVoter } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
-import type { Timer } from "../ports.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { ClusterPorts, Logger, MonotonicClock, Timer } from "../ports.ts";
+import type { Backpressure } from "../replication/backpressure.ts";
+import type { Driver } from "../replication/driver.ts";
 import { Interval } from "../time/timers.ts";
 
 const CAMPAIGN_AGAIN_MS = 120;
@@ -10,16 +16,32 @@ const CAMPAIGNS_MAX = 5;
 /** A leader hands over when a sync takes longer than this. */
 const DISK_STALL_MS = 1_000;
 
+interface Needs {
+  readonly config: Pick<ClusterConfig, "priority">;
+  readonly tuning: Pick<ClusterTuning, "deathNoticeDelayMsMax">;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "random">;
+  readonly raft: RawNode;
+  readonly driver: Pick<Driver, "run" | "isStopped" | "diskStallMs">;
+  readonly members: Pick<Members, "membership" | "isWitness" | "nodeIdOf">;
+  readonly liveness: Pick<PeerLiveness, "isLive">;
+  readonly backpressure: Pick<Backpressure, "isDiskLow">;
+  readonly isLeader: boolean;
+  readonly isWitness: boolean;
+  readonly isStopping: boolean;
+}
+
 export class Leadership {
   /** Leaders that this node has followed or been. */
   leadersSeen = 0;
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** If all disks are nearly full, leadership must not go round and round. */
   readonly #lowDiskHandOver = new Interval(10_000);
   #countedTerm = 0;
   #campaign: Timer | undefined;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 

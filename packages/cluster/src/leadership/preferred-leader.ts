@@ -1,21 +1,34 @@
 // Election priority. Whoever wins an election leads, and transfers leadership once a preferred
 // server has been caught up for a while. A server whose clock is off ranks below all others.
+
+import type { RawNode } from "@parley/raft";
+import type { Members } from "../membership/members.ts";
 import { isVoter } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { ClusterClock } from "../time/cluster-clock.ts";
 import { Interval, Streaks } from "../time/timers.ts";
+import type { Leadership } from "./leadership.ts";
 
 const STEADY_MS = 3_000;
 /** What the preferred server, and a majority, may lack. A transfer waits for these entries. */
 const CLOSE_ENTRIES = 256;
 
+interface Needs {
+  readonly time: ClusterClock;
+  readonly raft: Pick<RawNode, "id" | "term" | "status" | "hasCommittedInTerm">;
+  readonly members: Pick<Members, "membership" | "isWitness">;
+  readonly liveness: Pick<PeerLiveness, "isLive" | "reportOf">;
+  readonly leadership: Pick<Leadership, "handOver">;
+}
+
 export class PreferredLeader {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** Writes wait during a transfer, so a failed one is not repeated soon. */
   readonly #attempts = new Interval(15_000);
   #fit = new Streaks();
   #term = 0;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 

@@ -1,9 +1,14 @@
 // Tells a machine that is gone from a process that is busy. Both are silent, but the machine of a
 // busy process still accepts connections. Only a busy leader gets the full election timeout (P7).
+
+import type { RawNode } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
 import { electionMsOf, lookMsOf } from "../config.ts";
 import { voterIds } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { Attempt } from "../ports.ts";
+import type { Leadership } from "./leadership.ts";
 
 /** Looks without a frame before a knock, and as many again without an answer to it. */
 const LOOKS_MIN = 3;
@@ -16,13 +21,22 @@ interface Knock {
   looks: number;
 }
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly raft: Pick<RawNode, "id" | "lead" | "status">;
+  readonly mesh: Pick<PeerMesh, "knock">;
+  readonly liveness: Pick<PeerLiveness, "quorumAgeMs" | "lastContactMs">;
+  readonly leadership: Pick<Leadership, "cutOff">;
+  readonly isLeader: boolean;
+}
+
 export class SilenceWatch {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** Counted, not timed: a process that was stalled reads its input before it looks again. */
   readonly #looksMax: number;
   readonly #knocks = new Map<number, Knock>();
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
     const looks = (electionMsOf(node.tuning) * ELECTION_SHARE) / lookMsOf(node.tuning);
     this.#looksMax = Math.max(LOOKS_MIN, Math.ceil(looks));

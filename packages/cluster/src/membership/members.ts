@@ -7,7 +7,6 @@ import {
 } from "@parley/protocol";
 import type { ConfiguredNode } from "../config.ts";
 import type { Membership } from "../ports.ts";
-import type { Adoption } from "./bootstrap.ts";
 import {
   currentServers,
   isWitness,
@@ -18,6 +17,12 @@ import {
 
 /** Plenty, since a cluster adds one server at a time (P11). */
 const MET_MAX = 16;
+
+/** What a member knows of itself and of how its cluster began. */
+export interface Adoption {
+  readonly record: BootstrapRecord;
+  readonly self: ServerRecord;
+}
 
 export class Members {
   readonly record: BootstrapRecord;

@@ -3,8 +3,8 @@ import { MemberRole, type ServerRecord } from "@parley/protocol";
 import type { ConfChange, ConfState } from "@parley/raft";
 import { describe, expect, test } from "vitest";
 import type { Membership } from "../ports.ts";
-import { planOfAutopilot } from "./autopilot.ts";
-import * as plans from "./change-plan.ts";
+import { planOfAutopilot } from "../reconfiguration/autopilot.ts";
+import * as plans from "../reconfiguration/change-plan.ts";
 import {
   afterChange,
   currentServers,

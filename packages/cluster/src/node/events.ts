@@ -1,10 +1,50 @@
-// What a running node does when the leader changes, and as time passes.
-import type { NodeState } from "./state.ts";
+// What a running node does on its driver's word: when entries are applied, when the leader changes,
+// and as time passes. The parts keep no periodic timers. They are all called from here, so an idle
+// node wakes once for each heartbeat, and the order of their work can be read in one place.
+import type { DriverListener } from "../replication/driver.ts";
+import type { Batch, StoredState } from "../state-machine.ts";
+import type { RunningNode } from "./running-node.ts";
 
 /** On an idle node with the default heartbeat, chores run at every fourth look. */
 const CHORES_MS = 180;
 
-export function onLeadershipChanged(node: NodeState): void {
+export function listenerOf(node: RunningNode): DriverListener {
+  return {
+    beforeReady: () => node.proposals.flush(),
+    onReadIndex: (context, index) => node.reads.confirmed(context, index),
+    awaits: (index) => node.proposals.awaits(index) || node.reads.awaits(index),
+    onApplied: (batch) => onApplied(node, batch),
+    onInstalled: (state) => onInstalled(node, state),
+    onLeadershipChanged: () => onLeadershipChanged(node),
+    onLook: () => look(node),
+  };
+}
+
+/** The application sees each entry before its proposer does, so no answer is ahead of it (P4). */
+function onApplied(node: RunningNode, batch: Batch): void {
+  node.choresDueMs = 0;
+  node.status.invalidate();
+  for (const entry of batch.entries) {
+    node.applied = entry.index;
+    node.application.onEntry(entry);
+    node.proposals.onApplied(entry);
+  }
+  node.applied = batch.appliedIndex;
+  node.reads.onApplied();
+  node.application.onBatchEnd();
+}
+
+function onInstalled(node: RunningNode, state: StoredState): void {
+  node.status.invalidate();
+  state.restore();
+  if (state.membership !== undefined) node.members.replace(state.membership, state.membershipIndex);
+  node.application.onJump();
+  node.applied = state.appliedIndex;
+  node.proposals.onJump(state.appliedIndex);
+  node.reads.onApplied();
+}
+
+function onLeadershipChanged(node: RunningNode): void {
   node.choresDueMs = 0;
   if (node.isLeader) node.liveness.heardLeader();
   if (node.raft.lead !== 0) {
@@ -15,26 +55,31 @@ export function onLeadershipChanged(node: NodeState): void {
   node.view.publish();
 }
 
-/** Called every `lookMsOf`. */
-export function look(node: NodeState): void {
+/** A look does what is urgent: it notices failures, and retries or ends requests that wait. */
+function look(node: RunningNode): void {
   const { raft, liveness, members } = node;
   if (members.hasLeft) return;
   if (node.isLeader) liveness.leading(raft.id, members.membership);
   node.silence.look();
-  node.readiness.look();
+  if (node.readiness.look()) {
+    node.choresDueMs = 0;
+    node.view.publish(true);
+  }
   node.proposals.tick();
   node.reads.poke(false);
-  // Writes would wait as long as this node is stuck. Their clients are better off elsewhere.
+  // A node that applies nothing can answer no write, so it tells their clients to try another.
   const committed = liveness.reportOf(raft.lead)?.commitIndex ?? 0;
   if (node.backpressure.progress.look(node.applied, committed)) node.proposals.giveUp();
   const now = node.clock.monotonicMs();
   if (now < node.choresDueMs) return;
-  // Gossip is a chore, and it is all that followers hear of each other.
+  // Followers hear of each other only through the reports that the chores send. So the chores run
+  // at least three times within the silence after which a peer no longer counts as live.
   node.choresDueMs = now + Math.min(CHORES_MS, liveness.freshMs / 3);
   doChores(node);
 }
 
-function doChores(node: NodeState): void {
+/** Chores are the work that can wait for a moment. After any change, the next look does them. */
+function doChores(node: RunningNode): void {
   if (node.isLeader) {
     node.invitations.expire();
     node.configChanges.tick();
@@ -43,7 +88,7 @@ function doChores(node: NodeState): void {
   }
   node.joinRequests.answerAll(false);
   node.frames.gossip();
-  node.service.gossip.tell();
+  node.application.gossip.tell();
   node.view.publish();
   node.backpressure.checkDisk();
   node.compaction.check(node.applied);

@@ -1,20 +1,21 @@
-// How a member starts, keeps its links, stops, and leaves when it is removed.
+// How a running node starts, keeps its links, stops, and leaves when it is removed.
 import { ParleyError } from "@parley/protocol";
 import { beyondRepair, outOfTheCluster } from "../errors.ts";
 import { memberIds, standingOf } from "../membership/membership.ts";
 import type { MeshEvents } from "../peers/peer-mesh.ts";
 import { pollUntil } from "../time/timers.ts";
-import type { NodeState } from "./state.ts";
+import type { RunningNode } from "./running-node.ts";
 
 const DAMAGED_GRACE_MS = 3_000;
 const REMOVED_GRACE_MS = 2_000;
 /** By then every voter in contact with the leader knows that a removal is complete. */
 const PARTING_MS = 5_000;
 
-export function start(node: NodeState): void {
+export function start(node: RunningNode): void {
   const { driver, raft, members, mesh } = node;
   mesh.events = meshEvents(node);
   members.onChanged = () => onMembersChanged(node);
+  node.integrity.attach(node, driver);
   driver.start();
   const { voters } = members.membership;
   if (voters.length === 1 && voters[0] === raft.id) {
@@ -28,10 +29,10 @@ export function start(node: NodeState): void {
   node.settings.compare();
 }
 
-function meshEvents(node: NodeState): MeshEvents {
+function meshEvents(node: RunningNode): MeshEvents {
   const { driver, raft, members, proposals, leadership } = node;
   const resume = (peerId: number) => {
-    node.service.gossip.greet(peerId);
+    node.application.gossip.greet(peerId);
     if (raft.lead === peerId) proposals.retry();
     driver.schedulePump();
   };
@@ -70,7 +71,7 @@ function meshEvents(node: NodeState): MeshEvents {
   };
 }
 
-function onMembersChanged(node: NodeState): void {
+function onMembersChanged(node: RunningNode): void {
   const { members } = node;
   node.requests.noteApplied(members.membership.lastChangeId);
   node.status.invalidate();
@@ -87,7 +88,7 @@ function onMembersChanged(node: NodeState): void {
   node.view.publish();
 }
 
-function connect({ mesh, members }: NodeState): void {
+function connect({ mesh, members }: RunningNode): void {
   mesh.connect(members.peers(), (raftId) =>
     standingOf(members.membership, raftId) === "removed"
       ? new ParleyError("REMOVED", "this server has been removed from the cluster")
@@ -99,7 +100,7 @@ function connect({ mesh, members }: NodeState): void {
  * A removed server stops serving at once, but votes a little longer. If the leader dies now, voters
  * that do not know yet that the change is complete need that vote (P6).
  */
-function leave(node: NodeState, why: string): void {
+function leave(node: RunningNode, why: string): void {
   const { members, logger } = node;
   if (node.isHalted || members.hasLeft) return;
   members.hasLeft = true;
@@ -111,12 +112,12 @@ function leave(node: NodeState, why: string): void {
   });
   failRequests(node);
   node.view.publish(true);
-  node.service.close(REMOVED_GRACE_MS).catch((error: unknown) => {
+  node.application.close(REMOVED_GRACE_MS).catch((error: unknown) => {
     logger.error({ error: String(error) }, "failed to disconnect clients");
   });
 }
 
-export async function stop(node: NodeState, graceMs: number): Promise<void> {
+export async function stop(node: RunningNode, graceMs: number): Promise<void> {
   const { clock } = node;
   node.isStopping = true;
   const startMs = clock.monotonicMs();
@@ -124,13 +125,13 @@ export async function stop(node: NodeState, graceMs: number): Promise<void> {
     pollUntil(clock, () => node.isHalted || isDone() || clock.monotonicMs() >= startMs + ms);
   // Half of the time is kept for answering clients, whoever leads by then.
   await within(graceMs / 2, () => !node.leadership.handOver("the node is stopping"));
-  await node.service.close(Math.max(0, startMs + graceMs - clock.monotonicMs()));
+  await node.application.close(Math.max(0, startMs + graceMs - clock.monotonicMs()));
   await within(graceMs, () => node.driver.isQuiet);
   halt(node);
 }
 
 /** The state is damaged. A restart fetches a snapshot, so stop only if a peer could supply one. */
-export function stopIfReplaceable(node: NodeState, damage: Error): void {
+export function stopIfReplaceable(node: RunningNode, damage: Error): void {
   if (node.isStopping || node.members.hasLeft || !isReplaceable(node)) return;
   const { onFatal } = node.ports;
   node.logger.error({ event: "damaged" }, "this node is stopping; a restart rebuilds its state");
@@ -138,7 +139,7 @@ export function stopIfReplaceable(node: NodeState, damage: Error): void {
 }
 
 /** Whether another data node leads, or could do so without a snapshot from here. */
-function isReplaceable(node: NodeState): boolean {
+function isReplaceable(node: RunningNode): boolean {
   const { raft, members, cache, mesh, leadership } = node;
   if (!node.isLeader) return raft.lead !== 0 && !members.isWitness(raft.lead);
   const dataVoters = leadership.liveVoters().filter(({ isWitness }) => !isWitness);
@@ -146,7 +147,7 @@ function isReplaceable(node: NodeState): boolean {
 }
 
 /** Stops at once. */
-export function halt(node: NodeState): void {
+export function halt(node: RunningNode): void {
   if (node.isHalted) return;
   node.isHalted = true;
   node.isStopping = true;
@@ -157,7 +158,7 @@ export function halt(node: NodeState): void {
   failRequests(node);
 }
 
-function failRequests({ proposals, reads, requests }: NodeState): void {
+function failRequests({ proposals, reads, requests }: RunningNode): void {
   proposals.close();
   reads.close();
   requests.close();

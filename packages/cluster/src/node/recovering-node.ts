@@ -3,8 +3,8 @@
 // The membership was lost with the state, so its core has none and never campaigns.
 import { CopyRequest, encode, ParleyError, type PeerFrame } from "@parley/protocol";
 import type { Message } from "@parley/raft";
-import { encodeMessage, messageFromWire } from "../peers/peer-frames.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
+import { encodeMessage, messageFromWire } from "../peers/raft-messages.ts";
 import type { Timer } from "../ports.ts";
 import { Driver } from "../replication/driver.ts";
 import type { SnapshotOffer } from "../snapshots/snapshot-codec.ts";
@@ -13,7 +13,7 @@ import type { SnapshotConsumer } from "../snapshots/snapshot-receiver.ts";
 import { headOfWitnessSnapshot } from "../snapshots/witness-snapshot.ts";
 import type { Disk } from "../state-machine.ts";
 import { pollUntil } from "../time/timers.ts";
-import { NodeBase } from "./state.ts";
+import { NodeBase } from "./node-base.ts";
 
 /** How long a peer has to begin sending before the next one is asked. */
 const ASK_MS = 5_000;
@@ -48,6 +48,7 @@ export class RecoveringNode extends NodeBase implements SnapshotConsumer {
       // The table of servers is old, so nobody is sent away.
       if (!driver.isStopped) mesh.connect(members.peers(), () => undefined);
     };
+    this.integrity.attach(this, driver);
     driver.start();
     members.onChanged();
     this.#poll();

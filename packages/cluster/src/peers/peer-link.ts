@@ -139,7 +139,7 @@ export class PeerLink {
     this.#timer = this.#ports.clock.after(GREETING_MS_MAX, () => this.#drop("timeout", otherwise));
   }
 
-  /** False if the link is down. A field that is not urgent waits for one that is. */
+  /** Adds a field to the next frame, which only an urgent one causes. False if the link is down. */
   queue(field: number, encoded: Uint8Array, isUrgent = true): boolean {
     if (this.#state !== "up") return false;
     this.#isUrgent ||= isUrgent || this.#parts.length >= PARTS_HELD_MAX;

@@ -212,7 +212,10 @@ export class PeerMesh {
     this.#incoming.clear();
   }
 
-  /** Two reasons are about this node itself. Strangers must not be able to fill the log (P11). */
+  /**
+   * NOT_READY and DIVERGED are about this node, whose operator knows already. The other reasons are
+   * logged at most once a second, so that strangers can't fill the log (P11).
+   */
   #logRefusal(error: ParleyError, fields: object): void {
     const isOwn = error.reason === "NOT_READY" || error.reason === "DIVERGED";
     const isQuiet = isOwn || !this.#warnings.isDue(this.#ports.clock);
@@ -239,7 +242,7 @@ export class PeerMesh {
     };
   }
 
-  /** False: all that are there have greeted. */
+  /** False if there is no room, because every link belongs to a peer. */
   #makeRoom(): boolean {
     if (this.#incoming.size < INCOMING_MAX) return true;
     for (const incoming of this.#incoming) {

@@ -1,15 +1,35 @@
 // Feeds the state store one job at a time: a batch of committed entries, or a snapshot to install.
+//
+// An install replaces the state and resets the log, so it must be ordered with both. It waits for
+// the batch under way, and drops the queued entries, which the snapshot covers. The core's later
+// writes to the log are held back until it is done.
 import { decodeConfChange, type Entry, type HardState, type Message } from "@parley/raft";
+import type { Members } from "../membership/members.ts";
 import { afterChange } from "../membership/membership.ts";
-import type { NodeBase, NodeState } from "../node/state.ts";
-import type { Membership } from "../ports.ts";
+import type { ClusterPorts, Logger, Membership, MonotonicClock } from "../ports.ts";
 import type { Batch, SnapshotHead, StoredState } from "../state-machine.ts";
 import { Throttle } from "../time/timers.ts";
 import type { Driver } from "./driver.ts";
+import type { LogCache } from "./log-cache.ts";
 
 /** So many entries are worth a batch even if nobody waits for them. */
 const BATCH_ENTRIES = 64;
 const NO_BYTES = new Uint8Array(0);
+
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "store" | "machine">;
+  readonly members: Pick<Members, "membership" | "asOf" | "replace">;
+  readonly cache: Pick<LogCache, "reset">;
+}
+
+export interface ApplyListener {
+  /** Whether a write or a read waits for an entry up to `index`. */
+  awaits(index: number): boolean;
+  onApplied(batch: Batch): void;
+  onInstalled(state: StoredState): void;
+}
 
 interface Offer {
   readonly head: SnapshotHead;
@@ -24,9 +44,9 @@ interface Install extends Offer {
 }
 
 export class Applier {
-  readonly #node: NodeBase;
+  readonly #node: Needs;
   readonly #driver: Driver;
-  readonly #running: NodeState | undefined;
+  readonly #listener: ApplyListener | undefined;
   readonly #throttle: Throttle;
   /** Bounded by what the core lets be under way at once. */
   #queue: { entries: Entry[]; responses: Message[] } = { entries: [], responses: [] };
@@ -34,10 +54,11 @@ export class Applier {
   #offer: Offer | undefined;
   #install: Install | undefined;
 
-  constructor(node: NodeBase, driver: Driver, running: NodeState | undefined) {
+  /** Without a listener, committed entries are skipped instead of applied. */
+  constructor(node: Needs, driver: Driver, listener: ApplyListener | undefined) {
     this.#node = node;
     this.#driver = driver;
-    this.#running = running;
+    this.#listener = listener;
     this.#throttle = new Throttle(node.clock, () => this.next());
   }
 
@@ -79,10 +100,9 @@ export class Applier {
     const { raft } = this.#driver;
     const last = this.#queue.entries.at(-1);
     if (last === undefined) return false;
-    if (this.#running === undefined) return true;
+    if (this.#listener === undefined) return true;
     return (
-      this.#running.proposals.awaits(last.index) ||
-      this.#running.reads.awaits(last.index) ||
+      this.#listener.awaits(last.index) ||
       raft.commit - raft.applied >= BATCH_ENTRIES ||
       // An operator who has seen one membership change may ask for the next at once.
       this.#queue.entries.some(({ type }) => type !== "EntryNormal") ||
@@ -92,7 +112,7 @@ export class Applier {
 
   /** A configuration change ends its batch. */
   async #apply(entries: readonly Entry[]): Promise<void> {
-    if (this.#running === undefined) return;
+    if (this.#listener === undefined) return;
     // Once the core has a snapshot's membership, no earlier entry may change it.
     for (let from = 0; from < entries.length && this.#install === undefined; ) {
       let to = from;
@@ -107,7 +127,7 @@ export class Applier {
         confState: change && this.#applyConfChange(change),
       });
       if (this.#driver.isStopped) return;
-      onApplied(this.#running, batch);
+      this.#listener.onApplied(batch);
       from = to + 1;
     }
   }
@@ -156,31 +176,8 @@ export class Applier {
     if (this.#driver.isStopped) return;
     cache.reset(log);
     logger.info({ index: head.index, bytes: head.bytes }, "installed a snapshot");
-    if (this.#running !== undefined) onInstalled(this.#running, state);
+    this.#listener?.onInstalled(state);
   }
-}
-
-function onApplied(node: NodeState, batch: Batch): void {
-  node.choresDueMs = 0;
-  node.status.invalidate();
-  for (const entry of batch.entries) {
-    node.applied = entry.index;
-    node.service.onEntry(entry);
-    node.proposals.onApplied(entry);
-  }
-  node.applied = batch.appliedIndex;
-  node.reads.onApplied();
-  node.service.onBatchEnd();
-}
-
-function onInstalled(node: NodeState, state: StoredState): void {
-  node.status.invalidate();
-  state.restore();
-  if (state.membership !== undefined) node.members.replace(state.membership, state.membershipIndex);
-  node.service.onJump();
-  node.applied = state.appliedIndex;
-  node.proposals.onJump(state.appliedIndex);
-  node.reads.onApplied();
 }
 
 /** Undefined = unchanged. */

@@ -1,23 +1,39 @@
 // Why a node refuses writes: it is stopping or far behind, or the leader's disk or log is full.
 import { ParleyError } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
 import { shuttingDown } from "../errors.ts";
+import type { Members } from "../membership/members.ts";
 import { voterIds } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
-import type { MonotonicClock } from "../ports.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
 import { Interval } from "../time/timers.ts";
+import type { LogCompaction } from "./log-compaction.ts";
 
 const STUCK_MS = 500;
 /** The most that counts between two looks: a stalled process had no chance to apply anything. */
 const LOOK_MS_MAX = 100;
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "logStore" | "onFatal">;
+  readonly raft: Pick<RawNode, "status" | "dataFloor">;
+  readonly members: Pick<Members, "isWitness" | "nodeIdOf">;
+  readonly compaction: Pick<LogCompaction, "isFull">;
+  readonly isLeader: boolean;
+  readonly isWitness: boolean;
+  readonly isStopping: boolean;
+}
+
 export class Backpressure {
   readonly progress: ProgressWatch;
   /** The disk is down to its reserve, which is enough for a follower to go on. */
   isDiskLow = false;
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #diskChecks = new Interval(5_000);
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
     this.progress = new ProgressWatch(node.clock);
   }
@@ -57,7 +73,7 @@ export class Backpressure {
   }
 }
 
-function witnessLogFull({ raft, members }: NodeState): ParleyError {
+function witnessLogFull({ raft, members }: Needs): ParleyError {
   const { progress, config } = raft.status();
   const laggards = voterIds(config)
     .filter((id) => !members.isWitness(id) && (progress.get(id)?.match ?? 0) <= raft.dataFloor)

@@ -1,10 +1,39 @@
-// Drives the consensus core with asynchronous storage: what it has ready is written and sent in
-// parallel, and committed entries go to the applier.
+// Drives the consensus core, which does no I/O of its own. Messages and ticks go in through `step`
+// and `run`. Once in each turn of the loop, `pump` takes what came of them: writes go to the log,
+// messages to the peers and committed entries to the applier, all in parallel.
+//
+// The invariant is that nothing is promised before it is on disk (P1). The core attaches every vote
+// and acknowledgement to the write that it depends on, and the driver delivers them only once that
+// write is synced. Any exception from the core or the disk stops the node for good.
 import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, RawNode } from "@parley/raft";
-import { look, onLeadershipChanged } from "../node/events.ts";
-import type { NodeBase, NodeState } from "../node/state.ts";
-import { Applier, hardStateOf } from "./applier.ts";
+import type { ClusterTuning } from "../config.ts";
+import type { Members } from "../membership/members.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import { Applier, type ApplyListener, hardStateOf } from "./applier.ts";
+import type { LogCache } from "./log-cache.ts";
 import { Ticker } from "./ticker.ts";
+
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "random" | "logStore" | "store" | "machine" | "onFatal">;
+  readonly members: Members;
+  readonly cache: LogCache;
+  readonly applied: number;
+  readonly integrity: Screen;
+}
+
+/** Stands between the core and the peers, for a disk that may have lost writes: see integrity/. */
+interface Screen {
+  /** What the core may see of a peer's message. */
+  screen(message: Message): Message | undefined;
+  /** False for a message of the core that must go nowhere. */
+  mayPass(message: Message): boolean;
+  tick(elapsedMs: number): void;
+  /** The commit index may have moved. */
+  committed(): void;
+}
 
 interface Peers {
   /** Queues a message for a peer. `flush` follows at the end of the turn. */
@@ -12,7 +41,17 @@ interface Peers {
   flush(): void;
 }
 
-function newCore({ members, cache, applied, tuning, ports, logger }: NodeBase): RawNode {
+export interface DriverListener extends ApplyListener {
+  /** The core's output is about to be taken, so what is proposed now is part of it. */
+  beforeReady(): void;
+  onReadIndex(context: Uint8Array, index: number): void;
+  /** The leader, the term or this node's role has changed. */
+  onLeadershipChanged(): void;
+  /** Called every `lookMsOf`. */
+  onLook(): void;
+}
+
+function newCore({ members, cache, applied, tuning, ports, logger }: Needs): RawNode {
   return new RawNode({
     id: members.raftId,
     storage: cache,
@@ -47,9 +86,9 @@ export class Driver {
   readonly ticker: Ticker;
   readonly applier: Applier;
   isStopped = false;
-  readonly #node: NodeBase;
+  readonly #node: Needs;
   readonly #peers: Peers;
-  readonly #running: NodeState | undefined;
+  readonly #listener: DriverListener | undefined;
   #isPumpScheduled = false;
   #isPumping = false;
   #leadership: Pick<RawNode, "lead" | "state" | "term">;
@@ -57,20 +96,19 @@ export class Driver {
   /** In the ticker's `awakeMs`. */
   #oldestAppendMs = 0;
 
-  /** Without `running`, the node votes and stores entries, but applies nothing. */
-  constructor(node: NodeBase, peers: Peers, running?: NodeState) {
+  /** Without a listener, the node votes and stores entries, but applies nothing. */
+  constructor(node: Needs, peers: Peers, listener?: DriverListener) {
     this.#node = node;
     this.#peers = peers;
-    this.#running = running;
+    this.#listener = listener;
     this.raft = newCore(node);
     this.ticker = new Ticker(node, (ticks, isLookDue) => this.#tick(ticks, isLookDue));
-    this.applier = new Applier(node, this, running);
+    this.applier = new Applier(node, this, listener);
     const { lead, state, term } = this.raft;
     this.#leadership = { lead, state, term };
   }
 
   start(): void {
-    this.#node.integrity.attach(this.#node, this);
     this.ticker.start();
     this.schedulePump();
   }
@@ -140,7 +178,7 @@ export class Driver {
     this.#guard(() => {
       this.#node.integrity.tick(ticks * this.#node.tuning.tickMs);
       for (let i = 0; i < ticks; i += 1) this.raft.tick();
-      if (isLookDue && this.#running !== undefined) look(this.#running);
+      if (isLookDue) this.#listener?.onLook();
     });
     this.pump();
   }
@@ -167,7 +205,7 @@ export class Driver {
 
   readonly #drain = (): void => {
     do {
-      this.#running?.proposals.flush();
+      this.#listener?.beforeReady();
       while (this.raft.hasReady() && !this.isStopped) this.#handleReady();
       this.#noteLeadership();
     } while (this.raft.hasReady() && !this.isStopped);
@@ -180,13 +218,13 @@ export class Driver {
     const known = this.#leadership;
     if (lead === known.lead && state === known.state && term === known.term) return;
     this.#leadership = { lead, state, term };
-    if (this.#running !== undefined) onLeadershipChanged(this.#running);
+    this.#listener?.onLeadershipChanged();
   }
 
   #handleReady(): void {
     const ready = this.raft.ready();
     this.#node.integrity.committed();
-    for (const read of ready.readStates) this.#running?.reads.confirmed(read.context, read.index);
+    for (const read of ready.readStates) this.#listener?.onReadIndex(read.context, read.index);
     for (const message of ready.messages) {
       if (message.to === LOCAL_APPEND_THREAD) this.#append(message);
       else if (message.to === LOCAL_APPLY_THREAD) this.applier.enqueue(message);

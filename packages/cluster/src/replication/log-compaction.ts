@@ -3,9 +3,15 @@
 // Old entries go in any case, because they hold data that has since been deleted. The machine's
 // date may be wrong, so age is running time since a mark at the log's end. When the mark is old
 // enough, entries up to it go, and the next mark is set.
+
+import type { RawNode } from "@parley/raft";
 import { NO_LIMIT } from "@parley/raft";
-import type { NodeState } from "../node/state.ts";
+import type { ClusterTuning } from "../config.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
 import { Interval } from "../time/timers.ts";
+import type { LogCache } from "./log-cache.ts";
+import type { Proposals } from "./proposals.ts";
 
 /** How often the size is measured, and how soon a fruitless attempt is repeated. */
 const LOOK_MS = 1_000;
@@ -13,25 +19,44 @@ const LOOK_MS = 1_000;
 const TAIL_SHARE = 4;
 /** For a follower that is catching up, the log may grow to this multiple, or a snapshot's size. */
 const PATIENCE = 4;
-/** Followers get a third of `logAgeMs` on top. An entry just after a mark waits for two marks. */
+/**
+ * Old entries wait for a follower until the mark has this multiple of `logAgeMs`. An entry written
+ * just after a mark goes with the next one, so it stays for less than three times `logAgeMs`.
+ */
 const OVERDUE = 4 / 3;
 /** How often per `logAgeMs` the mark is saved for the next start. */
 const NOTES = 10;
 /** Without a majority, a command would wait for ever. */
 const SWEEP_MS_MAX = 5_000;
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "logStore" | "store" | "machine" | "onFatal">;
+  readonly raft: Pick<RawNode, "status" | "applied" | "dataFloor">;
+  readonly cache: LogCache;
+  readonly liveness: Pick<PeerLiveness, "isLive">;
+  readonly proposals: Pick<Proposals, "propose">;
+  readonly snapshotCache: {
+    /** The first entry that the receiver of a snapshot will need after it. */
+    readonly neededFrom: number;
+    readonly largestBytes: number;
+  };
+}
+
 export class LogCompaction {
   /** As last measured. */
   sizeBytes = 0;
   truncations = 0;
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #measuring = new Interval(LOOK_MS);
   #mark: { readonly index: number; readonly sinceMs: number };
   #notedUntilMs = Number.NEGATIVE_INFINITY;
   /** Infinite while an attempt is under way. */
   #idleUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
     const { index, ageMs } = node.cache.opened.age;
     this.#mark = { index, sinceMs: node.clock.monotonicMs() - ageMs };

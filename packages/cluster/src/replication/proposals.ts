@@ -1,14 +1,22 @@
 // The road of a write: queued, appended here or forwarded to the leader, applied here, answered.
 // All writes of one turn of the loop travel together, in the order in which they came (P3).
 //
-// A write that may have been lost on the way is queued again. That is harmless, because its command
-// carries an id (P2). The core's own forwarding is off: it loses proposals silently.
+// Each proposer is told exactly once. A write succeeds only when an entry is applied with the index
+// and the term at which it was appended. A write that may have been lost is queued again, which is
+// harmless because its command carries an id (P2). From then on it is in doubt: an earlier attempt
+// may still be committed, so no refusal may claim that nothing was written.
+//
+// The core's own forwarding is off, because it loses proposals silently.
 import { encode, ForwardReply, ForwardRequest, ParleyError, renewed } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
 import { cancelled, shuttingDown } from "../errors.ts";
-import type { NodeState } from "../node/state.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
-import type { LogPosition } from "../ports.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { ClusterPorts, LogPosition, MonotonicClock } from "../ports.ts";
 import type { Proposer } from "../state-machine.ts";
+import type { ClusterClock } from "../time/cluster-clock.ts";
+import type { Backpressure } from "./backpressure.ts";
+import type { Driver } from "./driver.ts";
 
 /** A leader answers at once, so after this long the request or its answer is lost. */
 const FORWARD_MS_MAX = 2_000;
@@ -32,8 +40,19 @@ interface Forward extends ForwardRequest {
   readonly peerId: number;
 }
 
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly time: Pick<ClusterClock, "wallMs">;
+  readonly ports: Pick<ClusterPorts, "machine">;
+  readonly raft: RawNode;
+  readonly driver: Pick<Driver, "schedulePump">;
+  readonly mesh: Pick<PeerMesh, "to">;
+  readonly backpressure: Pick<Backpressure, "forClients" | "forPeers">;
+  readonly applied: number;
+}
+
 export class Proposals {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** By id, which is the order in which they came. */
   #writes = new Map<number, Write>();
   #byIndex = new Map<number, Write>();
@@ -41,7 +60,7 @@ export class Proposals {
   #forwards: Forward[] = [];
   /** For each follower, the index of its newest write. */
   readonly #awaited = new Map<number, number>();
-  /** The queue waits for `retry`: asking again at once would spin. */
+  /** After a refusal or a loss the queue waits for `retry`, since trying at once would spin. */
   #isPaused = false;
   /** To whom writes go. */
   #leader = { id: 0, term: 0 };
@@ -50,7 +69,7 @@ export class Proposals {
   /** For metrics: writes sent to a leader, taken from followers, and queued again. */
   readonly counts = { forwarded: 0, forwardsAnswered: 0, replaced: 0 };
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 
@@ -178,7 +197,8 @@ export class Proposals {
     one.term = term;
     one.index = index;
     this.#byIndex.set(index, one);
-    // Applied before this node heard where: the same id gives the same result again.
+    // The entry was applied before the leader's answer came, so its result was missed. Proposing it
+    // again gives the same result (P2).
     if (index <= this.#node.applied) this.#lost(one);
   }
 
@@ -208,7 +228,7 @@ export class Proposals {
     else this.#finish(one).onFailed(error);
   }
 
-  /** All that is not in the new leader's log for certain goes there again. */
+  /** There is a new leader. Every write that it has not appended itself is proposed again. */
   #follow(id: number, term: number): void {
     this.#leader = { id, term };
     this.#awaited.clear();

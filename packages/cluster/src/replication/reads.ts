@@ -1,9 +1,11 @@
 // Reads that wait (P4): for a ReadIndex round (thesis 6.4), or until an entry is applied here.
 // Readers share rounds, but never join one that began before they asked.
 import { ParleyError } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
 import { shuttingDown } from "../errors.ts";
-import type { NodeState } from "../node/state.ts";
-import type { MonotonicClock, Timer } from "../ports.ts";
+import type { ClusterPorts, MonotonicClock, Timer } from "../ports.ts";
+import type { Driver } from "./driver.ts";
 
 /** After this long a round's messages may be lost, and another one begins. */
 const ROUND_MS_MAX = 150;
@@ -12,8 +14,17 @@ const CONTEXT_BYTES = RUN_BYTES + 8;
 /** Precise enough for a network deadline. */
 const SWEEP_MS = 25;
 
+interface Needs {
+  readonly tuning: Pick<ClusterTuning, "pendingReadsMax">;
+  readonly clock: MonotonicClock;
+  readonly ports: Pick<ClusterPorts, "random">;
+  readonly raft: Pick<RawNode, "readIndex">;
+  readonly driver: Pick<Driver, "run" | "schedulePump">;
+  readonly applied: number;
+}
+
 export class Reads {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** Marks this process's rounds, because an answer may outlive the process that asked. */
   readonly #run: Uint8Array;
   readonly #forRound: WaitList<number>;
@@ -23,7 +34,7 @@ export class Reads {
   #askedMs = 0;
   #isClosed = false;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
     this.#run = node.ports.random.bytes(RUN_BYTES);
     this.#forRound = new WaitList(node.clock, unconfirmed);

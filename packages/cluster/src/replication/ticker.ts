@@ -1,22 +1,28 @@
 // The one timer of an idle node. It ticks the core by elapsed time. A stalled process has not read
 // its peers' messages yet, so at most one heartbeat's time counts between two wake-ups.
+
+import type { ClusterTuning } from "../config.ts";
 import { electionMsOf, lookMsOf } from "../config.ts";
-import type { NodeBase } from "../node/state.ts";
-import type { Timer } from "../ports.ts";
+import type { MonotonicClock, Timer } from "../ports.ts";
+
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly tuning: ClusterTuning;
+}
 
 export class Ticker {
   /** Elapsed time without the stalls. */
   awakeMs = 0;
   /** How often the process was stalled for an election timeout. */
   stalls = 0;
-  readonly #node: NodeBase;
+  readonly #node: Needs;
   readonly #onWake: (ticks: number, isLookDue: boolean) => void;
   #timer: Timer | undefined;
   #tickedMs = 0;
   #lookedMs = 0;
   #stalledUntilMs = 0;
 
-  constructor(node: NodeBase, onWake: (ticks: number, isLookDue: boolean) => void) {
+  constructor(node: Needs, onWake: (ticks: number, isLookDue: boolean) => void) {
     this.#node = node;
     this.#onWake = onWake;
   }

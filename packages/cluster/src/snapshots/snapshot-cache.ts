@@ -1,10 +1,14 @@
 // The snapshots that this node keeps for others: made on demand, shared, and removed when idle.
 import { ParleyError } from "@parley/protocol";
-import type { Snapshot, Unavailable } from "@parley/raft";
+import type { RawNode, Snapshot, Unavailable } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
 import { detailOf } from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
+import type { Members } from "../membership/members.ts";
 import { memberIds } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import type { Driver } from "../replication/driver.ts";
+import type { LogCache } from "../replication/log-cache.ts";
 import type { SnapshotHead, SnapshotStore } from "../state-machine.ts";
 
 /** Copies on disk at once; one more is not made before one of them has gone (P11). */
@@ -25,8 +29,19 @@ interface CachedSnapshot {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "clock" | "random" | "logger" | "store" | "logStore">;
+  readonly raft: Pick<RawNode, "applied">;
+  readonly driver: Pick<Driver, "retryAppends">;
+  readonly cache: Pick<LogCache, "compactedIndex">;
+  readonly members: Pick<Members, "membership">;
+}
+
 export class SnapshotCache {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #onDamaged: (error: Error) => void;
   #cached: CachedSnapshot[] = [];
   #making: Promise<SnapshotHead> | undefined;
@@ -36,7 +51,7 @@ export class SnapshotCache {
   made = 0;
 
   /** `onDamaged`: the state itself is damaged, so no copy can be made. */
-  constructor(node: NodeState, onDamaged: (error: Error) => void) {
+  constructor(node: Needs, onDamaged: (error: Error) => void) {
     this.#node = node;
     this.#onDamaged = onDamaged;
   }

@@ -8,7 +8,7 @@ import {
   RaftMessage,
 } from "@parley/protocol";
 import type { ConfState, Message } from "@parley/raft";
-import { confStateToWire, encodeMessage, messageFromWire } from "../peers/peer-frames.ts";
+import { confStateToWire, encodeMessage, messageFromWire } from "../peers/raft-messages.ts";
 import type { SnapshotHead } from "../state-machine.ts";
 
 export const COPY_CHUNK_BYTES_MAX = 256 * 1024;

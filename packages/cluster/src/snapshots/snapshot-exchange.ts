@@ -1,8 +1,15 @@
 // Snapshots between this node and its peers. The core's MsgSnap leaves as a copy of the state, on a
 // stream of its own. The receiving core hears of it once the whole copy is there and verified.
 import { ParleyError } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
 import { type Message, makeMessage, type Snapshot, type Unavailable } from "@parley/raft";
-import type { NodeBase, NodeState } from "../node/state.ts";
+import type { ClusterTuning } from "../config.ts";
+import type { Members } from "../membership/members.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import type { Driver } from "../replication/driver.ts";
+import type { LogCache } from "../replication/log-cache.ts";
+import type { SnapshotCache } from "./snapshot-cache.ts";
 import type { SnapshotOffer } from "./snapshot-codec.ts";
 import type { SnapshotConsumer } from "./snapshot-receiver.ts";
 import { chunkBytesOf, SnapshotSender } from "./snapshot-sender.ts";
@@ -12,9 +19,27 @@ import { headOfWitnessSnapshot, witnessSnapshot } from "./witness-snapshot.ts";
 /** The core hears of a failed transfer this much later, and then begins again. */
 const RETRY_MS = 500;
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "transport" | "store" | "logStore">;
+  readonly raft: RawNode;
+  readonly driver: Pick<Driver, "run" | "acknowledgeSnapshot" | "applier" | "fail">;
+  readonly cache: Pick<LogCache, "compactedIndex" | "term">;
+  readonly members: Pick<Members, "membership" | "asOf" | "isWitness">;
+  readonly mesh: Pick<PeerMesh, "addressOf" | "helloTo" | "checkHello">;
+  readonly snapshotCache: SnapshotCache;
+  readonly isLeader: boolean;
+  readonly isWitness: boolean;
+  readonly isHalted: boolean;
+  /** A witness's snapshot is small, and travels in a peer frame like any other message. */
+  readonly frames: { send(message: Message): void };
+}
+
 export class SnapshotExchange implements SnapshotConsumer {
   readonly counts = { copiesSent: 0, copiesInstalled: 0 };
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** Shared by all transfers, so that heartbeats and writes keep their latency. */
   readonly #bucket: TokenBucket;
   readonly #senders = new Map<number, SnapshotSender>();
@@ -23,7 +48,7 @@ export class SnapshotExchange implements SnapshotConsumer {
   /** The core's newest MsgSnap to each peer, while it is under way. */
   readonly #newest = new Map<number, Message>();
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     const { clock, tuning } = node;
     this.#node = node;
     this.#bucket = new TokenBucket(clock, tuning.copyBytesPerSecond, chunkBytesOf(tuning));
@@ -143,7 +168,10 @@ export class SnapshotExchange implements SnapshotConsumer {
 }
 
 /** Refuses a snapshot that would eat into the disk's reserve. */
-export async function roomFor(bytes: number, node: NodeBase): Promise<ParleyError | undefined> {
+export async function roomFor(
+  bytes: number,
+  node: Pick<Needs, "ports" | "tuning">,
+): Promise<ParleyError | undefined> {
   const free = await node.ports.logStore.freeBytes();
   if (free - bytes >= node.tuning.diskReserveBytes) return undefined;
   const message = `a snapshot of ${bytes} bytes does not fit: the disk has only ${free} left`;

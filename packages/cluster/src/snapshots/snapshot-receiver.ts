@@ -76,7 +76,8 @@ export class SnapshotReceiver {
     }
     this.#current = reception;
     current?.end();
-    // The earlier copy may be whole. Once it is installed, the consumer may be another.
+    // The earlier transfer may be complete. Installing it can end a recovery and change the
+    // consumer, so the consumer is asked only afterwards.
     await current?.work;
     const refusal = await this.#readyConsumer.refusal(offer);
     if (refusal?.reason === "DISK_FULL") this.#cannotKeep(offer.head, refusal);

@@ -3,9 +3,16 @@
 import { CopyFrame, CopyProgress, CopyState, ParleyError } from "@parley/protocol";
 import type { ClusterTuning } from "../config.ts";
 import { detailOf } from "../errors.ts";
+import type { Members } from "../membership/members.ts";
 import { isVoter } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
-import type { OutgoingLink, OutgoingLinkEvents, Timer } from "../ports.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type {
+  ClusterPorts,
+  MonotonicClock,
+  OutgoingLink,
+  OutgoingLinkEvents,
+  Timer,
+} from "../ports.ts";
 import {
   COPY_CHUNK_BYTES_MAX,
   encodeBeginFrame,
@@ -26,9 +33,17 @@ export function chunkBytesOf({ copyChunkBytes }: ClusterTuning): number {
   return Math.min(copyChunkBytes, COPY_CHUNK_BYTES_MAX);
 }
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly ports: Pick<ClusterPorts, "transport" | "store">;
+  readonly mesh: Pick<PeerMesh, "helloTo" | "checkHello">;
+  readonly members: Pick<Members, "membership">;
+}
+
 export class SnapshotSender {
   resumedFrom = 0;
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #peerId: number;
   readonly #offer: SnapshotOffer;
   readonly #bucket: TokenBucket;
@@ -42,7 +57,7 @@ export class SnapshotSender {
   /** -1 until the receiver has said where to begin. */
   #received = -1;
 
-  constructor(node: NodeState, peerId: number, offer: SnapshotOffer, bucket: TokenBucket) {
+  constructor(node: Needs, peerId: number, offer: SnapshotOffer, bucket: TokenBucket) {
     this.#node = node;
     this.#peerId = peerId;
     this.#offer = offer;

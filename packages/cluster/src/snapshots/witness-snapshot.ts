@@ -2,12 +2,19 @@
 // The position is at or below the data floor, since a data node may need what follows. The
 // membership is the newest, since a witness that was just added must find itself in it.
 import { messageOf, ServerRecord, WitnessState as WireState } from "@parley/protocol";
-import type { Snapshot, Unavailable } from "@parley/raft";
-import type { NodeState } from "../node/state.ts";
+import type { RawNode, Snapshot, Unavailable } from "@parley/raft";
+import type { Members } from "../membership/members.ts";
 import type { Membership, SnapshotHead } from "../ports.ts";
+import type { LogCache } from "../replication/log-cache.ts";
+
+interface Needs {
+  readonly raft: Pick<RawNode, "applied">;
+  readonly cache: Pick<LogCache, "compactedIndex" | "term">;
+  readonly members: Pick<Members, "membership" | "asOf">;
+}
 
 /** "unavailable": the witness's log cannot begin at or below `indexMax` yet. */
-export function witnessSnapshot(node: NodeState, indexMax: number): Snapshot | Unavailable {
+export function witnessSnapshot(node: Needs, indexMax: number): Snapshot | Unavailable {
   const { membership, asOf } = node.members;
   const index = Math.min(indexMax, node.raft.applied);
   if (index < Math.max(1, node.cache.compactedIndex)) return "unavailable";

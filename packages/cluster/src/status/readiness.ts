@@ -1,16 +1,30 @@
 // Whether a node has become a full member since it started. Rolling restarts wait for that. It
 // stays ready afterwards, since it serves reads without a majority too (P6).
 import { MemberRole } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
+import type { Integrity } from "../integrity/integrity.ts";
+import type { Members } from "../membership/members.ts";
 import { isVoter } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+
+interface Needs {
+  readonly tuning: Pick<ClusterTuning, "caughtUpEntries">;
+  readonly raft: Pick<RawNode, "lead" | "term" | "commit" | "hasCommittedInTerm">;
+  readonly members: Pick<Members, "raftId" | "self" | "standing" | "membership">;
+  readonly liveness: Pick<PeerLiveness, "hasQuorum" | "reportOf">;
+  readonly integrity: Pick<Integrity, "isInDoubt">;
+  readonly applied: number;
+  readonly isLeader: boolean;
+}
 
 export class Readiness {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   #hasBeenReady = false;
   /** The first commit index that a leader told this process. */
   #target: number | undefined;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 
@@ -39,12 +53,11 @@ export class Readiness {
     return report?.term === raft.term ? report.commitIndex : undefined;
   }
 
-  look(): void {
-    if (this.#hasBeenReady) return;
+  /** True if the node has just become ready. */
+  look(): boolean {
+    if (this.#hasBeenReady) return false;
     this.#target ??= this.#leaderCommit;
-    if (this.waitingFor !== undefined) return;
-    this.#hasBeenReady = true;
-    this.#node.choresDueMs = 0;
-    this.#node.view.publish(true);
+    this.#hasBeenReady = this.waitingFor === undefined;
+    return this.#hasBeenReady;
   }
 }

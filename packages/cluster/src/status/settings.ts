@@ -2,7 +2,9 @@
 // those, and every node compares.
 import type { Setting } from "@parley/protocol";
 import type { ClusterConfig } from "../config.ts";
-import type { NodeState } from "../node/state.ts";
+import type { Members } from "../membership/members.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { Logger } from "../ports.ts";
 
 /** A hello is small, and what it says is shown to operators (P11). */
 const SETTINGS_MAX = 32;
@@ -27,13 +29,20 @@ function bounded(settings: readonly Setting[]): Setting[] {
   }));
 }
 
+interface Needs {
+  readonly config: ClusterConfig;
+  readonly logger: Logger;
+  readonly members: Pick<Members, "raftId" | "servers">;
+  readonly mesh: Pick<PeerMesh, "helloOf">;
+}
+
 export class SettingsCheck {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   /** By raft id, of the members that are connected. Only the settings that differ. */
   #differing = new Map<number, Setting[]>();
   #told = new Set<string>();
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 

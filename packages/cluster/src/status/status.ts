@@ -10,12 +10,28 @@ import {
   type ServerRecord,
   type StatusResponse,
 } from "@parley/protocol";
-import type { StateType } from "@parley/raft";
+import type { RawNode, StateType } from "@parley/raft";
+import type { ClusterConfig } from "../config.ts";
 import { DOUBT_MS } from "../integrity/doubt.ts";
+import type { Integrity } from "../integrity/integrity.ts";
+import type { StateCheck } from "../integrity/state-check.ts";
+import type { Leadership } from "../leadership/leadership.ts";
+import type { Members } from "../membership/members.ts";
 import { isJoint, majorityOf, roleOf } from "../membership/membership.ts";
-import { knownVersion } from "../membership/state-versions.ts";
-import type { NodeState } from "../node/state.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import { knownVersion } from "../reconfiguration/state-versions.ts";
+import type { Backpressure } from "../replication/backpressure.ts";
+import type { Driver } from "../replication/driver.ts";
+import type { LogCache } from "../replication/log-cache.ts";
+import type { LogCompaction } from "../replication/log-compaction.ts";
+import type { SnapshotCache } from "../snapshots/snapshot-cache.ts";
+import type { SnapshotExchange } from "../snapshots/snapshot-exchange.ts";
+import type { ClusterClock } from "../time/cluster-clock.ts";
 import { Interval } from "../time/timers.ts";
+import type { Readiness } from "./readiness.ts";
+import type { SettingsCheck } from "./settings.ts";
+import type { View } from "./view.ts";
 
 const MEMBER_STATES: Record<StateType, MemberState> = {
   StateLeader: MemberState.MEMBER_STATE_LEADER,
@@ -26,8 +42,35 @@ const MEMBER_STATES: Record<StateType, MemberState> = {
 
 const PROBLEM_LENGTH_MAX = 1_000;
 
+interface Needs {
+  readonly config: Pick<ClusterConfig, "stateVersion">;
+  readonly clock: MonotonicClock;
+  readonly time: Pick<ClusterClock, "wallMs" | "clockOf">;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "machine" | "store">;
+  readonly raft: RawNode;
+  readonly driver: Pick<Driver, "ticker">;
+  readonly cache: Pick<LogCache, "compactedIndex">;
+  readonly members: Members;
+  readonly liveness: Pick<PeerLiveness, "reportOf" | "lastContactMs">;
+  readonly backpressure: Pick<Backpressure, "isDiskLow">;
+  readonly compaction: Pick<LogCompaction, "sizeBytes" | "dataFloor">;
+  readonly snapshotCache: Pick<SnapshotCache, "usage">;
+  readonly snapshots: Pick<SnapshotExchange, "inFlight">;
+  readonly integrity: Pick<Integrity, "problem" | "repairs">;
+  readonly stateCheck: Pick<StateCheck, "problems">;
+  readonly leadership: Pick<Leadership, "priority">;
+  readonly readiness: Pick<Readiness, "isReady">;
+  readonly settings: Pick<SettingsCheck, "differingOf">;
+  readonly view: Pick<View, "now">;
+  readonly applied: number;
+  readonly isLeader: boolean;
+  /** Whether a member is this node, or is live and has a link from it. */
+  reaches(raftId: number): boolean;
+}
+
 export class Status {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #measuring = new Interval(1_000);
   /** Constant between measurements, so that it causes no gossip. */
   #storage = messageOf(MemberStorage, {});
@@ -36,7 +79,7 @@ export class Status {
   #warnedOf: string | undefined;
   #cachedMatches: ReadonlyMap<number, number> | undefined;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 

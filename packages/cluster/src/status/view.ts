@@ -1,20 +1,34 @@
 // What clients are told of the cluster. Every client gets every change, so changes are kept rare.
 import type { ClusterView, MemberView, ServerRecord } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
+import type { Members } from "../membership/members.ts";
 import { isWitness, roleOf } from "../membership/membership.ts";
-import type { NodeState } from "../node/state.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { Application } from "../state-machine.ts";
+import type { ClusterClock } from "../time/cluster-clock.ts";
 
 /** A member that comes and goes is reported at most this often. */
 export const HEARD_HOLD_MS = 3_000;
 
+interface Needs {
+  readonly time: Pick<ClusterClock, "differs" | "monotonicMs">;
+  readonly raft: Pick<RawNode, "lead" | "term">;
+  readonly members: Members;
+  readonly liveness: Pick<PeerLiveness, "hasQuorum" | "staleMs">;
+  readonly application: Pick<Application, "onViewChanged">;
+  /** Whether a member is this node, or is live and has a link from it. */
+  reaches(raftId: number): boolean;
+}
+
 export class View {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #members = new MemberViews();
   /** `#nodes` is made from these, and is the same list until they change. */
   #servers: readonly ServerRecord[] | undefined;
   #nodes: ClusterView["nodes"] = [];
   #published: ClusterView | undefined;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 
@@ -38,9 +52,9 @@ export class View {
     };
   }
 
-  /** Tells the service if the view has changed. */
+  /** Tells the application if the view has changed. */
   publish(isForced = false): void {
-    const { members, time, service } = this.#node;
+    const { members, time, application } = this.#node;
     const current = members.servers().map((server) => ({
       nodeId: server.nodeId,
       role: roleOf(members.membership, server),
@@ -51,7 +65,7 @@ export class View {
     const view = this.now();
     if (!isForced && this.#published !== undefined && isSameView(view, this.#published)) return;
     this.#published = view;
-    service.onViewChanged(view);
+    application.onViewChanged(view);
   }
 }
 

@@ -1,7 +1,8 @@
 // Any server's clock may be years off, this one's too. So commands are stamped with the median of
 // the voters' clocks, and clients are told the same.
-import type { NodeState } from "../node/state.ts";
-import type { Clock, Timer } from "../ports.ts";
+
+import type { Members } from "../membership/members.ts";
+import type { Clock, ClusterPorts, Logger, Timer } from "../ports.ts";
 
 /** A difference in time that an operator should hear of. */
 export const DIFFERS_MS = 60_000;
@@ -11,12 +12,20 @@ const UNITS = [
   ["minutes", 60_000],
 ] as const;
 
+interface Needs {
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "clock" | "machine">;
+  readonly members: Pick<Members, "raftId" | "membership">;
+  /** What a peer's clock says by now, going by its last frame. */
+  readonly liveness: { clockOf(peerId: number): number | undefined };
+}
+
 export class ClusterClock implements Clock {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #own: Clock;
   #isOff = false;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
     this.#own = node.ports.clock;
   }

@@ -1,11 +1,11 @@
 import { CLUSTER_TUNING } from "../../src/config.ts";
-import type { NodeState } from "../../src/node/state.ts";
+import type { RunningNode } from "../../src/node/running-node.ts";
 import type { ClusterPorts } from "../../src/ports.ts";
 
 type Loose<T> = { readonly [Key in keyof T]?: unknown };
 
-/** A node with only what the part under test uses. Whole nodes run in chat/test/cluster. */
-export function fakeNode(parts: Loose<NodeState> & { ports?: Loose<ClusterPorts> }): NodeState {
+/** A node with only what the part under test uses. Whole nodes run in packages/node/test. */
+export function fakeNode(parts: Loose<RunningNode> & { ports?: Loose<ClusterPorts> }): RunningNode {
   const { clock, logger } = parts.ports ?? {};
-  return { tuning: CLUSTER_TUNING, clock, logger, ...parts } as NodeState;
+  return { tuning: CLUSTER_TUNING, clock, logger, ...parts } as RunningNode;
 }

@@ -66,6 +66,7 @@ export async function runningDriver(found: Partial<LogState> = {}) {
   const node = fakeNode({ members, mesh, applied: 8, cache, integrity, tuning, ports });
   const sent: Message[] = [];
   const driver = new Driver(node, { send: (message) => sent.push(message), flush() {} });
+  integrity.attach(node, driver);
   driver.start();
   return {
     ...{ driver, integrity, up, sent, verdicts, doubts, warnings },

@@ -35,7 +35,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "entries of earlier terms travel as bare commands, and so arrive in the leader's term",
     edits: [
       {
-        file: "packages/cluster/src/peers/peer-frames.ts",
+        file: "packages/cluster/src/peers/raft-messages.ts",
         search: "one.term === term && ",
         replacement: "",
       },
@@ -185,13 +185,13 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a server that lost its disk is taken back under the raft id of its old self",
     edits: [
       {
-        file: "packages/cluster/src/membership/change-plan.ts",
+        file: "packages/cluster/src/reconfiguration/change-plan.ts",
         search: `      { kind: "remove", nodeId: old.raftId },
       { kind: "add-learner", nodeId: raftId },`,
         replacement: `      { kind: "update", nodeId: old.raftId },`,
       },
       {
-        file: "packages/cluster/src/membership/change-plan.ts",
+        file: "packages/cluster/src/reconfiguration/change-plan.ts",
         search: "servers: [{ ...server, raftId, role: old.role }],",
         replacement: "servers: [{ ...server, raftId: old.raftId, role: old.role }],",
       },
@@ -241,7 +241,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a dead voter is replaced although the cluster has fewer voters than it is to have for that",
     edits: [
       {
-        file: "packages/cluster/src/membership/autopilot.ts",
+        file: "packages/cluster/src/reconfiguration/autopilot.ts",
         search: " || voters.length < votersMin) return undefined;",
         replacement: " || voters.length < Math.min(1, votersMin)) return undefined;",
       },
@@ -274,7 +274,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a new leader that has not heard of everybody yet sets the state's version back to what those know whom it hears",
     edits: [
       {
-        file: "packages/cluster/src/membership/state-versions.ts",
+        file: "packages/cluster/src/reconfiguration/state-versions.ts",
         search: "if (version <= this.#underWay()) return;",
         replacement: "if (version === this.#underWay()) return;",
       },

@@ -2,8 +2,8 @@
 // not meant to vote. If the dead server comes back, it is the next spare.
 import { MemberRole } from "@parley/protocol";
 import type { ClusterTuning } from "../config.ts";
+import { hasLiveMajority, isWitness } from "../membership/membership.ts";
 import type { Change, Situation } from "./change-plan.ts";
-import { hasLiveMajority, isWitness } from "./membership.ts";
 
 /** Undefined if nobody is dead, there is no spare, or no live majority would be left (P8). */
 export function planOfAutopilot(

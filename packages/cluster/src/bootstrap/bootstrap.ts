@@ -13,17 +13,12 @@ import {
 import type { ClusterConfig } from "../config.ts";
 import { detailOf, StartupError } from "../errors.ts";
 import { hex, uuidV4 } from "../ids.ts";
+import type { Adoption } from "../membership/members.ts";
+import { isWitness } from "../membership/membership.ts";
 import { Discovery } from "../peers/discovery.ts";
 import { checkAddressee, isFresh, type OwnHello, type Reception } from "../peers/handshake.ts";
 import type { ClusterPorts, LogPosition, NodeIdentity, Timer } from "../ports.ts";
 import { founderOf, genesisRecord, listenForMembers } from "./founding.ts";
-import { isWitness } from "./membership.ts";
-
-/** What a member knows of itself and of how its cluster began. */
-export interface Adoption {
-  readonly record: BootstrapRecord;
-  readonly self: ServerRecord;
-}
 
 export interface BootstrapEvents {
   /** This node belongs to a cluster now (or did so already). */

@@ -1,6 +1,9 @@
-// One node, from its disk to its first served request. `start` tells that story from the top.
+// One node, from its disk to its first served request. `start` tells that story from the top: open
+// the log, find the cluster, open the state, fetch it if it is lost (recovering-node.ts), and then
+// run (running-node.ts). Peers may call at any of these stages, so the greetings are here too.
 import { ParleyError, type PeerHello, Verdict } from "@parley/protocol";
 import { type ConfState, EMPTY_CONF_STATE } from "@parley/raft";
+import { Bootstrap } from "../bootstrap/bootstrap.ts";
 import type { ClusterConfig } from "../config.ts";
 import { divergedText, outOfTheCluster, StartupError, stateLost, wipedDisk } from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
@@ -8,9 +11,7 @@ import { Integrity } from "../integrity/integrity.ts";
 import { mendLog } from "../integrity/mend.ts";
 import { Repairs } from "../integrity/repairs.ts";
 import { hasSeenPeers } from "../integrity/sightings.ts";
-import { type Adoption, Bootstrap } from "../membership/bootstrap.ts";
-import { admissionOf } from "../membership/join-requests.ts";
-import { Members } from "../membership/members.ts";
+import { type Adoption, Members } from "../membership/members.ts";
 import { genesisMembership } from "../membership/membership.ts";
 import {
   checkAddressee,
@@ -21,14 +22,16 @@ import {
 } from "../peers/handshake.ts";
 import { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, LogPosition, LogState, Membership, NodeIdentity } from "../ports.ts";
+import { admissionOf } from "../reconfiguration/join-requests.ts";
 import { LogCache } from "../replication/log-cache.ts";
 import { SnapshotReceiver } from "../snapshots/snapshot-receiver.ts";
-import type { Disk, Service, StoredState } from "../state-machine.ts";
-import { type ClusterMetrics, metricsOf } from "../status/metrics.ts";
+import type { Application, Disk, StoredState } from "../state-machine.ts";
 import { sharedSettings } from "../status/settings.ts";
 import { halt, start, stop } from "./lifecycle.ts";
+import { type ClusterMetrics, metricsOf } from "./metrics.ts";
+import type { NodeParts } from "./node-base.ts";
 import { RecoveringNode } from "./recovering-node.ts";
-import { type NodeParts, NodeState, type ReplicatedLog } from "./state.ts";
+import { type ReplicatedLog, RunningNode } from "./running-node.ts";
 
 /** `Result` is what applying one entry gives. */
 export class ClusterNode<Result extends LogPosition> {
@@ -37,14 +40,14 @@ export class ClusterNode<Result extends LogPosition> {
   diverged: Verdict | undefined;
   #config: ClusterConfig;
   readonly #ports: ClusterPorts;
-  readonly #serve: (log: ReplicatedLog) => Service;
+  readonly #serve: (log: ReplicatedLog) => Application;
   readonly #mesh: PeerMesh;
   readonly #receiver: SnapshotReceiver;
   #bootstrap: Bootstrap | undefined;
   #members: Members | undefined;
   #integrity: Integrity | undefined;
   #recovering: RecoveringNode | undefined;
-  #running: NodeState | undefined;
+  #running: RunningNode | undefined;
   #abortStart: ((error: unknown) => void) | undefined;
   #isStopped = false;
   #isCondemned = false;
@@ -54,7 +57,7 @@ export class ClusterNode<Result extends LogPosition> {
   constructor(
     config: ClusterConfig,
     ports: ClusterPorts<Result>,
-    serve: (log: ReplicatedLog) => Service<Result>,
+    serve: (log: ReplicatedLog) => Application<Result>,
   ) {
     this.#config = config;
     this.#ports = ports;
@@ -128,7 +131,7 @@ export class ClusterNode<Result extends LogPosition> {
     }
 
     const parts = this.#parts({ members: this.#members, cache, integrity, applied: appliedIndex });
-    this.#running = new NodeState(parts, this.#serve);
+    this.#running = new RunningNode(parts, this.#serve);
     this.#receiver.consumer = this.#running.snapshots;
     start(this.#running);
   }
@@ -269,7 +272,7 @@ export class ClusterNode<Result extends LogPosition> {
     this.#halt();
     this.#mesh.leave(starting());
     const stored = this.#ports.logStore.condemn(Verdict.encode(verdict).finish());
-    const closed = this.#running?.service.close(0);
+    const closed = this.#running?.application.close(0);
     this.#stopping = Promise.all([stored, closed])
       .then(() => this.#obey(verdict))
       .catch(this.#ports.onFatal);

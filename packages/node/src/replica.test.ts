@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { timeLeap } from "./chat-replica.ts";
+import { timeLeap } from "./replica.ts";
 
 const NOW_MS = 1_800_000_000_000;
 const HOUR_MS = 3_600_000;

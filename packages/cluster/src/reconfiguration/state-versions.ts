@@ -1,8 +1,14 @@
 // Rolling upgrades. Members report the newest state version that they know, and the leader raises
 // the state's version once all of them know a newer one.
 import { type AdmissionRequest, ParleyError } from "@parley/protocol";
-import type { NodeState } from "../node/state.ts";
-import { isWitness } from "./membership.ts";
+import type { RawNode } from "@parley/raft";
+import type { ClusterConfig } from "../config.ts";
+import type { Members } from "../membership/members.ts";
+import { isWitness } from "../membership/membership.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { ClusterPorts, Logger } from "../ports.ts";
+import type { Driver } from "../replication/driver.ts";
+import type { ClusterClock } from "../time/cluster-clock.ts";
 
 /** How far the state's date may drift from the time while the cluster runs. */
 const DRIFT_MS_MAX = 60 * 60 * 1000;
@@ -13,13 +19,25 @@ export function knownVersion(said: number): number {
   return Math.max(said, 1);
 }
 
+interface Needs {
+  readonly config: Pick<ClusterConfig, "stateVersion">;
+  readonly time: Pick<ClusterClock, "monotonicMs" | "wallMs">;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "machine" | "logStore">;
+  readonly raft: Pick<RawNode, "term" | "propose">;
+  readonly driver: Pick<Driver, "run">;
+  readonly members: Pick<Members, "raftId" | "membership">;
+  readonly liveness: Pick<PeerLiveness, "isLive" | "reportOf">;
+  readonly isWitness: boolean;
+}
+
 export class StateVersions {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   #proposed = { term: 0, version: 0 };
   #stampedMs = Number.NEGATIVE_INFINITY;
   #notedInLog = 0;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 
@@ -84,7 +102,7 @@ export class StateVersions {
     return Math.max(term === this.#node.raft.term ? version : 0, this.#node.ports.machine.version);
   }
 
-  /** A data node that is silent may know only the first version. */
+  /** A silent data node may come back with any program, so it counts as knowing version 1. */
   #knownToAll(): number {
     const { members, liveness, config } = this.#node;
     const known = members.membership.servers

@@ -2,7 +2,7 @@
 import { messageOf, RaftConfState, RaftMessage, RaftSnapshot } from "@parley/protocol";
 import { makeMessage } from "@parley/raft";
 import { expect, test } from "vitest";
-import { encodeMessage, judgePeerMessage, messageFromWire } from "./peer-frames.ts";
+import { encodeMessage, judgePeerMessage, messageFromWire } from "./raft-messages.ts";
 
 const PEER = 2;
 const SELF = 1;

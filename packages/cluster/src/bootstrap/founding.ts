@@ -1,10 +1,15 @@
-// When may nodes with empty disks found a cluster (P9)? They also look empty when all their disks
-// were lost while servers that joined later live on. Only those servers can tell, by calling: a
-// member dials every other at least once in CALLED_WITHIN_MS, for ever.
+// Decides when nodes with empty disks may found a cluster (P9).
 //
-// So each empty node listens that long, and its hello says whether it still listens or was called.
-// The cluster is founded when all have listened and none was called. One call is enough, since the
-// other nodes may have been removed. Members that are down or cut off meanwhile go unnoticed.
+// Empty disks alone don't prove that there is no cluster yet. All the founding members may have
+// lost their disks, while servers that joined later still hold the data. A second cluster at the
+// same addresses would then hide that data from its users.
+//
+// Such survivors give themselves away, because a member keeps dialling every other member, at least
+// once in CALLED_WITHIN_MS. So each empty node first listens for that long. Its hello says whether
+// it is still listening, and whether a member has called it. The cluster is founded only when every
+// founding member has finished listening and none was called. A call to one of them is enough to
+// prevent it, since the survivors no longer dial a founder that was removed. A survivor that is
+// down or cut off for all of that time goes unnoticed.
 import { BootstrapRecord, MemberRole, messageOf } from "@parley/protocol";
 import type { ClusterConfig, ConfiguredNode } from "../config.ts";
 import type { OwnHello } from "../peers/handshake.ts";
@@ -34,12 +39,12 @@ export function listenForMembers(clock: Clock, onDone: () => void): Timer {
   return { cancel: () => timer.cancel() };
 }
 
-/** The lowest data node writes the record, since the application has a part in it. */
+/** The data node with the lowest id. A witness lacks the fields that the application adds. */
 export function founderOf(nodes: readonly ConfiguredNode[]): number {
   return Math.min(...nodes.filter(({ isWitness }) => isWitness !== true).map(({ id }) => id));
 }
 
-/** It has no settings: each founding member has them in its own file. */
+/** The record of a new cluster. It holds no settings, since each founder has its own file. */
 export function genesisRecord(
   clusterId: string,
   { nodes, recordFields }: ClusterConfig,

@@ -9,14 +9,20 @@ import {
   REASONS,
   type Reason,
 } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
 import { cancelled, shuttingDown } from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
-import type { NodeState } from "../node/state.ts";
+import type { Members } from "../membership/members.ts";
+import { isJoint, serverOfNode } from "../membership/membership.ts";
 import { PEER_FIELD } from "../peers/peer-link.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { ClusterPorts, MonotonicClock } from "../ports.ts";
+import type { Driver } from "../replication/driver.ts";
 import type { ProposeOptions } from "../state-machine.ts";
 import { sleep } from "../time/timers.ts";
 import { isReplaced } from "./change-plan.ts";
-import { isJoint, serverOfNode } from "./membership.ts";
+import type { ConfigChanges } from "./config-changes.ts";
+import type { JoinRequests } from "./join-requests.ts";
 
 type AnyOperation = NonNullable<LeaderRequest["op"]>;
 /** What an operator may ask for. */
@@ -33,14 +39,26 @@ export function waiting(waitingFor: string, waitingReason: Reason = "OUTCOME_UNK
   return { waitingFor, waitingReason };
 }
 
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly ports: Pick<ClusterPorts, "random">;
+  readonly raft: Pick<RawNode, "lead">;
+  readonly driver: Pick<Driver, "schedulePump">;
+  readonly members: Pick<Members, "self" | "standing" | "membership" | "nodeIdOf">;
+  readonly mesh: Pick<PeerMesh, "to">;
+  readonly configChanges: Pick<ConfigChanges, "answer">;
+  readonly joinRequests: Pick<JoinRequests, "admit">;
+  readonly isLeader: boolean;
+}
+
 export class LeaderRequests {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #pending = new Map<number, (reply: LeaderReply) => void>();
   readonly #appliedChanges = new Set<string>();
   #nextId = 1;
   #isClosed = false;
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 
@@ -74,7 +92,7 @@ export class LeaderRequests {
     return $case === "replaceServer" && value.oldId === members.self.nodeId;
   }
 
-  /** The leader found nothing left to do. Does this node show that too? */
+  /** The leader found nothing left to do. The caller still waits until this node shows it too. */
   #isVisible({ $case, value }: Operation): boolean {
     const { membership } = this.#node.members;
     if ($case === "addServer") return serverOfNode(membership, value.id) !== undefined;

@@ -1,9 +1,15 @@
 // The leader carries out membership changes, one at a time (P8). Operators ask for most of them.
 // By itself it promotes learners that have caught up, and runs the autopilot.
 import { MemberRole, ParleyError } from "@parley/protocol";
-import type { ConfChange, ConfChangeSingle } from "@parley/raft";
+import type { ConfChange, ConfChangeSingle, RawNode } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
 import { uuidV4 } from "../ids.ts";
-import type { NodeState } from "../node/state.ts";
+import type { Leadership } from "../leadership/leadership.ts";
+import type { Members } from "../membership/members.ts";
+import { encodeContext, isJoint, isWitness, serverOfNode } from "../membership/membership.ts";
+import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import type { Driver } from "../replication/driver.ts";
 import { Streaks } from "../time/timers.ts";
 import { planOfAutopilot } from "./autopilot.ts";
 import {
@@ -16,21 +22,38 @@ import {
   promotion,
   type Situation,
 } from "./change-plan.ts";
+import type { Invitations } from "./invitations.ts";
 import { type Answer, type Operation, waiting } from "./leader-requests.ts";
-import { encodeContext, isJoint, isWitness, serverOfNode } from "./membership.ts";
+import type { StateVersions } from "./state-versions.ts";
 
 /** How long a learner must stay caught up before it votes. */
 const STEADY_MS = 1_000;
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly ports: Pick<ClusterPorts, "random">;
+  readonly raft: RawNode;
+  readonly driver: Pick<Driver, "run" | "ticker">;
+  readonly members: Pick<Members, "raftId" | "membership" | "isWitness">;
+  readonly liveness: Pick<PeerLiveness, "lastContactMs">;
+  readonly leadership: Pick<Leadership, "handOver">;
+  readonly invitations: Pick<Invitations, "answer">;
+  readonly versions: Pick<StateVersions, "tick">;
+  /** Whether a member is this node, or is live and has a link from it. */
+  reaches(raftId: number): boolean;
+}
+
 /** Used only while this node leads. */
 export class ConfigChanges {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #caughtUp = new Streaks();
   #proposed = { changeId: "", term: 0, index: 0 };
   /** Earlier leaders' changes may stand in the log up to this index. */
   #inherited = { term: 0, index: 0 };
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 
@@ -134,7 +157,7 @@ export class ConfigChanges {
     }
   }
 
-  /** The core leaves a joint configuration when it applies an entry. But none may follow. */
+  /** The core leaves a joint configuration on applying an entry, but an idle log may get none. */
   #leaveStuckJoint(): void {
     const { raft, driver, members } = this.#node;
     const { applied, lastIndex, leadTransferee } = raft.status();

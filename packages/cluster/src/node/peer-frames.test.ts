@@ -1,8 +1,8 @@
 import { MemberState, messageOf, NodeReport } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { fakeNode } from "../../test/support/fake-node.ts";
+import { PEER_FIELD } from "../peers/peer-link.ts";
 import { PeerFrames } from "./peer-frames.ts";
-import { PEER_FIELD } from "./peer-link.ts";
 
 test("however patient a node is, its peers hear of it often enough for those that are not", () => {
   const toldMs: number[] = [];

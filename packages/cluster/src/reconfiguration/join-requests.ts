@@ -7,23 +7,44 @@ import {
   ParleyError,
   type ServerRecord,
 } from "@parley/protocol";
+import type { RawNode } from "@parley/raft";
+import type { ClusterTuning } from "../config.ts";
 import { settingsOf } from "../config.ts";
-import type { NodeState } from "../node/state.ts";
-import type { Membership } from "../ports.ts";
+import type { Members } from "../membership/members.ts";
+import { isWitness, majorityOf, serverOfNode } from "../membership/membership.ts";
+import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { Logger, Membership, MonotonicClock } from "../ports.ts";
 import { Interval } from "../time/timers.ts";
 import { planRejoin } from "./change-plan.ts";
-import { isWitness, majorityOf, serverOfNode } from "./membership.ts";
+import type { ConfigChanges } from "./config-changes.ts";
+import type { Invitations } from "./invitations.ts";
+import type { LeaderRequests } from "./leader-requests.ts";
+import type { StateVersions } from "./state-versions.ts";
 
 /** How long a server must be silent before another disk takes its place. */
 const GONE_MS = 2_000;
 
+interface Needs {
+  readonly tuning: ClusterTuning;
+  readonly clock: MonotonicClock;
+  readonly logger: Logger;
+  readonly raft: Pick<RawNode, "lead">;
+  readonly members: Pick<Members, "record" | "raftId" | "self" | "membership" | "servers">;
+  readonly mesh: Pick<PeerMesh, "joiners" | "tellJoiner">;
+  readonly requests: Pick<LeaderRequests, "send">;
+  readonly configChanges: Pick<ConfigChanges, "silentMs" | "isIdle" | "propose">;
+  readonly invitations: Pick<Invitations, "addressOf">;
+  readonly versions: Pick<StateVersions, "refusal">;
+  readonly isLeader: boolean;
+}
+
 export class JoinRequests {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #record: BootstrapRecord;
   readonly #rounds = new Interval(200);
   #lastWarning = "";
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
     this.#record = { ...node.members.record, settings: settingsOf(node.tuning) };
   }

@@ -10,7 +10,6 @@ import {
   type ServerRecord,
 } from "@parley/protocol";
 import type { ConfChangeSingle } from "@parley/raft";
-import type { Membership } from "../ports.ts";
 import {
   dataMembers,
   hasLiveMajority,
@@ -19,7 +18,8 @@ import {
   majorityOf,
   serverOfNode,
   votingRole,
-} from "./membership.ts";
+} from "../membership/membership.ts";
+import type { Membership } from "../ports.ts";
 
 /** What the leader knows of the servers, beside the membership. */
 export interface Situation {

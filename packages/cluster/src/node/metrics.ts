@@ -1,10 +1,10 @@
 // One node in plain numbers. Whoever serves them gives them names and a format.
 import { MemberRole } from "@parley/protocol";
-import type { NodeState } from "../node/state.ts";
+import type { RunningNode } from "./running-node.ts";
 
 export type ClusterMetrics = Readonly<ReturnType<typeof metricsOf>>;
 
-export function metricsOf(node: NodeState) {
+export function metricsOf(node: RunningNode) {
   const { leaderId, nodeId, term, hasQuorum, staleMs, members } = node.status.now();
   return {
     isLeader: leaderId === nodeId,

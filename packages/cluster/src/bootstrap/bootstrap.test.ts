@@ -11,8 +11,9 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { CLUSTER_TUNING, type ClusterConfig } from "../config.ts";
+import type { Adoption } from "../membership/members.ts";
 import type { ClusterPorts, LinkEnd, OutgoingLinkEvents } from "../ports.ts";
-import { type Adoption, Bootstrap } from "./bootstrap.ts";
+import { Bootstrap } from "./bootstrap.ts";
 import { LISTENING_MS } from "./founding.ts";
 
 const UUID = "0e3d8a52-6f5b-4f0c-9a53-2f4d1c7b8e90";

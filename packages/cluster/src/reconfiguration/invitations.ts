@@ -11,12 +11,17 @@ import {
   PROTOCOL_VERSION,
   type ServerRecord,
 } from "@parley/protocol";
-import type { NodeState } from "../node/state.ts";
+import type { ClusterConfig } from "../config.ts";
+import type { Members } from "../membership/members.ts";
+import { isWitness } from "../membership/membership.ts";
 import { whoListensAt } from "../peers/discovery.ts";
 import { isFresh } from "../peers/handshake.ts";
+import type { LinkPorts } from "../peers/peer-link.ts";
+import type { MonotonicClock } from "../ports.ts";
 import { planAdd } from "./change-plan.ts";
+import type { ConfigChanges } from "./config-changes.ts";
 import { type Answer, waiting } from "./leader-requests.ts";
-import { isWitness } from "./membership.ts";
+import type { StateVersions } from "./state-versions.ts";
 
 /** Counted from the last time that the operator's request was repeated. */
 const INVITATION_MS = 5_000;
@@ -34,11 +39,20 @@ interface Invitation {
   found?: PeerHello | ParleyError;
 }
 
+interface Needs {
+  readonly config: Pick<ClusterConfig, "stateVersion">;
+  readonly clock: MonotonicClock;
+  readonly members: Pick<Members, "record" | "self" | "membership" | "servers">;
+  readonly configChanges: Pick<ConfigChanges, "propose">;
+  readonly versions: Pick<StateVersions, "refusal">;
+  readonly ports: LinkPorts;
+}
+
 export class Invitations {
-  readonly #node: NodeState;
+  readonly #node: Needs;
   readonly #byNodeId = new Map<number, Invitation>();
 
-  constructor(node: NodeState) {
+  constructor(node: Needs) {
     this.#node = node;
   }
 

@@ -1,0 +1,44 @@
+// A service answers callers. There is one for each gRPC service that is not for peers, and every
+// transport leads to the same two.
+import { ChatService } from "@parley/chat/service/chat-service";
+import type { NodeConfig } from "@parley/chat/service/config";
+import type { NodePorts } from "@parley/chat/service/ports";
+import type { Replica } from "@parley/chat/service/replica";
+import type { ReplicatedLog } from "@parley/cluster";
+import { ClusterService } from "./cluster-service.ts";
+import { Operators } from "./operators.ts";
+
+export interface NodeServices {
+  /** For people and their programs. */
+  readonly chat: ChatService;
+  /** For operators. */
+  readonly cluster: ClusterService;
+}
+
+export function servicesOf(
+  replica: Replica,
+  log: ReplicatedLog,
+  config: NodeConfig,
+  ports: NodePorts,
+): NodeServices {
+  // The services see the cluster's time, never this machine's alone.
+  const shared = { ...ports, replica, clock: log.time, isWitness: log.isWitness };
+  const { setupTokenHash } = log.members.record;
+  const chat = new ChatService({
+    ...shared,
+    tuning: config.tuning,
+    nodeId: config.nodeId,
+    setupTokenHash,
+    // The record describes the instance as founded. It may have been recovered or moved since.
+    inviteOnlyByDefault: setupTokenHash.length > 0 || config.inviteOnlyByDefault,
+  });
+  const { authentication } = chat;
+  const cluster = new ClusterService({
+    ...shared,
+    snapshots: log.snapshotCache,
+    changes: log.requests,
+    operators: new Operators({ ...shared, authentication, tokenHash: config.operatorTokenHash }),
+    requiresLogin: config.statusRequiresLogin,
+  });
+  return { chat, cluster };
+}
