@@ -26,7 +26,7 @@ import {
 import { createRooms } from "./sdk-person.ts";
 import { composer, say } from "./steps/composer.ts";
 import { actOn, bodies, delivered } from "./steps/messages.ts";
-import { chooseOption, connected, openAccount, servingNode } from "./steps/shell.ts";
+import { chooseOption, connected, openAccount } from "./steps/shell.ts";
 import { choose, saved, sendFiles } from "./with-files.ts";
 
 const SUITE = { tags: "slow", timeout: 600_000 };
@@ -227,7 +227,7 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
     },
   );
 
-  test("0.1.0 has servers that work with the new page, which says what they can't do yet", async () => {
+  test("0.1.0 leaves a chat whose new page says what must wait for the last server", async () => {
     const servers = [await newServer(), await newServer(), await newServer()] as const;
     const [upgraded] = servers;
     const nodes = servers.map(({ address, dir }, at) => {
@@ -236,56 +236,54 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
     });
     const config = join(upgraded.dir, "three.yaml");
     writeFileSync(config, JSON.stringify({ nodes }));
-    for (const [at, server] of servers.entries()) {
-      const program = server === upgraded ? undefined : programBefore(FIRST_RELEASE);
-      server.run(["--id", String(at + 1), "--config", config], {}, program);
-    }
-    for (const { address } of servers) {
-      await expect
-        .poll(() => statusOf(address))
-        .toMatchObject({ stateVersion: FIRST_RELEASE.stateVersion });
-    }
-    const { page, ben, roomId } = await smallTeam(upgraded);
-    const tryEverything = async (word: string) => {
-      await expectPageOf(page);
-      await connected(page);
-      for (const line of ["/my-status Away", "/dm ben,cleo hello"]) {
-        await composer(page).fill(line);
-        await composer(page).press("Enter");
-        await page.getByRole("alert").getByText(NOT_YET).waitFor();
-        expect(await composer(page).inputValue()).toBe(line);
+    const start = async (some: readonly LoneServer[], program?: string) => {
+      for (const [at, server] of some.entries()) {
+        server.run(["--id", String(at + 1), "--config", config], {}, program);
       }
-      await say(page, "/saved");
-      await page
-        .getByRole("dialog")
-        .getByText(word === "old" ? NOT_YET : /Nothing saved|upgraded/)
-        .waitFor();
-      await page.keyboard.press("Escape");
-      await openAccount(page);
-      await page.getByLabel("Display name").fill(`Ada ${word}`);
-      await page.keyboard.press("Enter");
-      await page.getByText("Name updated.").waitFor();
-      await page.getByText("Not available on this server.").waitFor();
-      expect(await page.getByRole("button", NEW_FEATURES).count()).toBe(0);
-      expect(await page.getByRole("alert").allTextContents()).toEqual([]);
-      await page.keyboard.press("Escape");
-      await attach(page, `${word}.txt`);
-      await say(page, `${word} server`);
-      await delivered(page, `${word} server`);
-      expect(String(await saved(page, `${word}.txt`))).toBe(`${word}.txt`);
-      await ben.send(roomId, `${word} answer, @ada`);
-      const answer = page.locator(".message", { hasText: `${word} answer` });
-      await actOn(answer, "React with 👍");
-      await answer.getByRole("button", { name: "👍, 1" }).waitFor();
-      await answer.getByRole("button", { name: `@Ada ${word}` }).hover();
-      await answer.getByRole("button", { name: "More actions" }).click();
-      expect(await page.getByRole("menu").textContent()).not.toMatch(NEW_FEATURES.name);
-      await page.keyboard.press("Escape");
+      for (const { address } of some) {
+        await expect
+          .poll(() => statusOf(address))
+          .toMatchObject({ hasQuorum: true, stateVersion: FIRST_RELEASE.stateVersion });
+      }
     };
-    await tryEverything("new");
-    await upgraded.stop();
-    await page.reload();
-    expect(await servingNode(page)).not.toBe(1);
-    await tryEverything("old");
+    await start(servers, programBefore(FIRST_RELEASE));
+    await Promise.all(servers.map((server) => server.stop()));
+    // The third server stays down, so the state keeps its version.
+    await start(servers.slice(0, 2));
+    const { page, ben, roomId } = await smallTeam(upgraded);
+    await expectPageOf(page);
+    await connected(page);
+    for (const line of ["/my-status Away", "/dm ben,cleo hello"]) {
+      await composer(page).fill(line);
+      await composer(page).press("Enter");
+      await page.getByRole("alert").getByText(NOT_YET).waitFor();
+      expect(await composer(page).inputValue()).toBe(line);
+    }
+    await say(page, "/saved");
+    await page
+      .getByRole("dialog")
+      .getByText(/Nothing saved|upgraded/)
+      .waitFor();
+    await page.keyboard.press("Escape");
+    await openAccount(page);
+    await page.getByLabel("Display name").fill("Ada new");
+    await page.keyboard.press("Enter");
+    await page.getByText("Name updated.").waitFor();
+    await page.getByText("Not available on this server.").waitFor();
+    expect(await page.getByRole("button", NEW_FEATURES).count()).toBe(0);
+    expect(await page.getByRole("alert").allTextContents()).toEqual([]);
+    await page.keyboard.press("Escape");
+    await attach(page, "new.txt");
+    await say(page, "new server");
+    await delivered(page, "new server");
+    expect(String(await saved(page, "new.txt"))).toBe("new.txt");
+    await ben.send(roomId, "new answer, @ada");
+    const answer = page.locator(".message", { hasText: "new answer" });
+    await actOn(answer, "React with 👍");
+    await answer.getByRole("button", { name: "👍, 1" }).waitFor();
+    await answer.getByRole("button", { name: "@Ada new" }).hover();
+    await answer.getByRole("button", { name: "More actions" }).click();
+    expect(await page.getByRole("menu").textContent()).not.toMatch(NEW_FEATURES.name);
+    await page.keyboard.press("Escape");
   });
 });

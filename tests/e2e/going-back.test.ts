@@ -1,5 +1,6 @@
-// A rolling upgrade from each release, while people write. Until the last server is upgraded, any
-// of them can be downgraded with its files, or lose its disk.
+// Upgrades from each release. From the last one it is a rolling upgrade, while people write. Until
+// the last server is upgraded, any of them can be downgraded with its files, or lose its disk. A
+// cluster of the first release is upgraded with all servers stopped.
 import assert from "node:assert";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +18,6 @@ import {
   HAS_HISTORY,
   LAST_RELEASE,
   programBefore,
-  RELEASES,
   type Release,
 } from "../harness/program-before.ts";
 import { ServerProcess } from "../harness/server-process.ts";
@@ -101,9 +101,11 @@ async function stateVersion({ address }: Server): Promise<number | undefined> {
   return (await statusOf(address))?.stateVersion;
 }
 
-async function upgradeFrom(release: Release): Promise<void> {
-  const before = programBefore(release);
-  const [first, second, third] = servers as [Server, Server, Server];
+const SLOW = { tags: "slow", timeout: 600_000 };
+const [first, second, third] = servers as [Server, Server, Server];
+
+/** Starts three servers of the release, and people who write to them. */
+async function startCluster(release: Release): Promise<Crowd> {
   const lines = ["compaction: {log_entries_max: 2000, log_tail_entries: 1500}", "nodes:"];
   for (const server of servers) {
     const port = await freePort();
@@ -112,12 +114,29 @@ async function upgradeFrom(release: Release): Promise<void> {
     lines.push(`  - {id: ${server.id}, ${place}}`);
   }
   writeFileSync(join(dir, "config.yaml"), lines.join("\n"));
-  for (const server of servers) run(server, before);
+  for (const server of servers) run(server, programBefore(release));
   await until(() => isSettled(first), "the cluster");
-  const addresses = servers.map(({ address }) => address);
-  crowd = await Crowd.gather({ servers: addresses, writers: 3, subscribers: 1, rooms: 2 });
+  crowd = await Crowd.gather({ servers: addresses(), writers: 3, subscribers: 1, rooms: 2 });
   vi.stubEnv("PARLEY_OPERATOR_TOKEN", crowd.token);
   await until(async () => (await stateVersion(first)) === release.stateVersion, "its version");
+  return crowd;
+}
+
+function addresses(): string[] {
+  return servers.map(({ address }) => address);
+}
+
+function untilVersionRises(): Promise<void> {
+  return until(async () => (await stateVersion(second)) === STATE_VERSION, "the version to rise");
+}
+
+test("P1–P5, P9: servers of 0.2.0 and new ones have one state, and take over each other's files", {
+  ...SLOW,
+  tags: ["slow", "ci"],
+}, async ({ skip }) => {
+  skip(!HAS_HISTORY, "it needs the project's history");
+  const people = await startCluster(LAST_RELEASE);
+  const before = programBefore(LAST_RELEASE);
 
   await change(first, undefined);
   await lead(first);
@@ -130,26 +149,40 @@ async function upgradeFrom(release: Release): Promise<void> {
   await loseDisk(second, undefined, first);
   await lead(second);
   await loseDisk(third, before, second);
-  expect(await stateVersion(second)).toBe(release.stateVersion);
+  expect(await stateVersion(second)).toBe(LAST_RELEASE.stateVersion);
 
   await change(first, undefined);
   await change(third, undefined);
-  await until(async () => (await stateVersion(second)) === STATE_VERSION, "the version to rise");
-  if (release === FIRST_RELEASE) {
+  await untilVersionRises();
+  await verify(people, addresses());
+});
+
+test(
+  "P1–P5: a new server refuses peers of 0.1.0, and says to upgrade with all stopped, which works",
+  SLOW,
+  async ({ skip }) => {
+    skip(!HAS_HISTORY, "it needs the project's history");
+    const people = await startCluster(FIRST_RELEASE);
+
+    await first.process.stop();
+    run(first, undefined);
+    const advice = "runs Parley 0.1.0, which can't run beside 0.3.0 or later: stop all servers";
+    await until(
+      () => servers.every(({ process }) => process.says(advice)),
+      "all to say what to do",
+    );
+    const count = people.acknowledged.length;
+    await until(() => people.acknowledged.length > count + 30, "the old majority to go on");
+    expect(await statusOf(first.address)).toMatchObject({ hasQuorum: false });
+
+    await Promise.all(servers.map(({ process }) => process.stop()));
+    for (const server of servers) run(server, undefined);
+    await untilVersionRises();
+    await expectBack(first);
     // Downgrades end here: the next start may convert the log.
     await until(() => existsSync(convertPath(join(dir, "n1/parley.db"))), "the log to be marked");
     await change(first, undefined);
     expect(existsSync(highWaterPath(join(dir, "n1/parley.db")))).toBe(false);
-  }
-  await verify(crowd, addresses);
-}
-
-for (const release of RELEASES) {
-  test(`P1–P5, P9: servers of ${release.version} and new ones have one state, and take over each other's files`, {
-    tags: release === LAST_RELEASE ? ["slow", "ci"] : "slow",
-    timeout: 600_000,
-  }, async ({ skip }) => {
-    skip(!HAS_HISTORY, "it needs the project's history");
-    await upgradeFrom(release);
-  });
-}
+    await verify(people, addresses());
+  },
+);

@@ -11,16 +11,16 @@ import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
 
 test.runIf(HAS_HISTORY)(
-  "accounts can be managed once the last server is upgraded",
+  "after an upgrade from 0.1.0, accounts can be managed once the last server is back",
   { tags: "slow", timeout: 400_000 },
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), "parley-people-"));
-    const [early, late] = [new ServerProcess(), new ServerProcess()];
+    const servers = [new ServerProcess(), new ServerProcess(), new ServerProcess()];
     onTestFinished(async () => {
-      await Promise.all([early.kill(), late.kill()]);
+      await Promise.all(servers.map((server) => server.kill()));
       rmSync(cwd, { recursive: true, force: true });
     });
-    const ports = [await freePort(), await freePort()];
+    const ports = [await freePort(), await freePort(), await freePort()];
     const nodes = ports.map((port, at) => ({
       id: at + 1,
       host: "127.0.0.1",
@@ -42,8 +42,12 @@ test.runIf(HAS_HISTORY)(
       "transfer-ownership bo --yes",
     ];
 
-    late.run(["--id", "2", "--config", config], {}, programBefore(FIRST_RELEASE));
-    early.run(["--id", "1", "--config", config]);
+    const start = (id: number, program?: string) =>
+      servers[id - 1]?.run(["--id", String(id), "--config", config], {}, program);
+    for (const id of [1, 2, 3]) start(id, programBefore(FIRST_RELEASE));
+    await reach(FIRST_RELEASE.stateVersion);
+    await Promise.all(servers.map((server) => server.stop()));
+    for (const id of [1, 2]) start(id);
     await reach(FIRST_RELEASE.stateVersion);
     for (const name of ["boss", "bo"]) await run(`register --username ${name}`);
     await run("login --username boss");
@@ -51,10 +55,8 @@ test.runIf(HAS_HISTORY)(
       const { stderr } = await run(`accounts ${change}`);
       expect(stderr).toMatch(/NOT_YET_SUPPORTED/);
     }
-    expect(await run("verify --deep")).toMatchObject({ code: 0 });
 
-    await late.stop();
-    late.run(["--id", "2", "--config", config]);
+    start(3);
     await reach(STATE_VERSION);
     for (const change of changes) {
       expect(await run(`accounts ${change} --username boss`)).toMatchObject({ code: 0 });

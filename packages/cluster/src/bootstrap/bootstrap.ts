@@ -18,6 +18,7 @@ import { isWitness } from "../membership/membership.ts";
 import { Discovery } from "../peers/discovery.ts";
 import { checkAddressee, isFresh, type OwnHello, type Reception } from "../peers/handshake.ts";
 import type { ClusterPorts, LogPosition, NodeIdentity, Timer } from "../ports.ts";
+import { HELLO_FIELDS } from "../releases/0.2.0.ts";
 import { founderOf, genesisRecord, listenForMembers } from "./founding.ts";
 
 export interface BootstrapEvents {
@@ -125,8 +126,8 @@ export class Bootstrap {
       listening: this.#foundingWait !== undefined,
       missedBy: this.#missedBy,
       log: undefined,
-      takesCommands: true,
       settings: [],
+      ...HELLO_FIELDS,
     };
   }
 

@@ -25,6 +25,7 @@ import { PEER_FIELD } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, Logger, LogPosition, LogState, MonotonicClock } from "../ports.ts";
 import { isBefore } from "../positions.ts";
+import { NO_REPAIR, positionsIn } from "../releases/0.2.0.ts";
 import type { Driver } from "../replication/driver.ts";
 import type { LogCache } from "../replication/log-cache.ts";
 import { Interval } from "../time/timers.ts";
@@ -104,7 +105,7 @@ export class Integrity {
       // Only programs that can repair a follower tell their history.
       return this.#leader.term === this.#raft.term
         ? `${damage}; the leader is repairing it`
-        : `${damage}, and the leader's program is too old to repair it. Run \`parley transfer-leader\``;
+        : `${damage}, and ${NO_REPAIR}`;
     }
     const electorate = this.#electorate;
     if (hasHeardAll(electorate)) {
@@ -159,7 +160,7 @@ export class Integrity {
 
   /** What the core may see of a peer's message. */
   screen(message: Message): Message | undefined {
-    const { type, term, index, logTerm, commit } = message;
+    const { type, term, index, commit } = message;
     if (!this.mayPass(message)) return undefined;
     if (term < this.#raft.term) return message;
     if (type === "MsgHeartbeat") {
@@ -167,8 +168,7 @@ export class Integrity {
       if (this.#isDamaged) return { ...message, commit: 0 };
       if (commit > this.#raft.lastIndex) this.#check({ term, index: commit, commit });
     } else if (type === "MsgApp" && index < this.#raft.commit) {
-      // The core acknowledges these unseen, and a leader of 0.2.0 tells no history.
-      this.#compare(term, historyOf([{ index, term: logTerm }, ...message.entries]));
+      this.#compare(term, historyOf(positionsIn(message)));
     }
     return this.#driver.isStopped ? undefined : message;
   }

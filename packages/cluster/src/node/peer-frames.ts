@@ -80,9 +80,7 @@ export class PeerFrames {
       return;
     }
     const isUrgent = this.#isUrgent(message);
-    const link = mesh.to(to);
-    const encoded = encodeMessage(message, link?.takesCommands);
-    const isQueued = link?.queue(PEER_FIELD.messages, encoded, isUrgent);
+    const isQueued = mesh.to(to)?.queue(PEER_FIELD.messages, encodeMessage(message), isUrgent);
     if (type === "MsgSnap") raft.reportSnapshot(to, isQueued === true);
     else if (!isQueued) raft.reportUnreachable(to);
   }

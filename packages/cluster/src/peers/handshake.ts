@@ -2,6 +2,7 @@
 import { BootstrapState, ParleyError, type PeerHello, PROTOCOL_VERSION } from "@parley/protocol";
 import { serverOfRaftId, standingOf } from "../membership/membership.ts";
 import type { IncomingLink, Membership } from "../ports.ts";
+import { refusalOfFirstRelease } from "../releases/0.1.0.ts";
 
 /** A hello without its addressee. */
 export type OwnHello = Omit<PeerHello, "toNodeId" | "toServerUuid">;
@@ -22,6 +23,8 @@ export function checkAddressee(hello: PeerHello, self: OwnHello): ParleyError | 
         "run the same version of Parley on both",
     );
   }
+  const tooOld = refusalOfFirstRelease(hello);
+  if (tooOld !== undefined) return tooOld;
   const isForeign = hello.clusterId !== "" && hello.clusterId !== self.clusterId;
   if (isForeign && self.clusterId !== "") return otherCluster(hello, self.clusterId);
   if (hello.toNodeId !== 0 && hello.toNodeId !== self.nodeId) {

@@ -76,8 +76,6 @@ type LinkState = "down" | "dialing" | "greeting" | "up" | "closed";
 export class PeerLink {
   readonly peerId: number;
   readonly address: string;
-  /** From the peer's hello on this link: it may come back with an older program. */
-  takesCommands = false;
   /** The term whose history the peer has been sent on this link. */
   toldTerm = 0;
   readonly #ports: LinkPorts;
@@ -200,7 +198,6 @@ export class PeerLink {
     }
     this.#timer?.cancel();
     this.#state = "up";
-    this.takesCommands = frame.hello.takesCommands;
     this.toldTerm = 0;
     this.#upSinceMs = this.#ports.clock.monotonicMs();
     this.#parts = [];

@@ -67,11 +67,10 @@ test("what nobody sends does not", () => {
 });
 
 test.each([
-  ["the leader's own commands", true, [5, 5], "EntryNormal", 2],
-  ["the same for a peer with an older program", false, [5, 5], "EntryNormal", 0],
-  ["an entry of an earlier term", true, [4, 5], "EntryNormal", 0],
-  ["a change of members", true, [5], "EntryConfChangeV2", 0],
-] as const)("an append arrives as it was sent: %s", (_, takesCommands, terms, type, bare) => {
+  ["the leader's own commands", [5, 5], "EntryNormal", 2],
+  ["an entry of an earlier term", [4, 5], "EntryNormal", 0],
+  ["a change of members", [5], "EntryConfChangeV2", 0],
+] as const)("an append arrives as it was sent: %s", (_, terms, type, bare) => {
   const entries = terms.map((term, at) => ({
     type,
     term,
@@ -87,7 +86,7 @@ test.each([
     logTerm: 4,
     entries,
   });
-  const wire = RaftMessage.decode(encodeMessage(sent, takesCommands));
+  const wire = RaftMessage.decode(encodeMessage(sent));
   expect(wire.commands).toHaveLength(bare);
   expect(messageFromWire(wire)).toEqual(sent);
 });

@@ -47,11 +47,11 @@ function hasOnlyCommands({ type, term, entries }: Message): boolean {
 }
 
 /** An encoded `RaftMessage`. Storage messages never cross the network and have no number. */
-export function encodeMessage(message: Message, takesCommands = false): Uint8Array {
+export function encodeMessage(message: Message): Uint8Array {
   const type = TYPE_NUMBERS.get(message.type);
   if (type === undefined) throw new Error(`${message.type} is local and can't be sent`);
   const { snapshot, entries } = message;
-  const isBare = takesCommands && hasOnlyCommands(message);
+  const isBare = hasOnlyCommands(message);
   return encode(RaftMessage, {
     type,
     to: message.to,

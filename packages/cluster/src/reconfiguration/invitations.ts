@@ -18,6 +18,8 @@ import { whoListensAt } from "../peers/discovery.ts";
 import { isFresh } from "../peers/handshake.ts";
 import type { LinkPorts } from "../peers/peer-link.ts";
 import type { MonotonicClock } from "../ports.ts";
+import { refusalOfFirstRelease } from "../releases/0.1.0.ts";
+import { HELLO_FIELDS } from "../releases/0.2.0.ts";
 import { planAdd } from "./change-plan.ts";
 import type { ConfigChanges } from "./config-changes.ts";
 import { type Answer, waiting } from "./leader-requests.ts";
@@ -132,6 +134,7 @@ export class Invitations {
     const { role, ...self } = members.self;
     const hello = messageOf(PeerHello, {
       ...self,
+      ...HELLO_FIELDS,
       protocolVersion: PROTOCOL_VERSION,
       clusterId,
       toNodeId: id,
@@ -194,6 +197,8 @@ function unfit(
       `${it} speaks peer protocol ${hello.protocolVersion}, but this cluster speaks ${PROTOCOL_VERSION}: run the same version of Parley there.`,
     );
   }
+  const tooOld = refusalOfFirstRelease(hello);
+  if (tooOld !== undefined) return tooOld;
   if (!isFresh(hello)) {
     const whose = hello.clusterId === clusterId ? "this cluster" : `cluster ${hello.clusterId}`;
     const message = `${it} is already server ${hello.nodeId} of ${whose}: start one with an empty data directory.`;

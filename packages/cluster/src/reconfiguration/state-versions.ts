@@ -14,7 +14,7 @@ import type { ClusterClock } from "../time/cluster-clock.ts";
 const DRIFT_MS_MAX = 60 * 60 * 1000;
 const STAMP_AGAIN_MS = 10_000;
 
-/** A program from before state versions says 0, and means the first. */
+/** On the wire, 0 stands for the first version. */
 export function knownVersion(said: number): number {
   return Math.max(said, 1);
 }
