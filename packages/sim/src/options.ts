@@ -10,6 +10,7 @@ import {
   OPERATOR_GAP_US,
   sparser,
 } from "./density.ts";
+import { OLDER_STATE_VERSIONS } from "./workload/upgrade.ts";
 import type { ChatDiskOptions } from "./world/chat-disk.ts";
 import type { ClockOptions } from "./world/clock.ts";
 import type { DiskOptions } from "./world/log-disk.ts";
@@ -93,11 +94,10 @@ export interface WorldOptions extends Density {
    * At the end first only a majority is healed, and must do without the rest (P6), then everything.
    */
   readonly healsQuorumFirst: boolean;
-  /**
-   * All begin with an older program, and are upgraded one after the other from then on; undefined =
-   * all run the newest.
-   */
+  /** All begin with an older program, and are upgraded from then on; undefined = all are new. */
   readonly upgradeAfterUs: number | undefined;
+  /** The newest state version that this older program knows. */
+  readonly olderStateVersion: number;
 }
 
 /** Changes of what a seed derives. */
@@ -222,6 +222,7 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
     healsQuorumFirst: random.chance(0.4),
     asksWithoutReading: new Prng(seed).branch("asks without reading").chance(0.1),
     upgradeAfterUs: random.chance(0.4) ? random.between(2_000_000, 30_000_000) : undefined,
+    olderStateVersion: new Prng(seed).branch("older program").pick(OLDER_STATE_VERSIONS),
   };
 }
 

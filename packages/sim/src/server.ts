@@ -1,11 +1,6 @@
 // One server: a machine with its clock and disks, and on it one process of the real `Node` after
 // another. Everything that can be done to a server is a method here.
-import {
-  type AppliedBatch,
-  type CommittedEntry,
-  STATE_VERSION,
-  STATE_VERSION_FIRST,
-} from "@parley/chat";
+import { type AppliedBatch, type CommittedEntry, STATE_VERSION } from "@parley/chat";
 import type { ConfiguredNode, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
 import { ChatNode } from "@parley/node";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
@@ -75,7 +70,7 @@ export class Server {
   readonly #priority: number;
   /** Whom it asks when its disk is empty; undefined = one of the first, which know one another. */
   join: readonly string[] | undefined;
-  /** What its program knows; see RollingUpgrade. */
+  /** What its program knows; see workload/upgrade.ts. */
   stateVersion: number;
   /** Under which it is a member; 0 = its disk is empty, or it is none yet. */
   raftId = 0;
@@ -162,7 +157,8 @@ export class Server {
     this.isWitness = isWitness;
     const { scheduler, network, options, events } = world;
     const random = world.random;
-    this.stateVersion = options.upgradeAfterUs === undefined ? STATE_VERSION : STATE_VERSION_FIRST;
+    this.stateVersion =
+      options.upgradeAfterUs === undefined ? STATE_VERSION : options.olderStateVersion;
     network.addMachine(this.name);
     this.#priority = random.branch("priority").pick([0, 0, 0, 10, 20]);
     this.clock = new MachineClock(scheduler, random.branch("clock"), options.clock);

@@ -26,7 +26,7 @@ import { Guests } from "./workload/guests.ts";
 import { Intruder } from "./workload/intruder.ts";
 import { Operator } from "./workload/operator.ts";
 import { People } from "./workload/people.ts";
-import { RollingUpgrade } from "./workload/upgrade.ts";
+import { Upgrade } from "./workload/upgrade.ts";
 import { Network } from "./world/network.ts";
 import { Prng } from "./world/prng.ts";
 import { Scheduler } from "./world/scheduler.ts";
@@ -68,7 +68,7 @@ export class World {
   });
   readonly nemesis: Nemesis;
   readonly #people: People;
-  readonly #upgrade: RollingUpgrade;
+  readonly #upgrade: Upgrade;
   readonly #intruder: Intruder;
   readonly #guests: Guests;
   readonly #datagrams: DatagramMode;
@@ -142,7 +142,7 @@ export class World {
     for (const server of this.servers) {
       if (server.id > options.nodes) this.#operator.joinAll(server);
     }
-    this.#upgrade = new RollingUpgrade(
+    this.#upgrade = new Upgrade(
       this.servers,
       scheduler,
       random.branch("upgrade"),

@@ -1,4 +1,5 @@
-// A rolling upgrade, one server at a time. After its turn, a server always runs the new program.
+// An upgrade, after which a server always runs the new program. From the last release it takes one
+// server at a time. From anything older, all servers are stopped at once.
 import { STATE_VERSION } from "@parley/chat";
 import type { Coverage } from "../coverage.ts";
 import type { Server } from "../server.ts";
@@ -6,7 +7,11 @@ import type { Prng } from "../world/prng.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import type { Trace } from "../world/trace.ts";
 
-export class RollingUpgrade {
+const LAST_RELEASE = 21;
+/** The first version, and those of 0.1.0 and 0.2.0. Half of all upgrades are rolling ones. */
+export const OLDER_STATE_VERSIONS = [1, 19, LAST_RELEASE, LAST_RELEASE];
+
+export class Upgrade {
   readonly #servers: readonly Server[];
   readonly #scheduler: Scheduler;
   readonly #random: Prng;
@@ -31,6 +36,7 @@ export class RollingUpgrade {
     let atUs = afterUs;
     for (const server of this.#random.shuffled(this.#servers)) {
       this.#scheduler.after(atUs, () => this.#upgrade(server));
+      if (server.stateVersion < LAST_RELEASE) continue;
       atUs += this.#random.between(1_000_000, 5_000_000);
     }
   }
