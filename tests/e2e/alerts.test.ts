@@ -16,7 +16,7 @@ import { canMount, DISK_BYTES, IDS, type Id, ThreeServers } from "../harness/thr
 const SETTINGS = {
   tls: { dir: "certs-{id}" },
   limits: { sends_per_second: 10_000, sends_burst: 10_000 },
-  // A member that was away needs a copy of the chat, and gets it slowly.
+  // A member that was away needs a snapshot of the chat, and gets it slowly.
   compaction: { log_entries_max: 200, log_tail_entries: 20, copy_bytes_per_second: 256 * 1024 },
 };
 const PATIENTLY = { timeout: 60_000, interval: 200 };

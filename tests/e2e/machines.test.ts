@@ -105,7 +105,7 @@ describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () =
       "150",
     );
     expect(added).toContain("server 6 is a read replica, and has caught up");
-    expect(running.hasInstalledCopy(6)).toBe(true);
+    expect(running.hasInstalledSnapshot(6)).toBe(true);
     await running.done("replace-server", six, String(SLOW), "6");
     await running.settled(6, [1, 2, 3, 4, 6]);
     await running.progress();

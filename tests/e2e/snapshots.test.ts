@@ -41,7 +41,7 @@ function parley(...args: string[]): { readonly code: number | null; readonly tex
 }
 
 function scratch(): string {
-  const folder = mkdtempSync(join(tmpdir(), "parley-copies-"));
+  const folder = mkdtempSync(join(tmpdir(), "parley-snapshots-"));
   folders.push(folder);
   return folder;
 }
@@ -83,7 +83,7 @@ async function oneLeftBehind(subscribers: number) {
   return { running, talkers, leader, away };
 }
 
-describe("copies of the chat file", () => {
+describe("snapshots of the chat file", () => {
   test("P1, P5, P7: a follower that the log can't catch up comes back under load, killed once on the way", {
     tags: "slow",
     timeout: 300_000,
@@ -96,14 +96,14 @@ describe("copies of the chat file", () => {
     const incoming = `${running.node(away).db_path}-incoming`;
     await until(
       () => existsSync(incoming) && statSync(incoming).size > 0,
-      "the copy to begin to come",
+      "the snapshot to begin to come",
       120_000,
     );
     running.kill(away);
     await running.waitDead(away);
     expect(isInstalled()).toBe(false);
     await running.restart(away);
-    await until(isInstalled, "the copy to be installed", 120_000);
+    await until(isInstalled, "the snapshot to be installed", 120_000);
     await until(async () => {
       const [own, other] = [await appliedIndex(running, away), await appliedIndex(running, leader)];
       return own > 0 && other - own < 200;
@@ -125,12 +125,12 @@ describe("copies of the chat file", () => {
     expect(status.text).toMatch(/KiB|MiB/);
   });
 
-  test("P7, P9: a leader whose chat file is damaged can't give a copy: it hands over and stops, and comes back with another's", {
+  test("P7, P9: a leader whose chat file is damaged can't give a snapshot: it hands over and stops, and comes back with another's", {
     tags: "slow",
     timeout: 300_000,
   }, async () => {
     const { running, talkers, leader, away } = await oneLeftBehind(1);
-    // Nobody reads the page until a copy is made.
+    // Nobody reads the page until a snapshot is made.
     await talkers.finishWriting();
     await until(() => isIndexed(running.node(leader).db_path), "its index to catch up");
     damageMessagesPage(running.node(leader).db_path);
@@ -140,7 +140,7 @@ describe("copies of the chat file", () => {
     expect(logOf(running, leader)).toContain("handing over leadership");
     await until(
       () => logOf(running, away).includes("installed a snapshot"),
-      "another leader's copy to be installed",
+      "another leader's snapshot to be installed",
       120_000,
     );
     await running.restart(leader);

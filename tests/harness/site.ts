@@ -250,7 +250,7 @@ export class Site {
   }
 
   /** Whether this server ever installed a snapshot. */
-  hasInstalledCopy(id: number): boolean {
+  hasInstalledSnapshot(id: number): boolean {
     return this.#servers.get(id)?.says("installed a snapshot") === true;
   }
 

@@ -31,9 +31,9 @@ export const CLUSTER_TUNING = {
   logAgeMs: 7.5 * 60 * 60 * 1000,
   /** What compaction leaves for followers that are a little behind. */
   logTailEntries: 10_000,
-  /** Shared by all snapshots that leave this node. */
+  /** Shared by all snapshots that leave this node. The released settings call them copies. */
   copyBytesPerSecond: 32 * 1024 * 1024,
-  /** Capped by COPY_CHUNK_BYTES_MAX. */
+  /** Capped by CHUNK_BYTES_MAX. */
   copyChunkBytes: 256 * 1024,
   /** A snapshot that is unused for this long is removed. */
   copyIdleMs: 60_000,

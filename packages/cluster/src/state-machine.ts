@@ -122,14 +122,14 @@ export interface StateStore<Result = LogPosition> {
   /** Reads the whole state, and resolves with any damage in words. The next start repairs it. */
   verify(): Promise<string | undefined>;
   sizeBytes(): Promise<number>;
-  readonly copies: SnapshotStore;
+  readonly snapshots: SnapshotStore;
   close(): Promise<void>;
 }
 
 /** Describes a snapshot, which is a copy of the state's file, so a receiver can verify it. */
 export interface SnapshotHead extends LogPosition {
-  /** Names these very bytes: a transfer may only resume from the same copy. */
-  readonly copyId: string;
+  /** Names these very bytes: a transfer may only resume from the same snapshot. */
+  readonly snapshotId: string;
   readonly confState: ConfState;
   readonly bytes: number;
   readonly sha256: Uint8Array;
@@ -155,14 +155,14 @@ export interface SnapshotStore {
    * Copies and verifies the applied state while applying goes on. If the state itself is damaged,
    * it rejects with an error whose `kind` is "corrupt", and the next start verifies the state.
    */
-  make(copyId: string): Promise<SnapshotHead>;
-  read(copyId: string, offset: number, length: number): Promise<SnapshotPiece>;
-  remove(copyId: string): Promise<void>;
-  /** Drops any other partial copy. Resolves with the bytes that an earlier attempt left. */
+  make(snapshotId: string): Promise<SnapshotHead>;
+  read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece>;
+  remove(snapshotId: string): Promise<void>;
+  /** Drops any other partial snapshot. Resolves with the bytes that an earlier attempt left. */
   receive(head: SnapshotHead): Promise<number>;
   /** Rejects if the checksum is wrong. */
   write(offset: number, piece: SnapshotPiece): Promise<void>;
-  /** Makes the received copy durable and verifies it. A bad one is dropped. */
+  /** Makes the received snapshot durable and verifies it. A bad one is dropped. */
   finish(head: SnapshotHead): Promise<void>;
   /** Drops what was received. */
   discard(): Promise<void>;

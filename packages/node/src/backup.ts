@@ -21,9 +21,9 @@ const POLL_MS = 5;
 
 export type SnapshotSource = ReplicatedLog["snapshotCache"];
 
-function headOf(copy: SnapshotHead, clusterId: string, clock: Clock): BackupHead {
-  const origin = { clusterId, revision: copy.index, madeAtMs: Math.floor(clock.wallMs()) };
-  return { ...copy, ...origin, formatVersion: FORMAT_VERSION };
+function headOf(snapshot: SnapshotHead, clusterId: string, clock: Clock): BackupHead {
+  const origin = { clusterId, revision: snapshot.index, madeAtMs: Math.floor(clock.wallMs()) };
+  return { ...snapshot, ...origin, formatVersion: FORMAT_VERSION };
 }
 
 /** What a backup schedule needs of its node. */
@@ -38,10 +38,10 @@ export interface BackupSource {
 
 export function backupSourceOf(log: ReplicatedLog): BackupSource {
   const { snapshotCache, reads, time, view, status } = log;
-  async function* piecesOf({ copyId, bytes }: SnapshotHead) {
+  async function* piecesOf({ snapshotId, bytes }: SnapshotHead) {
     for (let offset = 0; offset < bytes; offset += PIECE_BYTES) {
       const length = Math.min(PIECE_BYTES, bytes - offset);
-      yield (await snapshotCache.copies.read(copyId, offset, length)).bytes;
+      yield (await snapshotCache.store.read(snapshotId, offset, length)).bytes;
     }
   }
   return {
@@ -51,12 +51,12 @@ export function backupSourceOf(log: ReplicatedLog): BackupSource {
     async snapshot(save) {
       const deadlineMs = time.monotonicMs() + STALL_MS_MAX;
       await reads.waitApplied(await reads.readIndex(deadlineMs), deadlineMs);
-      const copy = await snapshotCache.take(log.applied);
-      snapshotCache.hold(copy);
+      const snapshot = await snapshotCache.take(log.applied);
+      snapshotCache.hold(snapshot);
       try {
-        return await save(headOf(copy, view.now().clusterId, time), piecesOf(copy));
+        return await save(headOf(snapshot, view.now().clusterId, time), piecesOf(snapshot));
       } finally {
-        snapshotCache.release(copy);
+        snapshotCache.release(snapshot);
       }
     },
   };
@@ -64,7 +64,7 @@ export function backupSourceOf(log: ReplicatedLog): BackupSource {
 
 export async function streamBackup(
   source: SnapshotSource,
-  copy: SnapshotHead,
+  snapshot: SnapshotHead,
   clusterId: string,
   clock: Clock,
   sink: FrameSink,
@@ -74,18 +74,18 @@ export async function streamBackup(
     if (signal.aborted) return;
     sink.send(BackupResponse.encode(messageOf(BackupResponse, response)).finish());
   };
-  source.hold(copy);
+  source.hold(snapshot);
   try {
-    send({ head: headOf(copy, clusterId, clock) });
-    for (let offset = 0; offset < copy.bytes && !signal.aborted; ) {
+    send({ head: headOf(snapshot, clusterId, clock) });
+    for (let offset = 0; offset < snapshot.bytes && !signal.aborted; ) {
       await roomIn(sink, clock, signal);
-      const length = Math.min(PIECE_BYTES, copy.bytes - offset);
-      const { bytes: data, crc32 } = await source.copies.read(copy.copyId, offset, length);
+      const length = Math.min(PIECE_BYTES, snapshot.bytes - offset);
+      const { bytes: data, crc32 } = await source.store.read(snapshot.snapshotId, offset, length);
       send({ data, crc32 });
       offset += data.length;
     }
   } finally {
-    source.release(copy);
+    source.release(snapshot);
   }
 }
 

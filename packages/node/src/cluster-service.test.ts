@@ -26,13 +26,13 @@ interface Options {
   readonly logger?: Logger;
   /** Called for a change that was let through. */
   readonly onChange?: (operation: Operation) => void;
-  /** Called for a copy that was let through, with the revision that it must have. */
-  readonly onCopy?: (minRevision: number) => void;
+  /** Called for a snapshot that was let through, with the revision that it must have. */
+  readonly onSnapshot?: (minRevision: number) => void;
 }
 
 function serviceOf(world: World, options: Options = {}): ClusterService {
   const { authentication } = world.service;
-  const { logger = quietLogger, onChange, onCopy, requiresLogin = false } = options;
+  const { logger = quietLogger, onChange, onSnapshot, requiresLogin = false } = options;
   const operators = new Operators({ replica: world.log, authentication, logger });
   return new ClusterService({
     replica: world.log,
@@ -42,12 +42,12 @@ function serviceOf(world: World, options: Options = {}): ClusterService {
     // Membership has a real cluster in cluster/members.test.ts.
     snapshots: {
       take: (minRevision) => {
-        onCopy?.(minRevision);
-        return Promise.reject(new ParleyError("DISK_FULL", "there are no copies here"));
+        onSnapshot?.(minRevision);
+        return Promise.reject(new ParleyError("DISK_FULL", "there are no snapshots here"));
       },
       hold: () => {},
       release: () => {},
-      copies: { read: () => Promise.reject(new Error("not used")) },
+      store: { read: () => Promise.reject(new Error("not used")) },
     },
     changes: {
       carryOut: async (operation) => {
@@ -152,18 +152,20 @@ test("the state hash is of now, of an index that is waited for, or of a kept one
 test("a backup holds all that was acknowledged before it was asked for; without a majority, all that this node has", async () => {
   const world = await World.start();
   const { token } = await world.register("owner");
-  const copies: number[] = [];
-  const service = serviceOf(world, { onCopy: (minRevision) => void copies.push(minRevision) });
+  const snapshots: number[] = [];
+  const service = serviceOf(world, {
+    onSnapshot: (minRevision) => void snapshots.push(minRevision),
+  });
   const { log } = world;
   log.behind = true;
   const acknowledged = log.append(new Uint8Array());
   const has = log.appliedRevision;
   service.backup(EMPTY, contextOf(world, token), new TestSink());
   await world.clock.advance(100);
-  expect(copies).toEqual([]);
+  expect(snapshots).toEqual([]);
   log.catchUp();
   await world.clock.advance(100);
-  expect(copies).toEqual([acknowledged]);
+  expect(snapshots).toEqual([acknowledged]);
   expect(acknowledged).toBeGreaterThan(has);
 
   log.behind = true;
@@ -171,7 +173,7 @@ test("a backup holds all that was acknowledged before it was asked for; without 
   log.hasQuorum = false;
   service.backup(EMPTY, contextOf(world, token), new TestSink());
   await world.clock.advance(100);
-  expect(copies).toEqual([acknowledged, acknowledged]);
+  expect(snapshots).toEqual([acknowledged, acknowledged]);
 });
 
 test("where a login is needed only the instance's owner sees the cluster (P10)", async () => {
@@ -214,7 +216,7 @@ describe("P10: what changes the cluster, or holds all of it, takes an operator, 
     const service = serviceOf(world, {
       logger,
       onChange: ({ $case }) => void through.push($case),
-      onCopy: () => void through.push("backup"),
+      onSnapshot: () => void through.push("backup"),
     });
     return { world, service, owner, guest, lines, through };
   }

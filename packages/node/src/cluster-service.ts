@@ -45,7 +45,7 @@ const RETRY_AFTER_MS = 1_000;
 /** A watcher that does not read misses updates instead of collecting them. */
 const WATCH_BACKLOG_BYTES_MAX = 64 * 1024;
 
-/** Backups at once; each reads a copy from the disk. */
+/** Backups at once; each reads a snapshot from the disk. */
 const BACKUPS_MAX = 2;
 
 export interface ClusterServiceParts {
@@ -105,7 +105,9 @@ export class ClusterService {
     };
   }
 
-  /** Streams a consistent copy with all that was acknowledged before. A failure ends the sink. */
+  /**
+   * Streams a consistent snapshot with all that was acknowledged before. A failure ends the sink.
+   */
   backup(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
     const { replica, clock, snapshots, operators } = this.#parts;
     const backup = new AbortController();
@@ -118,8 +120,8 @@ export class ClusterService {
       }
       this.#backups.add(backup);
       const { clusterId } = replica.view();
-      const copy = await snapshots.take(await this.#acknowledged(context));
-      await streamBackup(snapshots, copy, clusterId, clock, sink, backup.signal);
+      const snapshot = await snapshots.take(await this.#acknowledged(context));
+      await streamBackup(snapshots, snapshot, clusterId, clock, sink, backup.signal);
     };
     const run = async () => {
       decode(BackupRequest, requestBytes);

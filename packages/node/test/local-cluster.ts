@@ -36,14 +36,14 @@ export class LocalNetwork {
       },
       listen: (accept) => this.#listeners.set(address, accept),
       dial: (target, events) => this.#dial(address, target, events),
-      listenForSnapshots: (accept) => this.#listeners.set(`${address} copies`, accept),
-      dialSnapshot: (target, events) => this.#dial(address, `${target} copies`, events),
+      listenForSnapshots: (accept) => this.#listeners.set(`${address} snapshots`, accept),
+      dialSnapshot: (target, events) => this.#dial(address, `${target} snapshots`, events),
     };
   }
 
   /** The process at `address` is gone: its links close, new ones are refused. */
   kill(address: string): void {
-    for (const name of [address, `${address} copies`]) {
+    for (const name of [address, `${address} snapshots`]) {
       this.#listeners.delete(name);
       this.breakLinks(name);
     }

@@ -181,7 +181,7 @@ describe("a damaged log entry", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("on a leader: the follower that needs it gets a copy instead", {
+  test("on a leader: the follower that needs it gets a snapshot instead", {
     tags: "slow",
   }, async () => {
     // So small a cache that older entries are read from the disk.
@@ -213,8 +213,8 @@ describe("a damaged log entry", () => {
   });
 });
 
-describe("copies of the chat file", () => {
-  test("P1, P5: a follower far behind comes back through a copy, with sends going on", async () => {
+describe("snapshots of the chat file", () => {
+  test("P1, P5: a follower far behind comes back through a snapshot, with sends going on", async () => {
     await boot();
     const { token, roomId, away, leader, said } = await leaveBehind();
     let going = true;
@@ -241,7 +241,7 @@ describe("copies of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("pictures, statuses, saved messages, groups and former names come with a copy", {
+  test("pictures, statuses, saved messages, groups and former names come with a snapshot", {
     tags: "slow",
   }, async () => {
     await boot();
@@ -279,7 +279,7 @@ describe("copies of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("the node restarts on the installed copy", { tags: "slow" }, async () => {
+  test("the node restarts on the installed snapshot", { tags: "slow" }, async () => {
     await boot();
     const { token, roomId, away, said } = await leaveBehind();
     await cluster.start(away);
@@ -298,7 +298,7 @@ describe("copies of the chat file", () => {
     const { token, roomId, away, said } = await leaveBehind();
     let chunks = 0;
     cluster.network.tamper = (target, bytes) => {
-      if (!target.endsWith("copies")) return undefined;
+      if (!target.endsWith("snapshots")) return undefined;
       const frame = CopyFrame.decode(bytes);
       if (frame.chunk === undefined) return undefined;
       chunks += 1;
@@ -318,19 +318,19 @@ describe("copies of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("P7: a leader that is elected anew while it sends a slow copy finishes the one that takes its place", {
+  test("P7: a leader that is elected anew while it sends a slow snapshot finishes the one that takes its place", {
     tags: "slow",
   }, async () => {
-    // A chunk takes longer than the pause before a copy is begun again.
+    // A chunk takes longer than the pause before a snapshot is begun again.
     await boot({ ...SHORT_LOG, copyChunkBytes: 32 * 1024, copyBytesPerSecond: 48_000 });
     const { token, roomId, away, leader, said } = await leaveBehind();
     let isUnderWay = false;
     cluster.network.tamper = (target) => {
-      isUnderWay ||= target === `node-${away}:1 copies`;
+      isUnderWay ||= target === `node-${away}:1 snapshots`;
       return undefined;
     };
     await cluster.start(away);
-    await until("a copy is under way", () => isUnderWay);
+    await until("a snapshot is under way", () => isUnderWay);
     const other = [1, 2, 3].find((id) => id !== away && id !== leader) ?? 0;
     for (const [from, toId] of [
       [leader, other],
@@ -345,7 +345,7 @@ describe("copies of the chat file", () => {
     expect(await bodies(away, token, roomId, 0)).toEqual(said);
   });
 
-  test("a copy does not fit on the disk: both say so, all goes on as it was, and it comes when there is room", async () => {
+  test("a snapshot does not fit on the disk: both say so, all goes on as it was, and it comes when there is room", async () => {
     await boot();
     const { token, roomId, away, leader, said } = await leaveBehind();
     const log = cluster.disks.get(away)?.log;
@@ -368,7 +368,7 @@ describe("copies of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("P9: a node whose chat file is lost votes, serves nobody, and fetches a copy", async () => {
+  test("P9: a node whose chat file is lost votes, serves nobody, and fetches a snapshot", async () => {
     await boot();
     const { token, roomId, away, leader, said } = await leaveBehind();
     await cluster.start(away);
@@ -379,7 +379,7 @@ describe("copies of the chat file", () => {
     cluster.disks.set(away, { ...disk, chatDisk: new MemoryChatDisk() });
     // Nobody can help it yet: it takes part all the same, so that the leader keeps its majority.
     cluster.network.tamper = (target, bytes) => {
-      const isChunk = target.endsWith("copies") && CopyFrame.decode(bytes).chunk !== undefined;
+      const isChunk = target.endsWith("snapshots") && CopyFrame.decode(bytes).chunk !== undefined;
       if (isChunk) cluster.network.breakLinks(target);
       return undefined;
     };
@@ -397,7 +397,7 @@ describe("copies of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("P9: a leader of whose damaged chat file no copy can be made hands over and stops; started again, it fetches one", {
+  test("P9: a leader of whose damaged chat file no snapshot can be made hands over and stops; started again, it fetches one", {
     tags: "slow",
   }, async () => {
     await boot();
@@ -427,7 +427,7 @@ describe("copies of the chat file", () => {
     expect(cluster.fatal).toHaveLength(1);
   });
 
-  test("a damaged chat file is no reason to stop while nobody else could give a copy", {
+  test("a damaged chat file is no reason to stop while nobody else could give a snapshot", {
     tags: "slow",
   }, async () => {
     await boot();

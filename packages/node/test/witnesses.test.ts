@@ -181,7 +181,7 @@ describe("witnesses", () => {
     ]);
   });
 
-  test("a witness serves no chat: no call, no session, no copy, no hash", async () => {
+  test("a witness serves no chat: no call, no session, no snapshot, no hash", async () => {
     await boot();
     const { chat, cluster: operations } = cluster.services(4);
     await expect(chat.call("listRooms", new Uint8Array(0), context())).rejects.toMatchObject({

@@ -248,7 +248,9 @@ export class Ending {
   }
 }
 
-/** Or why there is none: a file that came damaged with a copy may be one that nobody can read. */
+/**
+ * Or why there is none: a file that came damaged with a snapshot may be one that nobody can read.
+ */
 function recomputedHash(machine: ChatMachine): string {
   try {
     return machine.recomputeHash();

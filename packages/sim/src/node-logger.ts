@@ -5,9 +5,9 @@ import type { Trace } from "./world/trace.ts";
 
 /** A part of a message, and what it counts as. */
 const SIGNS = [
-  ["created a snapshot", "copies-made"],
-  ["sent a snapshot", "copies-sent"],
-  ["failed to send a snapshot", "copies-broken-off"],
+  ["created a snapshot", "snapshots-made"],
+  ["sent a snapshot", "snapshots-sent"],
+  ["failed to send a snapshot", "snapshots-broken-off"],
   ["the leader's process has exited", "death-notices"],
   ["this server has been removed", "servers-told-of-removal"],
   ["another server is preferred", "leadership-to-the-preferred"],
@@ -22,8 +22,8 @@ export function nodeLogger(name: string, trace: Trace, coverage: Coverage): Logg
   const count = (fields: object, message: string): void => {
     const [, counter] = SIGNS.find(([part]) => message.includes(part)) ?? [];
     if (counter !== undefined) coverage.add(counter);
-    const isResumed = counter === "copies-sent" && "from" in fields && fields.from !== 0;
-    if (isResumed) coverage.add("copies-resumed");
+    const isResumed = counter === "snapshots-sent" && "from" in fields && fields.from !== 0;
+    if (isResumed) coverage.add("snapshots-resumed");
   };
   const log = (level: string) => (fields: object, message: string) => {
     count(fields, message);

@@ -25,12 +25,12 @@ export interface ObservedRaftMessage {
   readonly commit: number;
 }
 
-/** A copy of a chat file that a node begins to send to another one. */
+/** A snapshot of a chat file that a node begins to send to another one. */
 export interface OfferedSnapshot {
   /** The machine. */
   readonly from: string;
   readonly index: number;
-  /** The copy's own, and what the receiver's core is told. */
+  /** The snapshot's own, and what the receiver's core is told. */
   readonly configurations: readonly ConfState[];
 }
 
@@ -118,8 +118,8 @@ export interface Checker {
   /** The node's process has died; its unsynced writes are gone, `log` is what is left. */
   onRestart?(nodeId: number, log: readonly Entry[]): void;
   /**
-   * A copy of a chat file took the place of the node's log up to an index; `log` is what the node
-   * stands for now.
+   * A snapshot of a chat file took the place of the node's log up to an index; `log` is what the
+   * node stands for now.
    */
   onInstalled?(nodeId: number, log: readonly Entry[]): void;
   onApplied?(
@@ -135,7 +135,7 @@ export interface Checker {
   onMembership?(nodeId: number, index: number, membership: Membership): void;
   /** A node handed a message to the network. */
   onRaftMessageSent?(message: ObservedRaftMessage): void;
-  onSnapshotOffered?(copy: OfferedSnapshot): void;
+  onSnapshotOffered?(snapshot: OfferedSnapshot): void;
   /** A process has become a member on this disk. */
   onAdopted?(nodeId: number, serverUuid: string): void;
   /** A disk was lost, and with it what its node had promised. */

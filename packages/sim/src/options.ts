@@ -201,13 +201,13 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
       electionTicks: electionMs / tickMs,
       logCacheBytesMax: random.pick([16 * 1024, 256 * 1024, 64 * 1024 * 1024]),
       pendingWritesMax: random.pick([64, 16_384]),
-      // Short logs, so that a node that was away for a moment needs a copy, and slow copies, so
-      // that something happens to them.
+      // Short logs, so that a node that was away for a moment needs a snapshot, and slow snapshots,
+      // so that something happens to them.
       logEntriesMax: random.pick([40, 100, 300, 100_000]),
       logTailEntries: random.pick([5, 20]),
       logBytesMax: random.pick([32 * 1024, 1024 * 1024]),
-      // A copy takes less than that, as with real clusters: else none would ever meet the log that
-      // goes on from it.
+      // A snapshot takes less than that, as with real clusters: else none would ever meet the log
+      // that goes on from it.
       logAgeMs: new Prng(seed).branch("log age").pick([5_000, 10_000, DEFAULT_TUNING.logAgeMs]),
       copyBytesPerSecond: random.pick([1_000_000, 3_000_000, 10_000_000]),
       copyChunkBytes: random.pick([8 * 1024, 64 * 1024]),

@@ -8,7 +8,7 @@ import type { DatagramOptions } from "./options.ts";
 import type { FrameFilter } from "./world/network.ts";
 import type { Prng } from "./world/prng.ts";
 import type { Trace } from "./world/trace.ts";
-import { COPY_SERVICE, PEER_SERVICE } from "./world/transports.ts";
+import { PEER_SERVICE, SNAPSHOT_SERVICE } from "./world/transports.ts";
 
 /** By their numbers on the wire. */
 const TYPES = [
@@ -61,7 +61,7 @@ export class PeerWatch {
   }
 
   onSent(from: string, service: string, bytes: Uint8Array): void {
-    if (service === COPY_SERVICE) this.#copyFrameSent(from, bytes);
+    if (service === SNAPSHOT_SERVICE) this.#snapshotFrameSent(from, bytes);
     if (service !== PEER_SERVICE) return;
     for (const message of peerFrame(bytes).messages) {
       const seen = observed(message);
@@ -69,7 +69,7 @@ export class PeerWatch {
     }
   }
 
-  #copyFrameSent(from: string, bytes: Uint8Array): void {
+  #snapshotFrameSent(from: string, bytes: Uint8Array): void {
     const { begin } = CopyFrame.decode(bytes);
     if (begin?.snapshot === undefined) return;
     const { index, confState } = begin.snapshot;

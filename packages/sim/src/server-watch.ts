@@ -46,7 +46,7 @@ export class ServerWatch {
       },
       onInstalled: (nodeId, applied, hash) => {
         trace.add(`n${nodeId}`, `chat file is a copy as of ${applied}`);
-        coverage.add("copies-installed");
+        coverage.add("snapshots-installed");
         this.#world.checkers.stateMachine.installed(nodeId, applied, hash);
       },
       onLogInstalled: (nodeId) => {

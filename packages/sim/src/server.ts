@@ -81,7 +81,7 @@ export class Server {
   state: ServerState = "down";
   #incarnation = 0;
   #isPowerCut = false;
-  /** Its chat file was damaged, and a copy of a peer's has not taken its place yet. */
+  /** Its chat file was damaged, and a snapshot of a peer's has not taken its place yet. */
   chatFileLost = false;
   /** While it is down: the file is found to be damaged at the next start. */
   loseChatFile(): void {

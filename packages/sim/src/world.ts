@@ -30,7 +30,7 @@ import { Upgrade } from "./workload/upgrade.ts";
 import { Network } from "./world/network.ts";
 import { Prng } from "./world/prng.ts";
 import { Scheduler } from "./world/scheduler.ts";
-import { COPY_PHASES } from "./world/snapshot-disk.ts";
+import { SNAPSHOT_PHASES } from "./world/snapshot-disk.ts";
 import { Trace } from "./world/trace.ts";
 import { CLIENT_SERVICE } from "./world/transports.ts";
 
@@ -379,10 +379,10 @@ export class World {
       coverage.add("entries-replaced", logDisk.counts.entriesReplaced);
       coverage.add("syncs-shared", logDisk.counts.syncsShared);
       coverage.add("truncations", logDisk.counts.truncations);
-      coverage.add("copies-corrupt", chatDisk.snapshotDisk.counts.corrupt);
-      coverage.add("copies-found-at-start", chatDisk.snapshotDisk.counts.foundAtStart);
-      for (const phase of COPY_PHASES) {
-        coverage.add(`crashes-in-copy-${phase}`, chatDisk.snapshotDisk.counts.crashes[phase]);
+      coverage.add("snapshots-corrupt", chatDisk.snapshotDisk.counts.corrupt);
+      coverage.add("snapshots-found-at-start", chatDisk.snapshotDisk.counts.foundAtStart);
+      for (const phase of SNAPSHOT_PHASES) {
+        coverage.add(`crashes-in-snapshot-${phase}`, chatDisk.snapshotDisk.counts.crashes[phase]);
       }
     }
   }

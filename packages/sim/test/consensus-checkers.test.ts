@@ -139,7 +139,7 @@ describe("leadership transfer", () => {
     return checker;
   }
 
-  test("allows it to somebody who has the whole log, or got it with a copy", () => {
+  test("allows it to somebody who has the whole log, or got it with a snapshot", () => {
     const checker = twoLogs();
     checker.onLogWrite(2, { hardState: undefined, entries: [entry(2, 2)] });
     checker.onRaftMessageSent(message(1, 2, "MsgTimeoutNow", 2));

@@ -95,7 +95,7 @@ describe("P8 safe growth", () => {
     expect(found[2]).toContain("r4 was promoted at index 3000 with a log that ends at 2900");
   });
 
-  test("catches a copy that is offered with another membership than that of its index", () => {
+  test("catches a snapshot that is offered with another membership than that of its index", () => {
     const checker = new P8SafeGrowth(report, new Coverage());
     const grown = membership([1, 2, 3], { learners: [4] });
     checker.onMembership(1, 0, membership([1, 2, 3]));
@@ -107,7 +107,7 @@ describe("P8 safe growth", () => {
     const ahead = [grown, membership([1, 2, 3, 4])];
     checker.onSnapshotOffered({ from: "n1", index: 19, configurations: ahead });
     expect(found).toEqual([
-      "n1 offers a copy as of index 19 with voters 1 2 3 4, not voters 1 2 3, learners 4",
+      "n1 offers a snapshot as of index 19 with voters 1 2 3 4, not voters 1 2 3, learners 4",
     ]);
   });
 

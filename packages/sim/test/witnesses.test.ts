@@ -131,7 +131,7 @@ test("a floor of who knows of a later membership is judged when that is in force
   expect(found).toEqual(["the data voter r2 has the log up to 12, the floor is 14"]);
 });
 
-test("P6: a witness that has forgotten what a data voter needs is found out, a data node may give a copy", () => {
+test("P6: a witness that has forgotten what a data voter needs is found out, a data node may give a snapshot", () => {
   const fine = floorOf({ 1: [20, 20], 2: [0, 12], 3: [12, 18], 4: [0, 3] });
   fine.checker.sample();
   expect(fine.found).toEqual([]);

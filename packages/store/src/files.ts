@@ -26,7 +26,8 @@ export const segmentPath = (dbPath: string, n: number): string => `${dbPath}-log
 export const chatPath = (dbPath: string, n: number): string => `${dbPath}-chat-${padded(n)}`;
 export const corruptPath = (chatFile: string): string => `${chatFile}-corrupt`;
 export const suspectPath = (chatFile: string): string => `${chatFile}-suspect`;
-export const copyPath = (dbPath: string, copyId: string): string => `${dbPath}-copy-${copyId}`;
+export const snapshotPath = (dbPath: string, snapshotId: string): string =>
+  `${dbPath}-copy-${snapshotId}`;
 export const incomingPath = (dbPath: string): string => `${dbPath}-incoming`;
 
 /** For each file whose path starts with `prefix`, the rest of its name. */
@@ -65,7 +66,7 @@ export function removeWithSidecars(path: string): void {
 
 /** Removes the outgoing snapshots of a dead process. */
 export function removeSnapshots(dbPath: string): void {
-  const prefix = copyPath(dbPath, "");
+  const prefix = snapshotPath(dbPath, "");
   for (const suffix of suffixesOf(prefix)) rmSync(prefix + suffix, { force: true });
 }
 

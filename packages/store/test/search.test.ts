@@ -111,21 +111,21 @@ test("a chat file without an index gets one while it serves", async () => {
   expect(await search(chat, '"revision 77"')).toEqual(found);
 });
 
-test("a copy from a program without an index is taken, and gets one", async () => {
+test("a snapshot from a program without an index is taken, and gets one", async () => {
   const [here, there] = [scratch(), scratch()];
   const from = await openOn(there);
   await applyAll(from.chat);
-  const whole = await from.chat.copies.make("one");
-  const { bytes } = await from.chat.copies.read("one", 0, whole.bytes);
+  const whole = await from.chat.snapshots.make("one");
+  const { bytes } = await from.chat.snapshots.read("one", 0, whole.bytes);
   const path = join(there.path, "older");
   writeFileSync(path, bytes);
   withoutIndex(path);
   const head = { ...whole, ...hashAndSync(path) };
   const older = readFileSync(path);
   const { chat } = await openOn(here);
-  await chat.copies.receive(head);
-  await chat.copies.write(0, { bytes: older, crc32: crc32(older) });
-  await chat.copies.finish(head);
+  await chat.snapshots.receive(head);
+  await chat.snapshots.write(0, { bytes: older, crc32: crc32(older) });
+  await chat.snapshots.finish(head);
   // The thread of the searches is there already.
   await expect(search(chat, "nothing")).rejects.toThrow("UNAUTHENTICATED");
   await chat.install(head, undefined);

@@ -55,13 +55,13 @@ afterEach(async () => {
   closing = [];
 });
 
-async function openOn(directory: ReturnType<typeof scratchDirectory>, copyPagesMax?: number) {
+async function openOn(directory: ReturnType<typeof scratchDirectory>, snapshotPagesMax?: number) {
   const { dbPath } = directory;
   const log = new SqliteLogStore(dbPath);
   await log.open();
   const options = { dbPath, owner: log };
   const chat = new SqliteChatStore(
-    copyPagesMax === undefined ? options : { ...options, copyPagesMax },
+    snapshotPagesMax === undefined ? options : { ...options, snapshotPagesMax },
   );
   await chat.open(THREE_VOTERS);
   closing.push(
@@ -72,7 +72,7 @@ async function openOn(directory: ReturnType<typeof scratchDirectory>, copyPagesM
   return { log, chat };
 }
 
-test("a copy is made while the node goes on: the loop is not held, and applying is not kept waiting", {
+test("a snapshot is made while the node goes on: the loop is not held, and applying is not kept waiting", {
   timeout: 240_000,
 }, async () => {
   const { chat } = await openOn(scratchDirectory());
@@ -84,7 +84,7 @@ test("a copy is made while the node goes on: the loop is not held, and applying 
   const delay = monitorEventLoopDelay({ resolution: 1 });
   delay.enable();
   let isMaking = true;
-  const made = chat.copies.make("one").finally(() => {
+  const made = chat.snapshots.make("one").finally(() => {
     isMaking = false;
   });
   let longestApplyMs = 0;
@@ -98,7 +98,7 @@ test("a copy is made while the node goes on: the loop is not held, and applying 
   const head = await made;
   delay.disable();
   console.log(
-    `a copy of ${(head.bytes / 2 ** 20).toFixed(1)} MiB: longest stall of the loop ${(delay.max / 1e6).toFixed(1)} ms, ` +
+    `a snapshot of ${(head.bytes / 2 ** 20).toFixed(1)} MiB: longest stall of the loop ${(delay.max / 1e6).toFixed(1)} ms, ` +
       `${applied} entries applied meanwhile, the slowest batch took ${longestApplyMs.toFixed(1)} ms`,
   );
   expect(head.index).toBeGreaterThanOrEqual(half);
@@ -107,12 +107,12 @@ test("a copy is made while the node goes on: the loop is not held, and applying 
   expect(delay.max / 1e6).toBeLessThan(1_000);
 });
 
-test("a full disk while a copy is made: it says so, leaves nothing, and the node goes on", async () => {
+test("a full disk while a snapshot is made: it says so, leaves nothing, and the node goes on", async () => {
   const directory = scratchDirectory();
   const { chat } = await openOn(directory, 10);
   const entries = chatEntries(100);
   await chat.apply({ entries, confState: undefined });
-  await expect(chat.copies.make("one")).rejects.toThrow(/full/);
+  await expect(chat.snapshots.make("one")).rejects.toThrow(/full/);
   expect(readdirSync(directory.path).filter((name) => name.includes("-copy-"))).toEqual([]);
   expect((await chat.stateHash(0))?.appliedIndex).toBe(100);
 });
@@ -127,7 +127,7 @@ function damagePage(path: string): void {
   closeSync(fd);
 }
 
-test("a chat file that is damaged is named when no copy can be made of it; the next start puts it aside, however large it is", async () => {
+test("a chat file that is damaged is named when no snapshot can be made of it; the next start puts it aside, however large it is", async () => {
   const directory = scratchDirectory();
   const { dbPath } = directory;
   const first = await openOn(directory);
@@ -135,7 +135,7 @@ test("a chat file that is damaged is named when no copy can be made of it; the n
   await first.chat.checkpoint();
   const path = `${dbPath}-chat-000001`;
   damagePage(path);
-  await expect(first.chat.copies.make("one")).rejects.toMatchObject({
+  await expect(first.chat.snapshots.make("one")).rejects.toMatchObject({
     kind: "corrupt",
     file: path,
     message: expect.stringMatching(/chat-000001: the chat file is damaged/),
@@ -168,25 +168,28 @@ test("damage that any thread meets is noted, so that the next start verifies the
   expect(existsSync(`${path}-suspect`)).toBe(true);
 });
 
-test("P1: copies and chat files that a process left behind are gone at the next start", async () => {
+test("P1: snapshots and chat files that a process left behind are gone at the next start", async () => {
   const directory = scratchDirectory();
   const first = await openOn(directory);
   await first.chat.apply({ entries: chatEntries(50), confState: undefined });
-  const head = await first.chat.copies.make("left");
-  await first.chat.copies.receive(head);
-  await first.chat.copies.write(0, await first.chat.copies.read("left", 0, 1_000));
+  const head = await first.chat.snapshots.make("left");
+  await first.chat.snapshots.receive(head);
+  await first.chat.snapshots.write(0, await first.chat.snapshots.read("left", 0, 1_000));
   await first.chat.close();
   await first.log.close();
   closing = [];
   const again = await openOn(directory);
-  const copies = readdirSync(directory.path).filter((name) => name.includes("-copy-"));
-  expect(copies).toEqual([]);
+  const snapshots = readdirSync(directory.path).filter((name) => name.includes("-copy-"));
+  expect(snapshots).toEqual([]);
   // What was received stays, to go on from.
   expect(existsSync(`${directory.dbPath}-incoming`)).toBe(true);
   expect((await again.chat.stateHash(0))?.appliedIndex).toBe(50);
   // Until it is clear that nobody will: it has what people delete.
-  await again.chat.copies.receive(head);
-  await again.chat.copies.write(0, { bytes: new Uint8Array(1), crc32: crc32(new Uint8Array(1)) });
+  await again.chat.snapshots.receive(head);
+  await again.chat.snapshots.write(0, {
+    bytes: new Uint8Array(1),
+    crc32: crc32(new Uint8Array(1)),
+  });
   expect(await again.chat.eraseDeleted()).toBe("done");
   expect(existsSync(`${directory.dbPath}-incoming`)).toBe(true);
   expect(await again.chat.eraseDeleted()).toBe("done");

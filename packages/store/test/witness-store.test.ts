@@ -9,7 +9,7 @@ import { scratchDirectory } from "./scratch-directory.ts";
 import { MemoryLogDisk, MemoryLogStore } from "./support/memory.ts";
 
 const SNAPSHOT: SnapshotHead = {
-  copyId: "",
+  snapshotId: "",
   index: 100,
   term: 2,
   confState: THREE_VOTERS,

@@ -36,7 +36,7 @@ async function relayTo(port: number): Promise<{ readonly address: string; mute()
   };
 }
 
-test("a copy on a long way gets on with megabytes before it hears that the first were read", async () => {
+test("a snapshot on a long way gets on with megabytes before it hears that the first were read", async () => {
   widenWindows();
   const transport = new PeerNetwork();
   let bytesRead = 0;

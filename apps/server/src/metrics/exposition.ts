@@ -114,9 +114,9 @@ function sampleNode(sample: Sample, node: NodeMetrics): void {
   sample("forwards_total", node.forwarded);
   sample("forwards_answered_total", node.forwardsAnswered);
   sample("proposals_replaced_total", node.replaced);
-  sample("copies_made_total", node.copiesMade);
-  sample("copies_sent_total", node.copiesSent);
-  sample("copies_installed_total", node.copiesInstalled);
+  sample("copies_made_total", node.snapshotsMade);
+  sample("copies_sent_total", node.snapshotsSent);
+  sample("copies_installed_total", node.snapshotsInstalled);
   sample("log_compactions_total", node.compactions);
   sample("queue_depth", node.proposals, { queue: "proposals" });
   sample("queue_depth", node.pendingWrites, { queue: "writes" });

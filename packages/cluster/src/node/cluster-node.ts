@@ -67,7 +67,7 @@ export class ClusterNode<Result extends LogPosition> {
       hello: (toRaftId) => this.#hello(toRaftId),
       receive: (hello) => this.#receive(hello),
     });
-    this.#receiver = new SnapshotReceiver(ports.store.copies, this.#mesh, ports);
+    this.#receiver = new SnapshotReceiver(ports.store.snapshots, this.#mesh, ports);
     ports.transport.listenForSnapshots((link) => this.#receiver.accept(link));
   }
 

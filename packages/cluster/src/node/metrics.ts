@@ -28,7 +28,7 @@ export function metricsOf(node: RunningNode) {
     stalls: node.driver.ticker.stalls,
     proposals: node.proposals.pending,
     ...node.proposals.counts,
-    copiesMade: node.snapshotCache.made,
+    snapshotsMade: node.snapshotCache.made,
     ...node.snapshots.counts,
     compactions: node.compaction.truncations,
     diskStallMs: node.driver.diskStallMs,

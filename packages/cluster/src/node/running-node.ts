@@ -108,7 +108,7 @@ export interface ReplicatedLog {
   readonly proposals: Pick<Proposals, "propose" | "pending">;
   readonly reads: Pick<Reads, "readIndex" | "waitApplied">;
   readonly requests: Pick<LeaderRequests, "carryOut">;
-  readonly snapshotCache: Pick<SnapshotCache, "take" | "hold" | "release" | "copies">;
+  readonly snapshotCache: Pick<SnapshotCache, "take" | "hold" | "release" | "store">;
   readonly status: Pick<Status, "now" | "positions" | "replicasAt" | "setBackup">;
   readonly view: Pick<View, "now">;
   readonly liveness: Pick<PeerLiveness, "staleMs" | "lastContactMs">;

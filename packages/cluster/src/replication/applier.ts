@@ -142,7 +142,7 @@ export class Applier {
     return members.membership;
   }
 
-  /** Steps a MsgSnap whose copy is here and verified. False if the core has no use for it. */
+  /** Steps a MsgSnap whose snapshot is here and verified. False if the core has no use for it. */
   offer(message: Message, head: SnapshotHead): Promise<boolean> {
     return new Promise((resolve) => {
       if (this.isInstalling) throw new Error("two snapshots are offered at once");

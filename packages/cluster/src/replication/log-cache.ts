@@ -108,7 +108,7 @@ export class LogCache implements Storage {
   async compact(index: number, dataFloor: number): Promise<boolean> {
     this.#compactingTo = Math.max(this.#compactingTo, index);
     const compacted = await this.#store.compact(index, dataFloor);
-    // A copy may have been installed meanwhile.
+    // A snapshot may have been installed meanwhile.
     if (compacted.index <= this.compactedIndex) return false;
     this.compactedIndex = compacted.index;
     this.#compactedTerm = compacted.term;

@@ -94,7 +94,7 @@ test("an answer of an earlier leader does not stand in the way of the answer of 
 
 test.each<[string, (one: Follower) => void]>([
   ["another term's entry", (one) => one.apply(7, 5)],
-  ["a copy of the chat", (one) => one.proposals.onJump(9)],
+  ["a snapshot of the chat", (one) => one.proposals.onJump(9)],
 ])("P1: a write whose place %s has taken is not answered, and goes again", async (_, take) => {
   const one = new Follower();
   one.propose();

@@ -19,11 +19,11 @@ const MEMBERS = {
 
 let clock: VirtualClock;
 let cache: SnapshotCache;
-/** What the disk has, by the ids of copies. */
+/** What the disk has, by the ids of snapshots. */
 let onDisk: Set<string>;
 let log: { compactedIndex: number; applied: number; membership: typeof MEMBERS };
 let freeBytes: number;
-/** What making a copy fails with. */
+/** What making a snapshot fails with. */
 let failure: Error | undefined;
 let ready: number;
 let said: string[];
@@ -37,12 +37,12 @@ beforeEach(() => {
   ready = 0;
   said = [];
   let ids = 0;
-  const copies = {
-    make: async (copyId: string): Promise<SnapshotHead> => {
+  const snapshots = {
+    make: async (snapshotId: string): Promise<SnapshotHead> => {
       if (failure !== undefined) throw failure;
-      onDisk.add(copyId);
+      onDisk.add(snapshotId);
       return {
-        copyId,
+        snapshotId,
         index: log.applied,
         term: 1,
         confState: log.membership,
@@ -51,8 +51,8 @@ beforeEach(() => {
         stateHash: "hash",
       };
     },
-    remove: async (copyId: string) => {
-      onDisk.delete(copyId);
+    remove: async (snapshotId: string) => {
+      onDisk.delete(snapshotId);
     },
   };
   const bytes = (length: number) => {
@@ -63,7 +63,7 @@ beforeEach(() => {
     clock,
     random: { int: () => 0, bytes },
     logStore: { freeBytes: async () => freeBytes },
-    store: { copies, sizeBytes: async () => BYTES },
+    store: { snapshots, sizeBytes: async () => BYTES },
     logger: {
       debug() {},
       info() {},
@@ -76,7 +76,7 @@ beforeEach(() => {
   cache = new SnapshotCache(node, () => {});
 });
 
-/** A copy as of a later index than all before it. */
+/** A snapshot as of a later index than all before it. */
 async function takeNew(): Promise<SnapshotHead> {
   log.applied += 10;
   return await cache.take(log.applied);
@@ -98,7 +98,7 @@ describe("how many there are", () => {
     expect(onDisk.size).toBe(3);
     await takeNew();
     expect(onDisk.size).toBe(2);
-    expect(onDisk.has(read.copyId)).toBe(true);
+    expect(onDisk.has(read.snapshotId)).toBe(true);
     expect(cache.usage).toMatchObject({ count: 2, bytes: 2 * BYTES });
   });
 
@@ -127,7 +127,7 @@ describe("how many there are", () => {
     await takeNew();
     await clock.advance(TUNING.copyIdleMs);
     cache.tidy();
-    expect([...onDisk]).toEqual([read.copyId]);
+    expect([...onDisk]).toEqual([read.snapshotId]);
     await clock.advance(100 * TUNING.copyIdleMs);
     cache.tidy();
     expect(onDisk.size).toBe(1);
@@ -143,7 +143,7 @@ describe("how many there are", () => {
 });
 
 describe("a disk without room", () => {
-  test("the reserve for the log is left alone: no copy is made, which is said", async () => {
+  test("the reserve for the log is left alone: no snapshot is made, which is said", async () => {
     freeBytes = TUNING.diskReserveBytes + BYTES - 1;
     await expect(cache.take(1)).rejects.toMatchObject({
       reason: "DISK_FULL",
@@ -173,7 +173,7 @@ describe("which one is given out", () => {
     expect(cache.snapshot()).toBe("unavailable");
     log.compactedIndex = 0;
     log.membership = { ...MEMBERS, voters: [1, 2, 3, 4] };
-    expect((await cache.take(first.index)).copyId).not.toBe(first.copyId);
+    expect((await cache.take(first.index)).snapshotId).not.toBe(first.snapshotId);
     await clock.advance(10 * 60_000 + 1);
     log.applied += 10;
     expect((await cache.take(first.index)).index).toBe(log.applied);

@@ -11,11 +11,11 @@ import type { Driver } from "../replication/driver.ts";
 import type { LogCache } from "../replication/log-cache.ts";
 import type { SnapshotHead, SnapshotStore } from "../state-machine.ts";
 
-/** Copies on disk at once; one more is not made before one of them has gone (P11). */
-const COPIES_MAX = 3;
+/** Snapshots on disk at once; one more is not made before one of them has gone (P11). */
+const SNAPSHOTS_MAX = 3;
 /** After a failure (a full disk, mostly) none is made for this long. */
 const PAUSE_MS = 5_000;
-/** An older copy is not sent, because too much log would have to follow it. */
+/** An older snapshot is not sent, because too much log would have to follow it. */
 const FRESH_MS_MAX = 10 * 60_000;
 
 interface CachedSnapshot {
@@ -50,17 +50,17 @@ export class SnapshotCache {
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   made = 0;
 
-  /** `onDamaged`: the state itself is damaged, so no copy can be made. */
+  /** `onDamaged`: the state itself is damaged, so no snapshot can be made. */
   constructor(node: Needs, onDamaged: (error: Error) => void) {
     this.#node = node;
     this.#onDamaged = onDamaged;
   }
 
-  get copies(): Pick<SnapshotStore, "read"> {
-    return this.#node.ports.store.copies;
+  get store(): Pick<SnapshotStore, "read"> {
+    return this.#node.ports.store.snapshots;
   }
 
-  /** The age is that of the oldest copy. */
+  /** The age is that of the oldest snapshot. */
   get usage(): { count: number; bytes: number; ageMs: number } {
     const now = this.#node.clock.monotonicMs();
     let bytes = 0;
@@ -70,10 +70,10 @@ export class SnapshotCache {
     return { count: this.#cached.length, bytes, ageMs };
   }
 
-  /** The newest copy that the log continues, or "unavailable" while one is being made. */
+  /** The newest snapshot that the log continues, or "unavailable" while one is being made. */
   snapshot(): Snapshot | Unavailable {
-    const copy = this.#usable();
-    if (copy === undefined) {
+    const cached = this.#usable();
+    if (cached === undefined) {
       if (this.#making === undefined && this.#node.clock.monotonicMs() >= this.#pausedUntilMs) {
         this.#make().then(
           () => this.#node.driver.retryAppends(),
@@ -82,20 +82,20 @@ export class SnapshotCache {
       }
       return "unavailable";
     }
-    const { copyId, index, term, confState } = copy.head;
-    return { index, term, confState, data: encoder.encode(copyId) };
+    const { snapshotId, index, term, confState } = cached.head;
+    return { index, term, confState, data: encoder.encode(snapshotId) };
   }
 
-  /** The head of the copy that the core was given as this snapshot, if it is still here. */
+  /** The head of the snapshot that the core was given as this snapshot, if it is still here. */
   headOf(snapshot: Snapshot): SnapshotHead | undefined {
-    const copyId = decoder.decode(snapshot.data);
-    return this.#cached.find(({ head }) => head.copyId === copyId)?.head;
+    const snapshotId = decoder.decode(snapshot.data);
+    return this.#cached.find(({ head }) => head.snapshotId === snapshotId)?.head;
   }
 
-  /** A copy as of at least `minIndex`, for a peer or a backup. */
+  /** A snapshot as of at least `minIndex`, for a peer or a backup. */
   async take(minIndex: number): Promise<SnapshotHead> {
-    const copy = this.#usable();
-    if (copy !== undefined && copy.head.index >= minIndex) return copy.head;
+    const cached = this.#usable();
+    if (cached !== undefined && cached.head.index >= minIndex) return cached.head;
     if (this.#making !== undefined) await this.#making.catch(() => {});
     const next = this.#usable();
     return next !== undefined && next.head.index >= minIndex ? next.head : await this.#make();
@@ -103,15 +103,15 @@ export class SnapshotCache {
 
   /** It is being read: it stays, and so does the log behind it. */
   hold(head: SnapshotHead): void {
-    const copy = this.#cached.find((one) => one.head === head);
-    if (copy !== undefined) copy.readers += 1;
+    const cached = this.#cached.find((one) => one.head === head);
+    if (cached !== undefined) cached.readers += 1;
   }
 
   release(head: SnapshotHead): void {
-    const copy = this.#cached.find((one) => one.head === head);
-    if (copy === undefined) return;
-    copy.readers -= 1;
-    copy.usedMs = this.#node.clock.monotonicMs();
+    const cached = this.#cached.find((one) => one.head === head);
+    if (cached === undefined) return;
+    cached.readers -= 1;
+    cached.usedMs = this.#node.clock.monotonicMs();
   }
 
   /** It was found to be damaged: nobody gets it any more. */
@@ -119,7 +119,7 @@ export class SnapshotCache {
     this.#remove(({ head: one }) => one === head);
   }
 
-  /** The first entry that a receiver of one of these copies needs; infinite if there is none. */
+  /** The first entry that a receiver of one of these snapshots needs; infinite if there is none. */
   get neededFrom(): number {
     let lowest = this.#makingFrom;
     for (const { head, readers, usedMs } of this.#cached) {
@@ -146,7 +146,7 @@ export class SnapshotCache {
     const newest = this.#cached.at(-1);
     if (newest === undefined || now - newest.madeMs > FRESH_MS_MAX) return undefined;
     if (newest.head.index < this.#node.cache.compactedIndex) return undefined;
-    // A server that was added since would not find itself in the copy, and would refuse it.
+    // A server that was added since would not find itself in the snapshot, and would refuse it.
     const held = memberIds(newest.head.confState);
     const members = [...memberIds(this.#node.members.membership)];
     return members.every((raftId) => held.has(raftId)) ? newest : undefined;
@@ -165,10 +165,10 @@ export class SnapshotCache {
     const startedMs = clock.monotonicMs();
     this.#makingFrom = this.#node.raft.applied + 1;
     try {
-      if (this.#cached.length >= COPIES_MAX) this.#remove(({ readers }) => readers === 0);
-      if (this.#cached.length >= COPIES_MAX) throw new Error("too many snapshots are in use");
+      if (this.#cached.length >= SNAPSHOTS_MAX) this.#remove(({ readers }) => readers === 0);
+      if (this.#cached.length >= SNAPSHOTS_MAX) throw new Error("too many snapshots are in use");
       await this.#checkRoom();
-      const head = await store.copies.make(uuidV4(random));
+      const head = await store.snapshots.make(uuidV4(random));
       const madeMs = clock.monotonicMs();
       this.#cached.push({ head, madeMs, usedMs: madeMs, readers: 0 });
       this.made += 1;
@@ -196,12 +196,12 @@ export class SnapshotCache {
     );
   }
 
-  #remove(which: (copy: CachedSnapshot) => boolean): void {
+  #remove(which: (cached: CachedSnapshot) => boolean): void {
     const gone = this.#cached.filter(which);
     if (gone.length === 0) return;
-    this.#cached = this.#cached.filter((copy) => !gone.includes(copy));
+    this.#cached = this.#cached.filter((one) => !gone.includes(one));
     for (const { head } of gone) {
-      this.#node.ports.store.copies.remove(head.copyId).catch((error: unknown) => {
+      this.#node.ports.store.snapshots.remove(head.snapshotId).catch((error: unknown) => {
         this.#node.logger.warn({ error }, "can't remove a snapshot; the next start will");
       });
     }

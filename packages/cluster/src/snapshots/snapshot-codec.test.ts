@@ -1,4 +1,4 @@
-// P11: an offer of a copy that contradicts itself is none.
+// P11: an offer of a snapshot that contradicts itself is none.
 import { CopyFrame } from "@parley/protocol";
 import { type ConfState, makeMessage } from "@parley/raft";
 import { expect, test } from "vitest";
@@ -14,7 +14,7 @@ const CONF_STATE: ConfState = {
 
 function received(told: { readonly index: number; readonly confState: ConfState }) {
   const head = {
-    copyId: "a-copy",
+    snapshotId: "a-snapshot",
     index: 9,
     term: 2,
     confState: CONF_STATE,
@@ -28,7 +28,7 @@ function received(told: { readonly index: number; readonly confState: ConfState 
   return begin === undefined ? undefined : offerFromWire(begin, 1, 4);
 }
 
-test("what the core is told must be what the copy is", () => {
+test("what the core is told must be what the snapshot is", () => {
   const offer = received({ index: 9, confState: CONF_STATE });
   expect(offer?.head.confState).toEqual(CONF_STATE);
   expect(offer?.message?.snapshot?.confState).toEqual(CONF_STATE);

@@ -11,19 +11,19 @@ import type { ConfState, Message } from "@parley/raft";
 import { confStateToWire, encodeMessage, messageFromWire } from "../peers/raft-messages.ts";
 import type { SnapshotHead } from "../state-machine.ts";
 
-export const COPY_CHUNK_BYTES_MAX = 256 * 1024;
-export const COPY_FRAME_BYTES_MAX = COPY_CHUNK_BYTES_MAX + 64 * 1024;
+export const CHUNK_BYTES_MAX = 256 * 1024;
+export const FRAME_BYTES_MAX = CHUNK_BYTES_MAX + 64 * 1024;
 /** Chunks that may be sent but not yet written. Over a long distance this sets the speed. */
 export const WINDOW_CHUNKS = 8;
 /** Either end gives up when the other is silent for this long. */
 export const SILENCE_MS_MAX = 15_000;
-const COPY_ID_CHARS_MAX = 64;
+const ID_CHARS_MAX = 64;
 const SHA256_BYTES = 32;
 const STATE_HASH_CHARS_MAX = 64;
 
 const NO_BYTES = new Uint8Array(0);
 
-/** What a sender offers: a copy, and what the receiver's core is to be told when it has it. */
+/** What a sender offers: a snapshot, and what the receiver's core is to be told when it has it. */
 export interface SnapshotOffer {
   readonly head: SnapshotHead;
   /** Undefined: the receiver has asked for it, and its core knows nothing of it. */
@@ -35,9 +35,10 @@ export function encodeHelloFrame(hello: PeerHello): Uint8Array {
 }
 
 export function encodeBeginFrame({ head, message }: SnapshotOffer): Uint8Array {
-  const { index, term, confState, ...file } = head;
+  const { snapshotId, index, term, confState, ...file } = head;
   const begin = messageOf(CopyBegin, {
     ...file,
+    copyId: snapshotId,
     snapshot: { index, term, confState: confStateToWire(confState), data: NO_BYTES },
     message: message === undefined ? undefined : RaftMessage.decode(encodeMessage(message)),
   });
@@ -50,18 +51,18 @@ export function offerFromWire(
   from: number,
   to: number,
 ): SnapshotOffer | undefined {
-  const { copyId, snapshot, bytes, sha256, stateHash } = begin;
+  const { copyId: snapshotId, snapshot, bytes, sha256, stateHash } = begin;
   const confState = snapshot?.confState;
   if (snapshot === undefined || confState === undefined) return undefined;
   const isNamed =
-    copyId.length > 0 && copyId.length <= COPY_ID_CHARS_MAX && /^[\w-]+$/.test(copyId);
+    snapshotId.length > 0 && snapshotId.length <= ID_CHARS_MAX && /^[\w-]+$/.test(snapshotId);
   const isSized = snapshot.index > 0 && snapshot.term > 0 && bytes > 0;
   const isHashed = sha256.length === SHA256_BYTES && stateHash.length <= STATE_HASH_CHARS_MAX;
   if (!isNamed || !isSized || !isHashed) return undefined;
   const { index, term } = snapshot;
   // Copied, so that the frame can be freed.
   const own = new Uint8Array(sha256);
-  const head: SnapshotHead = { copyId, index, term, confState, bytes, sha256: own, stateHash };
+  const head: SnapshotHead = { snapshotId, index, term, confState, bytes, sha256: own, stateHash };
   if (begin.message === undefined) return { head, message: undefined };
   const message = messageFromWire(begin.message);
   const fits =

@@ -1,5 +1,5 @@
 // Snapshots between this node and its peers. The core's MsgSnap leaves as a copy of the state, on a
-// stream of its own. The receiving core hears of it once the whole copy is there and verified.
+// stream of its own. The receiving core hears of it once the whole snapshot is there and verified.
 import { ParleyError } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import { type Message, makeMessage, type Snapshot, type Unavailable } from "@parley/raft";
@@ -38,7 +38,7 @@ interface Needs {
 }
 
 export class SnapshotExchange implements SnapshotConsumer {
-  readonly counts = { copiesSent: 0, copiesInstalled: 0 };
+  readonly counts = { snapshotsSent: 0, snapshotsInstalled: 0 };
   readonly #node: Needs;
   /** Shared by all transfers, so that heartbeats and writes keep their latency. */
   readonly #bucket: TokenBucket;
@@ -60,7 +60,7 @@ export class SnapshotExchange implements SnapshotConsumer {
     return members.isWitness(to) ? witnessSnapshot(this.#node, indexMax) : snapshotCache.snapshot();
   }
 
-  /** Sends the copy behind a MsgSnap. */
+  /** Sends the snapshot behind a MsgSnap. */
   send(message: Message): void {
     const { snapshotCache, driver, raft, clock } = this.#node;
     const { snapshot, to } = message;
@@ -117,7 +117,7 @@ export class SnapshotExchange implements SnapshotConsumer {
     if (this.#senders.get(peer) === sender) this.#senders.delete(peer);
     const fields = { peer, index: head.index, bytes: head.bytes, from: sender.resumedFrom };
     if (failure === undefined) {
-      this.counts.copiesSent += 1;
+      this.counts.snapshotsSent += 1;
       logger.info(fields, "sent a snapshot");
       return true;
     }
@@ -153,7 +153,7 @@ export class SnapshotExchange implements SnapshotConsumer {
   async install({ head, message }: SnapshotOffer): Promise<boolean> {
     if (message === undefined || this.#node.isHalted) return false;
     const isInstalled = await this.#node.driver.applier.offer(message, head);
-    if (isInstalled) this.counts.copiesInstalled += 1;
+    if (isInstalled) this.counts.snapshotsInstalled += 1;
     return isInstalled;
   }
 

@@ -1,4 +1,4 @@
-// Which copy is received when a second one comes while the first is about to be whole.
+// Which snapshot is received when a second one comes while the first is about to be whole.
 import {
   CopyFrame,
   messageOf,
@@ -15,7 +15,7 @@ import { type SnapshotConsumer, SnapshotReceiver } from "./snapshot-receiver.ts"
 const SENDER = 1;
 const BYTES = new Uint8Array(64);
 const HEAD: SnapshotHead = {
-  copyId: "copy-1",
+  snapshotId: "snapshot-1",
   index: 7,
   term: 2,
   confState: {
@@ -37,9 +37,9 @@ afterEach(() => receiver.close());
 function world() {
   const asked: string[] = [];
   const [written, installed] = [Promise.withResolvers<void>(), Promise.withResolvers<boolean>()];
-  const copies: Partial<SnapshotStore> = {
-    receive: async ({ copyId }) => {
-      asked.push(`receive ${copyId}`);
+  const snapshots: Partial<SnapshotStore> = {
+    receive: async ({ snapshotId }) => {
+      asked.push(`receive ${snapshotId}`);
       return 0;
     },
     write: async () => {
@@ -66,7 +66,7 @@ function world() {
     wallMs: () => 0,
   };
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
-  receiver = new SnapshotReceiver(copies as SnapshotStore, mesh, { clock, logger });
+  receiver = new SnapshotReceiver(snapshots as SnapshotStore, mesh, { clock, logger });
   receiver.consumer = taker;
   return { asked, written, installed };
 }
@@ -78,20 +78,20 @@ function dial(head: SnapshotHead): IncomingLinkEvents {
   return events;
 }
 
-test("a copy that is whole is installed before another one takes its place", async () => {
+test("a snapshot that is whole is installed before another one takes its place", async () => {
   const { asked, written, installed } = world();
   const first = dial(HEAD);
-  await vi.waitFor(() => expect(asked).toEqual(["receive copy-1"]));
+  await vi.waitFor(() => expect(asked).toEqual(["receive snapshot-1"]));
   const chunk = { offset: 0, data: BYTES, crc32: 0 };
   first.onFrame(CopyFrame.encode(messageOf(CopyFrame, { chunk })).finish());
-  await vi.waitFor(() => expect(asked).toEqual(["receive copy-1", "write"]));
+  await vi.waitFor(() => expect(asked).toEqual(["receive snapshot-1", "write"]));
 
-  dial({ ...HEAD, copyId: "copy-2" });
+  dial({ ...HEAD, snapshotId: "snapshot-2" });
   written.resolve();
   await vi.waitFor(() => expect(asked).toContain("install"));
   // Everything that could go on has gone on.
   await new Promise((resolve) => setImmediate(resolve));
-  expect(asked).toEqual(["receive copy-1", "write", "finish", "install"]);
+  expect(asked).toEqual(["receive snapshot-1", "write", "finish", "install"]);
   installed.resolve(true);
-  await vi.waitFor(() => expect(asked.at(-1)).toBe("receive copy-2"));
+  await vi.waitFor(() => expect(asked.at(-1)).toBe("receive snapshot-2"));
 });

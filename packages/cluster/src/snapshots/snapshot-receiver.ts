@@ -15,9 +15,9 @@ import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, IncomingLink, IncomingLinkEvents, Timer } from "../ports.ts";
 import type { SnapshotHead, SnapshotStore } from "../state-machine.ts";
 import {
-  COPY_CHUNK_BYTES_MAX,
-  COPY_FRAME_BYTES_MAX,
+  CHUNK_BYTES_MAX,
   encodeProgress,
+  FRAME_BYTES_MAX,
   offerFromWire,
   SILENCE_MS_MAX,
   type SnapshotOffer,
@@ -25,7 +25,7 @@ import {
 } from "./snapshot-codec.ts";
 
 const LINKS_MAX = 16;
-const WAITING_BYTES_MAX = WINDOW_CHUNKS * COPY_CHUNK_BYTES_MAX;
+const WAITING_BYTES_MAX = WINDOW_CHUNKS * CHUNK_BYTES_MAX;
 /** How often the sender is told that a long verification goes on. */
 const VERIFYING_MS = 2_000;
 
@@ -33,7 +33,7 @@ const VERIFYING_MS = 2_000;
 export interface SnapshotConsumer {
   leads(peerId: number): boolean;
   refusal(offer: SnapshotOffer): Promise<ParleyError | undefined>;
-  /** The copy is on disk and verified. Resolves with false if it is of no use. */
+  /** The snapshot is on disk and verified. Resolves with false if it is of no use. */
   install(offer: SnapshotOffer): Promise<boolean>;
 }
 
@@ -41,14 +41,14 @@ export class SnapshotReceiver {
   consumer: SnapshotConsumer | undefined;
   readonly mesh: PeerMesh;
   readonly ports: Pick<ClusterPorts, "clock" | "logger">;
-  readonly #copies: SnapshotStore;
+  readonly #snapshots: SnapshotStore;
   readonly #links = new Set<Reception>();
   #current: Reception | undefined;
   #closed = false;
   #complainedOf = "";
 
-  constructor(copies: SnapshotStore, mesh: PeerMesh, ports: SnapshotReceiver["ports"]) {
-    this.#copies = copies;
+  constructor(snapshots: SnapshotStore, mesh: PeerMesh, ports: SnapshotReceiver["ports"]) {
+    this.#snapshots = snapshots;
     this.mesh = mesh;
     this.ports = ports;
   }
@@ -82,17 +82,17 @@ export class SnapshotReceiver {
     const refusal = await this.#readyConsumer.refusal(offer);
     if (refusal?.reason === "DISK_FULL") this.#cannotKeep(offer.head, refusal);
     if (refusal !== undefined) throw refusal;
-    return await this.#copies.receive(offer.head);
+    return await this.#snapshots.receive(offer.head);
   }
 
   write({ offset, data: bytes, crc32 }: CopyChunk, { head }: SnapshotOffer): Promise<void> {
-    const written = this.#copies.write(offset, { bytes, crc32 });
+    const written = this.#snapshots.write(offset, { bytes, crc32 });
     return written.catch((error: unknown) => this.#cannotKeep(head, error));
   }
 
   async finish({ peerId }: Reception, offer: SnapshotOffer): Promise<void> {
     try {
-      await this.#copies.finish(offer.head);
+      await this.#snapshots.finish(offer.head);
     } catch (error) {
       const fields = { peer: peerId, index: offer.head.index, detail: detailOf(error) };
       this.ports.logger.error(fields, "received a damaged snapshot; fetching it again");
@@ -100,7 +100,7 @@ export class SnapshotReceiver {
     }
     if (this.consumer === undefined) throw new ParleyError("NOT_READY", "the node is stopping");
     if (await this.consumer.install(offer)) return;
-    await this.#copies.discard();
+    await this.#snapshots.discard();
     throw new ParleyError("INVALID_ARGUMENT", "this node can't use this snapshot");
   }
 
@@ -109,12 +109,12 @@ export class SnapshotReceiver {
     if (this.#current === reception) this.#current = undefined;
   }
 
-  /** Logs once for each copy, because its sender keeps trying. */
-  #cannotKeep({ copyId, index }: SnapshotHead, error: unknown): never {
+  /** Logs once for each snapshot, because its sender keeps trying. */
+  #cannotKeep({ snapshotId, index }: SnapshotHead, error: unknown): never {
     const text = "failed to store a snapshot; this node's state is unchanged";
     const detail = detailOf(error);
-    if (this.#complainedOf !== copyId) this.ports.logger.error({ index, detail }, text);
-    this.#complainedOf = copyId;
+    if (this.#complainedOf !== snapshotId) this.ports.logger.error({ index, detail }, text);
+    this.#complainedOf = snapshotId;
     throw error;
   }
 
@@ -161,7 +161,7 @@ class Reception {
     if (this.#hasEnded) return;
     let frame: CopyFrame;
     try {
-      if (bytes.length > COPY_FRAME_BYTES_MAX) throw new RangeError("too large");
+      if (bytes.length > FRAME_BYTES_MAX) throw new RangeError("too large");
       frame = CopyFrame.decode(bytes);
     } catch {
       this.#refuse(new ParleyError("MALFORMED", "not a snapshot frame"));
@@ -215,7 +215,7 @@ class Reception {
 
   #take(chunk: CopyChunk, offer: SnapshotOffer): void {
     const { length } = chunk.data;
-    const isNext = chunk.offset === this.#expected && length > 0 && length <= COPY_CHUNK_BYTES_MAX;
+    const isNext = chunk.offset === this.#expected && length > 0 && length <= CHUNK_BYTES_MAX;
     const waiting = this.#expected - this.#written;
     if (!isNext || waiting > WAITING_BYTES_MAX || chunk.offset + length > offer.head.bytes) {
       this.#refuse(new ParleyError("MALFORMED", "chunk out of order"));
@@ -226,7 +226,7 @@ class Reception {
       if (this.#hasFailed) return;
       await this.#receiver.write(chunk, offer);
       this.#written += length;
-      // A whole copy is of use also when its sender has gone.
+      // A whole snapshot is of use also when its sender has gone.
       if (!this.#hasEnded) this.#report(this.#written);
       if (this.#written === offer.head.bytes) await this.#finish(offer);
     });

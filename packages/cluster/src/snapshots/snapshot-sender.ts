@@ -14,7 +14,7 @@ import type {
   Timer,
 } from "../ports.ts";
 import {
-  COPY_CHUNK_BYTES_MAX,
+  CHUNK_BYTES_MAX,
   encodeBeginFrame,
   encodeHelloFrame,
   SILENCE_MS_MAX,
@@ -25,12 +25,12 @@ import type { TokenBucket } from "./token-bucket.ts";
 
 interface Failure {
   readonly detail: string;
-  /** The copy itself is bad, and of no use to anybody else. */
+  /** The snapshot itself is bad, and of no use to anybody else. */
   readonly isCorrupt: boolean;
 }
 
 export function chunkBytesOf({ copyChunkBytes }: ClusterTuning): number {
-  return Math.min(copyChunkBytes, COPY_CHUNK_BYTES_MAX);
+  return Math.min(copyChunkBytes, CHUNK_BYTES_MAX);
 }
 
 interface Needs {
@@ -140,7 +140,11 @@ export class SnapshotSender {
         // Voters go first, because a commit may depend on them.
         await this.#bucket.take(length, isVoter(members.membership, this.#peerId));
         if (this.#hasEnded) break;
-        const { bytes: data, crc32 } = await ports.store.copies.read(head.copyId, offset, length);
+        const { bytes: data, crc32 } = await ports.store.snapshots.read(
+          head.snapshotId,
+          offset,
+          length,
+        );
         if (this.#hasEnded) break;
         const chunk = { offset, data, crc32 };
         this.#write(CopyFrame.encode({ hello: undefined, begin: undefined, chunk }).finish());

@@ -1,4 +1,4 @@
-// How fast copies leave: no faster than they may, all together, and not in bursts after a pause.
+// How fast snapshots leave: no faster than they may, all together, and not in bursts after a pause.
 
 import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";

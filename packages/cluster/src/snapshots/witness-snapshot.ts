@@ -42,5 +42,12 @@ export function headOfWitnessSnapshot({ data, ...position }: Snapshot): Snapshot
   if (membershipIndex < position.index || table.servers.length === 0) return undefined;
   const membership: Membership = { ...position.confState, ...table };
   const witness = { membership, membershipIndex };
-  return { ...position, copyId: "", bytes: 0, sha256: new Uint8Array(0), stateHash: "", witness };
+  return {
+    ...position,
+    snapshotId: "",
+    bytes: 0,
+    sha256: new Uint8Array(0),
+    stateHash: "",
+    witness,
+  };
 }

@@ -14,7 +14,7 @@ test("whoever is behind the log needs a snapshot first", () => {
   expect(bytesToGo(999, LOG, undefined)).toBe(850_000);
 });
 
-test("a copy under way counts with what is left of it, and the entries after it", () => {
+test("a snapshot under way counts with what is left of it, and the entries after it", () => {
   expect(bytesToGo(0, LOG, { index: 1_400, bytesLeft: 300_000 })).toBe(310_000);
   expect(bytesToGo(0, LOG, { index: 1_400, bytesLeft: 0 })).toBe(10_000);
 });

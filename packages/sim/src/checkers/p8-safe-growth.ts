@@ -89,7 +89,7 @@ export class P8SafeGrowth implements Checker {
     for (const configuration of configurations) {
       if (sameConfiguration(configuration, asOf)) continue;
       this.#say(
-        `${from} offers a copy as of index ${index} with ${describe(configuration)}, not ${describe(asOf)}`,
+        `${from} offers a snapshot as of index ${index} with ${describe(configuration)}, not ${describe(asOf)}`,
       );
     }
   }

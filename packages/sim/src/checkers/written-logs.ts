@@ -14,7 +14,7 @@ export class WrittenLogs {
     }
   }
 
-  /** What the disk holds after a restart, or after a copy was installed. */
+  /** What the disk holds after a restart, or after a snapshot was installed. */
   replace(nodeId: number, log: readonly Entry[]): void {
     this.#logs.set(
       nodeId,

@@ -1,16 +1,16 @@
-// Planted bugs of consensus, disks, copies of the chat file, and of servers that come and go.
+// Planted bugs of consensus, disks, snapshots of the chat file, and of servers that come and go.
 import { type Edit, LIVENESS, type Mutant, NODE_STOPS, onlyFaults } from "./mutant.ts";
 
 /**
- * Short logs and slow copies, so that whoever was away for a moment needs one, and much can happen
- * to it.
+ * Short logs and slow snapshots, so that whoever was away for a moment needs one, and much can
+ * happen to it.
  */
-const COPYING = {
+const SLOW_SNAPSHOTS = {
   damageDisk: false,
   tuning: { logEntriesMax: 40, logTailEntries: 5, copyIdleMs: 3_000, copyChunkBytes: 8 * 1024 },
 } as const;
 
-/** Nobody looks into a copy that came. */
+/** Nobody looks into a snapshot that came. */
 const UNVERIFIED: readonly Edit[] = [
   {
     file: "packages/store/src/snapshots/head.ts",
@@ -167,7 +167,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "damaged-copy-installed",
-    what: "a copy is installed although its hashes do not fit",
+    what: "a snapshot is installed although its hashes do not fit",
     edits: [
       {
         file: "packages/store/src/snapshots/head.ts",
@@ -178,7 +178,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     ],
     caughtBy: ["State Machine Safety", "files", LIVENESS, NODE_STOPS],
     seedsMax: 3,
-    worlds: { ...COPYING, ...onlyFaults({ kill: 2, "copy-damaged": 4 }, 700_000) },
+    worlds: { ...SLOW_SNAPSHOTS, ...onlyFaults({ kill: 2, "copy-damaged": 4 }, 700_000) },
   },
   {
     name: "wiped-node-votes-again",
@@ -216,7 +216,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "copy-with-the-membership-to-come",
-    what: "a copy is sent with the membership that its leader has appended, not with the one that is in it",
+    what: "a snapshot is sent with the membership that its leader has appended, not with the one that is in it",
     edits: [
       {
         file: "packages/raft/src/proposals.ts",
@@ -234,7 +234,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     ],
     caughtBy: ["P8 safe growth", NODE_STOPS],
     seedsMax: 6,
-    worlds: { ...COPYING, spares: 2 },
+    worlds: { ...SLOW_SNAPSHOTS, spares: 2 },
   },
   {
     name: "autopilot-below-the-minimum",

@@ -23,7 +23,7 @@ export interface ChatDiskOptions {
   readonly readUsMean: number;
   /** Entries applied between two checkpoints. */
   readonly checkpointEntries: number;
-  /** How fast copies are made and verified. */
+  /** How fast snapshots are made and verified. */
   readonly copyBytesPerSecond: number;
 }
 
@@ -34,7 +34,7 @@ export interface ChatDiskObserver {
   onMembership(index: number, membership: Membership): void;
   /** A process found its file as of this index, and had it as of that one before. */
   onReopened(appliedIndex: number, before: number): void;
-  /** A copy took the place of the file. */
+  /** A snapshot took the place of the file. */
   onInstalled(appliedIndex: number, hash: string): void;
 }
 
@@ -85,8 +85,8 @@ export class ChatDisk {
 
   /** The chat store of one process, whose program knows state versions up to `stateVersion`. */
   openFor(process: VirtualProcess, log: VirtualLogStore, stateVersion: number): ChatStore {
-    const copies = this.snapshotDisk.openFor(process);
-    const store = new VirtualChatStore(this, process, log, copies, stateVersion);
+    const snapshots = this.snapshotDisk.openFor(process);
+    const store = new VirtualChatStore(this, process, log, snapshots, stateVersion);
     process.onDeath(() => store.die());
     this.#current = store;
     return store;
@@ -184,7 +184,7 @@ export class ChatDisk {
     else file.leave(db);
   }
 
-  /** A complete copy stands beside the current file; nothing refers to it yet. */
+  /** A complete snapshot stands beside the current file; nothing refers to it yet. */
   prepare(index: number, bytes: Uint8Array): number {
     const generation = this.#log.durable.generation + 1;
     this.#files.set(generation, new ChatFile({ index, bytes }));

@@ -27,7 +27,7 @@ export class VirtualChatStore implements ChatStore {
   readonly #disk: ChatDisk;
   readonly #process: VirtualProcess;
   readonly #log: VirtualLogStore;
-  readonly copies: VirtualSnapshots;
+  readonly snapshots: VirtualSnapshots;
   readonly #stateVersion: number;
   opened: OpenChat | undefined;
   #size: StatementSync | undefined;
@@ -45,14 +45,14 @@ export class VirtualChatStore implements ChatStore {
     disk: ChatDisk,
     process: VirtualProcess,
     log: VirtualLogStore,
-    copies: VirtualSnapshots,
+    snapshots: VirtualSnapshots,
     stateVersion: number,
   ) {
     this.#stateVersion = stateVersion;
     this.#disk = disk;
     this.#process = process;
     this.#log = log;
-    this.copies = copies;
+    this.snapshots = snapshots;
   }
 
   open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
@@ -69,7 +69,9 @@ export class VirtualChatStore implements ChatStore {
 
   async install(head: SnapshotHead, hardState: HardState | undefined): Promise<InstalledSnapshot> {
     const { index, term } = head;
-    const generation = await this.#later(() => this.#disk.prepare(index, this.copies.take(head)));
+    const generation = await this.#later(() =>
+      this.#disk.prepare(index, this.snapshots.take(head)),
+    );
     this.#disk.snapshotDisk.installing();
     const log = await this.#log.install({ generation, position: { index, term }, hardState });
     return await this.#later(() => ({ log, chat: this.#openOn(this.#disk.installed()) }));

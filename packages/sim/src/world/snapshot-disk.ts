@@ -1,4 +1,4 @@
-// Copies of chat files on a virtual disk: those made for others, and the one that is being
+// Snapshots of chat files on a virtual disk: those made for others, and the one that is being
 // received. What was synced of it survives its process; of the rest, any part does.
 import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
@@ -11,19 +11,19 @@ import type { VirtualProcess } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
 
 export interface SnapshotDiskParts {
-  /** How fast copies are made and verified. */
+  /** How fast snapshots are made and verified. */
   readonly bytesPerSecond: number;
   freeBytes(): number;
   /** The chat file of the process that runs now. */
   source(): DatabaseSync | undefined;
 }
 
-/** What is done with copies. */
-export const COPY_PHASES = ["make", "read", "receive", "write", "finish", "install"] as const;
-export type SnapshotPhase = (typeof COPY_PHASES)[number];
+/** What is done with snapshots. */
+export const SNAPSHOT_PHASES = ["make", "read", "receive", "write", "finish", "install"] as const;
+export type SnapshotPhase = (typeof SNAPSHOT_PHASES)[number];
 
 export interface SnapshotCounts {
-  /** Copies that were found to be damaged. */
+  /** Snapshots that were found to be damaged. */
   corrupt: number;
   /** Transfers that a process found half done by one before it. */
   foundAtStart: number;
@@ -82,7 +82,7 @@ export class SnapshotDisk {
     return new VirtualSnapshots(this, process);
   }
 
-  /** The next bytes of a copy that this disk gives back are not those that were written. */
+  /** The next bytes of a snapshot that this disk gives back are not those that were written. */
   flipNext(): void {
     this.#flipNext = true;
   }
@@ -95,7 +95,7 @@ export class SnapshotDisk {
     return bytes;
   }
 
-  copyOfSource(): Uint8Array {
+  snapshotOfSource(): Uint8Array {
     const bytes = this.#parts.source()?.serialize();
     if (bytes === undefined) throw failure("the chat file is not open");
     return bytes;
@@ -107,15 +107,15 @@ export class SnapshotDisk {
 
   /**
    * The machine crashes at one of the next steps of making, sending, receiving or installing a
-   * copy.
+   * snapshot.
    */
   crashAtNextStep(steps: number, then: () => void): void {
     this.#crash = { stepsLeft: steps, phase: undefined, then };
   }
 
   /**
-   * It crashes when this is done to a copy the next time; installed, it takes the place of the chat
-   * file.
+   * It crashes when this is done to a snapshot the next time; installed, it takes the place of the
+   * chat file.
    */
   crashAt(phase: SnapshotPhase, then: () => void): void {
     this.#crash = { stepsLeft: 1, phase, then };
@@ -132,7 +132,7 @@ export class SnapshotDisk {
     this.#flipNext = false;
   }
 
-  /** A copy is about to take the place of the chat file. */
+  /** A snapshot is about to take the place of the chat file. */
   installing(): void {
     this.#step("install");
   }
@@ -181,29 +181,29 @@ export class VirtualSnapshots implements SnapshotStore {
     this.#process = process;
   }
 
-  async make(copyId: string): Promise<SnapshotHead> {
+  async make(snapshotId: string): Promise<SnapshotHead> {
     // One read transaction: as of now, however long the writing takes.
-    const bytes = this.#disk.copyOfSource();
+    const bytes = this.#disk.snapshotOfSource();
     return await this.#disk.later(this.#process, "make", bytes.length, () => {
       this.#disk.checkRoom(bytes.length);
-      this.#disk.made.set(copyId, bytes);
-      return headOf(copyId, bytes);
+      this.#disk.made.set(snapshotId, bytes);
+      return headOf(snapshotId, bytes);
     });
   }
 
-  read(copyId: string, offset: number, length: number): Promise<SnapshotPiece> {
+  read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
     return this.#disk.later(this.#process, "read", length, () => {
-      const found = this.#disk.made.get(copyId)?.slice(offset, offset + length);
-      if (found === undefined || found.length === 0) throw failure(`there is no ${copyId}`);
+      const found = this.#disk.made.get(snapshotId)?.slice(offset, offset + length);
+      if (found === undefined || found.length === 0) throw failure(`there is no ${snapshotId}`);
       // Read wrongly, and so with a checksum that fits what was read.
       const bytes = this.#disk.flipped(new Uint8Array(found));
       return { bytes, crc32: crc32(bytes) };
     });
   }
 
-  remove(copyId: string): Promise<void> {
+  remove(snapshotId: string): Promise<void> {
     return this.#disk.later(this.#process, "remove", 0, () => {
-      this.#disk.made.delete(copyId);
+      this.#disk.made.delete(snapshotId);
     });
   }
 
@@ -239,14 +239,14 @@ export class VirtualSnapshots implements SnapshotStore {
     return this.#disk.later(this.#process, "finish", head.bytes, () => {
       const { incoming } = this.#disk;
       if (incoming === undefined || !isSameSnapshot(incoming.head, head))
-        throw failure("no such copy");
+        throw failure("no such snapshot");
       this.#disk.flipped(incoming.bytes);
       if (!isSameSnapshot({ ...head, sha256: sha256Of(incoming.bytes) }, head)) {
         this.#disk.counts.corrupt += 1;
         this.#disk.incoming = undefined;
-        throw failure("the copy is corrupt: its SHA-256 does not fit");
+        throw failure("the snapshot is corrupt: its SHA-256 does not fit");
       }
-      const found = headOf(head.copyId, incoming.bytes);
+      const found = headOf(head.snapshotId, incoming.bytes);
       if (!isSameState(found, head)) throw failure("it is not what it says");
       incoming.durable = incoming.received;
       incoming.isVerified = true;
@@ -259,28 +259,28 @@ export class VirtualSnapshots implements SnapshotStore {
     });
   }
 
-  /** The bytes of the verified copy, which becomes a chat file. */
+  /** The bytes of the verified snapshot, which becomes a chat file. */
   take(head: SnapshotHead): Uint8Array {
     const { incoming } = this.#disk;
     if (incoming?.isVerified !== true || !isSameSnapshot(incoming.head, head)) {
-      throw failure("this copy has not been verified");
+      throw failure("this snapshot has not been verified");
     }
     this.#disk.incoming = undefined;
     return incoming.bytes;
   }
 }
 
-/** What a copy says of itself, without its name. */
-type SnapshotContent = Omit<SnapshotHead, "copyId">;
+/** What a snapshot says of itself, without its name. */
+type SnapshotContent = Omit<SnapshotHead, "snapshotId">;
 
 /**
- * By the SHA-256 of the bytes. Whoever receives a copy verifies what whoever made it has just
+ * By the SHA-256 of the bytes. Whoever receives a snapshot verifies what whoever made it has just
  * verified.
  */
 const verified = new Map<string, SnapshotContent>();
 const VERIFIED_MAX = 16;
 
-function headOf(copyId: string, bytes: Uint8Array): SnapshotHead {
+function headOf(snapshotId: string, bytes: Uint8Array): SnapshotHead {
   const key = Buffer.from(sha256Of(bytes)).toString("base64");
   let content = verified.get(key);
   if (content === undefined) {
@@ -289,7 +289,7 @@ function headOf(copyId: string, bytes: Uint8Array): SnapshotHead {
     const [oldest = key] = verified.keys();
     if (verified.size > VERIFIED_MAX) verified.delete(oldest);
   }
-  return { copyId, ...content };
+  return { snapshotId, ...content };
 }
 
 /** As the real store verifies it. Throws when its rows are not those that its hash was made of. */
@@ -298,7 +298,7 @@ function contentOf(bytes: Uint8Array): SnapshotContent {
   try {
     db.deserialize(bytes);
     return {
-      ...verifyContent(db, "the copy", { ChatMachine }),
+      ...verifyContent(db, "the snapshot", { ChatMachine }),
       bytes: bytes.length,
       sha256: sha256Of(bytes),
     };

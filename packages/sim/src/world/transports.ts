@@ -11,7 +11,7 @@ import type { Network } from "./network.ts";
 import type { VirtualProcess } from "./process.ts";
 
 export const PEER_SERVICE = "peer";
-export const COPY_SERVICE = "copy";
+export const SNAPSHOT_SERVICE = "copy";
 export const CLIENT_SERVICE = "client";
 
 /** The machine's name in "n1:7001". */
@@ -53,8 +53,8 @@ export function peerTransport(
       network.dial(process, machine, machineOf(address), PEER_SERVICE, { onOpen, ...noEvents }),
     dial: dial(PEER_SERVICE),
     listen: listen(PEER_SERVICE),
-    dialSnapshot: dial(COPY_SERVICE),
-    listenForSnapshots: listen(COPY_SERVICE),
+    dialSnapshot: dial(SNAPSHOT_SERVICE),
+    listenForSnapshots: listen(SNAPSHOT_SERVICE),
   };
 }
 

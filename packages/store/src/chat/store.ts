@@ -46,12 +46,12 @@ export interface SqliteChatStoreOptions {
   /** For tests: a module that stands in for `ChatMachine` and `ChatReader`. */
   readonly module?: string;
   /** For tests: a snapshot with more pages finds the disk full. */
-  readonly copyPagesMax?: number;
+  readonly snapshotPagesMax?: number;
 }
 
 /** Every rejection is a StorageError, and all but `invalid` reads are final. */
 export class SqliteChatStore implements ChatStore {
-  readonly copies: SnapshotFiles;
+  readonly snapshots: SnapshotFiles;
   /** Everything up to this index survives a power cut without the log. */
   durableApplied = 0;
   private readonly options: SqliteChatStoreOptions;
@@ -75,12 +75,12 @@ export class SqliteChatStore implements ChatStore {
   private readonly repairs: Repair[] = [];
 
   constructor(options: SqliteChatStoreOptions) {
-    const { dbPath, module, copyPagesMax: pagesMax } = options;
+    const { dbPath, module, snapshotPagesMax: pagesMax } = options;
     this.options = options;
     this.path = `${dbPath}-chat`;
     this.applier = new Thread(APPLY_WORKER, module, this.path, this.health);
     this.readers = { first: new Thread(READ_WORKER, module, this.path, this.health) };
-    this.copies = new SnapshotFiles({ dbPath, module, pagesMax }, (read) => this.longRead(read));
+    this.snapshots = new SnapshotFiles({ dbPath, module, pagesMax }, (read) => this.longRead(read));
   }
 
   async open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
@@ -194,7 +194,7 @@ export class SqliteChatStore implements ChatStore {
   async eraseDeleted(): Promise<Erasure> {
     await this.checkpointing;
     const erasure = await this.applier.call("eraseDeleted");
-    if (erasure === "done") await this.copies.discardAbandoned();
+    if (erasure === "done") await this.snapshots.discardAbandoned();
     return erasure;
   }
 
@@ -205,7 +205,7 @@ export class SqliteChatStore implements ChatStore {
     try {
       await this.checkpointing;
       const generation = owner.chatGeneration + 1;
-      await this.copies.moveTo(head, chatPath(dbPath, generation));
+      await this.snapshots.moveTo(head, chatPath(dbPath, generation));
       const log = await owner.install({ generation, position: { index, term }, hardState });
       const chat = await this.openCurrent({ skipsCheck: true }, false);
       removeOtherChats(dbPath, generation);
@@ -220,7 +220,7 @@ export class SqliteChatStore implements ChatStore {
     await this.checkpointing;
     // The next start can then tell an older chat file from this one.
     if (this.isOpen) await this.checkpoint().catch(() => {});
-    await this.copies.close();
+    await this.snapshots.close();
     this.isOpen = false;
     await Promise.all(Object.values(this.readers).map((reader) => reader.close()));
     // The last connection moves the WAL into the main file, so it must be the writing one.

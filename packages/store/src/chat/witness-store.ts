@@ -46,7 +46,7 @@ const NO_SNAPSHOTS: SnapshotStore = {
 };
 
 export class WitnessStore implements ChatStore {
-  readonly copies: SnapshotStore = NO_SNAPSHOTS;
+  readonly snapshots: SnapshotStore = NO_SNAPSHOTS;
   durableApplied = 0;
   private readonly file: WitnessFile;
   private state: AppliedWitness | undefined;

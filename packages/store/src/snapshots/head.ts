@@ -36,7 +36,7 @@ export function hashAndSync(path: string): Pick<SnapshotHead, "bytes" | "sha256"
 }
 
 export function isSameSnapshot(a: SnapshotHead, b: SnapshotHead): boolean {
-  return a.copyId === b.copyId && a.bytes === b.bytes && sameBytes(a.sha256, b.sha256);
+  return a.snapshotId === b.snapshotId && a.bytes === b.bytes && sameBytes(a.sha256, b.sha256);
 }
 
 export function isSameState(a: SnapshotState, b: SnapshotState): boolean {

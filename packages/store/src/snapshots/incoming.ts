@@ -109,7 +109,7 @@ export class IncomingSnapshot {
     this.verified = head;
   }
 
-  /** Gives the verified copy its final name, durably. Nothing refers to it yet. */
+  /** Gives the verified snapshot its final name, durably. Nothing refers to it yet. */
   moveTo(head: SnapshotHead, target: string): void {
     if (this.verified === undefined || !isSameSnapshot(this.verified, head)) {
       throw this.error("this snapshot has not been verified");
@@ -157,7 +157,7 @@ export class IncomingSnapshot {
 }
 
 function encodeHead(head: SnapshotHead, durable: number): Uint8Array {
-  const writer = new ByteWriter().text(head.copyId).u53(head.index).u53(head.term);
+  const writer = new ByteWriter().text(head.snapshotId).u53(head.index).u53(head.term);
   writer.bytes(encodeConfiguration(head.confState)).u53(head.bytes).bytes(head.sha256);
   const body = writer.text(head.stateHash).u53(durable).finish();
   return new ByteWriter().u32(crc32(body)).bytes(body).finish();

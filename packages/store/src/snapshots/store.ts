@@ -26,21 +26,21 @@ export class SnapshotFiles implements SnapshotStore {
     this.lastSeenMs = this.incomingChangedMs();
   }
 
-  make(copyId: string): Promise<SnapshotHead> {
+  make(snapshotId: string): Promise<SnapshotHead> {
     return this.longRead(async (chatFile) => {
-      const made = await this.thread.call("make", copyId, chatFile);
+      const made = await this.thread.call("make", snapshotId, chatFile);
       if (typeof made === "string") throw StorageError.at("corrupt", chatFile, made);
       return made;
     });
   }
 
-  async read(copyId: string, offset: number, length: number): Promise<SnapshotPiece> {
-    const bytes = new Uint8Array(await this.thread.call("read", copyId, offset, length));
+  async read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
+    const bytes = new Uint8Array(await this.thread.call("read", snapshotId, offset, length));
     return { bytes, crc32: crc32(bytes) };
   }
 
-  remove(copyId: string): Promise<void> {
-    return this.thread.call("remove", copyId);
+  remove(snapshotId: string): Promise<void> {
+    return this.thread.call("remove", snapshotId);
   }
 
   receive(head: SnapshotHead): Promise<number> {

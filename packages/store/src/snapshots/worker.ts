@@ -3,7 +3,7 @@ import { workerData } from "node:worker_threads";
 import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
 import { ChatFileDamage, loadChat, markSuspect, READ_ONLY, withDatabase } from "../chat/verify.ts";
 import { StorageError } from "../errors.ts";
-import { copyPath, readAt, removeWithSidecars, withFile } from "../files.ts";
+import { readAt, removeWithSidecars, snapshotPath, withFile } from "../files.ts";
 import { serve } from "../thread.ts";
 import { hashAndSync, verifyContent } from "./head.ts";
 import { IncomingSnapshot } from "./incoming.ts";
@@ -20,8 +20,8 @@ const chat = await loadChat(module);
 const incoming = new IncomingSnapshot(dbPath, chat);
 
 /** Answers with a string if the chat file itself is damaged. A failure leaves nothing behind. */
-function make(copyId: string, chatFile: string): SnapshotHead | string {
-  const path = copyPath(dbPath, copyId);
+function make(snapshotId: string, chatFile: string): SnapshotHead | string {
+  const path = snapshotPath(dbPath, snapshotId);
   removeWithSidecars(path);
   try {
     withDatabase(chatFile, READ_ONLY, (db) => {
@@ -31,7 +31,7 @@ function make(copyId: string, chatFile: string): SnapshotHead | string {
       db.prepare("VACUUM INTO ?").run(path);
     });
     const state = withDatabase(path, {}, (db) => verifyContent(db, path, chat));
-    return { copyId, ...hashAndSync(path), ...state };
+    return { snapshotId, ...hashAndSync(path), ...state };
   } catch (cause) {
     removeWithSidecars(path);
     const error = StorageError.from(cause, path, "creating a snapshot");
@@ -42,8 +42,8 @@ function make(copyId: string, chatFile: string): SnapshotHead | string {
   }
 }
 
-function read(copyId: string, offset: number, length: number): ArrayBuffer {
-  const path = copyPath(dbPath, copyId);
+function read(snapshotId: string, offset: number, length: number): ArrayBuffer {
+  const path = snapshotPath(dbPath, snapshotId);
   const bytes = withFile(path, "r", (fd) => readAt(fd, offset, length));
   if (bytes.length > 0 && bytes.length === bytes.buffer.byteLength) return bytes.buffer;
   throw StorageError.at("corrupt", path, `it ends before ${offset + length}`);
@@ -52,7 +52,7 @@ function read(copyId: string, offset: number, length: number): ArrayBuffer {
 const api = {
   make,
   read,
-  remove: (copyId: string) => removeWithSidecars(copyPath(dbPath, copyId)),
+  remove: (snapshotId: string) => removeWithSidecars(snapshotPath(dbPath, snapshotId)),
   receive: (head: SnapshotHead) => incoming.begin(head),
   write: (offset: number, piece: SnapshotPiece) => incoming.write(offset, piece),
   finish: (head: SnapshotHead) => incoming.finish(head),

@@ -1,5 +1,5 @@
 // What every SnapshotStore must do, installing included. The memory and the SQLite one run the same
-// suite. Two disks: copies go from the first to the second.
+// suite. Two disks: snapshots go from the first to the second.
 import type { ChatStore } from "@parley/chat/service";
 import type { LogStore, Membership, SnapshotHead } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
@@ -69,34 +69,37 @@ export function snapshotStoreContract(name: string, makeHarness: () => SnapshotS
     async function send(head: SnapshotHead, start: number, end = head.bytes): Promise<void> {
       for (let at = start; at < end; at += PIECE) {
         const length = Math.min(PIECE, end - at);
-        await to.chat.copies.write(at, await from.chat.copies.read(head.copyId, at, length));
+        await to.chat.snapshots.write(
+          at,
+          await from.chat.snapshots.read(head.snapshotId, at, length),
+        );
       }
     }
 
-    test("a copy is as of the applied index, with the membership, and is the same bytes at every read", async () => {
+    test("a snapshot is as of the applied index, with the membership, and is the same bytes at every read", async () => {
       await write(from, 1, 200);
-      const head = await from.chat.copies.make("one");
-      expect(head).toMatchObject({ copyId: "one", index: 200, term: ENTRIES[199]?.term });
+      const head = await from.chat.snapshots.make("one");
+      expect(head).toMatchObject({ snapshotId: "one", index: 200, term: ENTRIES[199]?.term });
       const { servers: _, nextRaftId: __, lastChangeId: ___, ...confState } = THREE_VOTERS;
       expect(head.confState).toMatchObject(confState);
       expect(head.stateHash).toBe((await from.chat.stateHash(200))?.hash);
       await write(from, 201, 250);
       const [once, again] = [
-        await from.chat.copies.read("one", 0, 99),
-        await from.chat.copies.read("one", 0, 99),
+        await from.chat.snapshots.read("one", 0, 99),
+        await from.chat.snapshots.read("one", 0, 99),
       ];
       expect(once).toEqual(again);
-      await from.chat.copies.remove("one");
-      await expect(from.chat.copies.read("one", 0, 99)).rejects.toThrow();
+      await from.chat.snapshots.remove("one");
+      await expect(from.chat.snapshots.read("one", 0, 99)).rejects.toThrow();
     });
 
-    test("an installed copy is the chat, and the log begins after it; a restart finds both", async () => {
+    test("an installed snapshot is the chat, and the log begins after it; a restart finds both", async () => {
       await write(from, 1, 200);
       await write(to, 1, 20);
-      const head = await from.chat.copies.make("one");
-      expect(await to.chat.copies.receive(head)).toBe(0);
+      const head = await from.chat.snapshots.make("one");
+      expect(await to.chat.snapshots.receive(head)).toBe(0);
       await send(head, 0);
-      await to.chat.copies.finish(head);
+      await to.chat.snapshots.finish(head);
       const { log, chat } = await to.chat.install(head, { term: 5, vote: 2, commit: 200 });
       expect(log).toMatchObject({
         hardState: { term: 5, vote: 2, commit: 200 },
@@ -119,14 +122,14 @@ export function snapshotStoreContract(name: string, makeHarness: () => SnapshotS
       expect(recomputed).toMatchObject({ hash: (await from.chat.stateHash(0))?.hash });
     });
 
-    test("entries that continue the copy stay, those in conflict with it go", async () => {
+    test("entries that continue the snapshot stay, those in conflict with it go", async () => {
       await write(from, 1, 100);
-      const head = await from.chat.copies.make("one");
-      // Like a node that lost its chat file: the log is longer than the copy, and unapplied.
+      const head = await from.chat.snapshots.make("one");
+      // Like a node that lost its chat file: the log is longer than the snapshot, and unapplied.
       await to.log.append({ hardState: { term: 1, vote: 1, commit: 0 }, entries: logEntries(150) });
-      await to.chat.copies.receive(head);
+      await to.chat.snapshots.receive(head);
       await send(head, 0);
-      await to.chat.copies.finish(head);
+      await to.chat.snapshots.finish(head);
       const { log } = await to.chat.install(head, undefined);
       expect(log).toMatchObject({ compactedIndex: 100, lastIndex: 150 });
       expect(log.hardState).toEqual({ term: 1, vote: 1, commit: 100 });
@@ -134,32 +137,32 @@ export function snapshotStoreContract(name: string, makeHarness: () => SnapshotS
       await expect(to.log.read(100, 101, 1e9)).rejects.toMatchObject({ kind: "invalid" });
     });
 
-    test("what broke off goes on where it was; another copy begins anew", async () => {
+    test("what broke off goes on where it was; another snapshot begins anew", async () => {
       await write(from, 1, 200);
-      const head = await from.chat.copies.make("one");
-      await to.chat.copies.receive(head);
+      const head = await from.chat.snapshots.make("one");
+      await to.chat.snapshots.receive(head);
       await send(head, 0, 2 * PIECE);
-      expect(await to.chat.copies.receive(head)).toBe(2 * PIECE);
+      expect(await to.chat.snapshots.receive(head)).toBe(2 * PIECE);
       await send(head, 2 * PIECE);
-      await to.chat.copies.finish(head);
-      const other = await from.chat.copies.make("two");
-      expect(await to.chat.copies.receive(other)).toBe(0);
+      await to.chat.snapshots.finish(head);
+      const other = await from.chat.snapshots.make("two");
+      expect(await to.chat.snapshots.receive(other)).toBe(0);
     });
 
-    test("a damaged piece is refused, and a damaged copy never installed", async () => {
+    test("a damaged piece is refused, and a damaged snapshot never installed", async () => {
       await write(from, 1, 200);
-      const head = await from.chat.copies.make("one");
-      await to.chat.copies.receive(head);
-      const piece = await from.chat.copies.read("one", 0, PIECE);
+      const head = await from.chat.snapshots.make("one");
+      await to.chat.snapshots.receive(head);
+      const piece = await from.chat.snapshots.read("one", 0, PIECE);
       const bytes = piece.bytes.slice();
       bytes[5] = (bytes[5] ?? 0) ^ 4;
-      await expect(to.chat.copies.write(0, { ...piece, bytes })).rejects.toThrow(/corrupt/);
-      await expect(to.chat.copies.write(PIECE, piece)).rejects.toThrow(/follow/);
+      await expect(to.chat.snapshots.write(0, { ...piece, bytes })).rejects.toThrow(/corrupt/);
+      await expect(to.chat.snapshots.write(PIECE, piece)).rejects.toThrow(/follow/);
       await send(head, 0);
       const lying = { ...head, stateHash: "0000000000000000" };
-      await expect(to.chat.copies.finish(lying)).rejects.toThrow(/corrupt/);
+      await expect(to.chat.snapshots.finish(lying)).rejects.toThrow(/corrupt/);
       // It was dropped: nothing is left to go on from, and the node goes on as it was.
-      expect(await to.chat.copies.receive(head)).toBe(0);
+      expect(await to.chat.snapshots.receive(head)).toBe(0);
       await write(to, 1, 10);
     });
   });

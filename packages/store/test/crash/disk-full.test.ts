@@ -184,7 +184,7 @@ describe("a disk that is really full", () => {
     expect(appliedIndex).toBe(accessCache.appliedIndex + 1);
   });
 
-  test("a copy that is being received does not fit: it says so, leaves nothing, and the node goes on as it was", {
+  test("a snapshot that is being received does not fit: it says so, leaves nothing, and the node goes on as it was", {
     timeout: 60_000,
   }, async ({ skip }) => {
     skip(!isMounted, "mounting a tmpfs needs root");
@@ -198,7 +198,7 @@ describe("a disk that is really full", () => {
     };
     const from = await openAt(directory.dbPath);
     await from.apply({ entries, confState: undefined });
-    const head = await from.copies.make("one");
+    const head = await from.snapshots.make("one");
     const to = await openAt(join(disk, "n1.db"));
     await to.apply({ entries: entries.slice(0, 10), confState: undefined });
     const before = await to.stateHash(0);
@@ -209,18 +209,18 @@ describe("a disk that is really full", () => {
     const piece = 64 * 1024;
     const receive = async (start: number) => {
       for (let at = start; at < head.bytes; at += piece) {
-        await to.copies.write(at, await from.copies.read(head.copyId, at, piece));
+        await to.snapshots.write(at, await from.snapshots.read(head.snapshotId, at, piece));
       }
-      await to.copies.finish(head);
+      await to.snapshots.finish(head);
     };
-    expect(await to.copies.receive(head)).toBe(0);
+    expect(await to.snapshots.receive(head)).toBe(0);
     await expect(receive(0)).rejects.toThrow(/full/);
     expect(readdirSync(disk).filter((name) => name.includes("incoming"))).toEqual([]);
     expect(await to.stateHash(0)).toEqual(before);
     await to.apply({ entries: entries.slice(10, 20), confState: undefined });
 
     run("mount", "-o", "remount,size=64m", disk);
-    expect(await to.copies.receive(head)).toBe(0);
+    expect(await to.snapshots.receive(head)).toBe(0);
     await receive(0);
     const { chat } = await to.install(head, { term: 9, vote: 0, commit: head.index });
     expect(chat.accessCache.appliedIndex).toBe(head.index);

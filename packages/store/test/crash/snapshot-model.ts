@@ -1,4 +1,4 @@
-// What the tests of copies under kill -9 share.
+// What the tests of snapshots under kill -9 share.
 import type { Membership } from "@parley/cluster/ports";
 
 export const THREE: Membership = {

@@ -50,16 +50,16 @@ for (let round = 0; ; round++) {
   });
   const durable = await from.chat.checkpoint();
   if (durable > 30) await from.log.compact(durable - 30);
-  const copyId = `${process.pid}-${round}`;
-  const head = await from.chat.copies.make(copyId);
-  for (let at = await to.chat.copies.receive(head); at < head.bytes; at += PIECE) {
-    const piece = await from.chat.copies.read(copyId, at, Math.min(PIECE, head.bytes - at));
-    await to.chat.copies.write(at, piece);
+  const snapshotId = `${process.pid}-${round}`;
+  const head = await from.chat.snapshots.make(snapshotId);
+  for (let at = await to.chat.snapshots.receive(head); at < head.bytes; at += PIECE) {
+    const piece = await from.chat.snapshots.read(snapshotId, at, Math.min(PIECE, head.bytes - at));
+    await to.chat.snapshots.write(at, piece);
   }
-  await to.chat.copies.finish(head);
+  await to.chat.snapshots.finish(head);
   await to.chat.install(head, { term: 1, vote: 1, commit: head.index });
   say("installed", head.index);
-  await from.chat.copies.remove(copyId);
+  await from.chat.snapshots.remove(snapshotId);
 }
 
 function say(what: string, index: number): void {

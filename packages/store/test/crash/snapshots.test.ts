@@ -27,7 +27,7 @@ function newest(lines: readonly string[], what: string): number {
   return Number(found.at(-1)?.split(" ")[1] ?? 0);
 }
 
-test(`P1: ${ROUNDS} rounds of kill -9 while copies are made, sent, installed, and the log is compacted`, {
+test(`P1: ${ROUNDS} rounds of kill -9 while snapshots are made, sent, installed, and the log is compacted`, {
   timeout: ROUNDS * 120_000,
 }, async () => {
   let acknowledged = 0;

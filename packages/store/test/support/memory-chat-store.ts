@@ -27,13 +27,13 @@ interface Opened {
 }
 
 export class MemoryChatStore implements ChatStore {
-  readonly copies: MemorySnapshots = new MemorySnapshots(() => this.disk.db);
+  readonly snapshots: MemorySnapshots = new MemorySnapshots(() => this.disk.db);
   private readonly disk: MemoryChatDisk;
   private readonly owner: MemoryLogStore | undefined;
   private opened: Opened | undefined;
   private failure: StorageError | undefined;
 
-  /** `owner`: the log that an installed copy resets. */
+  /** `owner`: the log that an installed snapshot resets. */
   constructor(disk: MemoryChatDisk = new MemoryChatDisk(), owner?: MemoryLogStore) {
     this.disk = disk;
     this.owner = owner;
@@ -54,7 +54,7 @@ export class MemoryChatStore implements ChatStore {
     this.usable();
     if (this.owner === undefined) throw new StorageError("invalid", "memory", "there is no log");
     const db = new DatabaseSync(":memory:");
-    db.deserialize(this.copies.take(head));
+    db.deserialize(this.snapshots.take(head));
     const { index, term } = head;
     const generation = this.owner.chatGeneration + 1;
     const log = await this.owner.install({ generation, position: { index, term }, hardState });

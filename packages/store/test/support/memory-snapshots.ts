@@ -26,25 +26,25 @@ export class MemorySnapshots implements SnapshotStore {
     this.source = source;
   }
 
-  async make(copyId: string): Promise<SnapshotHead> {
+  async make(snapshotId: string): Promise<SnapshotHead> {
     const bytes = this.source().serialize();
-    const head = headOf(copyId, bytes, "corrupt");
-    this.made.set(copyId, bytes);
+    const head = headOf(snapshotId, bytes, "corrupt");
+    this.made.set(snapshotId, bytes);
     return head;
   }
 
-  async read(copyId: string, offset: number, length: number): Promise<SnapshotPiece> {
-    const bytes = this.made.get(copyId)?.slice(offset, offset + length);
-    if (bytes === undefined || bytes.length === 0) throw failure(`there is no ${copyId}`);
+  async read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
+    const bytes = this.made.get(snapshotId)?.slice(offset, offset + length);
+    if (bytes === undefined || bytes.length === 0) throw failure(`there is no ${snapshotId}`);
     return { bytes, crc32: crc32(bytes) };
   }
 
-  async remove(copyId: string): Promise<void> {
-    this.made.delete(copyId);
+  async remove(snapshotId: string): Promise<void> {
+    this.made.delete(snapshotId);
   }
 
   async receive(head: SnapshotHead): Promise<number> {
-    if (this.receiving?.head.copyId !== head.copyId || this.receiving.isVerified) {
+    if (this.receiving?.head.snapshotId !== head.snapshotId || this.receiving.isVerified) {
       const bytes = new Uint8Array(head.bytes);
       this.receiving = { head, bytes, received: 0, isVerified: false };
     }
@@ -65,15 +65,15 @@ export class MemorySnapshots implements SnapshotStore {
   async finish(head: SnapshotHead): Promise<void> {
     const { receiving } = this;
     if (receiving === undefined || receiving.received !== head.bytes) {
-      throw failure("this copy is not whole");
+      throw failure("this snapshot is not whole");
     }
     try {
-      const found = headOf(head.copyId, receiving.bytes, "invalid");
+      const found = headOf(head.snapshotId, receiving.bytes, "invalid");
       if (!isSameSnapshot(found, head) || !isSameState(found, head))
-        throw failure("the copy is corrupt");
+        throw failure("the snapshot is corrupt");
     } catch (cause) {
       this.receiving = undefined;
-      throw StorageError.from(cause, NAME, "verifying a copy");
+      throw StorageError.from(cause, NAME, "verifying a snapshot");
     }
     receiving.isVerified = true;
   }
@@ -82,11 +82,11 @@ export class MemorySnapshots implements SnapshotStore {
     this.receiving = undefined;
   }
 
-  /** The bytes of the verified copy, once. */
+  /** The bytes of the verified snapshot, once. */
   take(head: SnapshotHead): Uint8Array {
     const { receiving } = this;
-    if (receiving?.isVerified !== true || receiving.head.copyId !== head.copyId) {
-      throw failure("this copy has not been verified");
+    if (receiving?.isVerified !== true || receiving.head.snapshotId !== head.snapshotId) {
+      throw failure("this snapshot has not been verified");
     }
     this.receiving = undefined;
     return receiving.bytes;
@@ -94,7 +94,7 @@ export class MemorySnapshots implements SnapshotStore {
 }
 
 /** Opens the bytes and verifies them from their rows; `kind`: what it is when they don't fit. */
-function headOf(copyId: string, bytes: Uint8Array, kind: "corrupt" | "invalid"): SnapshotHead {
+function headOf(snapshotId: string, bytes: Uint8Array, kind: "corrupt" | "invalid"): SnapshotHead {
   const db = new DatabaseSync(":memory:");
   try {
     db.deserialize(bytes);
@@ -105,7 +105,7 @@ function headOf(copyId: string, bytes: Uint8Array, kind: "corrupt" | "invalid"):
       throw new StorageError(kind, NAME, "the rows do not fit the hash that was kept of them");
     }
     return {
-      copyId,
+      snapshotId,
       index: machine.appliedIndex,
       term: machine.appliedTerm,
       confState: decodeConfState(confState),
