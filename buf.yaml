@@ -13,6 +13,12 @@ lint:
   ignore:
     # We don't control these names.
     - proto/grpc
+  ignore_only:
+    # Whoever imports these files still gets the messages that they held when they were released.
+    IMPORT_NO_PUBLIC:
+      - proto/parley/v1/chat_messages.proto
+      - proto/parley/v1/command.proto
 breaking:
   use:
-    - FILE
+    # A message may move to another file. tests/contract holds each released file to its names.
+    - PACKAGE

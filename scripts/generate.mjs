@@ -1,146 +1,59 @@
-// Generates packages/protocol/src/generated from proto/, unless that breaks the last release.
+// Generates code from proto/, unless the contract breaks the last release. The steps are in
+// generate/, and packages/protocol/DESIGN.md explains them.
 // `--check` only compares, and fails when the committed code is not current.
 // `--release` makes the present contract the one that later changes must keep.
-import { spawnSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { buf, ContractError, ROOT } from "./generate/buf.ts";
+import { codecFiles } from "./generate/codecs.ts";
+import { readContract } from "./generate/contract.ts";
+import { GENERATED, tableFiles } from "./generate/tables.ts";
+import { wiredFiles } from "./generate/wiring.ts";
 
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
-const GENERATED = "packages/protocol/src/generated";
 /** The last release's contract, compiled, so that comparing needs neither network nor history. */
 const RELEASED = "proto/released.binpb";
-/** In the comment on a request: anybody may call the operation. */
-const OPEN_MARK = "Needs no token.";
-const isCheck = process.argv.includes("--check");
+const BREAKS_RELEASE =
+  "This breaks clients and nodes of the last release. Add fields instead of changing them; " +
+  "what is not released yet may change: npm run generate -- --release";
 
-function fail(message) {
-  console.error(message);
-  process.exit(1);
-}
+const contentOf = (path) =>
+  existsSync(join(ROOT, path)) ? readFileSync(join(ROOT, path), "utf8") : undefined;
 
-function buf(args, hint = "") {
-  const options = { cwd: ROOT, encoding: "utf8", maxBuffer: 2 ** 26 };
-  const { status, stdout, stderr } = spawnSync(join(ROOT, "node_modules/.bin/buf"), args, options);
-  if (status !== 0) fail(stdout + stderr + hint);
-  return stdout;
-}
-
-/** Every message by name, with its file, fields and comment. */
-function readMessages() {
-  const messages = new Map();
-  for (const file of JSON.parse(buf(["build", "-o", "-#format=json"])).file) {
-    for (const { path = [], leadingComments = "" } of file.sourceCodeInfo.location) {
-      // 4 is the field `message_type` of a FileDescriptorProto.
-      if (path.length !== 2 || path[0] !== 4) continue;
-      const { name, field = [] } = file.messageType[path[1]];
-      messages.set(name, { file: file.name, fields: field, comment: leadingComments });
-    }
+/** Gives each file its text, or deletes it if it has none. Returns what they held before. */
+function update(files) {
+  const stale = [...files].filter(([path, text]) => contentOf(path) !== text);
+  if (stale.length > 0 && process.argv.includes("--check")) {
+    const paths = stale.map(([path]) => path).join(", ");
+    throw new ContractError(`Generated code is not current: ${paths}. Run: npm run generate`);
   }
-  return messages;
-}
-
-/** An operation is a request and a response in chat_messages.proto. Reads have `min_revision`. */
-function operationsOf(messages) {
-  return [...messages].flatMap(([name, { file, fields, comment }]) => {
-    const rpc = name.replace(/Request$/, "");
-    const isRequest = rpc !== name && messages.has(`${rpc}Response`);
-    if (!isRequest || !file.endsWith("chat_messages.proto")) return [];
-    const field = messages.get("Request").fields.find((one) => one.typeName?.endsWith(`.${name}`));
-    const kind = fields.some((one) => one.name === "min_revision") ? "read" : "write";
-    const auth = comment.includes(OPEN_MARK) ? "none" : "account";
-    return { rpc, number: field?.number, kind, auth };
-  });
-}
-
-/** Inserts a line into a .proto file, after what `before` matches. */
-function insert(file, before, line) {
-  const path = join(ROOT, "proto/parley/v1", file);
-  writeFileSync(path, readFileSync(path, "utf8").replace(before, `$&\n${line}`));
-}
-
-/** Gives each new operation its RPC, its session fields and, for a write, its command field. */
-function wire(operations, messages) {
-  const taken = ["Request", "Command"].flatMap((name) => messages.get(name).fields);
-  let last = Math.max(...taken.map(({ number }) => number));
-  for (const operation of operations.filter(({ number }) => number === undefined)) {
-    const { rpc, kind } = operation;
-    if (isCheck) fail(`${rpc} is not wired yet. Run: npm run generate`);
-    operation.number = ++last;
-    const field = `${rpc.replace(/\B[A-Z]/g, "_$&").toLowerCase()} = ${last};`;
-    const method = `  rpc ${rpc}(${rpc}Request) returns (${rpc}Response);`;
-    insert("chat.proto", /.*Response\);/s, method);
-    insert("session.proto", /oneof op [^}]*;/, `    ${rpc}Request ${field}`);
-    insert("session.proto", /oneof result [^}]*;/, `    ${rpc}Response ${field}`);
-    const command = messages.has(`${rpc}Command`) ? `${rpc}Command` : `${rpc}Request`;
-    if (kind === "write") insert("command.proto", /oneof op [^}]*;/, `    ${command} ${field}`);
+  const before = new Map(stale.map(([path]) => [path, contentOf(path)]));
+  for (const [path, text] of stale) {
+    mkdirSync(dirname(join(ROOT, path)), { recursive: true });
+    if (text === undefined) rmSync(join(ROOT, path));
+    else writeFileSync(join(ROOT, path), text);
   }
+  return before;
 }
 
-function tableOf(operations) {
-  const lines = operations.map(({ rpc, number, kind, auth }) => {
-    const name = rpc[0].toLowerCase() + rpc.slice(1);
-    const codecs = `chat.${rpc}Request, chat.${rpc}Response`;
-    return `  ${name}: operation(${number}, "${rpc}", "${kind}", "${auth}", ${codecs}),\n`;
-  });
-  return `// Code generated by scripts/generate.mjs. DO NOT EDIT.
-import { operation } from "../operation.ts";
-import * as chat from "./parley/v1/chat_messages.ts";
-
-/** Keyed by the \`$case\` of Request.op and Reply.result. */
-export const OPERATIONS = {
-${lines.join("")}} as const;
-`;
-}
-
-const WIRE = 'import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";\n';
-const UINT64 = 'import { readUint64, writeUint64 } from "../../../wire.ts";\n';
-
-/** 64-bit numbers go through packages/protocol/src/wire.ts instead of BigInt and text. */
-function withOwnUint64(source) {
-  if (!source.includes("longToNumber")) return source;
-  return source
-    .replace(WIRE, WIRE + UINT64)
-    .replaceAll("longToNumber(reader.uint64())", "readUint64(reader)")
-    .replaceAll(/writer(\.uint32\(\d+\))?\.uint64\(([^()]+)\);/g, "writeUint64(writer$1, $2);")
-    .replace(/function longToNumber[\s\S]*?\n\}\n\n/, "");
-}
-
-function generatedIn(root) {
-  const names = globSync(`${GENERATED}/**/*.ts`, { cwd: root });
-  return new Map(names.map((name) => [name, readFileSync(join(root, name), "utf8")]));
-}
-
-function generate(root, operations) {
-  buf(["generate", "--output", root]);
-  for (const [name, source] of generatedIn(root)) {
-    writeFileSync(join(root, name), withOwnUint64(source));
+function generate() {
+  const unwired = update(wiredFiles());
+  try {
+    buf(["lint"]);
+    if (process.argv.includes("--release")) buf(["build", "--exclude-source-info", "-o", RELEASED]);
+    buf(["breaking", "--against", RELEASED], BREAKS_RELEASE);
+  } catch (error) {
+    // Otherwise an operation that was removed by mistake would lose its number.
+    update(unwired);
+    throw error;
   }
-  writeFileSync(join(root, GENERATED, "operations.ts"), tableOf(operations));
+  const old = globSync(`${GENERATED}/**/*.ts`, { cwd: ROOT }).map((path) => [path, undefined]);
+  update(new Map([...old, ...codecFiles(), ...tableFiles(readContract())]));
 }
 
-const messages = readMessages();
-const operations = operationsOf(messages);
-wire(operations, messages);
-buf(["lint"]);
-if (process.argv.includes("--release")) buf(["build", "--exclude-source-info", "-o", RELEASED]);
-buf(
-  ["breaking", "--against", RELEASED],
-  "This breaks clients and nodes of the last release. Add fields instead of changing them; what is not " +
-    "released yet may change: npm run generate -- --release",
-);
-if (isCheck) {
-  const scratch = mkdtempSync(join(tmpdir(), "parley-generate-"));
-  process.on("exit", () => rmSync(scratch, { recursive: true }));
-  generate(scratch, operations);
-  const [committed, current] = [generatedIn(ROOT), generatedIn(scratch)];
-  const stale = [...new Set([...committed.keys(), ...current.keys()])].filter(
-    (name) => committed.get(name) !== current.get(name),
-  );
-  if (stale.length > 0) {
-    fail(`Generated code is not current: ${stale.join(", ")}. Run: npm run generate`);
-  }
-} else {
-  generate(ROOT, operations);
+try {
+  generate();
+} catch (error) {
+  if (!(error instanceof ContractError)) throw error;
+  console.error(error.message);
+  process.exitCode = 1;
 }

@@ -1,5 +1,5 @@
 // `npm run check` compares the wire contract with the last release. This tests that guard.
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const BUF = join(ROOT, "node_modules/.bin/buf");
 /** What buf exits with when it finds something to say about the files. */
 const FOUND = 100;
 
@@ -30,26 +31,21 @@ function buf(
   const changed = change(text);
   writeFileSync(path, changed);
   return new Promise((resolve) => {
-    execFile(
-      join(ROOT, "node_modules/.bin/buf"),
-      [...command],
-      { cwd: folder },
-      (error, stdout, stderr) => {
-        const code = error === null ? 0 : Number(error.code);
-        resolve({ code, output: stdout + stderr });
-      },
-    );
+    execFile(BUF, [...command], { cwd: folder }, (error, stdout, stderr) => {
+      const code = error === null ? 0 : Number(error.code);
+      resolve({ code, output: stdout + stderr });
+    });
   });
 }
 
 const BREAKING = ["breaking", "--against", "proto/released.binpb"];
 
 test.each([
-  ["a field that is gone", "chat_messages.proto", "  uint64 reply_to_seq = 11;\n", ""],
-  ["another number", "chat_messages.proto", "string body = 7", "string body = 70"],
-  ["another type", "chat_messages.proto", "uint32 page_size = 2", "string page_size = 2"],
+  ["a field that is gone", "types.proto", "  uint64 reply_to_seq = 11;\n", ""],
+  ["another number", "types.proto", "string body = 7", "string body = 70"],
+  ["another type", "accounts.proto", "uint32 page_size = 2", "string page_size = 2"],
   ["another name", "cluster_messages.proto", "bool healthy = 11", "bool alive = 11"],
-  ["a method that is gone", "chat.proto", /^ {2}rpc Unread.*\n/m, ""],
+  ["a method that is gone", "chat.proto", /^ {2}rpc Unread.*\n.*\n.*\n/m, ""],
   ["a frame of peers", "raft_messages.proto", "uint64 log_term = 5", "uint64 log_term = 50"],
 ])("%s is refused", async (_, file, from, to) => {
   const { code, output } = await buf(BREAKING, file, (text) => {
@@ -62,15 +58,39 @@ test.each([
 });
 
 test("a new field, method or message is welcome", async () => {
-  const { code, output } = await buf(BREAKING, "chat_messages.proto", (text) =>
+  const { code, output } = await buf(BREAKING, "types.proto", (text) =>
     text.replace("uint64 reply_to_seq = 11;", "uint64 reply_to_seq = 11;\n  string colour = 99;"),
   );
   expect(code, output).toBe(0);
 });
 
 test("a name against the style is refused by the lint", async () => {
-  const { code, output } = await buf(["lint"], "chat_messages.proto", (text) =>
+  const { code, output } = await buf(["lint"], "types.proto", (text) =>
     text.replace("uint64 reply_to_seq = 11;", "uint64 reply_to_seq = 11;\n  string BadName = 99;"),
   );
   expect(code, output).toBe(FOUND);
+});
+
+interface ReleasedFile {
+  readonly name: string;
+  readonly messageType?: readonly { readonly name: string }[];
+  readonly enumType?: readonly { readonly name: string }[];
+}
+
+test("importing a released file gives all that it held, wherever that lies now", () => {
+  const image = execFileSync(BUF, ["build", "proto/released.binpb", "-o", "-#format=json"], {
+    cwd: ROOT,
+  });
+  const released: ReleasedFile[] = JSON.parse(String(image)).file;
+  const outside = join(folder, "outside");
+  cpSync(join(ROOT, "proto"), outside, { recursive: true });
+  const ours = released.filter(({ name }) => name.startsWith("parley/"));
+  for (const [index, { name, messageType = [], enumType = [] }] of ours.entries()) {
+    const types = [...messageType, ...enumType];
+    const fields = types.map((type, at) => `parley.v1.${type.name} field${at} = ${at + 1};`);
+    const text = `syntax = "proto3"; import "${name}"; message User${index} { ${fields.join("")} }`;
+    writeFileSync(join(outside, `user${index}.proto`), text);
+  }
+  expect(ours.map(({ name }) => name)).toContain("parley/v1/chat_messages.proto");
+  expect(() => execFileSync(BUF, ["build"], { cwd: outside })).not.toThrow();
 });

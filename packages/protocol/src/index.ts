@@ -1,12 +1,9 @@
 // The wire contract: generated messages, the table of operations, limits and errors. Nothing here
 // pulls in a gRPC engine; the service definitions are in services.ts.
 export * from "./errors.ts";
+export * from "./generated/fields.ts";
+export * from "./generated/messages.ts";
 export * from "./generated/operations.ts";
-export * from "./generated/parley/v1/chat_messages.ts";
-export * from "./generated/parley/v1/cluster_messages.ts";
-export * from "./generated/parley/v1/command.ts";
-export * from "./generated/parley/v1/raft_messages.ts";
-export * from "./generated/parley/v1/session.ts";
 export * from "./limits.ts";
 export * from "./message-of.ts";
 export type { Codec, Operation, OperationName, RequestOf, ResponseOf } from "./operation.ts";

@@ -22,651 +22,128 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import {
-  BlockRequest,
-  BlockResponse,
-  ChangePasswordRequest,
-  ChangePasswordResponse,
-  CreateAccountRequest,
-  CreateAccountResponse,
-  CreateInviteRequest,
-  CreateInviteResponse,
-  CreatePasswordLinkRequest,
-  CreatePasswordLinkResponse,
-  CreatePushKeyRequest,
-  CreatePushKeyResponse,
-  CreateRoomRequest,
-  CreateRoomResponse,
   DeleteAccountRequest,
   DeleteAccountResponse,
-  DeleteRequest,
-  DeleteResponse,
-  DeleteRoomRequest,
-  DeleteRoomResponse,
-  DownloadRequest,
-  DownloadResponse,
-  EditRequest,
-  EditResponse,
-  Event,
-  FollowThreadRequest,
-  FollowThreadResponse,
   GetAccountRequest,
   GetAccountResponse,
-  GetAvatarRequest,
-  GetAvatarResponse,
-  GetPushRequest,
-  GetPushResponse,
-  GetRegistrationRequest,
-  GetRegistrationResponse,
-  HistoryRequest,
-  HistoryResponse,
+  ListAccountsRequest,
+  ListAccountsResponse,
+  UpdateProfileRequest,
+  UpdateProfileResponse,
+} from "./accounts.ts";
+import {
+  CreateAccountRequest,
+  CreateAccountResponse,
+  SetAccountActiveRequest,
+  SetAccountActiveResponse,
+  TransferOwnershipRequest,
+  TransferOwnershipResponse,
+} from "./administration.ts";
+import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
+import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
+import { Event, SubscribeRequest } from "./chat_messages.ts";
+import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
+import {
+  DownloadRequest,
+  DownloadResponse,
+  SetFileQuotaRequest,
+  SetFileQuotaResponse,
+  UploadRequest,
+  UploadResponse,
+} from "./files.ts";
+import {
+  CreateInviteRequest,
+  CreateInviteResponse,
+  ListInvitesRequest,
+  ListInvitesResponse,
+  RevokeInviteRequest,
+  RevokeInviteResponse,
+} from "./invites.ts";
+import {
   InviteMemberRequest,
   InviteMemberResponse,
   JoinRoomRequest,
   JoinRoomResponse,
   LeaveRoomRequest,
   LeaveRoomResponse,
-  ListAccountsRequest,
-  ListAccountsResponse,
-  ListBlockedRequest,
-  ListBlockedResponse,
-  ListInvitesRequest,
-  ListInvitesResponse,
   ListMembersRequest,
   ListMembersResponse,
-  ListPinsRequest,
-  ListPinsResponse,
+  RemoveMemberRequest,
+  RemoveMemberResponse,
+  SetRoleRequest,
+  SetRoleResponse,
+} from "./members.ts";
+import {
+  DeleteRequest,
+  DeleteResponse,
+  EditRequest,
+  EditResponse,
+  HistoryRequest,
+  HistoryResponse,
+  SendRequest,
+  SendResponse,
+} from "./messages.ts";
+import { MuteMemberRequest, MuteMemberResponse } from "./muting.ts";
+import {
+  ChangePasswordRequest,
+  ChangePasswordResponse,
+  CreatePasswordLinkRequest,
+  CreatePasswordLinkResponse,
+  ResetPasswordRequest,
+  ResetPasswordResponse,
+  UsePasswordLinkRequest,
+  UsePasswordLinkResponse,
+} from "./passwords.ts";
+import { ListPinsRequest, ListPinsResponse, PinRequest, PinResponse } from "./pins.ts";
+import {
+  SetReadReceiptsRequest,
+  SetReadReceiptsResponse,
+  SetRoomPreferenceRequest,
+  SetRoomPreferenceResponse,
+} from "./preferences.ts";
+import {
+  CreatePushKeyRequest,
+  CreatePushKeyResponse,
+  GetPushRequest,
+  GetPushResponse,
+  SetPushRequest,
+  SetPushResponse,
+} from "./push.ts";
+import { ReactRequest, ReactResponse } from "./reactions.ts";
+import {
+  GetRegistrationRequest,
+  GetRegistrationResponse,
+  RegisterRequest,
+  RegisterResponse,
+  SetRegistrationRequest,
+  SetRegistrationResponse,
+} from "./registration.ts";
+import {
+  CreateRoomRequest,
+  CreateRoomResponse,
+  DeleteRoomRequest,
+  DeleteRoomResponse,
   ListRoomsRequest,
   ListRoomsResponse,
-  ListSavedRequest,
-  ListSavedResponse,
+  UpdateRoomRequest,
+  UpdateRoomResponse,
+} from "./rooms.ts";
+import { ListSavedRequest, ListSavedResponse, SaveMessageRequest, SaveMessageResponse } from "./saved.ts";
+import { SearchRequest, SearchResponse } from "./search.ts";
+import { ClientFrame, ServerFrame } from "./session.ts";
+import {
   ListSessionsRequest,
   ListSessionsResponse,
   LoginRequest,
   LoginResponse,
   LogoutRequest,
   LogoutResponse,
-  MarkReadRequest,
-  MarkReadResponse,
-  MuteMemberRequest,
-  MuteMemberResponse,
-  OpenDirectRequest,
-  OpenDirectResponse,
-  OpenGroupRequest,
-  OpenGroupResponse,
-  PinRequest,
-  PinResponse,
-  ReactRequest,
-  ReactResponse,
-  RegisterRequest,
-  RegisterResponse,
-  RemoveMemberRequest,
-  RemoveMemberResponse,
-  ResetPasswordRequest,
-  ResetPasswordResponse,
-  RevokeInviteRequest,
-  RevokeInviteResponse,
   RevokeSessionRequest,
   RevokeSessionResponse,
-  SaveMessageRequest,
-  SaveMessageResponse,
-  SearchRequest,
-  SearchResponse,
-  SendRequest,
-  SendResponse,
-  SetAccountActiveRequest,
-  SetAccountActiveResponse,
-  SetAvatarRequest,
-  SetAvatarResponse,
-  SetFileQuotaRequest,
-  SetFileQuotaResponse,
-  SetPushRequest,
-  SetPushResponse,
-  SetReadReceiptsRequest,
-  SetReadReceiptsResponse,
-  SetRegistrationRequest,
-  SetRegistrationResponse,
-  SetRoleRequest,
-  SetRoleResponse,
-  SetRoomPreferenceRequest,
-  SetRoomPreferenceResponse,
-  SetStatusRequest,
-  SetStatusResponse,
-  SubscribeRequest,
-  ThreadRequest,
-  ThreadResponse,
-  TransferOwnershipRequest,
-  TransferOwnershipResponse,
-  UnreadRequest,
-  UnreadResponse,
-  UpdateProfileRequest,
-  UpdateProfileResponse,
-  UpdateRoomRequest,
-  UpdateRoomResponse,
-  UploadRequest,
-  UploadResponse,
-  UsePasswordLinkRequest,
-  UsePasswordLinkResponse,
-} from "./chat_messages.ts";
-import { ClientFrame, ServerFrame } from "./session.ts";
-
-/**
- * The chat API, served by every node. Send the token as `authorization: Bearer <token>`. Errors are
- * gRPC status codes with the metadata `parley-reason` and, where they apply,
- * `parley-retry-after-ms`, `parley-leader` and `parley-error-bin` (an encoded parley.v1.Error).
- */
-export type ChatDefinition = typeof ChatDefinition;
-export const ChatDefinition = {
-  name: "Chat",
-  fullName: "parley.v1.Chat",
-  methods: {
-    getRegistration: {
-      name: "GetRegistration",
-      requestType: GetRegistrationRequest as typeof GetRegistrationRequest,
-      requestStream: false,
-      responseType: GetRegistrationResponse as typeof GetRegistrationResponse,
-      responseStream: false,
-      options: {},
-    },
-    setRegistration: {
-      name: "SetRegistration",
-      requestType: SetRegistrationRequest as typeof SetRegistrationRequest,
-      requestStream: false,
-      responseType: SetRegistrationResponse as typeof SetRegistrationResponse,
-      responseStream: false,
-      options: {},
-    },
-    setFileQuota: {
-      name: "SetFileQuota",
-      requestType: SetFileQuotaRequest as typeof SetFileQuotaRequest,
-      requestStream: false,
-      responseType: SetFileQuotaResponse as typeof SetFileQuotaResponse,
-      responseStream: false,
-      options: {},
-    },
-    register: {
-      name: "Register",
-      requestType: RegisterRequest as typeof RegisterRequest,
-      requestStream: false,
-      responseType: RegisterResponse as typeof RegisterResponse,
-      responseStream: false,
-      options: {},
-    },
-    login: {
-      name: "Login",
-      requestType: LoginRequest as typeof LoginRequest,
-      requestStream: false,
-      responseType: LoginResponse as typeof LoginResponse,
-      responseStream: false,
-      options: {},
-    },
-    logout: {
-      name: "Logout",
-      requestType: LogoutRequest as typeof LogoutRequest,
-      requestStream: false,
-      responseType: LogoutResponse as typeof LogoutResponse,
-      responseStream: false,
-      options: {},
-    },
-    listSessions: {
-      name: "ListSessions",
-      requestType: ListSessionsRequest as typeof ListSessionsRequest,
-      requestStream: false,
-      responseType: ListSessionsResponse as typeof ListSessionsResponse,
-      responseStream: false,
-      options: {},
-    },
-    revokeSession: {
-      name: "RevokeSession",
-      requestType: RevokeSessionRequest as typeof RevokeSessionRequest,
-      requestStream: false,
-      responseType: RevokeSessionResponse as typeof RevokeSessionResponse,
-      responseStream: false,
-      options: {},
-    },
-    changePassword: {
-      name: "ChangePassword",
-      requestType: ChangePasswordRequest as typeof ChangePasswordRequest,
-      requestStream: false,
-      responseType: ChangePasswordResponse as typeof ChangePasswordResponse,
-      responseStream: false,
-      options: {},
-    },
-    resetPassword: {
-      name: "ResetPassword",
-      requestType: ResetPasswordRequest as typeof ResetPasswordRequest,
-      requestStream: false,
-      responseType: ResetPasswordResponse as typeof ResetPasswordResponse,
-      responseStream: false,
-      options: {},
-    },
-    createPasswordLink: {
-      name: "CreatePasswordLink",
-      requestType: CreatePasswordLinkRequest as typeof CreatePasswordLinkRequest,
-      requestStream: false,
-      responseType: CreatePasswordLinkResponse as typeof CreatePasswordLinkResponse,
-      responseStream: false,
-      options: {},
-    },
-    usePasswordLink: {
-      name: "UsePasswordLink",
-      requestType: UsePasswordLinkRequest as typeof UsePasswordLinkRequest,
-      requestStream: false,
-      responseType: UsePasswordLinkResponse as typeof UsePasswordLinkResponse,
-      responseStream: false,
-      options: {},
-    },
-    deleteAccount: {
-      name: "DeleteAccount",
-      requestType: DeleteAccountRequest as typeof DeleteAccountRequest,
-      requestStream: false,
-      responseType: DeleteAccountResponse as typeof DeleteAccountResponse,
-      responseStream: false,
-      options: {},
-    },
-    listAccounts: {
-      name: "ListAccounts",
-      requestType: ListAccountsRequest as typeof ListAccountsRequest,
-      requestStream: false,
-      responseType: ListAccountsResponse as typeof ListAccountsResponse,
-      responseStream: false,
-      options: {},
-    },
-    getAccount: {
-      name: "GetAccount",
-      requestType: GetAccountRequest as typeof GetAccountRequest,
-      requestStream: false,
-      responseType: GetAccountResponse as typeof GetAccountResponse,
-      responseStream: false,
-      options: {},
-    },
-    updateProfile: {
-      name: "UpdateProfile",
-      requestType: UpdateProfileRequest as typeof UpdateProfileRequest,
-      requestStream: false,
-      responseType: UpdateProfileResponse as typeof UpdateProfileResponse,
-      responseStream: false,
-      options: {},
-    },
-    block: {
-      name: "Block",
-      requestType: BlockRequest as typeof BlockRequest,
-      requestStream: false,
-      responseType: BlockResponse as typeof BlockResponse,
-      responseStream: false,
-      options: {},
-    },
-    listBlocked: {
-      name: "ListBlocked",
-      requestType: ListBlockedRequest as typeof ListBlockedRequest,
-      requestStream: false,
-      responseType: ListBlockedResponse as typeof ListBlockedResponse,
-      responseStream: false,
-      options: {},
-    },
-    createRoom: {
-      name: "CreateRoom",
-      requestType: CreateRoomRequest as typeof CreateRoomRequest,
-      requestStream: false,
-      responseType: CreateRoomResponse as typeof CreateRoomResponse,
-      responseStream: false,
-      options: {},
-    },
-    updateRoom: {
-      name: "UpdateRoom",
-      requestType: UpdateRoomRequest as typeof UpdateRoomRequest,
-      requestStream: false,
-      responseType: UpdateRoomResponse as typeof UpdateRoomResponse,
-      responseStream: false,
-      options: {},
-    },
-    deleteRoom: {
-      name: "DeleteRoom",
-      requestType: DeleteRoomRequest as typeof DeleteRoomRequest,
-      requestStream: false,
-      responseType: DeleteRoomResponse as typeof DeleteRoomResponse,
-      responseStream: false,
-      options: {},
-    },
-    listRooms: {
-      name: "ListRooms",
-      requestType: ListRoomsRequest as typeof ListRoomsRequest,
-      requestStream: false,
-      responseType: ListRoomsResponse as typeof ListRoomsResponse,
-      responseStream: false,
-      options: {},
-    },
-    joinRoom: {
-      name: "JoinRoom",
-      requestType: JoinRoomRequest as typeof JoinRoomRequest,
-      requestStream: false,
-      responseType: JoinRoomResponse as typeof JoinRoomResponse,
-      responseStream: false,
-      options: {},
-    },
-    leaveRoom: {
-      name: "LeaveRoom",
-      requestType: LeaveRoomRequest as typeof LeaveRoomRequest,
-      requestStream: false,
-      responseType: LeaveRoomResponse as typeof LeaveRoomResponse,
-      responseStream: false,
-      options: {},
-    },
-    inviteMember: {
-      name: "InviteMember",
-      requestType: InviteMemberRequest as typeof InviteMemberRequest,
-      requestStream: false,
-      responseType: InviteMemberResponse as typeof InviteMemberResponse,
-      responseStream: false,
-      options: {},
-    },
-    muteMember: {
-      name: "MuteMember",
-      requestType: MuteMemberRequest as typeof MuteMemberRequest,
-      requestStream: false,
-      responseType: MuteMemberResponse as typeof MuteMemberResponse,
-      responseStream: false,
-      options: {},
-    },
-    removeMember: {
-      name: "RemoveMember",
-      requestType: RemoveMemberRequest as typeof RemoveMemberRequest,
-      requestStream: false,
-      responseType: RemoveMemberResponse as typeof RemoveMemberResponse,
-      responseStream: false,
-      options: {},
-    },
-    setRole: {
-      name: "SetRole",
-      requestType: SetRoleRequest as typeof SetRoleRequest,
-      requestStream: false,
-      responseType: SetRoleResponse as typeof SetRoleResponse,
-      responseStream: false,
-      options: {},
-    },
-    createInvite: {
-      name: "CreateInvite",
-      requestType: CreateInviteRequest as typeof CreateInviteRequest,
-      requestStream: false,
-      responseType: CreateInviteResponse as typeof CreateInviteResponse,
-      responseStream: false,
-      options: {},
-    },
-    listInvites: {
-      name: "ListInvites",
-      requestType: ListInvitesRequest as typeof ListInvitesRequest,
-      requestStream: false,
-      responseType: ListInvitesResponse as typeof ListInvitesResponse,
-      responseStream: false,
-      options: {},
-    },
-    revokeInvite: {
-      name: "RevokeInvite",
-      requestType: RevokeInviteRequest as typeof RevokeInviteRequest,
-      requestStream: false,
-      responseType: RevokeInviteResponse as typeof RevokeInviteResponse,
-      responseStream: false,
-      options: {},
-    },
-    listMembers: {
-      name: "ListMembers",
-      requestType: ListMembersRequest as typeof ListMembersRequest,
-      requestStream: false,
-      responseType: ListMembersResponse as typeof ListMembersResponse,
-      responseStream: false,
-      options: {},
-    },
-    openDirect: {
-      name: "OpenDirect",
-      requestType: OpenDirectRequest as typeof OpenDirectRequest,
-      requestStream: false,
-      responseType: OpenDirectResponse as typeof OpenDirectResponse,
-      responseStream: false,
-      options: {},
-    },
-    send: {
-      name: "Send",
-      requestType: SendRequest as typeof SendRequest,
-      requestStream: false,
-      responseType: SendResponse as typeof SendResponse,
-      responseStream: false,
-      options: {},
-    },
-    upload: {
-      name: "Upload",
-      requestType: UploadRequest as typeof UploadRequest,
-      requestStream: false,
-      responseType: UploadResponse as typeof UploadResponse,
-      responseStream: false,
-      options: {},
-    },
-    download: {
-      name: "Download",
-      requestType: DownloadRequest as typeof DownloadRequest,
-      requestStream: false,
-      responseType: DownloadResponse as typeof DownloadResponse,
-      responseStream: false,
-      options: {},
-    },
-    edit: {
-      name: "Edit",
-      requestType: EditRequest as typeof EditRequest,
-      requestStream: false,
-      responseType: EditResponse as typeof EditResponse,
-      responseStream: false,
-      options: {},
-    },
-    delete: {
-      name: "Delete",
-      requestType: DeleteRequest as typeof DeleteRequest,
-      requestStream: false,
-      responseType: DeleteResponse as typeof DeleteResponse,
-      responseStream: false,
-      options: {},
-    },
-    react: {
-      name: "React",
-      requestType: ReactRequest as typeof ReactRequest,
-      requestStream: false,
-      responseType: ReactResponse as typeof ReactResponse,
-      responseStream: false,
-      options: {},
-    },
-    pin: {
-      name: "Pin",
-      requestType: PinRequest as typeof PinRequest,
-      requestStream: false,
-      responseType: PinResponse as typeof PinResponse,
-      responseStream: false,
-      options: {},
-    },
-    listPins: {
-      name: "ListPins",
-      requestType: ListPinsRequest as typeof ListPinsRequest,
-      requestStream: false,
-      responseType: ListPinsResponse as typeof ListPinsResponse,
-      responseStream: false,
-      options: {},
-    },
-    history: {
-      name: "History",
-      requestType: HistoryRequest as typeof HistoryRequest,
-      requestStream: false,
-      responseType: HistoryResponse as typeof HistoryResponse,
-      responseStream: false,
-      options: {},
-    },
-    search: {
-      name: "Search",
-      requestType: SearchRequest as typeof SearchRequest,
-      requestStream: false,
-      responseType: SearchResponse as typeof SearchResponse,
-      responseStream: false,
-      options: {},
-    },
-    thread: {
-      name: "Thread",
-      requestType: ThreadRequest as typeof ThreadRequest,
-      requestStream: false,
-      responseType: ThreadResponse as typeof ThreadResponse,
-      responseStream: false,
-      options: {},
-    },
-    followThread: {
-      name: "FollowThread",
-      requestType: FollowThreadRequest as typeof FollowThreadRequest,
-      requestStream: false,
-      responseType: FollowThreadResponse as typeof FollowThreadResponse,
-      responseStream: false,
-      options: {},
-    },
-    markRead: {
-      name: "MarkRead",
-      requestType: MarkReadRequest as typeof MarkReadRequest,
-      requestStream: false,
-      responseType: MarkReadResponse as typeof MarkReadResponse,
-      responseStream: false,
-      options: {},
-    },
-    setReadReceipts: {
-      name: "SetReadReceipts",
-      requestType: SetReadReceiptsRequest as typeof SetReadReceiptsRequest,
-      requestStream: false,
-      responseType: SetReadReceiptsResponse as typeof SetReadReceiptsResponse,
-      responseStream: false,
-      options: {},
-    },
-    setRoomPreference: {
-      name: "SetRoomPreference",
-      requestType: SetRoomPreferenceRequest as typeof SetRoomPreferenceRequest,
-      requestStream: false,
-      responseType: SetRoomPreferenceResponse as typeof SetRoomPreferenceResponse,
-      responseStream: false,
-      options: {},
-    },
-    unread: {
-      name: "Unread",
-      requestType: UnreadRequest as typeof UnreadRequest,
-      requestStream: false,
-      responseType: UnreadResponse as typeof UnreadResponse,
-      responseStream: false,
-      options: {},
-    },
-    createAccount: {
-      name: "CreateAccount",
-      requestType: CreateAccountRequest as typeof CreateAccountRequest,
-      requestStream: false,
-      responseType: CreateAccountResponse as typeof CreateAccountResponse,
-      responseStream: false,
-      options: {},
-    },
-    setAccountActive: {
-      name: "SetAccountActive",
-      requestType: SetAccountActiveRequest as typeof SetAccountActiveRequest,
-      requestStream: false,
-      responseType: SetAccountActiveResponse as typeof SetAccountActiveResponse,
-      responseStream: false,
-      options: {},
-    },
-    transferOwnership: {
-      name: "TransferOwnership",
-      requestType: TransferOwnershipRequest as typeof TransferOwnershipRequest,
-      requestStream: false,
-      responseType: TransferOwnershipResponse as typeof TransferOwnershipResponse,
-      responseStream: false,
-      options: {},
-    },
-    setAvatar: {
-      name: "SetAvatar",
-      requestType: SetAvatarRequest as typeof SetAvatarRequest,
-      requestStream: false,
-      responseType: SetAvatarResponse as typeof SetAvatarResponse,
-      responseStream: false,
-      options: {},
-    },
-    getAvatar: {
-      name: "GetAvatar",
-      requestType: GetAvatarRequest as typeof GetAvatarRequest,
-      requestStream: false,
-      responseType: GetAvatarResponse as typeof GetAvatarResponse,
-      responseStream: false,
-      options: {},
-    },
-    setStatus: {
-      name: "SetStatus",
-      requestType: SetStatusRequest as typeof SetStatusRequest,
-      requestStream: false,
-      responseType: SetStatusResponse as typeof SetStatusResponse,
-      responseStream: false,
-      options: {},
-    },
-    openGroup: {
-      name: "OpenGroup",
-      requestType: OpenGroupRequest as typeof OpenGroupRequest,
-      requestStream: false,
-      responseType: OpenGroupResponse as typeof OpenGroupResponse,
-      responseStream: false,
-      options: {},
-    },
-    saveMessage: {
-      name: "SaveMessage",
-      requestType: SaveMessageRequest as typeof SaveMessageRequest,
-      requestStream: false,
-      responseType: SaveMessageResponse as typeof SaveMessageResponse,
-      responseStream: false,
-      options: {},
-    },
-    listSaved: {
-      name: "ListSaved",
-      requestType: ListSavedRequest as typeof ListSavedRequest,
-      requestStream: false,
-      responseType: ListSavedResponse as typeof ListSavedResponse,
-      responseStream: false,
-      options: {},
-    },
-    getPush: {
-      name: "GetPush",
-      requestType: GetPushRequest as typeof GetPushRequest,
-      requestStream: false,
-      responseType: GetPushResponse as typeof GetPushResponse,
-      responseStream: false,
-      options: {},
-    },
-    createPushKey: {
-      name: "CreatePushKey",
-      requestType: CreatePushKeyRequest as typeof CreatePushKeyRequest,
-      requestStream: false,
-      responseType: CreatePushKeyResponse as typeof CreatePushKeyResponse,
-      responseStream: false,
-      options: {},
-    },
-    setPush: {
-      name: "SetPush",
-      requestType: SetPushRequest as typeof SetPushRequest,
-      requestStream: false,
-      responseType: SetPushResponse as typeof SetPushResponse,
-      responseStream: false,
-      options: {},
-    },
-    /** One connection that carries everything: requests, replies, events, cluster changes. */
-    session: {
-      name: "Session",
-      requestType: ClientFrame as typeof ClientFrame,
-      requestStream: true,
-      responseType: ServerFrame as typeof ServerFrame,
-      responseStream: true,
-      options: {},
-    },
-    /** Events only, for tools that can't use Session. */
-    subscribe: {
-      name: "Subscribe",
-      requestType: SubscribeRequest as typeof SubscribeRequest,
-      requestStream: false,
-      responseType: Event as typeof Event,
-      responseStream: true,
-      options: {},
-    },
-  },
-} as const;
+} from "./sign_ins.ts";
+import { SetStatusRequest, SetStatusResponse } from "./status.ts";
+import { FollowThreadRequest, FollowThreadResponse, ThreadRequest, ThreadResponse } from "./threads.ts";
+import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
 
 /**
  * The chat API, served by every node. Send the token as `authorization: Bearer <token>`. Errors are
@@ -675,137 +152,34 @@ export const ChatDefinition = {
  */
 export type ChatService = typeof ChatService;
 export const ChatService = {
-  getRegistration: {
-    path: "/parley.v1.Chat/GetRegistration" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: GetRegistrationRequest): Buffer =>
-      Buffer.from(GetRegistrationRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): GetRegistrationRequest => GetRegistrationRequest.decode(value),
-    responseSerialize: (value: GetRegistrationResponse): Buffer =>
-      Buffer.from(GetRegistrationResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): GetRegistrationResponse => GetRegistrationResponse.decode(value),
+  /** One connection that carries everything: requests, replies, events, cluster changes. */
+  session: {
+    path: "/parley.v1.Chat/Session" as const,
+    requestStream: true as const,
+    responseStream: true as const,
+    requestSerialize: (value: ClientFrame): Buffer => Buffer.from(ClientFrame.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ClientFrame => ClientFrame.decode(value),
+    responseSerialize: (value: ServerFrame): Buffer => Buffer.from(ServerFrame.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ServerFrame => ServerFrame.decode(value),
   },
-  setRegistration: {
-    path: "/parley.v1.Chat/SetRegistration" as const,
+  /** Events only, for tools that can't use Session. */
+  subscribe: {
+    path: "/parley.v1.Chat/Subscribe" as const,
     requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: SetRegistrationRequest): Buffer =>
-      Buffer.from(SetRegistrationRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SetRegistrationRequest => SetRegistrationRequest.decode(value),
-    responseSerialize: (value: SetRegistrationResponse): Buffer =>
-      Buffer.from(SetRegistrationResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SetRegistrationResponse => SetRegistrationResponse.decode(value),
+    responseStream: true as const,
+    requestSerialize: (value: SubscribeRequest): Buffer => Buffer.from(SubscribeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SubscribeRequest => SubscribeRequest.decode(value),
+    responseSerialize: (value: Event): Buffer => Buffer.from(Event.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Event => Event.decode(value),
   },
-  setFileQuota: {
-    path: "/parley.v1.Chat/SetFileQuota" as const,
+  getAccount: {
+    path: "/parley.v1.Chat/GetAccount" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: SetFileQuotaRequest): Buffer => Buffer.from(SetFileQuotaRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SetFileQuotaRequest => SetFileQuotaRequest.decode(value),
-    responseSerialize: (value: SetFileQuotaResponse): Buffer =>
-      Buffer.from(SetFileQuotaResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SetFileQuotaResponse => SetFileQuotaResponse.decode(value),
-  },
-  register: {
-    path: "/parley.v1.Chat/Register" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: RegisterRequest): Buffer => Buffer.from(RegisterRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): RegisterRequest => RegisterRequest.decode(value),
-    responseSerialize: (value: RegisterResponse): Buffer => Buffer.from(RegisterResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): RegisterResponse => RegisterResponse.decode(value),
-  },
-  login: {
-    path: "/parley.v1.Chat/Login" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: LoginRequest): Buffer => Buffer.from(LoginRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): LoginRequest => LoginRequest.decode(value),
-    responseSerialize: (value: LoginResponse): Buffer => Buffer.from(LoginResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): LoginResponse => LoginResponse.decode(value),
-  },
-  logout: {
-    path: "/parley.v1.Chat/Logout" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: LogoutRequest): Buffer => Buffer.from(LogoutRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): LogoutRequest => LogoutRequest.decode(value),
-    responseSerialize: (value: LogoutResponse): Buffer => Buffer.from(LogoutResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): LogoutResponse => LogoutResponse.decode(value),
-  },
-  listSessions: {
-    path: "/parley.v1.Chat/ListSessions" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ListSessionsRequest): Buffer => Buffer.from(ListSessionsRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListSessionsRequest => ListSessionsRequest.decode(value),
-    responseSerialize: (value: ListSessionsResponse): Buffer =>
-      Buffer.from(ListSessionsResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListSessionsResponse => ListSessionsResponse.decode(value),
-  },
-  revokeSession: {
-    path: "/parley.v1.Chat/RevokeSession" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: RevokeSessionRequest): Buffer => Buffer.from(RevokeSessionRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): RevokeSessionRequest => RevokeSessionRequest.decode(value),
-    responseSerialize: (value: RevokeSessionResponse): Buffer =>
-      Buffer.from(RevokeSessionResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): RevokeSessionResponse => RevokeSessionResponse.decode(value),
-  },
-  changePassword: {
-    path: "/parley.v1.Chat/ChangePassword" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ChangePasswordRequest): Buffer =>
-      Buffer.from(ChangePasswordRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ChangePasswordRequest => ChangePasswordRequest.decode(value),
-    responseSerialize: (value: ChangePasswordResponse): Buffer =>
-      Buffer.from(ChangePasswordResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ChangePasswordResponse => ChangePasswordResponse.decode(value),
-  },
-  resetPassword: {
-    path: "/parley.v1.Chat/ResetPassword" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ResetPasswordRequest): Buffer => Buffer.from(ResetPasswordRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ResetPasswordRequest => ResetPasswordRequest.decode(value),
-    responseSerialize: (value: ResetPasswordResponse): Buffer =>
-      Buffer.from(ResetPasswordResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ResetPasswordResponse => ResetPasswordResponse.decode(value),
-  },
-  createPasswordLink: {
-    path: "/parley.v1.Chat/CreatePasswordLink" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: CreatePasswordLinkRequest): Buffer =>
-      Buffer.from(CreatePasswordLinkRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): CreatePasswordLinkRequest => CreatePasswordLinkRequest.decode(value),
-    responseSerialize: (value: CreatePasswordLinkResponse): Buffer =>
-      Buffer.from(CreatePasswordLinkResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): CreatePasswordLinkResponse => CreatePasswordLinkResponse.decode(value),
-  },
-  usePasswordLink: {
-    path: "/parley.v1.Chat/UsePasswordLink" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: UsePasswordLinkRequest): Buffer =>
-      Buffer.from(UsePasswordLinkRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): UsePasswordLinkRequest => UsePasswordLinkRequest.decode(value),
-    responseSerialize: (value: UsePasswordLinkResponse): Buffer =>
-      Buffer.from(UsePasswordLinkResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): UsePasswordLinkResponse => UsePasswordLinkResponse.decode(value),
-  },
-  deleteAccount: {
-    path: "/parley.v1.Chat/DeleteAccount" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: DeleteAccountRequest): Buffer => Buffer.from(DeleteAccountRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): DeleteAccountRequest => DeleteAccountRequest.decode(value),
-    responseSerialize: (value: DeleteAccountResponse): Buffer =>
-      Buffer.from(DeleteAccountResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): DeleteAccountResponse => DeleteAccountResponse.decode(value),
+    requestSerialize: (value: GetAccountRequest): Buffer => Buffer.from(GetAccountRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetAccountRequest => GetAccountRequest.decode(value),
+    responseSerialize: (value: GetAccountResponse): Buffer => Buffer.from(GetAccountResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetAccountResponse => GetAccountResponse.decode(value),
   },
   listAccounts: {
     path: "/parley.v1.Chat/ListAccounts" as const,
@@ -817,15 +191,6 @@ export const ChatService = {
       Buffer.from(ListAccountsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListAccountsResponse => ListAccountsResponse.decode(value),
   },
-  getAccount: {
-    path: "/parley.v1.Chat/GetAccount" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: GetAccountRequest): Buffer => Buffer.from(GetAccountRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): GetAccountRequest => GetAccountRequest.decode(value),
-    responseSerialize: (value: GetAccountResponse): Buffer => Buffer.from(GetAccountResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): GetAccountResponse => GetAccountResponse.decode(value),
-  },
   updateProfile: {
     path: "/parley.v1.Chat/UpdateProfile" as const,
     requestStream: false as const,
@@ -836,311 +201,15 @@ export const ChatService = {
       Buffer.from(UpdateProfileResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): UpdateProfileResponse => UpdateProfileResponse.decode(value),
   },
-  block: {
-    path: "/parley.v1.Chat/Block" as const,
+  deleteAccount: {
+    path: "/parley.v1.Chat/DeleteAccount" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: BlockRequest): Buffer => Buffer.from(BlockRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): BlockRequest => BlockRequest.decode(value),
-    responseSerialize: (value: BlockResponse): Buffer => Buffer.from(BlockResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): BlockResponse => BlockResponse.decode(value),
-  },
-  listBlocked: {
-    path: "/parley.v1.Chat/ListBlocked" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ListBlockedRequest): Buffer => Buffer.from(ListBlockedRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListBlockedRequest => ListBlockedRequest.decode(value),
-    responseSerialize: (value: ListBlockedResponse): Buffer => Buffer.from(ListBlockedResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListBlockedResponse => ListBlockedResponse.decode(value),
-  },
-  createRoom: {
-    path: "/parley.v1.Chat/CreateRoom" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: CreateRoomRequest): Buffer => Buffer.from(CreateRoomRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): CreateRoomRequest => CreateRoomRequest.decode(value),
-    responseSerialize: (value: CreateRoomResponse): Buffer => Buffer.from(CreateRoomResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): CreateRoomResponse => CreateRoomResponse.decode(value),
-  },
-  updateRoom: {
-    path: "/parley.v1.Chat/UpdateRoom" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: UpdateRoomRequest): Buffer => Buffer.from(UpdateRoomRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): UpdateRoomRequest => UpdateRoomRequest.decode(value),
-    responseSerialize: (value: UpdateRoomResponse): Buffer => Buffer.from(UpdateRoomResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): UpdateRoomResponse => UpdateRoomResponse.decode(value),
-  },
-  deleteRoom: {
-    path: "/parley.v1.Chat/DeleteRoom" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: DeleteRoomRequest): Buffer => Buffer.from(DeleteRoomRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): DeleteRoomRequest => DeleteRoomRequest.decode(value),
-    responseSerialize: (value: DeleteRoomResponse): Buffer => Buffer.from(DeleteRoomResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): DeleteRoomResponse => DeleteRoomResponse.decode(value),
-  },
-  listRooms: {
-    path: "/parley.v1.Chat/ListRooms" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ListRoomsRequest): Buffer => Buffer.from(ListRoomsRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListRoomsRequest => ListRoomsRequest.decode(value),
-    responseSerialize: (value: ListRoomsResponse): Buffer => Buffer.from(ListRoomsResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListRoomsResponse => ListRoomsResponse.decode(value),
-  },
-  joinRoom: {
-    path: "/parley.v1.Chat/JoinRoom" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: JoinRoomRequest): Buffer => Buffer.from(JoinRoomRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): JoinRoomRequest => JoinRoomRequest.decode(value),
-    responseSerialize: (value: JoinRoomResponse): Buffer => Buffer.from(JoinRoomResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): JoinRoomResponse => JoinRoomResponse.decode(value),
-  },
-  leaveRoom: {
-    path: "/parley.v1.Chat/LeaveRoom" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: LeaveRoomRequest): Buffer => Buffer.from(LeaveRoomRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): LeaveRoomRequest => LeaveRoomRequest.decode(value),
-    responseSerialize: (value: LeaveRoomResponse): Buffer => Buffer.from(LeaveRoomResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): LeaveRoomResponse => LeaveRoomResponse.decode(value),
-  },
-  inviteMember: {
-    path: "/parley.v1.Chat/InviteMember" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: InviteMemberRequest): Buffer => Buffer.from(InviteMemberRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): InviteMemberRequest => InviteMemberRequest.decode(value),
-    responseSerialize: (value: InviteMemberResponse): Buffer =>
-      Buffer.from(InviteMemberResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): InviteMemberResponse => InviteMemberResponse.decode(value),
-  },
-  muteMember: {
-    path: "/parley.v1.Chat/MuteMember" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: MuteMemberRequest): Buffer => Buffer.from(MuteMemberRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): MuteMemberRequest => MuteMemberRequest.decode(value),
-    responseSerialize: (value: MuteMemberResponse): Buffer => Buffer.from(MuteMemberResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): MuteMemberResponse => MuteMemberResponse.decode(value),
-  },
-  removeMember: {
-    path: "/parley.v1.Chat/RemoveMember" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: RemoveMemberRequest): Buffer => Buffer.from(RemoveMemberRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): RemoveMemberRequest => RemoveMemberRequest.decode(value),
-    responseSerialize: (value: RemoveMemberResponse): Buffer =>
-      Buffer.from(RemoveMemberResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): RemoveMemberResponse => RemoveMemberResponse.decode(value),
-  },
-  setRole: {
-    path: "/parley.v1.Chat/SetRole" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: SetRoleRequest): Buffer => Buffer.from(SetRoleRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SetRoleRequest => SetRoleRequest.decode(value),
-    responseSerialize: (value: SetRoleResponse): Buffer => Buffer.from(SetRoleResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SetRoleResponse => SetRoleResponse.decode(value),
-  },
-  createInvite: {
-    path: "/parley.v1.Chat/CreateInvite" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: CreateInviteRequest): Buffer => Buffer.from(CreateInviteRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): CreateInviteRequest => CreateInviteRequest.decode(value),
-    responseSerialize: (value: CreateInviteResponse): Buffer =>
-      Buffer.from(CreateInviteResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): CreateInviteResponse => CreateInviteResponse.decode(value),
-  },
-  listInvites: {
-    path: "/parley.v1.Chat/ListInvites" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ListInvitesRequest): Buffer => Buffer.from(ListInvitesRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListInvitesRequest => ListInvitesRequest.decode(value),
-    responseSerialize: (value: ListInvitesResponse): Buffer => Buffer.from(ListInvitesResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListInvitesResponse => ListInvitesResponse.decode(value),
-  },
-  revokeInvite: {
-    path: "/parley.v1.Chat/RevokeInvite" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: RevokeInviteRequest): Buffer => Buffer.from(RevokeInviteRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): RevokeInviteRequest => RevokeInviteRequest.decode(value),
-    responseSerialize: (value: RevokeInviteResponse): Buffer =>
-      Buffer.from(RevokeInviteResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): RevokeInviteResponse => RevokeInviteResponse.decode(value),
-  },
-  listMembers: {
-    path: "/parley.v1.Chat/ListMembers" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ListMembersRequest): Buffer => Buffer.from(ListMembersRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListMembersRequest => ListMembersRequest.decode(value),
-    responseSerialize: (value: ListMembersResponse): Buffer => Buffer.from(ListMembersResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListMembersResponse => ListMembersResponse.decode(value),
-  },
-  openDirect: {
-    path: "/parley.v1.Chat/OpenDirect" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: OpenDirectRequest): Buffer => Buffer.from(OpenDirectRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): OpenDirectRequest => OpenDirectRequest.decode(value),
-    responseSerialize: (value: OpenDirectResponse): Buffer => Buffer.from(OpenDirectResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): OpenDirectResponse => OpenDirectResponse.decode(value),
-  },
-  send: {
-    path: "/parley.v1.Chat/Send" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: SendRequest): Buffer => Buffer.from(SendRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SendRequest => SendRequest.decode(value),
-    responseSerialize: (value: SendResponse): Buffer => Buffer.from(SendResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SendResponse => SendResponse.decode(value),
-  },
-  upload: {
-    path: "/parley.v1.Chat/Upload" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: UploadRequest): Buffer => Buffer.from(UploadRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): UploadRequest => UploadRequest.decode(value),
-    responseSerialize: (value: UploadResponse): Buffer => Buffer.from(UploadResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): UploadResponse => UploadResponse.decode(value),
-  },
-  download: {
-    path: "/parley.v1.Chat/Download" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: DownloadRequest): Buffer => Buffer.from(DownloadRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): DownloadRequest => DownloadRequest.decode(value),
-    responseSerialize: (value: DownloadResponse): Buffer => Buffer.from(DownloadResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): DownloadResponse => DownloadResponse.decode(value),
-  },
-  edit: {
-    path: "/parley.v1.Chat/Edit" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: EditRequest): Buffer => Buffer.from(EditRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): EditRequest => EditRequest.decode(value),
-    responseSerialize: (value: EditResponse): Buffer => Buffer.from(EditResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): EditResponse => EditResponse.decode(value),
-  },
-  delete: {
-    path: "/parley.v1.Chat/Delete" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: DeleteRequest): Buffer => Buffer.from(DeleteRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): DeleteRequest => DeleteRequest.decode(value),
-    responseSerialize: (value: DeleteResponse): Buffer => Buffer.from(DeleteResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): DeleteResponse => DeleteResponse.decode(value),
-  },
-  react: {
-    path: "/parley.v1.Chat/React" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ReactRequest): Buffer => Buffer.from(ReactRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ReactRequest => ReactRequest.decode(value),
-    responseSerialize: (value: ReactResponse): Buffer => Buffer.from(ReactResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ReactResponse => ReactResponse.decode(value),
-  },
-  pin: {
-    path: "/parley.v1.Chat/Pin" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: PinRequest): Buffer => Buffer.from(PinRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): PinRequest => PinRequest.decode(value),
-    responseSerialize: (value: PinResponse): Buffer => Buffer.from(PinResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): PinResponse => PinResponse.decode(value),
-  },
-  listPins: {
-    path: "/parley.v1.Chat/ListPins" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ListPinsRequest): Buffer => Buffer.from(ListPinsRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListPinsRequest => ListPinsRequest.decode(value),
-    responseSerialize: (value: ListPinsResponse): Buffer => Buffer.from(ListPinsResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListPinsResponse => ListPinsResponse.decode(value),
-  },
-  history: {
-    path: "/parley.v1.Chat/History" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: HistoryRequest): Buffer => Buffer.from(HistoryRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): HistoryRequest => HistoryRequest.decode(value),
-    responseSerialize: (value: HistoryResponse): Buffer => Buffer.from(HistoryResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): HistoryResponse => HistoryResponse.decode(value),
-  },
-  search: {
-    path: "/parley.v1.Chat/Search" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: SearchRequest): Buffer => Buffer.from(SearchRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SearchRequest => SearchRequest.decode(value),
-    responseSerialize: (value: SearchResponse): Buffer => Buffer.from(SearchResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SearchResponse => SearchResponse.decode(value),
-  },
-  thread: {
-    path: "/parley.v1.Chat/Thread" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: ThreadRequest): Buffer => Buffer.from(ThreadRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ThreadRequest => ThreadRequest.decode(value),
-    responseSerialize: (value: ThreadResponse): Buffer => Buffer.from(ThreadResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ThreadResponse => ThreadResponse.decode(value),
-  },
-  followThread: {
-    path: "/parley.v1.Chat/FollowThread" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: FollowThreadRequest): Buffer => Buffer.from(FollowThreadRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): FollowThreadRequest => FollowThreadRequest.decode(value),
-    responseSerialize: (value: FollowThreadResponse): Buffer =>
-      Buffer.from(FollowThreadResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): FollowThreadResponse => FollowThreadResponse.decode(value),
-  },
-  markRead: {
-    path: "/parley.v1.Chat/MarkRead" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: MarkReadRequest): Buffer => Buffer.from(MarkReadRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): MarkReadRequest => MarkReadRequest.decode(value),
-    responseSerialize: (value: MarkReadResponse): Buffer => Buffer.from(MarkReadResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): MarkReadResponse => MarkReadResponse.decode(value),
-  },
-  setReadReceipts: {
-    path: "/parley.v1.Chat/SetReadReceipts" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: SetReadReceiptsRequest): Buffer =>
-      Buffer.from(SetReadReceiptsRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SetReadReceiptsRequest => SetReadReceiptsRequest.decode(value),
-    responseSerialize: (value: SetReadReceiptsResponse): Buffer =>
-      Buffer.from(SetReadReceiptsResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SetReadReceiptsResponse => SetReadReceiptsResponse.decode(value),
-  },
-  setRoomPreference: {
-    path: "/parley.v1.Chat/SetRoomPreference" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: SetRoomPreferenceRequest): Buffer =>
-      Buffer.from(SetRoomPreferenceRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SetRoomPreferenceRequest => SetRoomPreferenceRequest.decode(value),
-    responseSerialize: (value: SetRoomPreferenceResponse): Buffer =>
-      Buffer.from(SetRoomPreferenceResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SetRoomPreferenceResponse => SetRoomPreferenceResponse.decode(value),
-  },
-  unread: {
-    path: "/parley.v1.Chat/Unread" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: UnreadRequest): Buffer => Buffer.from(UnreadRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): UnreadRequest => UnreadRequest.decode(value),
-    responseSerialize: (value: UnreadResponse): Buffer => Buffer.from(UnreadResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): UnreadResponse => UnreadResponse.decode(value),
+    requestSerialize: (value: DeleteAccountRequest): Buffer => Buffer.from(DeleteAccountRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DeleteAccountRequest => DeleteAccountRequest.decode(value),
+    responseSerialize: (value: DeleteAccountResponse): Buffer =>
+      Buffer.from(DeleteAccountResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DeleteAccountResponse => DeleteAccountResponse.decode(value),
   },
   createAccount: {
     path: "/parley.v1.Chat/CreateAccount" as const,
@@ -1192,14 +261,32 @@ export const ChatService = {
     responseSerialize: (value: GetAvatarResponse): Buffer => Buffer.from(GetAvatarResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): GetAvatarResponse => GetAvatarResponse.decode(value),
   },
-  setStatus: {
-    path: "/parley.v1.Chat/SetStatus" as const,
+  block: {
+    path: "/parley.v1.Chat/Block" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: SetStatusRequest): Buffer => Buffer.from(SetStatusRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SetStatusRequest => SetStatusRequest.decode(value),
-    responseSerialize: (value: SetStatusResponse): Buffer => Buffer.from(SetStatusResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SetStatusResponse => SetStatusResponse.decode(value),
+    requestSerialize: (value: BlockRequest): Buffer => Buffer.from(BlockRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): BlockRequest => BlockRequest.decode(value),
+    responseSerialize: (value: BlockResponse): Buffer => Buffer.from(BlockResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): BlockResponse => BlockResponse.decode(value),
+  },
+  listBlocked: {
+    path: "/parley.v1.Chat/ListBlocked" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListBlockedRequest): Buffer => Buffer.from(ListBlockedRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListBlockedRequest => ListBlockedRequest.decode(value),
+    responseSerialize: (value: ListBlockedResponse): Buffer => Buffer.from(ListBlockedResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListBlockedResponse => ListBlockedResponse.decode(value),
+  },
+  openDirect: {
+    path: "/parley.v1.Chat/OpenDirect" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: OpenDirectRequest): Buffer => Buffer.from(OpenDirectRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): OpenDirectRequest => OpenDirectRequest.decode(value),
+    responseSerialize: (value: OpenDirectResponse): Buffer => Buffer.from(OpenDirectResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): OpenDirectResponse => OpenDirectResponse.decode(value),
   },
   openGroup: {
     path: "/parley.v1.Chat/OpenGroup" as const,
@@ -1210,23 +297,246 @@ export const ChatService = {
     responseSerialize: (value: OpenGroupResponse): Buffer => Buffer.from(OpenGroupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): OpenGroupResponse => OpenGroupResponse.decode(value),
   },
-  saveMessage: {
-    path: "/parley.v1.Chat/SaveMessage" as const,
+  upload: {
+    path: "/parley.v1.Chat/Upload" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: SaveMessageRequest): Buffer => Buffer.from(SaveMessageRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SaveMessageRequest => SaveMessageRequest.decode(value),
-    responseSerialize: (value: SaveMessageResponse): Buffer => Buffer.from(SaveMessageResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): SaveMessageResponse => SaveMessageResponse.decode(value),
+    requestSerialize: (value: UploadRequest): Buffer => Buffer.from(UploadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UploadRequest => UploadRequest.decode(value),
+    responseSerialize: (value: UploadResponse): Buffer => Buffer.from(UploadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UploadResponse => UploadResponse.decode(value),
   },
-  listSaved: {
-    path: "/parley.v1.Chat/ListSaved" as const,
+  download: {
+    path: "/parley.v1.Chat/Download" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListSavedRequest): Buffer => Buffer.from(ListSavedRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListSavedRequest => ListSavedRequest.decode(value),
-    responseSerialize: (value: ListSavedResponse): Buffer => Buffer.from(ListSavedResponse.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListSavedResponse => ListSavedResponse.decode(value),
+    requestSerialize: (value: DownloadRequest): Buffer => Buffer.from(DownloadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DownloadRequest => DownloadRequest.decode(value),
+    responseSerialize: (value: DownloadResponse): Buffer => Buffer.from(DownloadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DownloadResponse => DownloadResponse.decode(value),
+  },
+  setFileQuota: {
+    path: "/parley.v1.Chat/SetFileQuota" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetFileQuotaRequest): Buffer => Buffer.from(SetFileQuotaRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetFileQuotaRequest => SetFileQuotaRequest.decode(value),
+    responseSerialize: (value: SetFileQuotaResponse): Buffer =>
+      Buffer.from(SetFileQuotaResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetFileQuotaResponse => SetFileQuotaResponse.decode(value),
+  },
+  createInvite: {
+    path: "/parley.v1.Chat/CreateInvite" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateInviteRequest): Buffer => Buffer.from(CreateInviteRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateInviteRequest => CreateInviteRequest.decode(value),
+    responseSerialize: (value: CreateInviteResponse): Buffer =>
+      Buffer.from(CreateInviteResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateInviteResponse => CreateInviteResponse.decode(value),
+  },
+  listInvites: {
+    path: "/parley.v1.Chat/ListInvites" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListInvitesRequest): Buffer => Buffer.from(ListInvitesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListInvitesRequest => ListInvitesRequest.decode(value),
+    responseSerialize: (value: ListInvitesResponse): Buffer => Buffer.from(ListInvitesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListInvitesResponse => ListInvitesResponse.decode(value),
+  },
+  revokeInvite: {
+    path: "/parley.v1.Chat/RevokeInvite" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RevokeInviteRequest): Buffer => Buffer.from(RevokeInviteRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RevokeInviteRequest => RevokeInviteRequest.decode(value),
+    responseSerialize: (value: RevokeInviteResponse): Buffer =>
+      Buffer.from(RevokeInviteResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RevokeInviteResponse => RevokeInviteResponse.decode(value),
+  },
+  joinRoom: {
+    path: "/parley.v1.Chat/JoinRoom" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: JoinRoomRequest): Buffer => Buffer.from(JoinRoomRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): JoinRoomRequest => JoinRoomRequest.decode(value),
+    responseSerialize: (value: JoinRoomResponse): Buffer => Buffer.from(JoinRoomResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): JoinRoomResponse => JoinRoomResponse.decode(value),
+  },
+  leaveRoom: {
+    path: "/parley.v1.Chat/LeaveRoom" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: LeaveRoomRequest): Buffer => Buffer.from(LeaveRoomRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): LeaveRoomRequest => LeaveRoomRequest.decode(value),
+    responseSerialize: (value: LeaveRoomResponse): Buffer => Buffer.from(LeaveRoomResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LeaveRoomResponse => LeaveRoomResponse.decode(value),
+  },
+  inviteMember: {
+    path: "/parley.v1.Chat/InviteMember" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InviteMemberRequest): Buffer => Buffer.from(InviteMemberRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InviteMemberRequest => InviteMemberRequest.decode(value),
+    responseSerialize: (value: InviteMemberResponse): Buffer =>
+      Buffer.from(InviteMemberResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): InviteMemberResponse => InviteMemberResponse.decode(value),
+  },
+  removeMember: {
+    path: "/parley.v1.Chat/RemoveMember" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveMemberRequest): Buffer => Buffer.from(RemoveMemberRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveMemberRequest => RemoveMemberRequest.decode(value),
+    responseSerialize: (value: RemoveMemberResponse): Buffer =>
+      Buffer.from(RemoveMemberResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveMemberResponse => RemoveMemberResponse.decode(value),
+  },
+  setRole: {
+    path: "/parley.v1.Chat/SetRole" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetRoleRequest): Buffer => Buffer.from(SetRoleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetRoleRequest => SetRoleRequest.decode(value),
+    responseSerialize: (value: SetRoleResponse): Buffer => Buffer.from(SetRoleResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetRoleResponse => SetRoleResponse.decode(value),
+  },
+  listMembers: {
+    path: "/parley.v1.Chat/ListMembers" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListMembersRequest): Buffer => Buffer.from(ListMembersRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListMembersRequest => ListMembersRequest.decode(value),
+    responseSerialize: (value: ListMembersResponse): Buffer => Buffer.from(ListMembersResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListMembersResponse => ListMembersResponse.decode(value),
+  },
+  send: {
+    path: "/parley.v1.Chat/Send" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SendRequest): Buffer => Buffer.from(SendRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SendRequest => SendRequest.decode(value),
+    responseSerialize: (value: SendResponse): Buffer => Buffer.from(SendResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SendResponse => SendResponse.decode(value),
+  },
+  edit: {
+    path: "/parley.v1.Chat/Edit" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: EditRequest): Buffer => Buffer.from(EditRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): EditRequest => EditRequest.decode(value),
+    responseSerialize: (value: EditResponse): Buffer => Buffer.from(EditResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): EditResponse => EditResponse.decode(value),
+  },
+  delete: {
+    path: "/parley.v1.Chat/Delete" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DeleteRequest): Buffer => Buffer.from(DeleteRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DeleteRequest => DeleteRequest.decode(value),
+    responseSerialize: (value: DeleteResponse): Buffer => Buffer.from(DeleteResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DeleteResponse => DeleteResponse.decode(value),
+  },
+  history: {
+    path: "/parley.v1.Chat/History" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: HistoryRequest): Buffer => Buffer.from(HistoryRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): HistoryRequest => HistoryRequest.decode(value),
+    responseSerialize: (value: HistoryResponse): Buffer => Buffer.from(HistoryResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): HistoryResponse => HistoryResponse.decode(value),
+  },
+  muteMember: {
+    path: "/parley.v1.Chat/MuteMember" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MuteMemberRequest): Buffer => Buffer.from(MuteMemberRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MuteMemberRequest => MuteMemberRequest.decode(value),
+    responseSerialize: (value: MuteMemberResponse): Buffer => Buffer.from(MuteMemberResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MuteMemberResponse => MuteMemberResponse.decode(value),
+  },
+  changePassword: {
+    path: "/parley.v1.Chat/ChangePassword" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ChangePasswordRequest): Buffer =>
+      Buffer.from(ChangePasswordRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ChangePasswordRequest => ChangePasswordRequest.decode(value),
+    responseSerialize: (value: ChangePasswordResponse): Buffer =>
+      Buffer.from(ChangePasswordResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ChangePasswordResponse => ChangePasswordResponse.decode(value),
+  },
+  resetPassword: {
+    path: "/parley.v1.Chat/ResetPassword" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ResetPasswordRequest): Buffer => Buffer.from(ResetPasswordRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ResetPasswordRequest => ResetPasswordRequest.decode(value),
+    responseSerialize: (value: ResetPasswordResponse): Buffer =>
+      Buffer.from(ResetPasswordResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ResetPasswordResponse => ResetPasswordResponse.decode(value),
+  },
+  createPasswordLink: {
+    path: "/parley.v1.Chat/CreatePasswordLink" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreatePasswordLinkRequest): Buffer =>
+      Buffer.from(CreatePasswordLinkRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreatePasswordLinkRequest => CreatePasswordLinkRequest.decode(value),
+    responseSerialize: (value: CreatePasswordLinkResponse): Buffer =>
+      Buffer.from(CreatePasswordLinkResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreatePasswordLinkResponse => CreatePasswordLinkResponse.decode(value),
+  },
+  usePasswordLink: {
+    path: "/parley.v1.Chat/UsePasswordLink" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UsePasswordLinkRequest): Buffer =>
+      Buffer.from(UsePasswordLinkRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UsePasswordLinkRequest => UsePasswordLinkRequest.decode(value),
+    responseSerialize: (value: UsePasswordLinkResponse): Buffer =>
+      Buffer.from(UsePasswordLinkResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UsePasswordLinkResponse => UsePasswordLinkResponse.decode(value),
+  },
+  pin: {
+    path: "/parley.v1.Chat/Pin" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PinRequest): Buffer => Buffer.from(PinRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PinRequest => PinRequest.decode(value),
+    responseSerialize: (value: PinResponse): Buffer => Buffer.from(PinResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PinResponse => PinResponse.decode(value),
+  },
+  listPins: {
+    path: "/parley.v1.Chat/ListPins" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListPinsRequest): Buffer => Buffer.from(ListPinsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListPinsRequest => ListPinsRequest.decode(value),
+    responseSerialize: (value: ListPinsResponse): Buffer => Buffer.from(ListPinsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListPinsResponse => ListPinsResponse.decode(value),
+  },
+  setRoomPreference: {
+    path: "/parley.v1.Chat/SetRoomPreference" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetRoomPreferenceRequest): Buffer =>
+      Buffer.from(SetRoomPreferenceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetRoomPreferenceRequest => SetRoomPreferenceRequest.decode(value),
+    responseSerialize: (value: SetRoomPreferenceResponse): Buffer =>
+      Buffer.from(SetRoomPreferenceResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetRoomPreferenceResponse => SetRoomPreferenceResponse.decode(value),
+  },
+  setReadReceipts: {
+    path: "/parley.v1.Chat/SetReadReceipts" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetReadReceiptsRequest): Buffer =>
+      Buffer.from(SetReadReceiptsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetReadReceiptsRequest => SetReadReceiptsRequest.decode(value),
+    responseSerialize: (value: SetReadReceiptsResponse): Buffer =>
+      Buffer.from(SetReadReceiptsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetReadReceiptsResponse => SetReadReceiptsResponse.decode(value),
   },
   getPush: {
     path: "/parley.v1.Chat/GetPush" as const,
@@ -1256,291 +566,289 @@ export const ChatService = {
     responseSerialize: (value: SetPushResponse): Buffer => Buffer.from(SetPushResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetPushResponse => SetPushResponse.decode(value),
   },
-  /** One connection that carries everything: requests, replies, events, cluster changes. */
-  session: {
-    path: "/parley.v1.Chat/Session" as const,
-    requestStream: true as const,
-    responseStream: true as const,
-    requestSerialize: (value: ClientFrame): Buffer => Buffer.from(ClientFrame.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ClientFrame => ClientFrame.decode(value),
-    responseSerialize: (value: ServerFrame): Buffer => Buffer.from(ServerFrame.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ServerFrame => ServerFrame.decode(value),
-  },
-  /** Events only, for tools that can't use Session. */
-  subscribe: {
-    path: "/parley.v1.Chat/Subscribe" as const,
+  react: {
+    path: "/parley.v1.Chat/React" as const,
     requestStream: false as const,
-    responseStream: true as const,
-    requestSerialize: (value: SubscribeRequest): Buffer => Buffer.from(SubscribeRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): SubscribeRequest => SubscribeRequest.decode(value),
-    responseSerialize: (value: Event): Buffer => Buffer.from(Event.encode(value).finish()),
-    responseDeserialize: (value: Buffer): Event => Event.decode(value),
+    responseStream: false as const,
+    requestSerialize: (value: ReactRequest): Buffer => Buffer.from(ReactRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReactRequest => ReactRequest.decode(value),
+    responseSerialize: (value: ReactResponse): Buffer => Buffer.from(ReactResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ReactResponse => ReactResponse.decode(value),
+  },
+  register: {
+    path: "/parley.v1.Chat/Register" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RegisterRequest): Buffer => Buffer.from(RegisterRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RegisterRequest => RegisterRequest.decode(value),
+    responseSerialize: (value: RegisterResponse): Buffer => Buffer.from(RegisterResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RegisterResponse => RegisterResponse.decode(value),
+  },
+  getRegistration: {
+    path: "/parley.v1.Chat/GetRegistration" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetRegistrationRequest): Buffer =>
+      Buffer.from(GetRegistrationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetRegistrationRequest => GetRegistrationRequest.decode(value),
+    responseSerialize: (value: GetRegistrationResponse): Buffer =>
+      Buffer.from(GetRegistrationResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetRegistrationResponse => GetRegistrationResponse.decode(value),
+  },
+  setRegistration: {
+    path: "/parley.v1.Chat/SetRegistration" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetRegistrationRequest): Buffer =>
+      Buffer.from(SetRegistrationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetRegistrationRequest => SetRegistrationRequest.decode(value),
+    responseSerialize: (value: SetRegistrationResponse): Buffer =>
+      Buffer.from(SetRegistrationResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetRegistrationResponse => SetRegistrationResponse.decode(value),
+  },
+  createRoom: {
+    path: "/parley.v1.Chat/CreateRoom" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateRoomRequest): Buffer => Buffer.from(CreateRoomRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateRoomRequest => CreateRoomRequest.decode(value),
+    responseSerialize: (value: CreateRoomResponse): Buffer => Buffer.from(CreateRoomResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateRoomResponse => CreateRoomResponse.decode(value),
+  },
+  updateRoom: {
+    path: "/parley.v1.Chat/UpdateRoom" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdateRoomRequest): Buffer => Buffer.from(UpdateRoomRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdateRoomRequest => UpdateRoomRequest.decode(value),
+    responseSerialize: (value: UpdateRoomResponse): Buffer => Buffer.from(UpdateRoomResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UpdateRoomResponse => UpdateRoomResponse.decode(value),
+  },
+  deleteRoom: {
+    path: "/parley.v1.Chat/DeleteRoom" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DeleteRoomRequest): Buffer => Buffer.from(DeleteRoomRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DeleteRoomRequest => DeleteRoomRequest.decode(value),
+    responseSerialize: (value: DeleteRoomResponse): Buffer => Buffer.from(DeleteRoomResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DeleteRoomResponse => DeleteRoomResponse.decode(value),
+  },
+  listRooms: {
+    path: "/parley.v1.Chat/ListRooms" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListRoomsRequest): Buffer => Buffer.from(ListRoomsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListRoomsRequest => ListRoomsRequest.decode(value),
+    responseSerialize: (value: ListRoomsResponse): Buffer => Buffer.from(ListRoomsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListRoomsResponse => ListRoomsResponse.decode(value),
+  },
+  saveMessage: {
+    path: "/parley.v1.Chat/SaveMessage" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SaveMessageRequest): Buffer => Buffer.from(SaveMessageRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SaveMessageRequest => SaveMessageRequest.decode(value),
+    responseSerialize: (value: SaveMessageResponse): Buffer => Buffer.from(SaveMessageResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SaveMessageResponse => SaveMessageResponse.decode(value),
+  },
+  listSaved: {
+    path: "/parley.v1.Chat/ListSaved" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListSavedRequest): Buffer => Buffer.from(ListSavedRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListSavedRequest => ListSavedRequest.decode(value),
+    responseSerialize: (value: ListSavedResponse): Buffer => Buffer.from(ListSavedResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListSavedResponse => ListSavedResponse.decode(value),
+  },
+  search: {
+    path: "/parley.v1.Chat/Search" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SearchRequest): Buffer => Buffer.from(SearchRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SearchRequest => SearchRequest.decode(value),
+    responseSerialize: (value: SearchResponse): Buffer => Buffer.from(SearchResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SearchResponse => SearchResponse.decode(value),
+  },
+  login: {
+    path: "/parley.v1.Chat/Login" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: LoginRequest): Buffer => Buffer.from(LoginRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): LoginRequest => LoginRequest.decode(value),
+    responseSerialize: (value: LoginResponse): Buffer => Buffer.from(LoginResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LoginResponse => LoginResponse.decode(value),
+  },
+  logout: {
+    path: "/parley.v1.Chat/Logout" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: LogoutRequest): Buffer => Buffer.from(LogoutRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): LogoutRequest => LogoutRequest.decode(value),
+    responseSerialize: (value: LogoutResponse): Buffer => Buffer.from(LogoutResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LogoutResponse => LogoutResponse.decode(value),
+  },
+  listSessions: {
+    path: "/parley.v1.Chat/ListSessions" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListSessionsRequest): Buffer => Buffer.from(ListSessionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListSessionsRequest => ListSessionsRequest.decode(value),
+    responseSerialize: (value: ListSessionsResponse): Buffer =>
+      Buffer.from(ListSessionsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListSessionsResponse => ListSessionsResponse.decode(value),
+  },
+  revokeSession: {
+    path: "/parley.v1.Chat/RevokeSession" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RevokeSessionRequest): Buffer => Buffer.from(RevokeSessionRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RevokeSessionRequest => RevokeSessionRequest.decode(value),
+    responseSerialize: (value: RevokeSessionResponse): Buffer =>
+      Buffer.from(RevokeSessionResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RevokeSessionResponse => RevokeSessionResponse.decode(value),
+  },
+  setStatus: {
+    path: "/parley.v1.Chat/SetStatus" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetStatusRequest): Buffer => Buffer.from(SetStatusRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetStatusRequest => SetStatusRequest.decode(value),
+    responseSerialize: (value: SetStatusResponse): Buffer => Buffer.from(SetStatusResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetStatusResponse => SetStatusResponse.decode(value),
+  },
+  thread: {
+    path: "/parley.v1.Chat/Thread" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ThreadRequest): Buffer => Buffer.from(ThreadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ThreadRequest => ThreadRequest.decode(value),
+    responseSerialize: (value: ThreadResponse): Buffer => Buffer.from(ThreadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ThreadResponse => ThreadResponse.decode(value),
+  },
+  followThread: {
+    path: "/parley.v1.Chat/FollowThread" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: FollowThreadRequest): Buffer => Buffer.from(FollowThreadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FollowThreadRequest => FollowThreadRequest.decode(value),
+    responseSerialize: (value: FollowThreadResponse): Buffer =>
+      Buffer.from(FollowThreadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FollowThreadResponse => FollowThreadResponse.decode(value),
+  },
+  markRead: {
+    path: "/parley.v1.Chat/MarkRead" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MarkReadRequest): Buffer => Buffer.from(MarkReadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MarkReadRequest => MarkReadRequest.decode(value),
+    responseSerialize: (value: MarkReadResponse): Buffer => Buffer.from(MarkReadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MarkReadResponse => MarkReadResponse.decode(value),
+  },
+  unread: {
+    path: "/parley.v1.Chat/Unread" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UnreadRequest): Buffer => Buffer.from(UnreadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UnreadRequest => UnreadRequest.decode(value),
+    responseSerialize: (value: UnreadResponse): Buffer => Buffer.from(UnreadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UnreadResponse => UnreadResponse.decode(value),
   },
 } as const;
 
 export interface ChatServer extends UntypedServiceImplementation {
-  getRegistration: handleUnaryCall<GetRegistrationRequest, GetRegistrationResponse>;
-  setRegistration: handleUnaryCall<SetRegistrationRequest, SetRegistrationResponse>;
-  setFileQuota: handleUnaryCall<SetFileQuotaRequest, SetFileQuotaResponse>;
-  register: handleUnaryCall<RegisterRequest, RegisterResponse>;
-  login: handleUnaryCall<LoginRequest, LoginResponse>;
-  logout: handleUnaryCall<LogoutRequest, LogoutResponse>;
-  listSessions: handleUnaryCall<ListSessionsRequest, ListSessionsResponse>;
-  revokeSession: handleUnaryCall<RevokeSessionRequest, RevokeSessionResponse>;
-  changePassword: handleUnaryCall<ChangePasswordRequest, ChangePasswordResponse>;
-  resetPassword: handleUnaryCall<ResetPasswordRequest, ResetPasswordResponse>;
-  createPasswordLink: handleUnaryCall<CreatePasswordLinkRequest, CreatePasswordLinkResponse>;
-  usePasswordLink: handleUnaryCall<UsePasswordLinkRequest, UsePasswordLinkResponse>;
-  deleteAccount: handleUnaryCall<DeleteAccountRequest, DeleteAccountResponse>;
-  listAccounts: handleUnaryCall<ListAccountsRequest, ListAccountsResponse>;
+  /** One connection that carries everything: requests, replies, events, cluster changes. */
+  session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
+  /** Events only, for tools that can't use Session. */
+  subscribe: handleServerStreamingCall<SubscribeRequest, Event>;
   getAccount: handleUnaryCall<GetAccountRequest, GetAccountResponse>;
+  listAccounts: handleUnaryCall<ListAccountsRequest, ListAccountsResponse>;
   updateProfile: handleUnaryCall<UpdateProfileRequest, UpdateProfileResponse>;
-  block: handleUnaryCall<BlockRequest, BlockResponse>;
-  listBlocked: handleUnaryCall<ListBlockedRequest, ListBlockedResponse>;
-  createRoom: handleUnaryCall<CreateRoomRequest, CreateRoomResponse>;
-  updateRoom: handleUnaryCall<UpdateRoomRequest, UpdateRoomResponse>;
-  deleteRoom: handleUnaryCall<DeleteRoomRequest, DeleteRoomResponse>;
-  listRooms: handleUnaryCall<ListRoomsRequest, ListRoomsResponse>;
-  joinRoom: handleUnaryCall<JoinRoomRequest, JoinRoomResponse>;
-  leaveRoom: handleUnaryCall<LeaveRoomRequest, LeaveRoomResponse>;
-  inviteMember: handleUnaryCall<InviteMemberRequest, InviteMemberResponse>;
-  muteMember: handleUnaryCall<MuteMemberRequest, MuteMemberResponse>;
-  removeMember: handleUnaryCall<RemoveMemberRequest, RemoveMemberResponse>;
-  setRole: handleUnaryCall<SetRoleRequest, SetRoleResponse>;
-  createInvite: handleUnaryCall<CreateInviteRequest, CreateInviteResponse>;
-  listInvites: handleUnaryCall<ListInvitesRequest, ListInvitesResponse>;
-  revokeInvite: handleUnaryCall<RevokeInviteRequest, RevokeInviteResponse>;
-  listMembers: handleUnaryCall<ListMembersRequest, ListMembersResponse>;
-  openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
-  send: handleUnaryCall<SendRequest, SendResponse>;
-  upload: handleUnaryCall<UploadRequest, UploadResponse>;
-  download: handleUnaryCall<DownloadRequest, DownloadResponse>;
-  edit: handleUnaryCall<EditRequest, EditResponse>;
-  delete: handleUnaryCall<DeleteRequest, DeleteResponse>;
-  react: handleUnaryCall<ReactRequest, ReactResponse>;
-  pin: handleUnaryCall<PinRequest, PinResponse>;
-  listPins: handleUnaryCall<ListPinsRequest, ListPinsResponse>;
-  history: handleUnaryCall<HistoryRequest, HistoryResponse>;
-  search: handleUnaryCall<SearchRequest, SearchResponse>;
-  thread: handleUnaryCall<ThreadRequest, ThreadResponse>;
-  followThread: handleUnaryCall<FollowThreadRequest, FollowThreadResponse>;
-  markRead: handleUnaryCall<MarkReadRequest, MarkReadResponse>;
-  setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
-  setRoomPreference: handleUnaryCall<SetRoomPreferenceRequest, SetRoomPreferenceResponse>;
-  unread: handleUnaryCall<UnreadRequest, UnreadResponse>;
+  deleteAccount: handleUnaryCall<DeleteAccountRequest, DeleteAccountResponse>;
   createAccount: handleUnaryCall<CreateAccountRequest, CreateAccountResponse>;
   setAccountActive: handleUnaryCall<SetAccountActiveRequest, SetAccountActiveResponse>;
   transferOwnership: handleUnaryCall<TransferOwnershipRequest, TransferOwnershipResponse>;
   setAvatar: handleUnaryCall<SetAvatarRequest, SetAvatarResponse>;
   getAvatar: handleUnaryCall<GetAvatarRequest, GetAvatarResponse>;
-  setStatus: handleUnaryCall<SetStatusRequest, SetStatusResponse>;
+  block: handleUnaryCall<BlockRequest, BlockResponse>;
+  listBlocked: handleUnaryCall<ListBlockedRequest, ListBlockedResponse>;
+  openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
-  saveMessage: handleUnaryCall<SaveMessageRequest, SaveMessageResponse>;
-  listSaved: handleUnaryCall<ListSavedRequest, ListSavedResponse>;
+  upload: handleUnaryCall<UploadRequest, UploadResponse>;
+  download: handleUnaryCall<DownloadRequest, DownloadResponse>;
+  setFileQuota: handleUnaryCall<SetFileQuotaRequest, SetFileQuotaResponse>;
+  createInvite: handleUnaryCall<CreateInviteRequest, CreateInviteResponse>;
+  listInvites: handleUnaryCall<ListInvitesRequest, ListInvitesResponse>;
+  revokeInvite: handleUnaryCall<RevokeInviteRequest, RevokeInviteResponse>;
+  joinRoom: handleUnaryCall<JoinRoomRequest, JoinRoomResponse>;
+  leaveRoom: handleUnaryCall<LeaveRoomRequest, LeaveRoomResponse>;
+  inviteMember: handleUnaryCall<InviteMemberRequest, InviteMemberResponse>;
+  removeMember: handleUnaryCall<RemoveMemberRequest, RemoveMemberResponse>;
+  setRole: handleUnaryCall<SetRoleRequest, SetRoleResponse>;
+  listMembers: handleUnaryCall<ListMembersRequest, ListMembersResponse>;
+  send: handleUnaryCall<SendRequest, SendResponse>;
+  edit: handleUnaryCall<EditRequest, EditResponse>;
+  delete: handleUnaryCall<DeleteRequest, DeleteResponse>;
+  history: handleUnaryCall<HistoryRequest, HistoryResponse>;
+  muteMember: handleUnaryCall<MuteMemberRequest, MuteMemberResponse>;
+  changePassword: handleUnaryCall<ChangePasswordRequest, ChangePasswordResponse>;
+  resetPassword: handleUnaryCall<ResetPasswordRequest, ResetPasswordResponse>;
+  createPasswordLink: handleUnaryCall<CreatePasswordLinkRequest, CreatePasswordLinkResponse>;
+  usePasswordLink: handleUnaryCall<UsePasswordLinkRequest, UsePasswordLinkResponse>;
+  pin: handleUnaryCall<PinRequest, PinResponse>;
+  listPins: handleUnaryCall<ListPinsRequest, ListPinsResponse>;
+  setRoomPreference: handleUnaryCall<SetRoomPreferenceRequest, SetRoomPreferenceResponse>;
+  setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
   getPush: handleUnaryCall<GetPushRequest, GetPushResponse>;
   createPushKey: handleUnaryCall<CreatePushKeyRequest, CreatePushKeyResponse>;
   setPush: handleUnaryCall<SetPushRequest, SetPushResponse>;
-  /** One connection that carries everything: requests, replies, events, cluster changes. */
-  session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
-  /** Events only, for tools that can't use Session. */
-  subscribe: handleServerStreamingCall<SubscribeRequest, Event>;
+  react: handleUnaryCall<ReactRequest, ReactResponse>;
+  register: handleUnaryCall<RegisterRequest, RegisterResponse>;
+  getRegistration: handleUnaryCall<GetRegistrationRequest, GetRegistrationResponse>;
+  setRegistration: handleUnaryCall<SetRegistrationRequest, SetRegistrationResponse>;
+  createRoom: handleUnaryCall<CreateRoomRequest, CreateRoomResponse>;
+  updateRoom: handleUnaryCall<UpdateRoomRequest, UpdateRoomResponse>;
+  deleteRoom: handleUnaryCall<DeleteRoomRequest, DeleteRoomResponse>;
+  listRooms: handleUnaryCall<ListRoomsRequest, ListRoomsResponse>;
+  saveMessage: handleUnaryCall<SaveMessageRequest, SaveMessageResponse>;
+  listSaved: handleUnaryCall<ListSavedRequest, ListSavedResponse>;
+  search: handleUnaryCall<SearchRequest, SearchResponse>;
+  login: handleUnaryCall<LoginRequest, LoginResponse>;
+  logout: handleUnaryCall<LogoutRequest, LogoutResponse>;
+  listSessions: handleUnaryCall<ListSessionsRequest, ListSessionsResponse>;
+  revokeSession: handleUnaryCall<RevokeSessionRequest, RevokeSessionResponse>;
+  setStatus: handleUnaryCall<SetStatusRequest, SetStatusResponse>;
+  thread: handleUnaryCall<ThreadRequest, ThreadResponse>;
+  followThread: handleUnaryCall<FollowThreadRequest, FollowThreadResponse>;
+  markRead: handleUnaryCall<MarkReadRequest, MarkReadResponse>;
+  unread: handleUnaryCall<UnreadRequest, UnreadResponse>;
 }
 
 export interface ChatClient extends Client {
-  getRegistration(
-    request: GetRegistrationRequest,
-    callback: (error: ServiceError | null, response: GetRegistrationResponse) => void,
+  /** One connection that carries everything: requests, replies, events, cluster changes. */
+  session(): ClientDuplexStream<ClientFrame, ServerFrame>;
+  session(options: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
+  session(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
+  /** Events only, for tools that can't use Session. */
+  subscribe(request: SubscribeRequest, options?: Partial<CallOptions>): ClientReadableStream<Event>;
+  subscribe(
+    request: SubscribeRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<Event>;
+  getAccount(
+    request: GetAccountRequest,
+    callback: (error: ServiceError | null, response: GetAccountResponse) => void,
   ): ClientUnaryCall;
-  getRegistration(
-    request: GetRegistrationRequest,
+  getAccount(
+    request: GetAccountRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: GetRegistrationResponse) => void,
+    callback: (error: ServiceError | null, response: GetAccountResponse) => void,
   ): ClientUnaryCall;
-  getRegistration(
-    request: GetRegistrationRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: GetRegistrationResponse) => void,
-  ): ClientUnaryCall;
-  setRegistration(
-    request: SetRegistrationRequest,
-    callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
-  ): ClientUnaryCall;
-  setRegistration(
-    request: SetRegistrationRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
-  ): ClientUnaryCall;
-  setRegistration(
-    request: SetRegistrationRequest,
+  getAccount(
+    request: GetAccountRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
-  ): ClientUnaryCall;
-  setFileQuota(
-    request: SetFileQuotaRequest,
-    callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
-  ): ClientUnaryCall;
-  setFileQuota(
-    request: SetFileQuotaRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
-  ): ClientUnaryCall;
-  setFileQuota(
-    request: SetFileQuotaRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
-  ): ClientUnaryCall;
-  register(
-    request: RegisterRequest,
-    callback: (error: ServiceError | null, response: RegisterResponse) => void,
-  ): ClientUnaryCall;
-  register(
-    request: RegisterRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: RegisterResponse) => void,
-  ): ClientUnaryCall;
-  register(
-    request: RegisterRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: RegisterResponse) => void,
-  ): ClientUnaryCall;
-  login(
-    request: LoginRequest,
-    callback: (error: ServiceError | null, response: LoginResponse) => void,
-  ): ClientUnaryCall;
-  login(
-    request: LoginRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: LoginResponse) => void,
-  ): ClientUnaryCall;
-  login(
-    request: LoginRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: LoginResponse) => void,
-  ): ClientUnaryCall;
-  logout(
-    request: LogoutRequest,
-    callback: (error: ServiceError | null, response: LogoutResponse) => void,
-  ): ClientUnaryCall;
-  logout(
-    request: LogoutRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: LogoutResponse) => void,
-  ): ClientUnaryCall;
-  logout(
-    request: LogoutRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: LogoutResponse) => void,
-  ): ClientUnaryCall;
-  listSessions(
-    request: ListSessionsRequest,
-    callback: (error: ServiceError | null, response: ListSessionsResponse) => void,
-  ): ClientUnaryCall;
-  listSessions(
-    request: ListSessionsRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: ListSessionsResponse) => void,
-  ): ClientUnaryCall;
-  listSessions(
-    request: ListSessionsRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ListSessionsResponse) => void,
-  ): ClientUnaryCall;
-  revokeSession(
-    request: RevokeSessionRequest,
-    callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
-  ): ClientUnaryCall;
-  revokeSession(
-    request: RevokeSessionRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
-  ): ClientUnaryCall;
-  revokeSession(
-    request: RevokeSessionRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
-  ): ClientUnaryCall;
-  changePassword(
-    request: ChangePasswordRequest,
-    callback: (error: ServiceError | null, response: ChangePasswordResponse) => void,
-  ): ClientUnaryCall;
-  changePassword(
-    request: ChangePasswordRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: ChangePasswordResponse) => void,
-  ): ClientUnaryCall;
-  changePassword(
-    request: ChangePasswordRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ChangePasswordResponse) => void,
-  ): ClientUnaryCall;
-  resetPassword(
-    request: ResetPasswordRequest,
-    callback: (error: ServiceError | null, response: ResetPasswordResponse) => void,
-  ): ClientUnaryCall;
-  resetPassword(
-    request: ResetPasswordRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: ResetPasswordResponse) => void,
-  ): ClientUnaryCall;
-  resetPassword(
-    request: ResetPasswordRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ResetPasswordResponse) => void,
-  ): ClientUnaryCall;
-  createPasswordLink(
-    request: CreatePasswordLinkRequest,
-    callback: (error: ServiceError | null, response: CreatePasswordLinkResponse) => void,
-  ): ClientUnaryCall;
-  createPasswordLink(
-    request: CreatePasswordLinkRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: CreatePasswordLinkResponse) => void,
-  ): ClientUnaryCall;
-  createPasswordLink(
-    request: CreatePasswordLinkRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: CreatePasswordLinkResponse) => void,
-  ): ClientUnaryCall;
-  usePasswordLink(
-    request: UsePasswordLinkRequest,
-    callback: (error: ServiceError | null, response: UsePasswordLinkResponse) => void,
-  ): ClientUnaryCall;
-  usePasswordLink(
-    request: UsePasswordLinkRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: UsePasswordLinkResponse) => void,
-  ): ClientUnaryCall;
-  usePasswordLink(
-    request: UsePasswordLinkRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: UsePasswordLinkResponse) => void,
-  ): ClientUnaryCall;
-  deleteAccount(
-    request: DeleteAccountRequest,
-    callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
-  ): ClientUnaryCall;
-  deleteAccount(
-    request: DeleteAccountRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
-  ): ClientUnaryCall;
-  deleteAccount(
-    request: DeleteAccountRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
+    callback: (error: ServiceError | null, response: GetAccountResponse) => void,
   ): ClientUnaryCall;
   listAccounts(
     request: ListAccountsRequest,
@@ -1557,21 +865,6 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListAccountsResponse) => void,
   ): ClientUnaryCall;
-  getAccount(
-    request: GetAccountRequest,
-    callback: (error: ServiceError | null, response: GetAccountResponse) => void,
-  ): ClientUnaryCall;
-  getAccount(
-    request: GetAccountRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: GetAccountResponse) => void,
-  ): ClientUnaryCall;
-  getAccount(
-    request: GetAccountRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: GetAccountResponse) => void,
-  ): ClientUnaryCall;
   updateProfile(
     request: UpdateProfileRequest,
     callback: (error: ServiceError | null, response: UpdateProfileResponse) => void,
@@ -1586,6 +879,96 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: UpdateProfileResponse) => void,
+  ): ClientUnaryCall;
+  deleteAccount(
+    request: DeleteAccountRequest,
+    callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
+  ): ClientUnaryCall;
+  deleteAccount(
+    request: DeleteAccountRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
+  ): ClientUnaryCall;
+  deleteAccount(
+    request: DeleteAccountRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
+  ): ClientUnaryCall;
+  createAccount(
+    request: CreateAccountRequest,
+    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
+  ): ClientUnaryCall;
+  createAccount(
+    request: CreateAccountRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
+  ): ClientUnaryCall;
+  createAccount(
+    request: CreateAccountRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
+  ): ClientUnaryCall;
+  setAccountActive(
+    request: SetAccountActiveRequest,
+    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
+  ): ClientUnaryCall;
+  setAccountActive(
+    request: SetAccountActiveRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
+  ): ClientUnaryCall;
+  setAccountActive(
+    request: SetAccountActiveRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
+  ): ClientUnaryCall;
+  transferOwnership(
+    request: TransferOwnershipRequest,
+    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
+  ): ClientUnaryCall;
+  transferOwnership(
+    request: TransferOwnershipRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
+  ): ClientUnaryCall;
+  transferOwnership(
+    request: TransferOwnershipRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
+  ): ClientUnaryCall;
+  setAvatar(
+    request: SetAvatarRequest,
+    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  setAvatar(
+    request: SetAvatarRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  setAvatar(
+    request: SetAvatarRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  getAvatar(
+    request: GetAvatarRequest,
+    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  getAvatar(
+    request: GetAvatarRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
+  ): ClientUnaryCall;
+  getAvatar(
+    request: GetAvatarRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
   ): ClientUnaryCall;
   block(
     request: BlockRequest,
@@ -1617,155 +1000,80 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListBlockedResponse) => void,
   ): ClientUnaryCall;
-  createRoom(
-    request: CreateRoomRequest,
-    callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
+  openDirect(
+    request: OpenDirectRequest,
+    callback: (error: ServiceError | null, response: OpenDirectResponse) => void,
   ): ClientUnaryCall;
-  createRoom(
-    request: CreateRoomRequest,
+  openDirect(
+    request: OpenDirectRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
+    callback: (error: ServiceError | null, response: OpenDirectResponse) => void,
   ): ClientUnaryCall;
-  createRoom(
-    request: CreateRoomRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
-  ): ClientUnaryCall;
-  updateRoom(
-    request: UpdateRoomRequest,
-    callback: (error: ServiceError | null, response: UpdateRoomResponse) => void,
-  ): ClientUnaryCall;
-  updateRoom(
-    request: UpdateRoomRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: UpdateRoomResponse) => void,
-  ): ClientUnaryCall;
-  updateRoom(
-    request: UpdateRoomRequest,
+  openDirect(
+    request: OpenDirectRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: UpdateRoomResponse) => void,
+    callback: (error: ServiceError | null, response: OpenDirectResponse) => void,
   ): ClientUnaryCall;
-  deleteRoom(
-    request: DeleteRoomRequest,
-    callback: (error: ServiceError | null, response: DeleteRoomResponse) => void,
+  openGroup(
+    request: OpenGroupRequest,
+    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
   ): ClientUnaryCall;
-  deleteRoom(
-    request: DeleteRoomRequest,
+  openGroup(
+    request: OpenGroupRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: DeleteRoomResponse) => void,
+    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
   ): ClientUnaryCall;
-  deleteRoom(
-    request: DeleteRoomRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: DeleteRoomResponse) => void,
-  ): ClientUnaryCall;
-  listRooms(
-    request: ListRoomsRequest,
-    callback: (error: ServiceError | null, response: ListRoomsResponse) => void,
-  ): ClientUnaryCall;
-  listRooms(
-    request: ListRoomsRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: ListRoomsResponse) => void,
-  ): ClientUnaryCall;
-  listRooms(
-    request: ListRoomsRequest,
+  openGroup(
+    request: OpenGroupRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ListRoomsResponse) => void,
+    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
   ): ClientUnaryCall;
-  joinRoom(
-    request: JoinRoomRequest,
-    callback: (error: ServiceError | null, response: JoinRoomResponse) => void,
+  upload(
+    request: UploadRequest,
+    callback: (error: ServiceError | null, response: UploadResponse) => void,
   ): ClientUnaryCall;
-  joinRoom(
-    request: JoinRoomRequest,
+  upload(
+    request: UploadRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: JoinRoomResponse) => void,
+    callback: (error: ServiceError | null, response: UploadResponse) => void,
   ): ClientUnaryCall;
-  joinRoom(
-    request: JoinRoomRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: JoinRoomResponse) => void,
-  ): ClientUnaryCall;
-  leaveRoom(
-    request: LeaveRoomRequest,
-    callback: (error: ServiceError | null, response: LeaveRoomResponse) => void,
-  ): ClientUnaryCall;
-  leaveRoom(
-    request: LeaveRoomRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: LeaveRoomResponse) => void,
-  ): ClientUnaryCall;
-  leaveRoom(
-    request: LeaveRoomRequest,
+  upload(
+    request: UploadRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: LeaveRoomResponse) => void,
+    callback: (error: ServiceError | null, response: UploadResponse) => void,
   ): ClientUnaryCall;
-  inviteMember(
-    request: InviteMemberRequest,
-    callback: (error: ServiceError | null, response: InviteMemberResponse) => void,
+  download(
+    request: DownloadRequest,
+    callback: (error: ServiceError | null, response: DownloadResponse) => void,
   ): ClientUnaryCall;
-  inviteMember(
-    request: InviteMemberRequest,
+  download(
+    request: DownloadRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: InviteMemberResponse) => void,
+    callback: (error: ServiceError | null, response: DownloadResponse) => void,
   ): ClientUnaryCall;
-  inviteMember(
-    request: InviteMemberRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: InviteMemberResponse) => void,
-  ): ClientUnaryCall;
-  muteMember(
-    request: MuteMemberRequest,
-    callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
-  ): ClientUnaryCall;
-  muteMember(
-    request: MuteMemberRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
-  ): ClientUnaryCall;
-  muteMember(
-    request: MuteMemberRequest,
+  download(
+    request: DownloadRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
+    callback: (error: ServiceError | null, response: DownloadResponse) => void,
   ): ClientUnaryCall;
-  removeMember(
-    request: RemoveMemberRequest,
-    callback: (error: ServiceError | null, response: RemoveMemberResponse) => void,
+  setFileQuota(
+    request: SetFileQuotaRequest,
+    callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
   ): ClientUnaryCall;
-  removeMember(
-    request: RemoveMemberRequest,
+  setFileQuota(
+    request: SetFileQuotaRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: RemoveMemberResponse) => void,
+    callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
   ): ClientUnaryCall;
-  removeMember(
-    request: RemoveMemberRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: RemoveMemberResponse) => void,
-  ): ClientUnaryCall;
-  setRole(
-    request: SetRoleRequest,
-    callback: (error: ServiceError | null, response: SetRoleResponse) => void,
-  ): ClientUnaryCall;
-  setRole(
-    request: SetRoleRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetRoleResponse) => void,
-  ): ClientUnaryCall;
-  setRole(
-    request: SetRoleRequest,
+  setFileQuota(
+    request: SetFileQuotaRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetRoleResponse) => void,
+    callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
   ): ClientUnaryCall;
   createInvite(
     request: CreateInviteRequest,
@@ -1812,6 +1120,81 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RevokeInviteResponse) => void,
   ): ClientUnaryCall;
+  joinRoom(
+    request: JoinRoomRequest,
+    callback: (error: ServiceError | null, response: JoinRoomResponse) => void,
+  ): ClientUnaryCall;
+  joinRoom(
+    request: JoinRoomRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: JoinRoomResponse) => void,
+  ): ClientUnaryCall;
+  joinRoom(
+    request: JoinRoomRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: JoinRoomResponse) => void,
+  ): ClientUnaryCall;
+  leaveRoom(
+    request: LeaveRoomRequest,
+    callback: (error: ServiceError | null, response: LeaveRoomResponse) => void,
+  ): ClientUnaryCall;
+  leaveRoom(
+    request: LeaveRoomRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LeaveRoomResponse) => void,
+  ): ClientUnaryCall;
+  leaveRoom(
+    request: LeaveRoomRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LeaveRoomResponse) => void,
+  ): ClientUnaryCall;
+  inviteMember(
+    request: InviteMemberRequest,
+    callback: (error: ServiceError | null, response: InviteMemberResponse) => void,
+  ): ClientUnaryCall;
+  inviteMember(
+    request: InviteMemberRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: InviteMemberResponse) => void,
+  ): ClientUnaryCall;
+  inviteMember(
+    request: InviteMemberRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: InviteMemberResponse) => void,
+  ): ClientUnaryCall;
+  removeMember(
+    request: RemoveMemberRequest,
+    callback: (error: ServiceError | null, response: RemoveMemberResponse) => void,
+  ): ClientUnaryCall;
+  removeMember(
+    request: RemoveMemberRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveMemberResponse) => void,
+  ): ClientUnaryCall;
+  removeMember(
+    request: RemoveMemberRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveMemberResponse) => void,
+  ): ClientUnaryCall;
+  setRole(
+    request: SetRoleRequest,
+    callback: (error: ServiceError | null, response: SetRoleResponse) => void,
+  ): ClientUnaryCall;
+  setRole(
+    request: SetRoleRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetRoleResponse) => void,
+  ): ClientUnaryCall;
+  setRole(
+    request: SetRoleRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetRoleResponse) => void,
+  ): ClientUnaryCall;
   listMembers(
     request: ListMembersRequest,
     callback: (error: ServiceError | null, response: ListMembersResponse) => void,
@@ -1826,21 +1209,6 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListMembersResponse) => void,
-  ): ClientUnaryCall;
-  openDirect(
-    request: OpenDirectRequest,
-    callback: (error: ServiceError | null, response: OpenDirectResponse) => void,
-  ): ClientUnaryCall;
-  openDirect(
-    request: OpenDirectRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: OpenDirectResponse) => void,
-  ): ClientUnaryCall;
-  openDirect(
-    request: OpenDirectRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: OpenDirectResponse) => void,
   ): ClientUnaryCall;
   send(request: SendRequest, callback: (error: ServiceError | null, response: SendResponse) => void): ClientUnaryCall;
   send(
@@ -1853,36 +1221,6 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SendResponse) => void,
-  ): ClientUnaryCall;
-  upload(
-    request: UploadRequest,
-    callback: (error: ServiceError | null, response: UploadResponse) => void,
-  ): ClientUnaryCall;
-  upload(
-    request: UploadRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: UploadResponse) => void,
-  ): ClientUnaryCall;
-  upload(
-    request: UploadRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: UploadResponse) => void,
-  ): ClientUnaryCall;
-  download(
-    request: DownloadRequest,
-    callback: (error: ServiceError | null, response: DownloadResponse) => void,
-  ): ClientUnaryCall;
-  download(
-    request: DownloadRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: DownloadResponse) => void,
-  ): ClientUnaryCall;
-  download(
-    request: DownloadRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: DownloadResponse) => void,
   ): ClientUnaryCall;
   edit(request: EditRequest, callback: (error: ServiceError | null, response: EditResponse) => void): ClientUnaryCall;
   edit(
@@ -1911,20 +1249,95 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: DeleteResponse) => void,
   ): ClientUnaryCall;
-  react(
-    request: ReactRequest,
-    callback: (error: ServiceError | null, response: ReactResponse) => void,
+  history(
+    request: HistoryRequest,
+    callback: (error: ServiceError | null, response: HistoryResponse) => void,
   ): ClientUnaryCall;
-  react(
-    request: ReactRequest,
+  history(
+    request: HistoryRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: ReactResponse) => void,
+    callback: (error: ServiceError | null, response: HistoryResponse) => void,
   ): ClientUnaryCall;
-  react(
-    request: ReactRequest,
+  history(
+    request: HistoryRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ReactResponse) => void,
+    callback: (error: ServiceError | null, response: HistoryResponse) => void,
+  ): ClientUnaryCall;
+  muteMember(
+    request: MuteMemberRequest,
+    callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
+  ): ClientUnaryCall;
+  muteMember(
+    request: MuteMemberRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
+  ): ClientUnaryCall;
+  muteMember(
+    request: MuteMemberRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
+  ): ClientUnaryCall;
+  changePassword(
+    request: ChangePasswordRequest,
+    callback: (error: ServiceError | null, response: ChangePasswordResponse) => void,
+  ): ClientUnaryCall;
+  changePassword(
+    request: ChangePasswordRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ChangePasswordResponse) => void,
+  ): ClientUnaryCall;
+  changePassword(
+    request: ChangePasswordRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ChangePasswordResponse) => void,
+  ): ClientUnaryCall;
+  resetPassword(
+    request: ResetPasswordRequest,
+    callback: (error: ServiceError | null, response: ResetPasswordResponse) => void,
+  ): ClientUnaryCall;
+  resetPassword(
+    request: ResetPasswordRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ResetPasswordResponse) => void,
+  ): ClientUnaryCall;
+  resetPassword(
+    request: ResetPasswordRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ResetPasswordResponse) => void,
+  ): ClientUnaryCall;
+  createPasswordLink(
+    request: CreatePasswordLinkRequest,
+    callback: (error: ServiceError | null, response: CreatePasswordLinkResponse) => void,
+  ): ClientUnaryCall;
+  createPasswordLink(
+    request: CreatePasswordLinkRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreatePasswordLinkResponse) => void,
+  ): ClientUnaryCall;
+  createPasswordLink(
+    request: CreatePasswordLinkRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreatePasswordLinkResponse) => void,
+  ): ClientUnaryCall;
+  usePasswordLink(
+    request: UsePasswordLinkRequest,
+    callback: (error: ServiceError | null, response: UsePasswordLinkResponse) => void,
+  ): ClientUnaryCall;
+  usePasswordLink(
+    request: UsePasswordLinkRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UsePasswordLinkResponse) => void,
+  ): ClientUnaryCall;
+  usePasswordLink(
+    request: UsePasswordLinkRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UsePasswordLinkResponse) => void,
   ): ClientUnaryCall;
   pin(request: PinRequest, callback: (error: ServiceError | null, response: PinResponse) => void): ClientUnaryCall;
   pin(
@@ -1953,96 +1366,6 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListPinsResponse) => void,
   ): ClientUnaryCall;
-  history(
-    request: HistoryRequest,
-    callback: (error: ServiceError | null, response: HistoryResponse) => void,
-  ): ClientUnaryCall;
-  history(
-    request: HistoryRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: HistoryResponse) => void,
-  ): ClientUnaryCall;
-  history(
-    request: HistoryRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: HistoryResponse) => void,
-  ): ClientUnaryCall;
-  search(
-    request: SearchRequest,
-    callback: (error: ServiceError | null, response: SearchResponse) => void,
-  ): ClientUnaryCall;
-  search(
-    request: SearchRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SearchResponse) => void,
-  ): ClientUnaryCall;
-  search(
-    request: SearchRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SearchResponse) => void,
-  ): ClientUnaryCall;
-  thread(
-    request: ThreadRequest,
-    callback: (error: ServiceError | null, response: ThreadResponse) => void,
-  ): ClientUnaryCall;
-  thread(
-    request: ThreadRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: ThreadResponse) => void,
-  ): ClientUnaryCall;
-  thread(
-    request: ThreadRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ThreadResponse) => void,
-  ): ClientUnaryCall;
-  followThread(
-    request: FollowThreadRequest,
-    callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
-  ): ClientUnaryCall;
-  followThread(
-    request: FollowThreadRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
-  ): ClientUnaryCall;
-  followThread(
-    request: FollowThreadRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
-  ): ClientUnaryCall;
-  markRead(
-    request: MarkReadRequest,
-    callback: (error: ServiceError | null, response: MarkReadResponse) => void,
-  ): ClientUnaryCall;
-  markRead(
-    request: MarkReadRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: MarkReadResponse) => void,
-  ): ClientUnaryCall;
-  markRead(
-    request: MarkReadRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: MarkReadResponse) => void,
-  ): ClientUnaryCall;
-  setReadReceipts(
-    request: SetReadReceiptsRequest,
-    callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
-  ): ClientUnaryCall;
-  setReadReceipts(
-    request: SetReadReceiptsRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
-  ): ClientUnaryCall;
-  setReadReceipts(
-    request: SetReadReceiptsRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
-  ): ClientUnaryCall;
   setRoomPreference(
     request: SetRoomPreferenceRequest,
     callback: (error: ServiceError | null, response: SetRoomPreferenceResponse) => void,
@@ -2058,155 +1381,20 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetRoomPreferenceResponse) => void,
   ): ClientUnaryCall;
-  unread(
-    request: UnreadRequest,
-    callback: (error: ServiceError | null, response: UnreadResponse) => void,
+  setReadReceipts(
+    request: SetReadReceiptsRequest,
+    callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
   ): ClientUnaryCall;
-  unread(
-    request: UnreadRequest,
+  setReadReceipts(
+    request: SetReadReceiptsRequest,
     metadata: Metadata,
-    callback: (error: ServiceError | null, response: UnreadResponse) => void,
+    callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
   ): ClientUnaryCall;
-  unread(
-    request: UnreadRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: UnreadResponse) => void,
-  ): ClientUnaryCall;
-  createAccount(
-    request: CreateAccountRequest,
-    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
-  ): ClientUnaryCall;
-  createAccount(
-    request: CreateAccountRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
-  ): ClientUnaryCall;
-  createAccount(
-    request: CreateAccountRequest,
+  setReadReceipts(
+    request: SetReadReceiptsRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: CreateAccountResponse) => void,
-  ): ClientUnaryCall;
-  setAccountActive(
-    request: SetAccountActiveRequest,
-    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
-  ): ClientUnaryCall;
-  setAccountActive(
-    request: SetAccountActiveRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
-  ): ClientUnaryCall;
-  setAccountActive(
-    request: SetAccountActiveRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetAccountActiveResponse) => void,
-  ): ClientUnaryCall;
-  transferOwnership(
-    request: TransferOwnershipRequest,
-    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
-  ): ClientUnaryCall;
-  transferOwnership(
-    request: TransferOwnershipRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
-  ): ClientUnaryCall;
-  transferOwnership(
-    request: TransferOwnershipRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
-  ): ClientUnaryCall;
-  setAvatar(
-    request: SetAvatarRequest,
-    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
-  ): ClientUnaryCall;
-  setAvatar(
-    request: SetAvatarRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
-  ): ClientUnaryCall;
-  setAvatar(
-    request: SetAvatarRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
-  ): ClientUnaryCall;
-  getAvatar(
-    request: GetAvatarRequest,
-    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
-  ): ClientUnaryCall;
-  getAvatar(
-    request: GetAvatarRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
-  ): ClientUnaryCall;
-  getAvatar(
-    request: GetAvatarRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: GetAvatarResponse) => void,
-  ): ClientUnaryCall;
-  setStatus(
-    request: SetStatusRequest,
-    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
-  ): ClientUnaryCall;
-  setStatus(
-    request: SetStatusRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
-  ): ClientUnaryCall;
-  setStatus(
-    request: SetStatusRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
-  ): ClientUnaryCall;
-  openGroup(
-    request: OpenGroupRequest,
-    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
-  ): ClientUnaryCall;
-  openGroup(
-    request: OpenGroupRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
-  ): ClientUnaryCall;
-  openGroup(
-    request: OpenGroupRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
-  ): ClientUnaryCall;
-  saveMessage(
-    request: SaveMessageRequest,
-    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
-  ): ClientUnaryCall;
-  saveMessage(
-    request: SaveMessageRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
-  ): ClientUnaryCall;
-  saveMessage(
-    request: SaveMessageRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
-  ): ClientUnaryCall;
-  listSaved(
-    request: ListSavedRequest,
-    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
-  ): ClientUnaryCall;
-  listSaved(
-    request: ListSavedRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
-  ): ClientUnaryCall;
-  listSaved(
-    request: ListSavedRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+    callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
   ): ClientUnaryCall;
   getPush(
     request: GetPushRequest,
@@ -2253,17 +1441,306 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetPushResponse) => void,
   ): ClientUnaryCall;
-  /** One connection that carries everything: requests, replies, events, cluster changes. */
-  session(): ClientDuplexStream<ClientFrame, ServerFrame>;
-  session(options: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
-  session(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
-  /** Events only, for tools that can't use Session. */
-  subscribe(request: SubscribeRequest, options?: Partial<CallOptions>): ClientReadableStream<Event>;
-  subscribe(
-    request: SubscribeRequest,
-    metadata?: Metadata,
-    options?: Partial<CallOptions>,
-  ): ClientReadableStream<Event>;
+  react(
+    request: ReactRequest,
+    callback: (error: ServiceError | null, response: ReactResponse) => void,
+  ): ClientUnaryCall;
+  react(
+    request: ReactRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ReactResponse) => void,
+  ): ClientUnaryCall;
+  react(
+    request: ReactRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ReactResponse) => void,
+  ): ClientUnaryCall;
+  register(
+    request: RegisterRequest,
+    callback: (error: ServiceError | null, response: RegisterResponse) => void,
+  ): ClientUnaryCall;
+  register(
+    request: RegisterRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RegisterResponse) => void,
+  ): ClientUnaryCall;
+  register(
+    request: RegisterRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RegisterResponse) => void,
+  ): ClientUnaryCall;
+  getRegistration(
+    request: GetRegistrationRequest,
+    callback: (error: ServiceError | null, response: GetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  getRegistration(
+    request: GetRegistrationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  getRegistration(
+    request: GetRegistrationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  setRegistration(
+    request: SetRegistrationRequest,
+    callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  setRegistration(
+    request: SetRegistrationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  setRegistration(
+    request: SetRegistrationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  createRoom(
+    request: CreateRoomRequest,
+    callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
+  ): ClientUnaryCall;
+  createRoom(
+    request: CreateRoomRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
+  ): ClientUnaryCall;
+  createRoom(
+    request: CreateRoomRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
+  ): ClientUnaryCall;
+  updateRoom(
+    request: UpdateRoomRequest,
+    callback: (error: ServiceError | null, response: UpdateRoomResponse) => void,
+  ): ClientUnaryCall;
+  updateRoom(
+    request: UpdateRoomRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UpdateRoomResponse) => void,
+  ): ClientUnaryCall;
+  updateRoom(
+    request: UpdateRoomRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UpdateRoomResponse) => void,
+  ): ClientUnaryCall;
+  deleteRoom(
+    request: DeleteRoomRequest,
+    callback: (error: ServiceError | null, response: DeleteRoomResponse) => void,
+  ): ClientUnaryCall;
+  deleteRoom(
+    request: DeleteRoomRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DeleteRoomResponse) => void,
+  ): ClientUnaryCall;
+  deleteRoom(
+    request: DeleteRoomRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DeleteRoomResponse) => void,
+  ): ClientUnaryCall;
+  listRooms(
+    request: ListRoomsRequest,
+    callback: (error: ServiceError | null, response: ListRoomsResponse) => void,
+  ): ClientUnaryCall;
+  listRooms(
+    request: ListRoomsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListRoomsResponse) => void,
+  ): ClientUnaryCall;
+  listRooms(
+    request: ListRoomsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListRoomsResponse) => void,
+  ): ClientUnaryCall;
+  saveMessage(
+    request: SaveMessageRequest,
+    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
+  ): ClientUnaryCall;
+  saveMessage(
+    request: SaveMessageRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
+  ): ClientUnaryCall;
+  saveMessage(
+    request: SaveMessageRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SaveMessageResponse) => void,
+  ): ClientUnaryCall;
+  listSaved(
+    request: ListSavedRequest,
+    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+  ): ClientUnaryCall;
+  listSaved(
+    request: ListSavedRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+  ): ClientUnaryCall;
+  listSaved(
+    request: ListSavedRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListSavedResponse) => void,
+  ): ClientUnaryCall;
+  search(
+    request: SearchRequest,
+    callback: (error: ServiceError | null, response: SearchResponse) => void,
+  ): ClientUnaryCall;
+  search(
+    request: SearchRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SearchResponse) => void,
+  ): ClientUnaryCall;
+  search(
+    request: SearchRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SearchResponse) => void,
+  ): ClientUnaryCall;
+  login(
+    request: LoginRequest,
+    callback: (error: ServiceError | null, response: LoginResponse) => void,
+  ): ClientUnaryCall;
+  login(
+    request: LoginRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LoginResponse) => void,
+  ): ClientUnaryCall;
+  login(
+    request: LoginRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LoginResponse) => void,
+  ): ClientUnaryCall;
+  logout(
+    request: LogoutRequest,
+    callback: (error: ServiceError | null, response: LogoutResponse) => void,
+  ): ClientUnaryCall;
+  logout(
+    request: LogoutRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LogoutResponse) => void,
+  ): ClientUnaryCall;
+  logout(
+    request: LogoutRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LogoutResponse) => void,
+  ): ClientUnaryCall;
+  listSessions(
+    request: ListSessionsRequest,
+    callback: (error: ServiceError | null, response: ListSessionsResponse) => void,
+  ): ClientUnaryCall;
+  listSessions(
+    request: ListSessionsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListSessionsResponse) => void,
+  ): ClientUnaryCall;
+  listSessions(
+    request: ListSessionsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListSessionsResponse) => void,
+  ): ClientUnaryCall;
+  revokeSession(
+    request: RevokeSessionRequest,
+    callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
+  ): ClientUnaryCall;
+  revokeSession(
+    request: RevokeSessionRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
+  ): ClientUnaryCall;
+  revokeSession(
+    request: RevokeSessionRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
+  ): ClientUnaryCall;
+  setStatus(
+    request: SetStatusRequest,
+    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  setStatus(
+    request: SetStatusRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  setStatus(
+    request: SetStatusRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  thread(
+    request: ThreadRequest,
+    callback: (error: ServiceError | null, response: ThreadResponse) => void,
+  ): ClientUnaryCall;
+  thread(
+    request: ThreadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ThreadResponse) => void,
+  ): ClientUnaryCall;
+  thread(
+    request: ThreadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ThreadResponse) => void,
+  ): ClientUnaryCall;
+  followThread(
+    request: FollowThreadRequest,
+    callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
+  ): ClientUnaryCall;
+  followThread(
+    request: FollowThreadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
+  ): ClientUnaryCall;
+  followThread(
+    request: FollowThreadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
+  ): ClientUnaryCall;
+  markRead(
+    request: MarkReadRequest,
+    callback: (error: ServiceError | null, response: MarkReadResponse) => void,
+  ): ClientUnaryCall;
+  markRead(
+    request: MarkReadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MarkReadResponse) => void,
+  ): ClientUnaryCall;
+  markRead(
+    request: MarkReadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MarkReadResponse) => void,
+  ): ClientUnaryCall;
+  unread(
+    request: UnreadRequest,
+    callback: (error: ServiceError | null, response: UnreadResponse) => void,
+  ): ClientUnaryCall;
+  unread(
+    request: UnreadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UnreadResponse) => void,
+  ): ClientUnaryCall;
+  unread(
+    request: UnreadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UnreadResponse) => void,
+  ): ClientUnaryCall;
 }
 
 export const ChatClient = makeGenericClientConstructor(ChatService, "parley.v1.Chat") as unknown as {

@@ -22,38 +22,6 @@ import { CopyFrame, CopyProgress, PeerFrame } from "./raft_messages.ts";
  * The peer service. Each node dials every other, and sends its Raft frames on the stream it opened.
  * The reverse direction carries only the hello and a refusal.
  */
-export type RaftDefinition = typeof RaftDefinition;
-export const RaftDefinition = {
-  name: "Raft",
-  fullName: "parley.v1.Raft",
-  methods: {
-    peer: {
-      name: "Peer",
-      requestType: PeerFrame as typeof PeerFrame,
-      requestStream: true,
-      responseType: PeerFrame as typeof PeerFrame,
-      responseStream: true,
-      options: {},
-    },
-    /**
-     * Sends a snapshot to a follower that is too far behind for the log. It has its own stream, so
-     * that it never delays a heartbeat.
-     */
-    installCopy: {
-      name: "InstallCopy",
-      requestType: CopyFrame as typeof CopyFrame,
-      requestStream: true,
-      responseType: CopyProgress as typeof CopyProgress,
-      responseStream: true,
-      options: {},
-    },
-  },
-} as const;
-
-/**
- * The peer service. Each node dials every other, and sends its Raft frames on the stream it opened.
- * The reverse direction carries only the hello and a refusal.
- */
 export type RaftService = typeof RaftService;
 export const RaftService = {
   peer: {

@@ -8,132 +8,129 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import {
-  Account,
-  BlockRequest,
-  BlockResponse,
-  ChangePasswordRequest,
-  ChangePasswordResponse,
-  CreateAccountRequest,
-  CreateAccountResponse,
-  CreateInviteRequest,
-  CreateInviteResponse,
-  CreatePasswordLinkRequest,
-  CreatePasswordLinkResponse,
-  CreatePushKeyRequest,
-  CreatePushKeyResponse,
-  CreateRoomRequest,
-  CreateRoomResponse,
   DeleteAccountRequest,
   DeleteAccountResponse,
-  DeleteRequest,
-  DeleteResponse,
-  DeleteRoomRequest,
-  DeleteRoomResponse,
-  DownloadRequest,
-  DownloadResponse,
-  EditRequest,
-  EditResponse,
-  Event,
-  FollowThreadRequest,
-  FollowThreadResponse,
   GetAccountRequest,
   GetAccountResponse,
-  GetAvatarRequest,
-  GetAvatarResponse,
-  GetPushRequest,
-  GetPushResponse,
-  GetRegistrationRequest,
-  GetRegistrationResponse,
-  HistoryRequest,
-  HistoryResponse,
+  ListAccountsRequest,
+  ListAccountsResponse,
+  UpdateProfileRequest,
+  UpdateProfileResponse,
+} from "./accounts.ts";
+import {
+  CreateAccountRequest,
+  CreateAccountResponse,
+  SetAccountActiveRequest,
+  SetAccountActiveResponse,
+  TransferOwnershipRequest,
+  TransferOwnershipResponse,
+} from "./administration.ts";
+import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
+import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
+import { Event } from "./chat_messages.ts";
+import { MemberRole } from "./cluster_messages.ts";
+import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
+import {
+  DownloadRequest,
+  DownloadResponse,
+  SetFileQuotaRequest,
+  SetFileQuotaResponse,
+  UploadRequest,
+  UploadResponse,
+} from "./files.ts";
+import {
+  CreateInviteRequest,
+  CreateInviteResponse,
+  ListInvitesRequest,
+  ListInvitesResponse,
+  RevokeInviteRequest,
+  RevokeInviteResponse,
+} from "./invites.ts";
+import {
   InviteMemberRequest,
   InviteMemberResponse,
   JoinRoomRequest,
   JoinRoomResponse,
   LeaveRoomRequest,
   LeaveRoomResponse,
-  ListAccountsRequest,
-  ListAccountsResponse,
-  ListBlockedRequest,
-  ListBlockedResponse,
-  ListInvitesRequest,
-  ListInvitesResponse,
   ListMembersRequest,
   ListMembersResponse,
-  ListPinsRequest,
-  ListPinsResponse,
+  RemoveMemberRequest,
+  RemoveMemberResponse,
+  SetRoleRequest,
+  SetRoleResponse,
+} from "./members.ts";
+import {
+  DeleteRequest,
+  DeleteResponse,
+  EditRequest,
+  EditResponse,
+  HistoryRequest,
+  HistoryResponse,
+  SendRequest,
+  SendResponse,
+} from "./messages.ts";
+import { MuteMemberRequest, MuteMemberResponse } from "./muting.ts";
+import {
+  ChangePasswordRequest,
+  ChangePasswordResponse,
+  CreatePasswordLinkRequest,
+  CreatePasswordLinkResponse,
+  ResetPasswordRequest,
+  ResetPasswordResponse,
+  UsePasswordLinkRequest,
+  UsePasswordLinkResponse,
+} from "./passwords.ts";
+import { ListPinsRequest, ListPinsResponse, PinRequest, PinResponse } from "./pins.ts";
+import {
+  SetReadReceiptsRequest,
+  SetReadReceiptsResponse,
+  SetRoomPreferenceRequest,
+  SetRoomPreferenceResponse,
+} from "./preferences.ts";
+import {
+  CreatePushKeyRequest,
+  CreatePushKeyResponse,
+  GetPushRequest,
+  GetPushResponse,
+  SetPushRequest,
+  SetPushResponse,
+} from "./push.ts";
+import { ReactRequest, ReactResponse } from "./reactions.ts";
+import {
+  GetRegistrationRequest,
+  GetRegistrationResponse,
+  RegisterRequest,
+  RegisterResponse,
+  SetRegistrationRequest,
+  SetRegistrationResponse,
+} from "./registration.ts";
+import {
+  CreateRoomRequest,
+  CreateRoomResponse,
+  DeleteRoomRequest,
+  DeleteRoomResponse,
   ListRoomsRequest,
   ListRoomsResponse,
-  ListSavedRequest,
-  ListSavedResponse,
+  UpdateRoomRequest,
+  UpdateRoomResponse,
+} from "./rooms.ts";
+import { ListSavedRequest, ListSavedResponse, SaveMessageRequest, SaveMessageResponse } from "./saved.ts";
+import { SearchRequest, SearchResponse } from "./search.ts";
+import {
   ListSessionsRequest,
   ListSessionsResponse,
   LoginRequest,
   LoginResponse,
   LogoutRequest,
   LogoutResponse,
-  MarkReadRequest,
-  MarkReadResponse,
-  MuteMemberRequest,
-  MuteMemberResponse,
-  OpenDirectRequest,
-  OpenDirectResponse,
-  OpenGroupRequest,
-  OpenGroupResponse,
-  PinRequest,
-  PinResponse,
-  ReactRequest,
-  ReactResponse,
-  RegisterRequest,
-  RegisterResponse,
-  RemoveMemberRequest,
-  RemoveMemberResponse,
-  ResetPasswordRequest,
-  ResetPasswordResponse,
-  RevokeInviteRequest,
-  RevokeInviteResponse,
   RevokeSessionRequest,
   RevokeSessionResponse,
-  SaveMessageRequest,
-  SaveMessageResponse,
-  SearchRequest,
-  SearchResponse,
-  SendRequest,
-  SendResponse,
-  SetAccountActiveRequest,
-  SetAccountActiveResponse,
-  SetAvatarRequest,
-  SetAvatarResponse,
-  SetFileQuotaRequest,
-  SetFileQuotaResponse,
-  SetPushRequest,
-  SetPushResponse,
-  SetReadReceiptsRequest,
-  SetReadReceiptsResponse,
-  SetRegistrationRequest,
-  SetRegistrationResponse,
-  SetRoleRequest,
-  SetRoleResponse,
-  SetRoomPreferenceRequest,
-  SetRoomPreferenceResponse,
-  SetStatusRequest,
-  SetStatusResponse,
-  ThreadRequest,
-  ThreadResponse,
-  TransferOwnershipRequest,
-  TransferOwnershipResponse,
-  UnreadRequest,
-  UnreadResponse,
-  UpdateProfileRequest,
-  UpdateProfileResponse,
-  UpdateRoomRequest,
-  UpdateRoomResponse,
-  UploadRequest,
-  UploadResponse,
-  UsePasswordLinkRequest,
-  UsePasswordLinkResponse,
-} from "./chat_messages.ts";
-import { MemberRole } from "./cluster_messages.ts";
+} from "./sign_ins.ts";
+import { SetStatusRequest, SetStatusResponse } from "./status.ts";
+import { FollowThreadRequest, FollowThreadResponse, ThreadRequest, ThreadResponse } from "./threads.ts";
+import { Account } from "./types.ts";
+import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
 
 /**
  * A failed request. `code` is a gRPC status code, `reason` a stable word for programs, `message` a
@@ -229,6 +226,7 @@ export interface Request {
   id: number;
   /** How long the node may take, in milliseconds; 0 = the node's default. */
   timeoutMs: number;
+  /** BEGIN generated requests. `npm run generate` writes them from the features' files. */
   op:
     | { $case: "register"; value: RegisterRequest }
     | { $case: "login"; value: LoginRequest }

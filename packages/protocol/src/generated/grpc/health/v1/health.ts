@@ -142,31 +142,6 @@ export const HealthCheckResponse: MessageFns<HealthCheckResponse> = {
   },
 };
 
-export type HealthDefinition = typeof HealthDefinition;
-export const HealthDefinition = {
-  name: "Health",
-  fullName: "grpc.health.v1.Health",
-  methods: {
-    check: {
-      name: "Check",
-      requestType: HealthCheckRequest as typeof HealthCheckRequest,
-      requestStream: false,
-      responseType: HealthCheckResponse as typeof HealthCheckResponse,
-      responseStream: false,
-      options: {},
-    },
-    /** Streams the current status, then every change. */
-    watch: {
-      name: "Watch",
-      requestType: HealthCheckRequest as typeof HealthCheckRequest,
-      requestStream: false,
-      responseType: HealthCheckResponse as typeof HealthCheckResponse,
-      responseStream: true,
-      options: {},
-    },
-  },
-} as const;
-
 export type HealthService = typeof HealthService;
 export const HealthService = {
   check: {
