@@ -18,6 +18,7 @@ lint:
     IMPORT_NO_PUBLIC:
       - proto/parley/v1/chat_messages.proto
       - proto/parley/v1/command.proto
+      - proto/parley/v1/session.proto
 breaking:
   use:
     # A message may move to another file. tests/contract holds each released file to its names.

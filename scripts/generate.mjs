@@ -5,6 +5,7 @@
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { buf, ContractError, ROOT } from "./generate/buf.ts";
+import { checkContract } from "./generate/checks.ts";
 import { codecFiles } from "./generate/codecs.ts";
 import { readContract } from "./generate/contract.ts";
 import { GENERATED, tableFiles } from "./generate/tables.ts";
@@ -37,7 +38,10 @@ function update(files) {
 
 function generate() {
   const unwired = update(wiredFiles());
+  let contract;
   try {
+    contract = readContract();
+    checkContract(contract);
     buf(["lint"]);
     if (process.argv.includes("--release")) buf(["build", "--exclude-source-info", "-o", RELEASED]);
     buf(["breaking", "--against", RELEASED], BREAKS_RELEASE);
@@ -47,7 +51,7 @@ function generate() {
     throw error;
   }
   const old = globSync(`${GENERATED}/**/*.ts`, { cwd: ROOT }).map((path) => [path, undefined]);
-  update(new Map([...old, ...codecFiles(), ...tableFiles(readContract())]));
+  update(new Map([...old, ...codecFiles(), ...tableFiles(contract)]));
 }
 
 try {

@@ -74,14 +74,12 @@ function eventsOf({ name: type, events }: Message): Case[] {
 }
 
 function methodLines(request: Message): string[] {
-  const { kind, auth } = request.operation ?? {};
-  if (kind === undefined || auth === undefined) {
-    throw new ContractError(`The option (operation) of ${request.name} needs a kind and an auth.`);
-  }
+  const { kind = "KIND_UNSPECIFIED", auth = "AUTH_UNSPECIFIED", errors } = request.operation ?? {};
   const rpc = stemOf(request);
+  const listed = errors ? `, errors: [${errors.map((reason) => `"${reason}"`).join(", ")}]` : "";
   return [
     `rpc ${rpc}(${request.name}) returns (${rpc}Response) {`,
-    `  option (method) = {kind: ${kind}, auth: ${auth}};`,
+    `  option (method) = {kind: ${kind}, auth: ${auth}${listed}};`,
     "}",
   ];
 }

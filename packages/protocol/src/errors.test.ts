@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { ParleyError } from "./errors.ts";
-import { Error as WireError } from "./generated/parley/v1/session.ts";
+import { Error as WireError } from "./generated/parley/v1/errors.ts";
 import { messageOf } from "./message-of.ts";
 
 const travelled = (error: WireError) =>

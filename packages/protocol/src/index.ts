@@ -2,8 +2,10 @@
 // pulls in a gRPC engine; the service definitions are in services.ts.
 export * from "./errors.ts";
 export * from "./generated/fields.ts";
+export * from "./generated/limits.ts";
 export * from "./generated/messages.ts";
 export * from "./generated/operations.ts";
+export * from "./generated/reasons.ts";
 export * from "./limits.ts";
 export * from "./message-of.ts";
 export type { Codec, Operation, OperationName, RequestOf, ResponseOf } from "./operation.ts";

@@ -9,9 +9,11 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Account, Consistency } from "./types.ts";
 
+/** Returns one account, by its id or its username, or else the caller's own. */
 export interface GetAccountRequest {
-  /** Empty, with id 0 = the caller. */
+  /** Used if `account_id` is 0. If both are unset, it is the caller. */
   username: string;
+  /** 0 = look it up by `username`. */
   accountId: number;
   consistency: Consistency;
   minRevision: number;
@@ -23,11 +25,13 @@ export interface GetAccountResponse {
   staleMs: number;
   /** For the caller's account: bytes used of its 256 MiB. Each file counts as at least 64 KiB. */
   fileBytes: number;
-  /** For the instance owner's own account: the size of all files, and the quota. See SetFileQuota. */
+  /** For the instance owner's own account: the size of all files. */
   allFileBytes: number;
+  /** For the instance owner's own account: the quota. See SetFileQuota. */
   allFileBytesMax: number;
 }
 
+/** Lists the accounts in the order of their usernames. */
 export interface ListAccountsRequest {
   /** Glob over usernames: `*` matches any characters, `?` exactly one; empty = all. */
   pattern: string;
@@ -45,6 +49,7 @@ export interface ListAccountsResponse {
   staleMs: number;
 }
 
+/** Sets the caller's display name. */
 export interface UpdateProfileRequest {
   /** Empty = the username. */
   displayName: string;
@@ -60,8 +65,12 @@ export interface UpdateProfileCommand {
   displayName: string;
 }
 
-/** Messages stay, under the name "deleted account"; the username becomes free. */
+/**
+ * Deletes the caller's account. Its messages stay, under the name "deleted account", and its
+ * username becomes free. The instance owner can do this only while there is no other account.
+ */
 export interface DeleteAccountRequest {
+  /** The caller's current password. */
   password: string;
   requestId: string;
 }

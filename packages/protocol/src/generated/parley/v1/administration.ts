@@ -10,8 +10,8 @@ import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Account } from "./types.ts";
 
 /**
- * For the instance owner, in any registration mode: creates an account without a password, and a
- * link to set one (UsePasswordLink). An existing account is left unchanged.
+ * Creates an account without a password, and a link to set one (UsePasswordLink). It works in any
+ * registration mode. An existing account is left unchanged.
  */
 export interface CreateAccountRequest {
   username: string;
@@ -32,8 +32,9 @@ export interface CreateAccountResponse {
     | undefined;
   /** False if it already existed. */
   created: boolean;
+  /** Whether the account, if it existed, has set a password. */
   hasPassword: boolean;
-  /** 0 = no link was created. */
+  /** When the link expires; 0 = no link was created. */
   expiresAtMs: number;
   revision: number;
 }
@@ -49,13 +50,14 @@ export interface CreateAccountCommand {
 }
 
 /**
- * For the instance owner. Deactivating ends the account's sessions, invites, status and password
- * link, and its logins fail with PERMISSION_DENIED. Its name, password, messages and memberships
- * stay. A room left without an active owner gets one, as when its owner leaves. Adding it to a
- * room, promoting it, or writing to it alone fails with PERMISSION_DENIED too. Idempotent.
+ * Deactivates or reactivates an account. Deactivating ends its sign-ins, invites, status and
+ * password link. Its name, password, messages and memberships stay. A room left without an active
+ * owner gets one, as when its owner leaves. Signing in as it, adding it to a room, promoting it, or
+ * writing to it alone fails with PERMISSION_DENIED. Idempotent.
  */
 export interface SetAccountActiveRequest {
   username: string;
+  /** False deactivates it. */
   active: boolean;
   requestId: string;
 }
@@ -71,8 +73,8 @@ export interface SetAccountActiveCommand {
 }
 
 /**
- * For the instance owner: transfers ownership to an active account that has a password. This
- * revokes that account's password link, and all invites without a room.
+ * Transfers the instance to an active account that has a password. This revokes all password links,
+ * and all invites without a room.
  */
 export interface TransferOwnershipRequest {
   username: string;

@@ -30,7 +30,7 @@ export interface SetAvatarCommand {
   mediaType: string;
 }
 
-/** An account's current picture. Cache it by its version. */
+/** Returns an account's current picture. Cache it by its version. */
 export interface GetAvatarRequest {
   accountId: number;
   consistency: Consistency;
@@ -42,6 +42,7 @@ export interface GetAvatarResponse {
   data: Uint8Array;
   /** image/png, image/jpeg or image/webp, as read from the bytes. */
   mediaType: string;
+  /** As in Account.avatar_version. */
   version: number;
   revision: number;
   staleMs: number;

@@ -32,7 +32,7 @@ export interface BlockCommand {
   blocked: boolean;
 }
 
-/** In id order. */
+/** Lists the accounts that the caller has blocked, in id order. */
 export interface ListBlockedRequest {
   consistency: Consistency;
   minRevision: number;

@@ -162,7 +162,6 @@ export const ChatService = {
     responseSerialize: (value: ServerFrame): Buffer => Buffer.from(ServerFrame.encode(value).finish()),
     responseDeserialize: (value: Buffer): ServerFrame => ServerFrame.decode(value),
   },
-  /** Events only, for tools that can't use Session. */
   subscribe: {
     path: "/parley.v1.Chat/Subscribe" as const,
     requestStream: false as const,
@@ -758,7 +757,6 @@ export const ChatService = {
 export interface ChatServer extends UntypedServiceImplementation {
   /** One connection that carries everything: requests, replies, events, cluster changes. */
   session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
-  /** Events only, for tools that can't use Session. */
   subscribe: handleServerStreamingCall<SubscribeRequest, Event>;
   getAccount: handleUnaryCall<GetAccountRequest, GetAccountResponse>;
   listAccounts: handleUnaryCall<ListAccountsRequest, ListAccountsResponse>;
@@ -828,7 +826,6 @@ export interface ChatClient extends Client {
   session(): ClientDuplexStream<ClientFrame, ServerFrame>;
   session(options: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
   session(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<ClientFrame, ServerFrame>;
-  /** Events only, for tools that can't use Session. */
   subscribe(request: SubscribeRequest, options?: Partial<CallOptions>): ClientReadableStream<Event>;
   subscribe(
     request: SubscribeRequest,

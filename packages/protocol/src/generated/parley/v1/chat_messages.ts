@@ -53,8 +53,12 @@ export interface Event {
     | undefined;
 }
 
-/** A stream of events for tools that can't use Session. 0 = everything from the beginning. */
+/**
+ * Streams the caller's events, for tools that can't use Session. To resume, pass the last revision
+ * whose events have all arrived.
+ */
 export interface SubscribeRequest {
+  /** 0 = everything from the beginning. */
   afterRevision: number;
   /** The cluster that the cursor came from; empty = not checked. */
   clusterId: string;

@@ -41,7 +41,10 @@ import {
   WatchRequest,
 } from "./cluster_messages.ts";
 
-/** The operator API. Status and StateHash need no sign-in on a server that listens only on loopback. */
+/**
+ * The operator API. Membership changes go through any node, one at a time (P8). Each is answered
+ * when it is complete, or at its deadline.
+ */
 export type ClusterService = typeof ClusterService;
 export const ClusterService = {
   status: {
@@ -53,7 +56,6 @@ export const ClusterService = {
     responseSerialize: (value: StatusResponse): Buffer => Buffer.from(StatusResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): StatusResponse => StatusResponse.decode(value),
   },
-  /** Streams the current status, then every change of role, term or contact. */
   watch: {
     path: "/parley.v1.Cluster/Watch" as const,
     requestStream: false as const,
@@ -72,7 +74,6 @@ export const ClusterService = {
     responseSerialize: (value: StateHashResponse): Buffer => Buffer.from(StateHashResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): StateHashResponse => StateHashResponse.decode(value),
   },
-  /** Streams a consistent snapshot of the chat while the node keeps running. */
   backup: {
     path: "/parley.v1.Cluster/Backup" as const,
     requestStream: false as const,
@@ -82,7 +83,6 @@ export const ClusterService = {
     responseSerialize: (value: BackupResponse): Buffer => Buffer.from(BackupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): BackupResponse => BackupResponse.decode(value),
   },
-  /** Membership changes go through any node, one at a time (P8). */
   addServer: {
     path: "/parley.v1.Cluster/AddServer" as const,
     requestStream: false as const,
@@ -147,12 +147,9 @@ export const ClusterService = {
 
 export interface ClusterServer extends UntypedServiceImplementation {
   status: handleUnaryCall<StatusRequest, StatusResponse>;
-  /** Streams the current status, then every change of role, term or contact. */
   watch: handleServerStreamingCall<WatchRequest, StatusResponse>;
   stateHash: handleUnaryCall<StateHashRequest, StateHashResponse>;
-  /** Streams a consistent snapshot of the chat while the node keeps running. */
   backup: handleServerStreamingCall<BackupRequest, BackupResponse>;
-  /** Membership changes go through any node, one at a time (P8). */
   addServer: handleUnaryCall<AddServerRequest, AddServerResponse>;
   promoteServer: handleUnaryCall<PromoteServerRequest, PromoteServerResponse>;
   demoteServer: handleUnaryCall<DemoteServerRequest, DemoteServerResponse>;
@@ -177,7 +174,6 @@ export interface ClusterClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: StatusResponse) => void,
   ): ClientUnaryCall;
-  /** Streams the current status, then every change of role, term or contact. */
   watch(request: WatchRequest, options?: Partial<CallOptions>): ClientReadableStream<StatusResponse>;
   watch(
     request: WatchRequest,
@@ -199,14 +195,12 @@ export interface ClusterClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: StateHashResponse) => void,
   ): ClientUnaryCall;
-  /** Streams a consistent snapshot of the chat while the node keeps running. */
   backup(request: BackupRequest, options?: Partial<CallOptions>): ClientReadableStream<BackupResponse>;
   backup(
     request: BackupRequest,
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<BackupResponse>;
-  /** Membership changes go through any node, one at a time (P8). */
   addServer(
     request: AddServerRequest,
     callback: (error: ServiceError | null, response: AddServerResponse) => void,

@@ -8,6 +8,7 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 
+/** The part that a server plays. */
 export const MemberRole = {
   MEMBER_ROLE_UNSPECIFIED: 0,
   MEMBER_ROLE_VOTER: 1,
@@ -27,6 +28,7 @@ export namespace MemberRole {
   export type UNRECOGNIZED = typeof MemberRole.UNRECOGNIZED;
 }
 
+/** A server's state in Raft. */
 export const MemberState = {
   /** MEMBER_STATE_UNSPECIFIED - Unknown, because the member is unreachable. */
   MEMBER_STATE_UNSPECIFIED: 0,
@@ -46,6 +48,7 @@ export namespace MemberState {
   export type UNRECOGNIZED = typeof MemberState.UNRECOGNIZED;
 }
 
+/** A server of the cluster. */
 export interface Member {
   /** The id in the configuration. */
   id: number;
@@ -104,9 +107,11 @@ export interface MemberStorage {
   compactedIndex: number;
   logBytes: number;
   chatBytes: number;
-  /** Snapshots kept for others: their number, their size, and the age of the oldest. */
+  /** The snapshots that it keeps for others. */
   copies: number;
+  /** Their size. */
   copyBytes: number;
+  /** The age of the oldest. */
   copyAgeMs: number;
   /** The log is kept from here for a voting data node that still needs it; 0 without witnesses. */
   dataFloor: number;
@@ -134,6 +139,7 @@ export interface BackupReport {
   problem: string;
 }
 
+/** Returns the cluster and its members, as the asked node sees them. */
 export interface StatusRequest {
 }
 
@@ -161,9 +167,14 @@ export interface StatusResponse {
   timeMs: number;
 }
 
+/**
+ * Streams the current status, then again at every change of role, term or contact, and once a
+ * second.
+ */
 export interface WatchRequest {
 }
 
+/** Returns the hash of the node's chat state, so that nodes can be compared. */
 export interface StateHashRequest {
   /** Waits, up to the deadline, until this index is applied, and returns its hash; 0 = the latest. */
   atIndex: number;
@@ -175,12 +186,15 @@ export interface StateHashResponse {
   appliedIndex: number;
   /** Equal on every node at equal applied_index. Hexadecimal. */
   hash: string;
-  /** With `deep`: the recomputed and the stored hash, both as of `recomputed_index`. */
+  /** With `deep`: the index at which the next two hashes were taken. */
   recomputedIndex: number;
+  /** Computed from the tables. */
   recomputedHash: string;
+  /** As it was stored. It differs from the computed one if the disk is damaged. */
   recomputedKeptHash: string;
 }
 
+/** Streams a consistent snapshot of the chat while the node keeps running. */
 export interface BackupRequest {
 }
 
@@ -200,11 +214,13 @@ export interface BackupHead {
 }
 
 export interface BackupResponse {
+  /** Only in the first response. */
   head:
     | BackupHead
     | undefined;
-  /** The next bytes of the chat file, and their CRC-32. */
+  /** The next bytes of the chat file. */
   data: Uint8Array;
+  /** The CRC-32 of `data`. */
   crc32: number;
 }
 
@@ -213,7 +229,9 @@ export interface BackupResponse {
  * when it is a learner. Repeating the request resumes it.
  */
 export interface AddServerRequest {
+  /** The id that the new server was started with, from 1 to 1,000,000. */
   id: number;
+  /** Its gRPC host:port, as the other servers reach it. */
   address: string;
   /** Keeps it as a read replica, which serves clients and never votes. */
   learner: boolean;
@@ -241,6 +259,7 @@ export interface DemoteServerRequest {
 export interface DemoteServerResponse {
 }
 
+/** Removes a server from the cluster. A leader hands over first. */
 export interface RemoveServerRequest {
   id: number;
   /** Proceeds even if no majority of voters would be left running. */
@@ -252,7 +271,9 @@ export interface RemoveServerResponse {
 
 /** Replaces a server with a caught-up learner, which becomes a voter, in a single change. */
 export interface ReplaceServerRequest {
+  /** The server that leaves. */
   oldId: number;
+  /** The learner that takes its place. */
   newId: number;
   /** Proceeds even if no majority of voters would be left running. */
   force: boolean;
@@ -261,6 +282,7 @@ export interface ReplaceServerRequest {
 export interface ReplaceServerResponse {
 }
 
+/** Makes another voter the leader. */
 export interface TransferLeadershipRequest {
   /** 0 = the most up-to-date server. */
   toId: number;

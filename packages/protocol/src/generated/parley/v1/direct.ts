@@ -11,6 +11,7 @@ import { Room } from "./types.ts";
 
 /** Finds or creates the direct room of two accounts. For older clients, "ann,ben" is a group. */
 export interface OpenDirectRequest {
+  /** The other account. The caller's own name opens a room for notes to themselves. */
   username: string;
   requestId: string;
 }

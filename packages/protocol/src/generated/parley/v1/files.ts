@@ -18,9 +18,11 @@ import { Attachment, Consistency } from "./types.ts";
 export interface UploadRequest {
   /** 1–64 bytes, unique per account, such as a UUIDv7. */
   clientFileId: string;
-  /** These describe the whole file, and are the same in every chunk; see Attachment. */
+  /** The file's name; see Attachment. It is the same in every chunk. */
   name: string;
+  /** The size of the whole file, in bytes. It is the same in every chunk. */
   size: number;
+  /** The SHA-256 of the whole file. It is the same in every chunk. */
   sha256: Uint8Array;
   /** The offset of `data`; 0 starts the file. */
   offset: number;
@@ -48,7 +50,9 @@ export interface UploadCommand {
 
 /** Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. */
 export interface DownloadRequest {
+  /** From the message's Attachment. */
   fileId: number;
+  /** In bytes. */
   offset: number;
   consistency: Consistency;
   minRevision: number;
@@ -65,10 +69,7 @@ export interface DownloadResponse {
   staleMs: number;
 }
 
-/**
- * For the instance owner: limits the total size of all files. The default is 8 GiB. Lowering it
- * deletes nothing.
- */
+/** Limits the total size of all files. The default is 8 GiB. Lowering it deletes nothing. */
 export interface SetFileQuotaRequest {
   /** From 8,388,608 (one file of the maximum size) to 2^50. */
   bytes: number;

@@ -26,10 +26,12 @@ export interface Invite {
 }
 
 /**
- * For members of a public room, admins and owners of a private one, or, without a room, the
- * instance owner. At most 50 per account and 100 per room, not counting spent ones.
+ * Creates an invite. It is for members of a public room, admins and owners of a private one, or,
+ * without a room, the instance owner. At most 50 per account and 100 per room, not counting spent
+ * ones.
  */
 export interface CreateInviteRequest {
+  /** 0 = for signing up only. */
   roomId: number;
   /**
    * At least 16 random bytes as unpadded base64url (22–86 characters). The client picks it, so that
@@ -70,8 +72,9 @@ export interface ListInvitesResponse {
   staleMs: number;
 }
 
-/** For its creator, its room's admins and owners, and the instance owner. */
+/** Revokes an invite. It is for its creator, its room's admins and owners, and the instance owner. */
 export interface RevokeInviteRequest {
+  /** From Invite.id. */
   inviteId: number;
   requestId: string;
 }

@@ -29,6 +29,10 @@ export interface JoinRoomCommand {
   inviteHash: Uint8Array;
 }
 
+/**
+ * Takes the caller out of a room. If its last owner leaves, the active member of the highest role
+ * who joined first inherits it. A private room is deleted when its last member leaves.
+ */
 export interface LeaveRoomRequest {
   roomId: number;
   requestId: string;
@@ -59,10 +63,14 @@ export interface InviteMemberCommand {
   accountId: number;
 }
 
-/** Removes a member. A ban lasts until an admin invites them; see ListMembersRequest.banned. */
+/**
+ * Removes a member of a lower role. A ban lasts until an admin invites them; see
+ * ListMembersRequest.banned.
+ */
 export interface RemoveMemberRequest {
   roomId: number;
   username: string;
+  /** Also keeps them from joining again. It works on someone who is not a member, too. */
   ban: boolean;
   requestId: string;
 }
@@ -77,6 +85,7 @@ export interface RemoveMemberCommand {
   ban: boolean;
 }
 
+/** Changes a member's role. A room keeps at least one active owner. */
 export interface SetRoleRequest {
   roomId: number;
   username: string;
@@ -95,6 +104,7 @@ export interface SetRoleCommand {
   role: RoomRole;
 }
 
+/** Lists a room's members in id order. */
 export interface ListMembersRequest {
   roomId: number;
   /** 1–200; 0 = 50. */

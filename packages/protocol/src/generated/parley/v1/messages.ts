@@ -9,6 +9,10 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Consistency, Message } from "./types.ts";
 
+/**
+ * Adds a message to a room. It is answered once a majority has it on disk (P1). `@name` in the body
+ * mentions a member, and `@room` all of them.
+ */
 export interface SendRequest {
   roomId: number;
   /** 1–16,384 bytes of UTF-8; may be empty when there are files. CR LF and CR are stored as LF. */
@@ -56,7 +60,9 @@ export interface SendCommand {
 export interface EditRequest {
   roomId: number;
   seq: number;
+  /** The new text, as in Send. It can't be empty. */
   body: string;
+  /** Message.version, as the caller last saw it. */
   expectedVersion: number;
   requestId: string;
 }
@@ -76,11 +82,13 @@ export interface EditCommand {
 /** Deletes up to 100 of the caller's messages. Room admins and owners can delete anyone's. */
 export interface DeleteRequest {
   roomId: number;
+  /** The messages' sequence numbers. */
   seqs: number[];
   requestId: string;
 }
 
 export interface DeleteResponse {
+  /** Not counting those that were already deleted. */
   deletedCount: number;
   revision: number;
 }
@@ -91,8 +99,9 @@ export interface DeleteCommand {
 }
 
 /**
- * Messages in ascending sequence. With `before_seq` the last ones before it; with `after_seq` the
- * first ones after it; with both, the first ones between; with neither, the newest.
+ * Returns a room's messages in ascending sequence. With `before_seq`, they are the last ones before
+ * it, and with `after_seq` the first ones after it. With both, they are the first ones between, and
+ * with neither the newest.
  */
 export interface HistoryRequest {
   roomId: number;
@@ -113,6 +122,7 @@ export interface HistoryResponse {
   revision: number;
   /** Age of the data if the node can't reach a quorum; 0 otherwise. */
   staleMs: number;
+  /** The room's newest sequence number. */
   lastSeq: number;
 }
 

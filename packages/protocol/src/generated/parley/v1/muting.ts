@@ -10,8 +10,8 @@ import { readUint64, writeUint64 } from "../../../wire.ts";
 import { RoomMember } from "./types.ts";
 
 /**
- * For a room's admins and owners: mutes or unmutes a member of a lower role. A muted member can't
- * send, edit or react (MUTED). A mute survives rejoining, and ends on promotion to admin.
+ * Mutes or unmutes a member of a lower role. A muted member can't send, edit or react (MUTED). A
+ * mute survives rejoining, and ends on promotion to admin.
  */
 export interface MuteMemberRequest {
   roomId: number;
@@ -39,6 +39,7 @@ export interface MuteMemberCommand {
 export interface RoomWriting {
   roomId: number;
   forbidden: boolean;
+  /** When the mute ends; 0 = when it is lifted. */
   untilMs: number;
 }
 

@@ -8,9 +8,11 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 
-/** Ends every other session of the account. */
+/** Changes the caller's password, and ends the account's other sign-ins. */
 export interface ChangePasswordRequest {
+  /** The current password. */
   password: string;
+  /** 8–1,024 bytes. */
   newPassword: string;
   requestId: string;
 }
@@ -19,9 +21,10 @@ export interface ChangePasswordResponse {
   revision: number;
 }
 
-/** For the instance owner: sets another account's password and ends its sessions. */
+/** Sets another account's password, and ends its sign-ins. */
 export interface ResetPasswordRequest {
   username: string;
+  /** 8–1,024 bytes. */
   newPassword: string;
   requestId: string;
 }
@@ -40,8 +43,8 @@ export interface SetPasswordCommand {
 }
 
 /**
- * For the instance owner: creates a one-time link that sets an account's password. A newer link or
- * a password change revokes it.
+ * Creates a one-time link that sets an account's password. A newer link or a password change
+ * revokes it.
  */
 export interface CreatePasswordLinkRequest {
   username: string;
@@ -64,9 +67,11 @@ export interface CreatePasswordLinkCommand {
   ttlMs: number;
 }
 
-/** Sets the password and ends all of the account's sessions. */
+/** Sets the password of the link's account, and ends all of its sign-ins. */
 export interface UsePasswordLinkRequest {
+  /** As it was given to CreatePasswordLink or CreateAccount. */
   secret: string;
+  /** 8–1,024 bytes. */
   newPassword: string;
   requestId: string;
 }

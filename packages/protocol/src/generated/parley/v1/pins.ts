@@ -31,7 +31,7 @@ export interface PinCommand {
   pinned: boolean;
 }
 
-/** A room's pinned messages, most recently pinned first. */
+/** Lists a room's pinned messages, most recently pinned first. */
 export interface ListPinsRequest {
   roomId: number;
   /** 1–50; 0 = 50. */

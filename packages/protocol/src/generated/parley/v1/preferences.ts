@@ -35,8 +35,9 @@ export interface SetRoomPreferenceCommand {
   markedSeq?: number | undefined;
 }
 
-/** Whether the account sends and receives read receipts in small rooms. On by default. */
+/** Sets whether the account sends and receives read receipts in small rooms. They are on by default. */
 export interface SetReadReceiptsRequest {
+  /** False turns them off, in both directions. */
   shown: boolean;
   requestId: string;
 }

@@ -13,8 +13,9 @@ import { Consistency } from "./types.ts";
 export interface PushSubscription {
   /** The URL at the browser's push service. */
   endpoint: string;
-  /** The browser's public key (65 bytes) and secret (16 bytes); see RFC 8291. */
+  /** The browser's public key, 65 bytes; see RFC 8291. */
   p256dh: Uint8Array;
+  /** The browser's secret, 16 bytes. */
   auth: Uint8Array;
   /** False = mentions and direct messages only. */
   allMessages: boolean;
@@ -26,6 +27,7 @@ export interface PushSubscription {
   id?: string | undefined;
 }
 
+/** Returns whether Web Push is available, and how the calling sign-in uses it. */
 export interface GetPushRequest {
   consistency: Consistency;
   minRevision: number;
@@ -50,6 +52,7 @@ export interface GetPushResponse {
   sibling: PushSibling | undefined;
 }
 
+/** The subscription that the same browser has under another sign-in. */
 export interface PushSibling {
   allMessages: boolean;
   quietUntilMs: number;
@@ -62,6 +65,7 @@ export interface CreatePushKeyRequest {
 }
 
 export interface CreatePushKeyResponse {
+  /** The cluster's VAPID key, 65 bytes. */
   publicKey: Uint8Array;
   revision: number;
 }
@@ -71,8 +75,9 @@ export interface CreatePushKeyCommand {
   privateKey: Uint8Array;
 }
 
-/** Replaces the calling session's subscription. Unset = unsubscribe. */
+/** Replaces or ends the calling sign-in's subscription. */
 export interface SetPushRequest {
+  /** Absent = unsubscribe. */
   subscription: PushSubscription | undefined;
   requestId: string;
   /** Also ends the account's subscription with this id. */

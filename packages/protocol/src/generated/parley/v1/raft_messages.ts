@@ -18,7 +18,7 @@ import {
   Setting,
   TransferLeadershipRequest,
 } from "./cluster_messages.ts";
-import { Error } from "./session.ts";
+import { Error } from "./errors.ts";
 
 export const BootstrapState = {
   BOOTSTRAP_STATE_UNSPECIFIED: 0,

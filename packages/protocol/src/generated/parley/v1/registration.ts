@@ -33,13 +33,16 @@ export namespace RegistrationMode {
 }
 
 /**
- * Usernames are compared after NFKC and case folding. In every request, they lose a leading @,
- * spaces around them and invisible characters. `request_id` (UUIDv7) makes retries safe. If it is
- * empty, the node generates one, and a retry may fail with USERNAME_TAKEN.
+ * Creates an account, and signs it in. The first account owns the instance. Usernames are compared
+ * after NFKC and case folding. In every request, they lose a leading @, spaces around them and
+ * invisible characters. Without a `request_id`, a retry may fail with USERNAME_TAKEN.
  */
 export interface RegisterRequest {
+  /** At most 64 bytes. */
   username: string;
+  /** 8–1,024 bytes. */
   password: string;
+  /** At most 128 bytes; empty = the username. */
   displayName: string;
   requestId: string;
   /**
@@ -104,7 +107,7 @@ export interface GetRegistrationResponse {
   invite: Invite | undefined;
 }
 
-/** For the instance owner: sets who can sign up. */
+/** Sets who can sign up. */
 export interface SetRegistrationRequest {
   mode: RegistrationMode;
   requestId: string;

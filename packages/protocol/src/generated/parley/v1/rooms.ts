@@ -49,9 +49,13 @@ export namespace RoomRemovalReason {
   export type UNRECOGNIZED = typeof RoomRemovalReason.UNRECOGNIZED;
 }
 
+/** Creates a room, with the caller as its owner. */
 export interface CreateRoomRequest {
+  /** At most 128 bytes. Among public rooms, it is unique after case folding. */
   name: string;
+  /** Public or private. */
   visibility: RoomVisibility;
+  /** At most 1,024 bytes; may be empty. */
   topic: string;
   requestId: string;
 }
@@ -68,7 +72,7 @@ export interface CreateRoomCommand {
   topic: string;
 }
 
-/** For room admins and owners. Empty fields are left unchanged. */
+/** Changes a room's name, topic, visibility or history. Empty fields are left unchanged. */
 export interface UpdateRoomRequest {
   roomId: number;
   name: string;
@@ -101,6 +105,7 @@ export interface UpdateRoomCommand {
   clearTopic: boolean;
 }
 
+/** Deletes a room for all its members, with its files and invites. */
 export interface DeleteRoomRequest {
   roomId: number;
   requestId: string;
@@ -116,6 +121,7 @@ export interface DeleteRoomCommand {
 
 /** Lists the caller's rooms or, with `public`, the public rooms they haven't joined. */
 export interface ListRoomsRequest {
+  /** Lists the public rooms that the caller could join. */
   public: boolean;
   /** Glob over room names; empty = all. */
   pattern: string;

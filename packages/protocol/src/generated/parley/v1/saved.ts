@@ -26,8 +26,8 @@ export interface SaveMessageResponse {
 }
 
 /**
- * Saved messages, most recently saved first. Skips those that are deleted, hidden, or in a room
- * that the caller can no longer read.
+ * Lists the caller's saved messages, most recently saved first. Skips those that are deleted,
+ * hidden, or in a room that the caller can no longer read.
  */
 export interface ListSavedRequest {
   /** 1–50; 0 = 50. */

@@ -39,6 +39,7 @@ export interface SearchResponse {
   staleMs: number;
 }
 
+/** A message that matches a query. */
 export interface SearchHit {
   message:
     | Message

@@ -30,6 +30,7 @@ import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } 
 import { Event } from "./chat_messages.ts";
 import { MemberRole } from "./cluster_messages.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
+import { Error } from "./errors.ts";
 import {
   DownloadRequest,
   DownloadResponse,
@@ -132,31 +133,7 @@ import { FollowThreadRequest, FollowThreadResponse, ThreadRequest, ThreadRespons
 import { Account } from "./types.ts";
 import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
 
-/**
- * A failed request. `code` is a gRPC status code, `reason` a stable word for programs, `message` a
- * sentence for people.
- */
-export interface Error {
-  code: number;
-  reason: string;
-  message: string;
-  /** How long to wait before retrying; 0 = retrying won't help. */
-  retryAfterMs: number;
-  /** The leader's node id, if known and relevant. */
-  leaderId: number;
-  /** The node's applied revision, if relevant (BEHIND). */
-  revision: number;
-  /**
-   * What the error is about, such as "password"; may be empty. The list can grow: see SUBJECTS in
-   * packages/protocol.
-   */
-  subject: string;
-  /** The limit that would have been exceeded, in the subject's unit; 0 = not given. */
-  limit: number;
-  /** The username, room name or search filter concerned; may be empty. */
-  named: string;
-}
-
+/** Where clients reach a node. */
 export interface NodeAddress {
   id: number;
   /** The gRPC host:port. */
@@ -194,19 +171,23 @@ export interface ClusterView {
 
 /** The first frame of a session; a later one re-authenticates and resets the subscription. */
 export interface Hello {
-  /** 1. */
+  /** Always 1. */
   protocolVersion: number;
   /** Bearer token; empty = not signed in (Register and Login are possible). */
   token: string;
   /** The cluster that the cursor and min revision come from; empty = none yet. */
   clusterId: string;
+  /** Asks for the account's events. It is ignored without a token. */
   subscribe: boolean;
+  /** The cursor: events up to this revision are not sent. 0 = everything from the beginning. */
   afterRevision: number;
   /** If catching up takes more events than this, the node sends a Resync; 0 = no limit. */
   maxCatchUpEvents: number;
 }
 
+/** The node's answer to a hello. */
 export interface Welcome {
+  /** Always 1. */
   protocolVersion: number;
   /** The node that serves the session. */
   nodeId: number;
@@ -221,6 +202,7 @@ export interface Welcome {
   serverTimeMs: number;
 }
 
+/** One operation that a client asks for. */
 export interface Request {
   /** Chosen by the client; unique among the session's pending requests, and never 0. */
   id: number;
@@ -292,6 +274,7 @@ export interface Request {
     | undefined;
 }
 
+/** The outcome of one request. */
 export interface Reply {
   /** The request's id. */
   id: number;
@@ -403,6 +386,7 @@ export interface ReadReceipts {
   positions: ReadPosition[];
 }
 
+/** How far one member has read. */
 export interface ReadPosition {
   accountId: number;
   /** Sequence number. */
@@ -426,11 +410,13 @@ export interface PresenceNews {
   offlineAccountIds: number[];
 }
 
+/** Asks for a pong, to learn whether the node still answers. */
 export interface Ping {
   /** Sent back unchanged. */
   nonce: number;
 }
 
+/** The answer to a ping. */
 export interface Pong {
   nonce: number;
   serverTimeMs: number;
@@ -441,15 +427,19 @@ export interface Pong {
  * rooms and history. Events follow from `revision`.
  */
 export interface Resync {
+  /** In words, for a log. */
   reason: string;
+  /** The new cursor. */
   revision: number;
 }
 
 /** The node is ending the session. Reconnect (elsewhere) and resume from `cursor`. */
 export interface GoAway {
+  /** One of the error reasons. */
   reason: string;
   /** The last revision sent in full; 0 = the session had no subscription. */
   cursor: number;
+  /** How long to wait before connecting to this node again. */
   retryAfterMs: number;
 }
 
@@ -481,150 +471,6 @@ export interface ServerFrame {
   readReceipts: ReadReceipts[];
   presence: PresenceNews | undefined;
 }
-
-function createBaseError(): Error {
-  return {
-    code: 0,
-    reason: "",
-    message: "",
-    retryAfterMs: 0,
-    leaderId: 0,
-    revision: 0,
-    subject: "",
-    limit: 0,
-    named: "",
-  };
-}
-
-export const Error: MessageFns<Error> = {
-  encode(message: Error, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.code !== 0) {
-      writer.uint32(8).uint32(message.code);
-    }
-    if (message.reason !== "") {
-      writer.uint32(18).string(message.reason);
-    }
-    if (message.message !== "") {
-      writer.uint32(26).string(message.message);
-    }
-    if (message.retryAfterMs !== 0) {
-      writer.uint32(32).uint32(message.retryAfterMs);
-    }
-    if (message.leaderId !== 0) {
-      writeUint64(writer.uint32(40), message.leaderId);
-    }
-    if (message.revision !== 0) {
-      writeUint64(writer.uint32(48), message.revision);
-    }
-    if (message.subject !== "") {
-      writer.uint32(58).string(message.subject);
-    }
-    if (message.limit !== 0) {
-      writeUint64(writer.uint32(64), message.limit);
-    }
-    if (message.named !== "") {
-      writer.uint32(74).string(message.named);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): Error {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseError();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 8) {
-              break;
-            }
-
-            message.code = reader.uint32();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.reason = reader.string();
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.message = reader.string();
-            continue;
-          }
-          case 4: {
-            if (tag !== 32) {
-              break;
-            }
-
-            message.retryAfterMs = reader.uint32();
-            continue;
-          }
-          case 5: {
-            if (tag !== 40) {
-              break;
-            }
-
-            message.leaderId = readUint64(reader);
-            continue;
-          }
-          case 6: {
-            if (tag !== 48) {
-              break;
-            }
-
-            message.revision = readUint64(reader);
-            continue;
-          }
-          case 7: {
-            if (tag !== 58) {
-              break;
-            }
-
-            message.subject = reader.string();
-            continue;
-          }
-          case 8: {
-            if (tag !== 64) {
-              break;
-            }
-
-            message.limit = readUint64(reader);
-            continue;
-          }
-          case 9: {
-            if (tag !== 74) {
-              break;
-            }
-
-            message.named = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-};
 
 function createBaseNodeAddress(): NodeAddress {
   return { id: 0, address: "", httpAddress: "" };

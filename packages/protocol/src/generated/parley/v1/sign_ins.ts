@@ -10,26 +10,33 @@ import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Account, Consistency } from "./types.ts";
 import { RoomUnread } from "./unread.ts";
 
+/** Checks a password, and opens a sign-in. Repeated failures pause further attempts (RATE_LIMITED). */
 export interface LoginRequest {
   username: string;
   password: string;
   requestId: string;
-  /** Shown in the list of sessions ("terminal on host x"). */
+  /** Shown in the list of sign-ins ("terminal on host x"). */
   device: string;
 }
 
 export interface LoginResponse {
-  account: Account | undefined;
+  account:
+    | Account
+    | undefined;
+  /** Bearer token; only its hash is stored. */
   token: string;
-  /** Across all rooms; UnreadResponse has the counts per room. */
+  /** Across all rooms. */
   unreadCount: number;
   /** Use may move this later, so keep the token until it is refused. */
   tokenExpiresAtMs: number;
+  /** The counts for each room. */
   unread: RoomUnread[];
   revision: number;
+  /** How many of the unread messages mention the account. */
   mentionCount: number;
 }
 
+/** Ends the calling sign-in. */
 export interface LogoutRequest {
   requestId: string;
 }
@@ -38,6 +45,7 @@ export interface LogoutResponse {
   revision: number;
 }
 
+/** Lists the caller's sign-ins, oldest first. */
 export interface ListSessionsRequest {
   consistency: Consistency;
   minRevision: number;
@@ -49,16 +57,19 @@ export interface ListSessionsResponse {
   staleMs: number;
 }
 
+/** A sign-in. */
 export interface LoginSession {
   id: number;
   device: string;
   createdAtMs: number;
   expiresAtMs: number;
-  /** The calling session. */
+  /** It is the calling sign-in. */
   current: boolean;
 }
 
+/** Ends one of the caller's sign-ins. Sessions that use its token are closed. */
 export interface RevokeSessionRequest {
+  /** From ListSessions. */
   sessionId: number;
   requestId: string;
 }

@@ -9,9 +9,10 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Consistency, FollowedThread, Message } from "./types.ts";
 
-/** The replies to a message, with the order, paging and permissions of History. */
+/** Returns the replies to a message, with the order, paging and permissions of History. */
 export interface ThreadRequest {
   roomId: number;
+  /** The thread's root message. */
   threadRootSeq: number;
   /** 0 = unset. */
   beforeSeq: number;

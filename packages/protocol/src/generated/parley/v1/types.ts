@@ -69,6 +69,7 @@ export namespace RoomRole {
   export type UNRECOGNIZED = typeof RoomRole.UNRECOGNIZED;
 }
 
+/** A person, as others see them. */
 export interface Account {
   id: number;
   /** Unique after Unicode NFKC normalisation and case folding. */
@@ -98,6 +99,7 @@ export interface Account {
   status?: AccountStatus | undefined;
 }
 
+/** What someone says that they are doing. */
 export interface AccountStatus {
   /** Either may be empty, but not both. */
   emoji: string;
@@ -106,6 +108,7 @@ export interface AccountStatus {
   untilMs: number;
 }
 
+/** A room, as the caller sees it. */
 export interface Room {
   id: number;
   /** Empty for a direct room; clients show the other member's name. */
@@ -127,24 +130,24 @@ export interface Room {
   createdAtMs: number;
   deleted: boolean;
   /**
-   * The caller's unread messages by others, and how many of them mention the caller. Deleted
-   * messages don't count. Replies are counted per thread.
+   * The caller's unread messages by others. Deleted messages don't count. Replies are counted per
+   * thread.
    */
   unreadCount: number;
+  /** How many of those mention the caller. */
   mentionCount: number;
   /**
    * The threads that the caller follows; at most 1,000 across all rooms. Only ListRooms sets this.
    * After a RoomReset, each arrives as a ThreadMarker.
    */
   threads: FollowedThread[];
-  /**
-   * The caller's preferences, cleared on leaving. A starred room is listed first. In a muted room,
-   * only mentions notify or show as unread.
-   */
+  /** The caller lists it first. Like `muted`, it is cleared on leaving. */
   starred: boolean;
+  /** For the caller, only mentions notify or show as unread. */
   muted: boolean;
-  /** An admin has muted the caller until this time; 0 = until lifted. See MuteMember. */
+  /** An admin has muted the caller; see MuteMember. */
   writeForbidden: boolean;
+  /** When that mute ends; 0 = when it is lifted. */
   writeForbiddenUntilMs: number;
   /** The caller joined after this message, and sees only later ones; 0 = sees all. */
   hiddenUpToSeq: number;
@@ -165,6 +168,7 @@ export interface Room {
   former?: FormerNames | undefined;
 }
 
+/** The people of a direct room of three or more. */
 export interface Group {
   /** Everyone but the caller, in id order. Deleted accounts stay listed. */
   others: Account[];
@@ -178,6 +182,7 @@ export interface FormerNames {
   names: FormerName[];
 }
 
+/** A name that a room once had. */
 export interface FormerName {
   name: string;
   /** When it was replaced, in milliseconds since the Unix epoch. */
@@ -189,11 +194,13 @@ export interface FollowedThread {
   /** The thread's root message. */
   threadRootSeq: number;
   readSeq: number;
-  /** Others' undeleted replies after it, and how many of them mention the account. */
+  /** Others' undeleted replies after the read position. */
   unreadCount: number;
+  /** How many of those mention the account. */
   mentionCount: number;
 }
 
+/** An account's place in a room. */
 export interface RoomMember {
   account: Account | undefined;
   role: RoomRole;
@@ -205,9 +212,11 @@ export interface RoomMember {
   readSeq: number;
   /** An admin has muted this member; see Room. */
   writeForbidden: boolean;
+  /** When that mute ends; 0 = when it is lifted. */
   writeForbiddenUntilMs: number;
 }
 
+/** A message in its current form. */
 export interface Message {
   /** Unique in the cluster: the revision that created it. */
   id: number;
@@ -228,8 +237,9 @@ export interface Message {
   deleted: boolean;
   /** The message this one replies to; 0 = none. */
   replyToSeq: number;
-  /** The number of edits, and the time of the last one; 0 = never edited. */
+  /** The number of edits. */
   version: number;
+  /** The time of the last edit; 0 = never edited. */
   editedAtMs: number;
   /** In order of first use; none once deleted. A reaction is not an edit, and makes nothing unread. */
   reactions: Reaction[];

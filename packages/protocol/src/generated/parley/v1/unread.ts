@@ -9,9 +9,10 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Consistency } from "./types.ts";
 
-/** Moves the read position forward, never back. */
+/** Moves the caller's read position forward, never back. Idempotent. */
 export interface MarkReadRequest {
   roomId: number;
+  /** The last message that was read. */
   seq: number;
   requestId: string;
   /** Moves the position in this thread instead; 0 = the room's position. */
@@ -30,6 +31,7 @@ export interface MarkReadCommand {
   threadRootSeq: number;
 }
 
+/** Counts the caller's unread messages and mentions, in each room and in all. */
 export interface UnreadRequest {
   consistency: Consistency;
   minRevision: number;
@@ -37,12 +39,15 @@ export interface UnreadRequest {
 
 export interface UnreadResponse {
   rooms: RoomUnread[];
+  /** Across all rooms. */
   unreadCount: number;
   revision: number;
   staleMs: number;
+  /** How many of those mention the account. */
   mentionCount: number;
 }
 
+/** What is unread in one room. */
 export interface RoomUnread {
   roomId: number;
   /** Includes unread replies in followed threads. */
