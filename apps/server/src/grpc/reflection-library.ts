@@ -1,8 +1,9 @@
 // The reflection library's methods, fed with the descriptors in proto/.
 import { fileURLToPath } from "node:url";
 import type { MethodDefinition, Server, ServerDuplexStream } from "@grpc/grpc-js";
-import { loadSync } from "@grpc/proto-loader";
+import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
 import { ReflectionService } from "@grpc/reflection";
+import { withoutOptions } from "@parley/protocol/reflection";
 
 export type Call = ServerDuplexStream<unknown, unknown>;
 type Method = MethodDefinition<unknown, unknown> & { handle(call: Call): void };
@@ -15,12 +16,15 @@ const FILES = [
 const SERVICES = ["parley.v1.Chat", "parley.v1.Cluster", "parley.v1.Raft", "grpc.health.v1.Health"];
 
 // Every message carries all descriptors, and the library would decode them again for each.
-const oneMessage = Object.entries(loadSync(FILES, { includeDirs: [PROTO_FOLDER], keepCase: true }))
-  .filter(([, definition]) => "fileDescriptorProtos" in definition)
-  .slice(0, 1);
+const definitions = loadSync(FILES, { includeDirs: [PROTO_FOLDER], keepCase: true });
+const message = definitions["parley.v1.Error"] as MessageTypeDefinition<object, object>;
+const fileDescriptorProtos = message.fileDescriptorProtos.map((file) =>
+  Buffer.from(withoutOptions(file)),
+);
+const oneMessage = { message: { ...message, fileDescriptorProtos } };
 
 const methods = new Map<string, Method>();
-new ReflectionService(Object.fromEntries(oneMessage), { services: SERVICES }).addToServer({
+new ReflectionService(oneMessage, { services: SERVICES }).addToServer({
   addService: (
     { ServerReflectionInfo: definition }: { ServerReflectionInfo: Method },
     { ServerReflectionInfo: handle }: { ServerReflectionInfo: Method["handle"] },
