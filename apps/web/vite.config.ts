@@ -1,6 +1,6 @@
 // Builds the page that every node serves. Run by scripts/build-web.mjs.
 import { createHash } from "node:crypto";
-import { writeFileSync } from "node:fs";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
@@ -75,6 +75,23 @@ function trimmedFont(): Plugin {
   };
 }
 
+/** The key of each text stands in the script at least twice. Short ones save about 3 KB. */
+function shortTextKeys(): Plugin {
+  const catalogues = globSync("src/**/*texts.ts", { cwd: import.meta.dirname }).sort();
+  const keys = catalogues.flatMap(
+    (file) => readFileSync(join(import.meta.dirname, file), "utf8").match(/"[\w.]+"(?=:)/g) ?? [],
+  );
+  const short = new Map(keys.map((key, at) => [key, `"_${at.toString(36)}"`]));
+  return {
+    name: "parley-short-text-keys",
+    enforce: "pre",
+    transform: {
+      filter: { id: /\/apps\/web\/src\/.*\.tsx?(?:\?sw)?$/ },
+      handler: (code) => code.replace(/"\w+\.\w+"/g, (text) => short.get(text) ?? text),
+    },
+  };
+}
+
 const ENCODER = /^ {2}encode\(\s*\w+: (\w+),.*?^ {2}\},$/gms;
 
 /** The page encodes only its frames and requests, and the messages of their files within them. */
@@ -113,6 +130,7 @@ export default defineConfig({
   logLevel: "warn",
   plugins: [
     withoutServerCodecs(),
+    shortTextKeys(),
     standaloneWorker(),
     react(),
     trimmedFont(),
@@ -137,9 +155,11 @@ export default defineConfig({
           groups: [
             { name: "shared", tags: ["$initial"], test: (id) => !OF_WORKER.test(id) },
             // A group takes its imports along, unless an earlier one has them.
-            { name: "sign-in-page", test: /\/(?:sign-in|password)-page\.tsx$/ },
+            // Sentences compress better among each other than between lines of code.
+            { name: "texts", test: /\/(?:later-texts|problems)\.ts$/ },
+            { name: "sign-in-page", test: /\/(?:sign-in-page|password-page|signed-out)\.tsx?$/ },
             // The late parts are all fetched after sign-in, so they are one chunk too.
-            { name: "parts", test: /\/web\/src\/.*\.tsx$/ },
+            { name: "parts", test: /\/web\/src\/.*(?:\.tsx|\/later\.ts)$/ },
           ],
         },
         entryFileNames: ({ name }) =>

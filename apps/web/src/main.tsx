@@ -1,19 +1,21 @@
-// The entry point. `chat/` holds state without React, and `ui/` renders it.
+// The entry point, and the only place where the core meets the features.
+// The styles come first, so that those of a feature can override them.
+import "./styles.css";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { probeKeeping } from "./chat/local-storage.ts";
+import { installFeatures } from "./core/additions.tsx";
 import { refuseOtherDrops } from "./core/composer/drops.ts";
 import { App } from "./core/shell/app.tsx";
-import { showColours } from "./features/theme/colours.ts";
+import * as features from "./features/index.ts";
 import { direction, locale } from "./text/locale.ts";
 import { loadProblemTexts } from "./text/problem-text.ts";
 import { PageBoundary } from "./ui/boundary.tsx";
-import "./styles.css";
 
 const root = document.getElementById("root");
 if (root === null) throw new Error("the page has no #root");
 probeKeeping();
-showColours();
+installFeatures(Object.values(features));
 refuseOtherDrops();
 Object.assign(document.documentElement, { lang: locale, dir: direction });
 createRoot(root).render(

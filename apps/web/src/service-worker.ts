@@ -1,8 +1,12 @@
 // Caches the page and its assets, so that a reload works when the node that served it is dead. It
 // also shows pushes and handles clicks on them. Chat traffic uses WebSockets and bypasses it.
-import { inTurn, NOTIFIED_CACHE, STOPPED_TAG } from "./features/notifications/notified.ts";
-import { notifications as texts } from "./text/english/notifications.ts";
-import { lineOf } from "./ui/markdown/blocks.ts";
+import { NOTIFIED_CACHE } from "./features/notifications/notified.ts";
+import {
+  onNotificationClick,
+  onPush,
+  onSubscriptionDropped,
+  showSignedOut,
+} from "./features/notifications/worker.ts";
 
 declare const self: ServiceWorkerGlobalScope;
 
@@ -10,22 +14,6 @@ interface Build {
   readonly version: string;
   /** Paths of the hashed files. */
   readonly files: readonly string[];
-}
-
-/**
- * What servers push. `room` is empty in a conversation, and `text` if the user hides it. A notice
- * of why pushes stop comes from room 0, with its title as the author.
- */
-interface Pushed {
-  readonly roomId: number;
-  readonly seq: number;
-  readonly threadRootSeq: number;
-  readonly author: string;
-  readonly room: string;
-  readonly isGroup: boolean;
-  readonly text: string;
-  /** A notice during "do not disturb". */
-  readonly isQuiet?: boolean;
 }
 
 const build = JSON.parse("__PARLEY_BUILD__") as Build;
@@ -72,36 +60,14 @@ on("activate", async () => {
 
 /** The page reports a sign-out, or the current nodes, for the next load's policy. */
 on("message", async ({ data }) => {
-  if (data?.signedOut === true) {
-    return await showStopped(texts["notification.signedOut"], texts["notification.signIn"]);
-  }
+  if (data?.signedOut === true) return await showSignedOut();
   const cache = await caches.open(NODES_CACHE);
   if (areOrigins(data?.nodes)) await cache.put(NODES_KEY, new Response(JSON.stringify(data.nodes)));
 });
 
-on("push", async ({ data }) => {
-  if (data === null) return;
-  const pushed: Pushed = data.json();
-  const tag = `${pushed.roomId}:${pushed.seq}`;
-  await inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst));
-});
-
-/** The browser has dropped the subscription. Only a page has the token to register another. */
-on("pushsubscriptionchange", async () => {
-  await showStopped(texts["notification.stopped"], texts["notification.reopen"]);
-  // A tab that isn't frozen subscribes again, and closes that notification.
-  const tabs = await self.clients.matchAll({ type: "window" });
-  for (const tab of tabs) tab.postMessage({ resubscribe: true });
-});
-
-/** Opens the message in the most recently focused tab, or in a new one. */
-on("notificationclick", async ({ notification }) => {
-  notification.close();
-  const { path } = notification.data as { readonly path: string };
-  const [tab] = await self.clients.matchAll({ type: "window" });
-  tab?.postMessage({ open: path });
-  await (tab?.focus() ?? self.clients.openWindow(path));
-});
+on("push", onPush);
+on("pushsubscriptionchange", onSubscriptionDropped);
+on("notificationclick", onNotificationClick);
 
 self.addEventListener("fetch", (event) => {
   const { request } = event;
@@ -113,49 +79,6 @@ self.addEventListener("fetch", (event) => {
     event.respondWith(file(request));
   }
 });
-
-/**
- * Browsers revoke a subscription whose pushes show nothing. So a repeat silently replaces its
- * notification, or closes at once if that was dismissed.
- */
-async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<void> {
-  const { registration, clients } = self;
-  const { roomId, seq, threadRootSeq, text } = pushed;
-  const isFocused = (await clients.matchAll({ type: "window" })).some(({ focused }) => focused);
-  const isNews = isFirst && !isFocused;
-  // Safari makes no exception for a focused page, and does not replace by tag.
-  const isSafari = /AppleWebKit(?!.*Chrome)/.test(navigator.userAgent);
-  if (isFocused && !isSafari) return;
-  const thread = threadRootSeq ? `?thread=${threadRootSeq}` : "";
-  const [earlier] = await registration.getNotifications({ tag });
-  if (isSafari) earlier?.close();
-  await registration.showNotification(titleOf(pushed), {
-    body: lineOf(text) || texts["notification.hidden"],
-    tag,
-    icon: "/icon.png",
-    silent: !isNews || pushed.isQuiet === true,
-    data: { path: roomId === 0 ? "/" : `/r/${roomId}/${seq}${thread}` },
-  });
-  if (isNews || earlier !== undefined) return;
-  for (const shown of await registration.getNotifications({ tag })) shown.close();
-}
-
-/** Says why no more notifications will come, unless the page is there to be seen. */
-async function showStopped(title: string, body: string): Promise<void> {
-  const tabs = await self.clients.matchAll({ type: "window" });
-  if (Notification.permission !== "granted" || tabs.some(({ focused }) => focused)) return;
-  const options = { body, tag: STOPPED_TAG, icon: "/icon.png", data: { path: "/" } };
-  await self.registration.showNotification(title, options);
-}
-
-function titleOf(pushed: Pushed): string {
-  if (pushed.room === "" && !pushed.isGroup) return pushed.author;
-  const pattern = texts[pushed.isGroup ? "notification.group" : "notification.title"];
-  // Isolates keep a right-to-left name from reordering the title.
-  return pattern.replace(/\{(\w+)\}/g, (_, slot: "author" | "room") =>
-    /[\u0590-\uffff]/.test(pushed[slot]) ? `\u2068${pushed[slot]}\u2069` : pushed[slot],
-  );
-}
 
 async function file(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);

@@ -1,16 +1,47 @@
 // In the pseudo-locales, hard-coded text lacks brackets and tight layouts overflow.
 import type { Page } from "playwright-core";
 import { describe, expect, test, vi } from "vitest";
-import { englishProblems } from "../../../apps/web/src/text/english/problems.ts";
-import { english as texts } from "../../../apps/web/src/text/english.ts";
+import { english as composerTexts } from "../../../apps/web/src/core/composer/later-texts.ts";
+import { english as messagesTexts } from "../../../apps/web/src/core/messages/later-texts.ts";
+import { english as peopleTexts } from "../../../apps/web/src/core/people/later-texts.ts";
+import { english as roomsTexts } from "../../../apps/web/src/core/rooms/later-texts.ts";
+import { english as shellTexts } from "../../../apps/web/src/core/shell/later-texts.ts";
+import { english as sidebarTexts } from "../../../apps/web/src/core/sidebar/texts.ts";
+import { english as signInTexts } from "../../../apps/web/src/core/sign-in/later-texts.ts";
+import { english as pinsTexts } from "../../../apps/web/src/features/pins/texts.ts";
+import { english as savedTexts } from "../../../apps/web/src/features/saved/texts.ts";
+import { english as searchTexts } from "../../../apps/web/src/features/search/later-texts.ts";
+import { english as shortcutsTexts } from "../../../apps/web/src/features/shortcuts/texts.ts";
+import { english as statusTexts } from "../../../apps/web/src/features/status/texts.ts";
+import { english as switcherTexts } from "../../../apps/web/src/features/switcher/texts.ts";
+import { english as threadsTexts } from "../../../apps/web/src/features/threads/texts.ts";
+import type { PlainKeyOf } from "../../../apps/web/src/text/catalogue.ts";
+import { englishProblems } from "../../../apps/web/src/text/english-problems.ts";
 import { accented, CLOSE, OPEN } from "../../../apps/web/src/text/pseudo.ts";
-import type { PlainKey } from "../../../apps/web/src/text/t.ts";
 import { CHROMIUM, PATIENCE_MS } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";
 import { say } from "../steps/composer.ts";
 import { actOn, delivered } from "../steps/messages.ts";
 import { openCluster } from "../steps/shell.ts";
+
+const texts = {
+  ...messagesTexts,
+  ...roomsTexts,
+  ...searchTexts,
+  ...composerTexts,
+  ...peopleTexts,
+  ...pinsTexts,
+  ...threadsTexts,
+  ...savedTexts,
+  ...statusTexts,
+  ...shortcutsTexts,
+  ...switcherTexts,
+  ...shellTexts,
+  ...sidebarTexts,
+  ...signInTexts,
+};
+type PlainKey = PlainKeyOf<typeof texts>;
 
 /** What people wrote, keys, and what is typed as a command. */
 const NOT_TRANSLATED = "bdi, kbd, code, .body, .topic, input, textarea, .avatar";
@@ -310,7 +341,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await page.getByRole("button", { name: said("signIn.enter") }).click();
     await nav(page).locator(".switch [data-icon=search]").click();
     await page.locator(".modal input").fill("before:monday");
-    await isTold(englishProblems.searchDay);
+    await isTold(texts["search.badDay"]);
     expect(lars.complaints).toEqual([]);
     await stage.dismiss(lars);
   });

@@ -17,18 +17,14 @@ import {
   probeOnWake,
   QUORUM_PATIENCE_MS,
   type Room,
-  RoomReaders,
   roomOf,
-  SavedMessages,
-  Typists,
   tabPeers,
   webSocketTransport,
 } from "@parley/client/browser";
-import { ClusterWatch } from "../features/cluster/cluster-watch.ts";
-import { Thread } from "../features/threads/thread.ts";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { arrivedStore, keptFiles } from "./arrived.ts";
 import { Avatars } from "./avatars.ts";
+import { cached } from "./cached.ts";
 import {
   forgetDrafts,
   forgetKept,
@@ -37,7 +33,6 @@ import {
   savedServers,
   saveSignIn,
   scopeOf,
-  tellsTyping,
 } from "./local-storage.ts";
 import { NodesOfPage } from "./nodes-of-page.ts";
 import { People } from "./people.ts";
@@ -47,6 +42,8 @@ import { Timeline, type TimelineSource } from "./timeline.ts";
 import { Uploads } from "./uploads.ts";
 
 export interface ChatEvents {
+  /** The chat is about to ask for its first events. */
+  readonly onStart: (chat: Chat) => void;
   /** The session was revoked or expired, or the nodes now belong to another cluster. */
   readonly onSignedOut: (why: string) => void;
   /** Reports why the outbox is in memory only, or undefined once it is durable. */
@@ -55,8 +52,6 @@ export interface ChatEvents {
 
 /** Rooms whose messages stay in memory; the cache has the others. */
 const TIMELINES_MAX = 30;
-/** Threads likewise; the servers have the others. */
-const THREADS_MAX = 10;
 /** Clearing a mark runs in the background, so it can wait for a quorum. */
 const UNMARK_MS_MAX = 60_000;
 
@@ -69,20 +64,14 @@ export class Chat {
   readonly health: HealthMonitor;
   /** Messages that are not committed yet, in order. */
   readonly outbox: ObservableValue<readonly OutboxItem[]>;
-  readonly cluster: ClusterWatch;
   readonly reads: ReadMarks;
   readonly blocked: BlockedAccounts;
-  readonly typists: Typists;
-  readonly readers: RoomReaders;
   readonly presences: Presences;
   readonly people: People;
   readonly avatars: Avatars;
-  readonly saved: SavedMessages;
   readonly subjects = new Subjects();
   readonly #cache: IndexedDbCache;
   readonly #timelines = new Map<number, Timeline>();
-  /** By `threadKey`. */
-  readonly #threads = new Map<string, Thread>();
   /** By `threadKey`. */
   readonly #uploads = new Map<string, Uploads>();
   readonly #goneListeners = new Set<(roomId: number) => void>();
@@ -100,20 +89,16 @@ export class Chat {
     this.client = client;
     this.sync = sync;
     this.#cache = cache;
-    this.deliveries = this.#own(new Deliveries(client));
-    this.health = this.#own(new HealthMonitor(client));
+    this.deliveries = this.own(new Deliveries(client));
+    this.health = this.own(new HealthMonitor(client));
     this.outbox = new ObservableValue(client.outbox());
-    this.cluster = this.#own(new ClusterWatch(client));
-    this.reads = this.#own(new ReadMarks(client));
-    this.blocked = this.#own(new BlockedAccounts(client, sync));
-    this.typists = this.#own(new Typists(client));
-    this.readers = this.#own(new RoomReaders(client, sync));
-    this.presences = this.#own(new Presences(client));
+    this.reads = this.own(new ReadMarks(client));
+    this.blocked = this.own(new BlockedAccounts(client, sync));
+    this.presences = this.own(new Presences(client));
     this.people = new People(client);
-    this.avatars = this.#own(new Avatars(client));
-    this.saved = this.#own(new SavedMessages(client, sync));
+    this.avatars = this.own(new Avatars(client));
     const hasUnsent = () => kept.problem !== undefined && client.outbox().length > 0;
-    this.#own(new NodesOfPage(client, () => hasUnsent() || this.hasUnkept));
+    this.own(new NodesOfPage(client, () => hasUnsent() || this.hasUnkept));
     const onVisibility = () => document.visibilityState === "hidden" && this.reads.hurry();
     document.addEventListener("visibilitychange", onVisibility);
     this.#stops.push(
@@ -123,13 +108,14 @@ export class Chat {
         for (const event of events) {
           if (event.event?.$case === "roomRemoved") this.#purge(event.event.value.roomId);
           if (event.event?.$case === "accountChanged") this.people.update(event.event.value);
-          for (const list of this.#lists) if (roomOf(event) === list.roomId) list.apply(event);
+          for (const list of this.#timelines.values())
+            if (roomOf(event) === list.roomId) list.apply(event);
         }
       }),
       sync.onReset(() => {
         this.#purgeOthers();
         this.people.reset();
-        for (const list of this.#lists) list.reset();
+        for (const list of this.#timelines.values()) list.reset();
       }),
       client.onOutbox((change) => {
         this.outbox.set(client.outbox());
@@ -137,13 +123,12 @@ export class Chat {
         if (change.kind !== "committed") return;
         const { message } = change.result;
         this.#timelines.get(message.roomId)?.add(message);
-        this.#threads.get(threadKey(message.roomId, message.threadRootSeq))?.add(message);
       }),
     );
   }
 
   /** Closes `part` with the chat. */
-  #own<Part extends { close(): void }>(part: Part): Part {
+  own<Part extends { close(): void }>(part: Part): Part {
     this.#stops.push(() => part.close());
     return part;
   }
@@ -158,7 +143,6 @@ export class Chat {
   #purge(roomId: number): void {
     const isOfRoom = (key: string) => key.startsWith(`${roomId}:`);
     this.#timelines.delete(roomId);
-    for (const key of [...this.#threads.keys()]) if (isOfRoom(key)) this.#threads.delete(key);
     for (const [key, uploads] of [...this.#uploads]) {
       if (!isOfRoom(key)) continue;
       uploads.drop();
@@ -174,7 +158,7 @@ export class Chat {
     const present = new Set(this.sync.rooms.getSnapshot().rooms.map(({ id }) => id));
     const known = [
       ...this.#timelines.keys(),
-      ...[...this.#threads.keys(), ...this.#uploads.keys()].map((key) => Number.parseInt(key, 10)),
+      ...[...this.#uploads.keys()].map((key) => Number.parseInt(key, 10)),
       ...roomsOfDrafts(this.scope),
     ];
     for (const roomId of new Set(known)) if (!present.has(roomId)) this.#purge(roomId);
@@ -236,12 +220,9 @@ export class Chat {
     client.onSignedOut(() => void signedOut(t("app.signedOut")));
     await client.start();
     chat = new Chat(signIn, client, sync, cache, outbox);
+    events.onStart(chat);
     sync.start();
     return chat;
-  }
-
-  get #lists(): readonly (Timeline | Thread)[] {
-    return [...this.#timelines.values(), ...this.#threads.values()];
   }
 
   get accountId(): number {
@@ -253,29 +234,11 @@ export class Chat {
     return cached(this.#timelines, roomId, TIMELINES_MAX, () => new Timeline(roomId, this.#source));
   }
 
-  /** Called on every key. */
-  typing(roomId: number): void {
-    if (tellsTyping()) this.client.typing(roomId);
-  }
-
   /** Clears the room's unread mark. If that fails, the next visit tries again. */
   unmark({ id: roomId, markedSeq }: Room): void {
     if (markedSeq === 0) return;
     const options = { deadlineMs: UNMARK_MS_MAX };
     this.client.call("setRoomPreference", { roomId, markedSeq: 0 }, options).catch(() => {});
-  }
-
-  /** Returns the same object while the thread is among the recently opened. */
-  thread(roomId: number, rootSeq: number): Thread {
-    return cached(this.#threads, threadKey(roomId, rootSeq), THREADS_MAX, () => {
-      const inRoom = this.#timelines.get(roomId)?.getSnapshot().messages ?? [];
-      const known = inRoom.filter(
-        ({ seq, threadRootSeq }) => seq === rootSeq || threadRootSeq === rootSeq,
-      );
-      return new Thread(roomId, rootSeq, known, (beforeSeq, limit) =>
-        this.client.call("thread", { roomId, threadRootSeq: rootSeq, beforeSeq, limit }),
-      );
-    });
   }
 
   readonly #source: TimelineSource = {
@@ -305,13 +268,4 @@ export class Chat {
 
 function threadKey(roomId: number, rootSeq: number): string {
   return `${roomId}:${rootSeq}`;
-}
-
-/** Gets or creates an entry, and evicts the least recently used one. */
-function cached<K, V>(map: Map<K, V>, key: K, sizeMax: number, create: () => V): V {
-  const value = map.get(key) ?? create();
-  map.delete(key);
-  const [oldest = key] = map.set(key, value).keys();
-  if (map.size > sizeMax) map.delete(oldest);
-  return value;
 }

@@ -12,10 +12,7 @@ export interface SavedSignIn {
 }
 
 export const SIGN_IN = "parley:sign-in";
-/** The id of the push subscription that this session made. */
-export const OWN_PUSH = "parley:push-id";
 const SERVERS = "parley:servers";
-const TYPING = "parley:typing";
 const DRAFT = "parley:draft:";
 const SERVERS_MAX = 64;
 const PROBE = "parley:probe";
@@ -128,15 +125,6 @@ export function savedServers(): readonly string[] {
 
 export function saveServers(servers: readonly string[]): void {
   write(SERVERS, JSON.stringify(servers.slice(0, SERVERS_MAX)));
-}
-
-/** Whether this browser sends typing indicators. */
-export function tellsTyping(): boolean {
-  return read(TYPING) !== "off";
-}
-
-export function saveTellsTyping(tells: boolean): void {
-  write(TYPING, tells ? undefined : "off");
 }
 
 export function draftKey(scope: string, roomId: number, threadRootSeq: number): string {

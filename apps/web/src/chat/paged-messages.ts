@@ -32,6 +32,11 @@ export abstract class PagedMessages extends Store {
 
   readonly getSnapshot = (): TimelineView => this.view;
 
+  /** Loads until `seq` is among the messages. 0 stands for the newest. */
+  abstract show(seq: number): Promise<void>;
+  abstract loadOlder(): Promise<void>;
+  abstract loadNewer(): Promise<void>;
+
   /** Starts over with the newest messages. */
   protected abstract load(): Promise<void>;
 

@@ -1,12 +1,12 @@
-// All wording must come from the catalogue, or it could not be translated.
+// All wording must come from a catalogue, or it could not be translated.
 import { readdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseAst } from "vite";
 import { expect, test } from "vitest";
-import { english } from "./english.ts";
 
 const SOURCES = fileURLToPath(new URL("../", import.meta.url));
-const FOLDERS = ["chat", "core", "features", "text", "ui"];
+const CATALOGUE = /(?:^|\/)(?:later-|worker-)?texts\.ts$/;
 
 interface Syntax {
   readonly type: string;
@@ -120,24 +120,40 @@ export function literalsIn(source: string): string[] {
   return [...new Set(found)];
 }
 
-function sourcesOf(folder: string): string[] {
-  return readdirSync(`${SOURCES}${folder}`, { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.tsx?$/.test(name) && !/\.test\.tsx?$/.test(name))
-    .map((name) => `${folder}/${name}`);
+const textOf = (file: string) => readFileSync(`${SOURCES}${file}`, "utf8");
+const sources = readdirSync(SOURCES, { recursive: true, encoding: "utf8" }).filter(
+  (name) => /\.tsx?$/.test(name) && !/\.test\.tsx?$/.test(name),
+);
+const catalogues = sources.filter((file) => CATALOGUE.test(file));
+const code = sources.filter((file) => !CATALOGUE.test(file) && file !== "text/english-problems.ts");
+
+/** The keys that a catalogue defines itself, without those that it includes. */
+function keysIn(catalogue: string): string[] {
+  return [...textOf(catalogue).matchAll(/^ +"([\w.]+)":/gm)].map(([, key = ""]) => key);
 }
 
-const files = FOLDERS.flatMap(sourcesOf).filter((file) => !file.startsWith("text/english"));
-
-test.each(files)("%s says nothing but what stands in the catalogue", (file) => {
-  expect(literalsIn(readFileSync(`${SOURCES}${file}`, "utf8"))).toEqual([]);
+test.each(code)("%s says nothing but what stands in a catalogue", (file) => {
+  expect(literalsIn(textOf(file))).toEqual([]);
 });
 
-test("every text of the catalogue is said somewhere", () => {
-  const sources = [...files, "service-worker.ts"];
-  const all = sources.map((file) => readFileSync(`${SOURCES}${file}`, "utf8")).join("\n");
-  // The compiler checks the keys that are made from a `Trouble`'s kind.
-  const keys = Object.keys(english).filter((key) => !key.startsWith("trouble."));
+test.each(catalogues)("every text of %s is said in its folder", (catalogue) => {
+  const folder = catalogue === "text/texts.ts" ? "" : `${dirname(catalogue)}/`;
+  const all = code
+    .filter((file) => file.startsWith(folder))
+    .map(textOf)
+    .join("\n");
+  const keys = keysIn(catalogue);
+  expect(keys.length).toBeGreaterThan(0);
   expect(keys.filter((key) => !all.includes(`"${key}"`))).toEqual([]);
+});
+
+test("no key is put together from pieces, because the build replaces whole ones", () => {
+  expect(code.filter((file) => /\b(?:t|rich)\(\s*`/.test(textOf(file)))).toEqual([]);
+});
+
+test("no two catalogues define one key", () => {
+  const keys = catalogues.flatMap(keysIn);
+  expect(keys.filter((key, at) => keys.indexOf(key) !== at)).toEqual([]);
 });
 
 test("the check sees words, labels, conditions and sentences, and leaves classes and keys alone", () => {

@@ -1,6 +1,6 @@
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { englishProblems } from "./english/problems.ts";
+import { englishProblems } from "./english-problems.ts";
 
 const ERROR = new ParleyError("BANNED", "the words of a server");
 

@@ -1,9 +1,21 @@
 // Error texts load after the page, and an early error waits briefly for them. The fallback is the
 // server's own message.
+
+import type { Reason, Subject } from "@parley/client/browser";
+import { filledIn } from "./catalogue.ts";
 import type { Problem } from "./problems.ts";
-import { filledIn, t } from "./t.ts";
+import { t } from "./texts.ts";
 
 let texts: typeof import("./problems.ts") | undefined;
+
+/** A feature's texts for errors, by reason and subject. `english-problems.ts` names the slots. */
+export type ProblemTexts = Partial<Record<Reason, Partial<Record<Subject, string>>>>;
+
+const ofFeatures: ProblemTexts[] = [];
+
+export function addProblemTexts(more: ProblemTexts): void {
+  ofFeatures.push(more);
+}
 
 /** Never rejects. The next error retries a failed load. */
 export async function loadProblemTexts(): Promise<void> {
@@ -30,7 +42,7 @@ export function sayProblem(cause: unknown, say: (text: string) => void): void {
 export function problemText(cause: unknown): string {
   void loadProblemTexts();
   const problem = isProblem(cause) ? cause : { reason: "INTERNAL", message: messageOf(cause) };
-  const saying = texts?.sayingOf(problem);
+  const saying = texts?.sayingOf(problem, ofFeatures);
   return saying === undefined ? inOwnWords(problem.message) : filledIn(saying.text, saying.values);
 }
 

@@ -2,15 +2,23 @@ import { validatePassword, validateRoomName, validateUsername } from "@parley/ch
 import { ParleyError, REASONS, type Reason, SUBJECTS } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
 import { parseSearch } from "../../../../packages/chat/src/search/query.ts";
-import { englishProblems } from "./english/problems.ts";
-import { loadProblemTexts, problemText } from "./problem-text.ts";
+import * as features from "../features/index.ts";
+import { english as search } from "../features/search/later-texts.ts";
+import { englishProblems } from "./english-problems.ts";
+import { addProblemTexts, loadProblemTexts, problemText } from "./problem-text.ts";
 import { BEYOND_THE_PAGE, PROBLEMS, sayingOf } from "./problems.ts";
 
 const MESSAGE = "The words of a server.";
 const reasons = Object.keys(REASONS) as Reason[];
 const beyond = new Set<string>(BEYOND_THE_PAGE);
 
-beforeAll(loadProblemTexts);
+const later = await Promise.all(Object.values(features).flatMap((one) => one.later?.() ?? []));
+const ofFeatures = later.flatMap(({ additions }) => additions.problems ?? []);
+
+beforeAll(async () => {
+  await loadProblemTexts();
+  for (const texts of ofFeatures) addProblemTexts(texts);
+});
 
 function said(action: () => unknown): string {
   try {
@@ -55,7 +63,8 @@ test("every subject has a text of its own, and every text is said", () => {
   const choices = Object.values(PROBLEMS).map((one) =>
     typeof one === "string" ? { other: one } : one,
   );
-  const subjects = new Set(choices.flatMap((choice) => Object.keys(choice)));
+  const all = [...choices, ...ofFeatures.flatMap((texts) => Object.values(texts))];
+  const subjects = new Set(all.flatMap((choice) => Object.keys(choice)));
   expect([...SUBJECTS].filter((subject) => !subjects.has(subject) && subject !== "room")).toEqual(
     [],
   );
@@ -71,11 +80,11 @@ test("limits, names and delays stand in the text", () => {
   expect(said(() => validateUsername("a b"))).toBe(englishProblems.username);
   expect(said(() => validateUsername("\u0430nn"))).toBe(englishProblems.confusables);
   expect(said(() => parseSearch(""))).toBe("Enter up to 16 words or filters.");
-  expect(said(() => parseSearch('lunch "next'))).toBe(englishProblems.searchQuote);
+  expect(said(() => parseSearch('lunch "next'))).toBe(search["search.badQuote"]);
   expect(said(() => parseSearch("from:"))).toBe("Add a value right after from: with no space.");
   expect(said(() => parseSearch("a*"))).toBe("Type at least 2 letters or numbers before *.");
   expect(said(() => parseSearch("has:nothing"))).toContain("link, file, mention");
-  expect(said(() => parseSearch("before:monday"))).toBe(englishProblems.searchDay);
+  expect(said(() => parseSearch("before:monday"))).toBe(search["search.badDay"]);
   const waiting = (retryAfterMs: number) =>
     problemText(new ParleyError("RATE_LIMITED", MESSAGE, { retryAfterMs }));
   expect(waiting(2_400)).toBe("Too many attempts. Try again in 3 seconds.");

@@ -1,8 +1,9 @@
 // Maps an error's reason and subject to a text. Loaded lazily by problem-text.ts.
 import type { Reason, Subject } from "@parley/client/browser";
-import { englishProblems } from "./english/problems.ts";
+import type { Plural } from "./catalogue.ts";
+import { englishProblems } from "./english-problems.ts";
 import { dateFormat } from "./locale.ts";
-import type { Plural } from "./t.ts";
+import type { ProblemTexts } from "./problem-text.ts";
 
 export type ProblemKey = keyof typeof englishProblems;
 
@@ -39,7 +40,7 @@ export const BEYOND_THE_PAGE = [
 
 type BySubject = Readonly<Partial<Record<Subject, ProblemKey>> & { other: ProblemKey }>;
 
-/** `other` covers any other subject, or none. */
+/** `other` covers any other subject, or none. Features bring the texts of their own subjects. */
 export const PROBLEMS: Readonly<
   Record<Exclude<Reason, (typeof BEYOND_THE_PAGE)[number]>, ProblemKey | BySubject>
 > = {
@@ -54,20 +55,9 @@ export const PROBLEMS: Readonly<
     invisible: "invisible",
     message: "message",
     emoji: "emoji",
-    file: "emptyFile",
     status: "name",
-    avatar: "picture",
     group: "group",
-    status_end: "statusEnd",
     clock: "clock",
-    search: "search",
-    search_quote: "searchQuote",
-    search_word: "searchWord",
-    search_star: "searchStar",
-    search_stars: "searchStars",
-    search_filter: "searchFilter",
-    search_has: "searchHas",
-    search_day: "searchDay",
   },
   TOO_LARGE: {
     other: "tooLarge",
@@ -77,10 +67,6 @@ export const PROBLEMS: Readonly<
     status: "longName",
     message: "tooLong",
     emoji: "tooLong",
-    search: "tooLong",
-    avatar_pixels: "largePicture",
-    file: "largeFile",
-    files: "manyFiles",
   },
   UNKNOWN_OPERATION: "notYet",
   PROTOCOL_VERSION: "otherVersion",
@@ -106,8 +92,8 @@ export const PROBLEMS: Readonly<
   BLOCKED: { other: "blocked", account: "blockedAdding" },
   BANNED: { other: "banned", account: "isBanned" },
   MUTED: { other: "muted", until: "mutedUntil" },
-  ACCOUNT_NOT_FOUND: { other: "noAccount", account: "nobody", search: "nobody", peer: "peerGone" },
-  ROOM_NOT_FOUND: { other: "roomGone", search: "noRoom" },
+  ACCOUNT_NOT_FOUND: { other: "noAccount", account: "nobody", peer: "peerGone" },
+  ROOM_NOT_FOUND: "roomGone",
   MESSAGE_NOT_FOUND: "messageGone",
   FILE_NOT_FOUND: "fileGone",
   VERSION_CONFLICT: "edited",
@@ -119,16 +105,11 @@ export const PROBLEMS: Readonly<
   DIRECT_ROOM: "direct",
   LIMIT_REACHED: {
     other: "limit",
-    pins: "pins",
     emoji: "manyEmoji",
     reactions: "reactions",
-    unsent_files: "unsentFiles",
-    own_files: "ownFiles",
-    all_files: "allFiles",
     rooms: "rooms",
     members: "members",
     invites: "invites",
-    saved: "saved",
     groups: "groups",
     blocks: "blocks",
     outbox: "outbox",
@@ -169,7 +150,10 @@ export interface Saying {
 }
 
 /** Undefined if the page has no text for it. */
-export function sayingOf(problem: Problem): Saying | undefined {
+export function sayingOf(
+  problem: Problem,
+  ofFeatures: readonly ProblemTexts[] = [],
+): Saying | undefined {
   const { reason, message, subject = "", limit = 0, named = "", retryAfterMs = 0 } = problem;
   if (reason === "INTERNAL" && UNKNOWN_REASON.test(message)) return undefined;
   const found = own(PROBLEMS, reason);
@@ -182,8 +166,9 @@ export function sayingOf(problem: Problem): Saying | undefined {
     ...(subject === "until" && limit > 0 && limit <= LATEST_MS && { when: moment(limit) }),
     count: Math.max(1, Math.ceil(retryAfterMs / 1000)),
   };
-  const text = englishProblems[own(choice, subject) ?? choice.other];
-  // An older server's errors carry no values.
+  const [ofFeature] = ofFeatures.flatMap((texts) => own(own(texts, reason) ?? {}, subject) ?? []);
+  const text = ofFeature ?? englishProblems[own(choice, subject) ?? choice.other];
+  // An error may lack a value that its text needs, or have one that can't be shown.
   return { text: canFill(text, values) ? text : englishProblems[choice.other], values };
 }
 

@@ -1,6 +1,6 @@
 // Confines a rendering error to one part of the page. React logs it.
 import { Component, type PropsWithChildren, type ReactNode } from "react";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { useStore } from "./hooks.ts";
 import { type Closable, Modal } from "./modal.tsx";
 import { PrimaryButton } from "./parts.tsx";

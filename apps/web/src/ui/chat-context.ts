@@ -1,11 +1,8 @@
 import {
   type Account,
-  LIMITS,
   type Message,
   mayNotWrite,
   type ParleyClient,
-  PEOPLE_SINCE,
-  type Reader,
   type Room,
   type RoomList,
 } from "@parley/client/browser";
@@ -55,30 +52,12 @@ export function useAccount(accountId: number, loaded?: Account): Account | undef
   return useSyncExternalStore(people.subscribe, () => people.accountOf(accountId, loaded));
 }
 
-export function useIsSaved({ id }: Message): boolean {
-  const { saved } = useChat();
-  return useSyncExternalStore(saved.subscribe, () => saved.getSnapshot().has(id));
-}
-
 /** Follows the client's state. `select` must return the same value until that changes. */
 export function useClient<T>(select: (client: ParleyClient) => T): T {
   const { client } = useChat();
   const subscribe = useCallback((listener: () => void) => client.onState(listener), [client]);
   const get = () => select(client);
   return useSyncExternalStore(subscribe, get, get);
-}
-
-/** Whether the servers have pictures, status and saved messages. Assumed until one answers. */
-export function useIsUpgraded(): boolean {
-  return useClient((client) => client.cluster === undefined || client.stateVersion >= PEOPLE_SINCE);
-}
-
-/** Read receipts, which only small rooms have. */
-export function useReaders({ id, memberCount }: Room): readonly Reader[] {
-  const { readers } = useChat();
-  const isSmall = memberCount <= LIMITS.receiptMembersMax;
-  useEffect(() => (isSmall ? readers.watch(id) : undefined), [readers, id, isSmall]);
-  return useSyncExternalStore(readers.subscribe, () => readers.of(id));
 }
 
 /** Whether an admin has muted the user. Re-renders when the mute expires. */

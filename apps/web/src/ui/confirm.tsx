@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { Modal } from "./modal.tsx";
 import { Button } from "./parts.tsx";
 

@@ -2,7 +2,7 @@
 // selecting the text.
 import { useState } from "react";
 import { keyNames } from "../text/keys.ts";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { Button } from "./parts.tsx";
 
 interface CopyButtonProps {

@@ -5,8 +5,9 @@ import {
   RoomVisibility,
   unreadOf as unreadInAll,
 } from "@parley/client/browser";
+import { isolated } from "../text/catalogue.ts";
 import { dateFormat } from "../text/locale.ts";
-import { isolated, t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 
 export const HOUR_MS = 60 * 60 * 1000;
 export const DAY_MS = 24 * HOUR_MS;
@@ -96,7 +97,7 @@ export function isDirect(room: Room): boolean {
   return room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
 }
 
-/** A group's `peer` is only a stand-in for older clients. */
+/** A group's `peer` is only a stand-in, for programs that know no groups. */
 export const peerOf = (room: Room) => (room.group ? undefined : room.peer);
 export const isRoomAdmin = (room: Room) => !isDirect(room) && room.role >= RoomRole.ROOM_ROLE_ADMIN;
 export const isRoomOwner = (room: Room) => room.role === RoomRole.ROOM_ROLE_OWNER;

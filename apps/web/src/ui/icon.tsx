@@ -10,7 +10,6 @@ const OUTLINES = {
   bellOff: "M6.5 16v-5a5.5 5.5 0 0 1 11 0v5l1.5 2h-14zM10 21h4M4 4l16 16",
   block: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM6 6l12 12",
   bold: "M7 12h7a3.5 3.5 0 0 1 0 7H7V5h6a3.5 3.5 0 0 1 0 7",
-  bookmark: "M6.5 4h11v16L12 16l-5.5 4z",
   browse: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM15.5 8.5l-2 5-5 2 2-5z",
   check: "M5 12.5l4.5 4.5L19 7",
   checkAll: "M2.5 12.5l4.5 4.5L16 7M12 16l1 1 9-10",
@@ -37,7 +36,6 @@ const OUTLINES = {
   numberedList: "M11 6h9M11 12h9M11 18h9M4 5.5l2-1V10M4 15c1-2 4-.5 2.5 1.5L4 19.5h3.5",
   people:
     "M9 4a3.5 3.5 0 1 0 0 7 3.5 3.5 0 0 0 0-7zM2.5 20c0-3.5 2.5-6 6.5-6s6.5 2.5 6.5 6M15.5 4.3a3.5 3.5 0 0 1 0 6.4M18 14.5c2.2.8 3.5 2.8 3.5 5.5",
-  pin: "M8.5 3.5h7L14.5 10l3 3.5v1.5h-11v-1.5l3-3.5zM12 15v6",
   plus: "M12 5v14M5 12h14",
   quote: "M5 5v14M10 7h10M10 12h10M10 17h6",
   react:
@@ -58,12 +56,15 @@ const OUTLINES = {
   zoomOut: "M10.5 4a6.5 6.5 0 1 0 0 13 6.5 6.5 0 0 0 0-13zM20 20l-4.8-4.8M8 10.5h5",
 } as const;
 
-export type IconName = keyof typeof OUTLINES;
+/** One of the icons above, or one that a feature draws on the same grid. */
+export type IconName = keyof typeof OUTLINES | { readonly name: string; readonly outline: string };
 
-export function Icon({ name }: { readonly name: IconName }) {
+export function Icon({ name: icon }: { readonly name: IconName }) {
+  const { name, outline } =
+    typeof icon === "string" ? { name: icon, outline: OUTLINES[icon] } : icon;
   return (
     <svg className="icon" data-icon={name} viewBox="0 0 24 24" aria-hidden="true">
-      <path d={OUTLINES[name]} />
+      <path d={outline} />
     </svg>
   );
 }

@@ -15,3 +15,8 @@ export function arrowStep({ key }: { readonly key: string }): number {
 export function isComposing(event: KeyboardEvent | globalThis.KeyboardEvent): boolean {
   return ("nativeEvent" in event ? event.nativeEvent : event).isComposing || event.keyCode === 229;
 }
+
+/** Whether Ctrl is held, or ⌘ on a Mac. */
+export function hasCtrl({ ctrlKey, metaKey }: globalThis.KeyboardEvent): boolean {
+  return ctrlKey || metaKey;
+}

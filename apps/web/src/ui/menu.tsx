@@ -1,4 +1,10 @@
-import { type ComponentProps, type MouseEvent, type PropsWithChildren, useState } from "react";
+import {
+  type ComponentProps,
+  type MouseEvent,
+  type PropsWithChildren,
+  type ReactElement,
+  useState,
+} from "react";
 import { IconButton, type IconName } from "./icon.tsx";
 import { lazyPart } from "./lazy.tsx";
 import type { PopupProps } from "./popover.tsx";
@@ -16,7 +22,8 @@ export interface MenuItem {
 
 /** `children` go above the items. */
 export interface MenuContent extends PropsWithChildren {
-  readonly items: readonly (MenuItem | false | undefined)[];
+  /** An element draws its own `MenuEntry`s, and needs a key. */
+  readonly items: readonly (MenuItem | ReactElement | false | undefined)[];
 }
 
 /** An open menu without a button, as after a long press. On phones it is a sheet. */

@@ -3,7 +3,7 @@
 import type { Room } from "@parley/client/browser";
 import * as Dialog from "@radix-ui/react-dialog";
 import { type KeyboardEvent, type ReactNode, useEffect } from "react";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { IconButton } from "./icon.tsx";
 import { isComposing } from "./keyboard.ts";
 import { useCloseOnBack } from "./route.ts";

@@ -1,5 +1,5 @@
 import type { ComponentProps, PropsWithChildren } from "react";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { Icon, type IconName } from "./icon.tsx";
 
 type ButtonProps = ComponentProps<"button"> & { readonly label: string; readonly icon?: IconName };

@@ -11,8 +11,8 @@ import {
 } from "react";
 import { createPortal, flushSync } from "react-dom";
 import { direction } from "../text/locale.ts";
-import { Icon } from "./icon.tsx";
-import type { MenuContent, MenuItem } from "./menu.tsx";
+import type { MenuContent } from "./menu.tsx";
+import { CloseContext, MenuEntry } from "./menu-entry.tsx";
 import { focusFirst } from "./modal.tsx";
 import { defaultAnchor, type PopupProps } from "./popover.tsx";
 import { useCloseOnBack } from "./route.ts";
@@ -110,27 +110,12 @@ export function MenuPopup({ items, children, className = "", ...props }: MenuCon
         {...content}
       >
         {children}
-        {items.map((item) => item && <Item key={item.label} {...item} close={close} />)}
+        <CloseContext value={close}>
+          {items.map((item) =>
+            item && "label" in item ? <MenuEntry key={item.label} {...item} /> : item,
+          )}
+        </CloseContext>
       </RadixMenu.Content>
     </RadixMenu.Root>,
-  );
-}
-
-function Item(props: MenuItem & { readonly close: () => void }) {
-  const { label, icon, isDanger, isChecked, startsGroup, onSelect, close } = props;
-  const choice = isChecked !== undefined && { role: "menuitemradio", "aria-checked": isChecked };
-  const select = () => {
-    close();
-    onSelect();
-  };
-  return (
-    <>
-      {startsGroup && <RadixMenu.Separator />}
-      <RadixMenu.Item className="menu-item" data-danger={isDanger} onSelect={select} {...choice}>
-        {icon && <Icon name={icon} />}
-        <span className="spacer">{label}</span>
-        {isChecked && <Icon name="check" />}
-      </RadixMenu.Item>
-    </>
   );
 }

@@ -1,5 +1,5 @@
 import { LIMITS } from "@parley/client/browser";
-import { t } from "../text/t.ts";
+import { t } from "../text/texts.ts";
 import { CopyButton } from "./copy-button.tsx";
 
 /** In UTF-16 units. Far longer text takes browsers minutes to lay out. */
@@ -20,7 +20,7 @@ export function TextsToCopy({ texts, label }: TextsToCopyProps) {
       <textarea readOnly rows={6} aria-label={label} value={texts.map(shown).join("\n\n")} />
       <CopyButton
         text={texts.join("\n\n")}
-        label={t("leftovers.copyAll")}
+        label={t("copy.all")}
         shownIn={(button) => button.parentElement?.querySelector("textarea")}
       />
     </>

@@ -1,7 +1,6 @@
 // Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
 import type { Account } from "@parley/client/browser";
 import { type ReactNode, useEffect, useState, useSyncExternalStore } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { emojiFinder } from "../../ui/emoji/emoji.ts";
 import { isDirect, personName, plainName } from "../../ui/format.ts";
@@ -9,9 +8,10 @@ import { useLoaded, useWindowEvent } from "../../ui/hooks.ts";
 import { Listbox, useListbox } from "../../ui/listbox.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { usePeopleNamed } from "../people/find-people.ts";
-import { COMMANDS, usageOf } from "./commands.tsx";
+import { usageOf, useCommands } from "./commands.tsx";
 import { edit } from "./edits.ts";
 import { keepFocus } from "./format-bar.tsx";
+import { t } from "./later-texts.ts";
 import { matching, tokenOf } from "./suggest.ts";
 import type { FieldKey, FieldRef } from "./text-field.tsx";
 
@@ -100,6 +100,7 @@ function offerOf(person: Account): Offer {
 /** A command may name people outside the room. */
 function useOffers(roomId: number, token: string, isCommand: boolean): readonly Offer[] {
   const { people, sync } = useChat();
+  const commands = useCommands();
   const [sign, typed] = [token[0], token.slice(1)];
   const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
   const others = usePeopleNamed(isCommand && sign === "@" ? typed : "").people;
@@ -124,7 +125,7 @@ function useOffers(roomId: number, token: string, isCommand: boolean): readonly 
     }
     case "/":
       return best(
-        COMMANDS.map((one) => ({ word: `/${one.name}`, name: usageOf(one), hint: t(one.about) })),
+        commands.map((one) => ({ word: `/${one.name}`, name: usageOf(one), hint: one.about })),
       );
     case ":":
       return (findEmoji?.(typed.toLowerCase()) ?? []).map(({ emoji, names }) => {

@@ -1,15 +1,16 @@
 import { type ChangeEvent, type SyntheticEvent, useEffect, useRef } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { isDirect, roomName } from "../../ui/format.ts";
 import { useIsPhone } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
+import { installedFeatures } from "../additions.tsx";
 import { useDraft } from "./draft.ts";
 import { useDroppedFiles } from "./drops.ts";
 import { Notices } from "./notices.tsx";
 import { useSubmit } from "./sending.ts";
 import { type FieldKey, TextField } from "./text-field.tsx";
+import { t } from "./texts.ts";
 import type { Writing } from "./writing.ts";
 
 const UploadList = lazyPart(async () => (await import("./upload-list.tsx")).UploadList);
@@ -57,7 +58,8 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         placeholder={short || label}
         onChange={({ target }) => {
           draft.change(target.value);
-          if (!isMuted && /^\s*[^\s/]/.test(target.value)) chat.typing(room.id);
+          if (isMuted || !/^\s*[^\s/]/.test(target.value)) return;
+          for (const { onType } of installedFeatures()) onType?.(chat, room.id);
         }}
         onKey={onKey}
         onEnter={submit}

@@ -3,9 +3,9 @@ import { useState } from "react";
 import { savedDraft } from "../../chat/local-storage.ts";
 import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
 import { sayProblem } from "../../text/problem-text.ts";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { tooLongText } from "../../ui/format.ts";
+import { t } from "./texts.ts";
 import type { Writing } from "./writing.ts";
 
 export type Draft = ReturnType<typeof useDraft>;

@@ -1,10 +1,10 @@
 import { type KeyboardEvent, type MouseEvent, useState } from "react";
 import { keyNames } from "../../text/keys.ts";
 import { direction } from "../../text/locale.ts";
-import { t } from "../../text/t.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { edit } from "./edits.ts";
 import { FORMATS } from "./formats.ts";
+import { t } from "./later-texts.ts";
 import type { FieldKey, FieldRef } from "./text-field.tsx";
 
 const BUTTONS = [

@@ -1,12 +1,12 @@
 // Text that is too long for a message can go as a file.
 import { LIMITS } from "@parley/client/browser";
 import { useMemo } from "react";
-import { t } from "../../text/t.ts";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { bytesOf } from "../../ui/format.ts";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
 import type { Draft } from "./draft.ts";
 import { edit } from "./edits.ts";
+import { t } from "./later-texts.ts";
 
 const NEWLINE = 0x0a;
 const isContinuation = (byte = 0) => (byte & 0xc0) === 0x80;

@@ -1,12 +1,12 @@
 import { LIMITS, type Message } from "@parley/client/browser";
 import { useEffect, useRef, useState } from "react";
-import { rich, t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { tooLongText } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { wordsOf } from "../../ui/markdown/markdown.tsx";
 import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
+import { rich, t } from "./later-texts.ts";
 import { type FieldKey, TextField } from "./text-field.tsx";
 
 interface MessageEditorProps {

@@ -1,10 +1,10 @@
-import { rich, t } from "../../text/t.ts";
 import { serverNowMs, useAuthor, useChat } from "../../ui/chat-context.ts";
 import { mutedText, plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { summaryOf } from "../../ui/markdown/markdown.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import type { Draft } from "./draft.ts";
+import { rich, t } from "./texts.ts";
 import type { Writing } from "./writing.ts";
 
 const LongText = lazyPart(

@@ -1,6 +1,5 @@
 // Everything that helps with typing. It listens to the field, so a plain key renders none of it.
 import { memo, type Ref, useEffect, useImperativeHandle, useRef, useState } from "react";
-import { t } from "../../text/t.ts";
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { IconButton } from "../../ui/icon.tsx";
@@ -10,6 +9,7 @@ import { useCompletion } from "./completion.tsx";
 import { asBlock, type Change, edit, type Selected } from "./edits.ts";
 import { FormatBar, onFormatKey } from "./format-bar.tsx";
 import { continueList } from "./formats.ts";
+import { t } from "./later-texts.ts";
 import type { FieldHandlers, FieldRef } from "./text-field.tsx";
 
 interface ToolsProps {

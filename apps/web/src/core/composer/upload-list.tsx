@@ -2,11 +2,11 @@ import { LIMITS } from "@parley/client/browser";
 import { memo, useEffect, useState } from "react";
 import { pictureOf } from "../../chat/pictures.ts";
 import type { Upload, Uploads } from "../../chat/uploads.ts";
-import { t } from "../../text/t.ts";
 import { fileSize, plainName } from "../../ui/format.ts";
 import { useLoaded, useProblemText, useStore } from "../../ui/hooks.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 
 /** A picture states its size within this many bytes. */
 const HEADER_BYTES_MAX = 1024 * 1024;

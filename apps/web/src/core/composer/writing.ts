@@ -1,13 +1,20 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { type RefObject, useEffect, useMemo, useState } from "react";
 import { savedDraft } from "../../chat/local-storage.ts";
+import type { PagedMessages, TimelineView } from "../../chat/paged-messages.ts";
 import { useChat } from "../../ui/chat-context.ts";
-import type { Place } from "../messages/place.ts";
+import type { ListPlace } from "../feature.ts";
 
 export type Writing = ReturnType<typeof useWriting>;
 
+/** The list of messages above the composer. */
+interface WrittenTo extends ListPlace {
+  readonly source: PagedMessages;
+  readonly view: TimelineView;
+}
+
 /** What a composer is replying to, and the `acts` that change it. */
-export function useWriting(place: Place, field: RefObject<HTMLTextAreaElement | null>) {
+export function useWriting(place: WrittenTo, field: RefObject<HTMLTextAreaElement | null>) {
   const { room, threadRootSeq, source } = place;
   const { subjects, scope } = useChat();
   const [replying, show] = useState(() => subjects.replyOf(room.id, threadRootSeq));

@@ -1,10 +1,9 @@
 // A message list with its composer, for a room or a thread.
 import { useState } from "react";
-import { TypingLine } from "../../features/typing/typing-line.tsx";
-import { t } from "../../text/t.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Alert } from "../../ui/parts.tsx";
+import { Added } from "../additions.tsx";
 import { Composer } from "../composer/composer.tsx";
 import { useWriting, type Writing } from "../composer/writing.ts";
 import { useMessageActs } from "./message-acts.ts";
@@ -15,12 +14,13 @@ import { stillSelected } from "./selection.ts";
 const MessagePopup = lazyPart(async () => (await import("./message-menu.tsx")).MessagePopup);
 const SelectionBar = lazyPart(async () => (await import("./selection-bar.tsx")).SelectionBar);
 
-interface ConversationProps extends Place, Pick<ListProps, "empty" | "children"> {
+interface ConversationProps extends Place, Pick<ListProps, "empty"> {
   readonly field: Writing["field"];
-  readonly isClosed?: boolean;
+  /** Why nobody can write here. It replaces the composer. */
+  readonly whyClosed?: string | undefined;
 }
 
-export function Conversation({ field, isClosed, ...place }: ConversationProps) {
+export function Conversation({ field, whyClosed, ...place }: ConversationProps) {
   const { room, threadRootSeq, view } = place;
   const { run, problem, dismiss } = useAction();
   const writing = useWriting(place, field);
@@ -41,7 +41,7 @@ export function Conversation({ field, isClosed, ...place }: ConversationProps) {
         activeSeq={popup?.message.seq}
         acts={acts}
       >
-        {place.children}
+        <Added to="overMessages" room={room} threadRootSeq={threadRootSeq} />
         {notice !== "" && (
           <p className="float toast" role="status" onAnimationEnd={() => setNotice("")}>
             {notice}
@@ -49,13 +49,20 @@ export function Conversation({ field, isClosed, ...place }: ConversationProps) {
         )}
       </MessageList>
       {popup && (
-        <MessagePopup {...popup} acts={acts} run={run} onNotice={setNotice} onClose={closePopup} />
+        <MessagePopup
+          {...popup}
+          room={room}
+          acts={acts}
+          run={run}
+          onNotice={setNotice}
+          onClose={closePopup}
+        />
       )}
-      {threadRootSeq === 0 && <TypingLine roomId={room.id} />}
+      <Added to="underMessages" room={room} threadRootSeq={threadRootSeq} />
       {seqs && <SelectionBar roomId={room.id} seqs={seqs} onDone={stopSelecting} />}
       <Alert text={problem} onDismiss={dismiss} />
-      {isClosed ? (
-        <p className="empty">{t("thread.over")}</p>
+      {whyClosed ? (
+        <p className="empty">{whyClosed}</p>
       ) : (
         <Composer key={writing.key} writing={writing} onEditLast={acts.editLast} />
       )}

@@ -1,7 +1,6 @@
 // A message outside its room: found, pinned or saved.
 import type { Message } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
-import { t } from "../../text/t.ts";
 import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { clockTime, dayName, isDirect, roomName } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
@@ -10,6 +9,7 @@ import type { Closable } from "../../ui/modal.tsx";
 import { goToMessage } from "../../ui/route.ts";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
+import { t } from "./later-texts.ts";
 
 export function Excerpt({ message, children }: PropsWithChildren<{ readonly message: Message }>) {
   const chat = useChat();

@@ -1,11 +1,11 @@
 import type { OutboxItem } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { savedDraft } from "../../chat/local-storage.ts";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { useProblemText } from "../../ui/hooks.ts";
 import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 
 interface FailedActsProps {
   readonly item: OutboxItem;

@@ -1,7 +1,7 @@
 import { type FocusEvent, type PropsWithChildren, useRef, useState } from "react";
 import { flushSync } from "react-dom";
-import { t } from "../../text/t.ts";
 import { QuietButton } from "../../ui/parts.tsx";
+import { t } from "./texts.ts";
 
 const LINES_MAX = 24;
 /** About what fits on a line of a wide screen. */

@@ -1,12 +1,12 @@
 // The floating buttons that jump to the latest message, and to where the user left off.
 import { followedThread } from "@parley/client/browser";
 import { useEffect, useMemo, useRef, useState } from "react";
-import { t } from "../../text/t.ts";
 import { Button } from "../../ui/parts.tsx";
 import { goTo } from "../../ui/route.ts";
 import type { ListProps } from "./message-list.tsx";
 import type { Row } from "./rows.ts";
 import type { useScrolling } from "./scrolling.ts";
+import { t } from "./texts.ts";
 
 interface JumpsProps extends ListProps, ReturnType<typeof useScrolling> {
   readonly rows: readonly Row[];

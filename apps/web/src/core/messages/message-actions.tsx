@@ -1,13 +1,14 @@
 // The toolbar on a hovered or focused message.
 import type { Message } from "@parley/client/browser";
 import type { ComponentProps, MouseEvent } from "react";
-import { type PlainKey, t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { IconButton, type IconName } from "../../ui/icon.tsx";
 import { Button } from "../../ui/parts.tsx";
-import { goTo } from "../../ui/route.ts";
+import { useAdded } from "../additions.tsx";
+import type { MessageTool } from "../feature.ts";
 import type { MessageActs } from "./message-acts.ts";
 import { isGiven } from "./reactions.tsx";
+import { t } from "./texts.ts";
 
 const PALETTE = ["👍", "❤️", "🎉"] as const;
 
@@ -17,10 +18,12 @@ export interface ActionProps {
 }
 
 export function MessageActions({ message, tabIndex, acts }: ActionProps & { tabIndex: 0 | -1 }) {
-  const button = (icon: IconName, key: PlainKey, onClick: (event: MouseEvent) => void) => (
+  const tools = useTools(acts);
+  const button = (icon: IconName, label: string, onClick: (event: MouseEvent) => void) => (
     <IconButton
+      key={label}
       icon={icon}
-      label={t(key)}
+      label={label}
       tabIndex={tabIndex}
       aria-haspopup={icon === "more" ? "menu" : undefined}
       onClick={onClick}
@@ -29,15 +32,21 @@ export function MessageActions({ message, tabIndex, acts }: ActionProps & { tabI
   return (
     <div className="actions">
       <QuickReactions message={message} acts={acts} tabIndex={tabIndex} />
-      {button("react", "message.reactOther", (event) =>
+      {button("react", t("message.reactOther"), (event) =>
         acts.open("emoji", message, event.currentTarget),
       )}
-      {button("reply", "message.reply", () => acts.reply(message))}
-      {acts.isInRoom &&
-        button("thread", "message.thread", () => goTo(message.roomId, 0, message.seq))}
-      {button("more", "message.more", (event) => acts.open("menu", message, event.currentTarget))}
+      {button("reply", t("message.reply"), () => acts.reply(message))}
+      {tools.map(({ icon, label, run }) => button(icon, label, () => run(message)))}
+      {button("more", t("message.more"), (event) =>
+        acts.open("menu", message, event.currentTarget),
+      )}
     </div>
   );
+}
+
+/** The buttons that features add to the toolbar. */
+export function useTools({ isInRoom }: MessageActs): readonly MessageTool[] {
+  return useAdded("messageTools").filter(({ isInThreads }) => isInRoom || isInThreads);
 }
 
 export function QuickReactions({ message, acts, ...rest }: ActionProps & ComponentProps<"button">) {

@@ -1,7 +1,7 @@
 import type { Message } from "@parley/client/browser";
 import { useMemo, useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
-import { isDirect, isRoomAdmin } from "../../ui/format.ts";
+import { isRoomAdmin } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
 import type { Writing } from "../composer/writing.ts";
 import type { Place } from "./place.ts";
@@ -28,13 +28,11 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
     () => listed(source, isInRoom).findLast((one) => subjects.editOf(one))?.seq,
   );
   const isAdmin = isRoomAdmin(room);
-  const mayPin = isDirect(room) || isAdmin;
   const acts = useMemo(() => {
     const mayRemove = (one: Message) => !one.deleted && (isAdmin || one.authorId === accountId);
     return {
       ...writing,
       isInRoom,
-      mayPin,
       mayRemove,
       open: (kind: Popup["kind"], message: Message, anchor: Element) =>
         setPopup({ kind, message, anchor }),
@@ -58,7 +56,7 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
         );
       },
     };
-  }, [client, accountId, source, isInRoom, isAdmin, mayPin, writing, field, run]);
+  }, [client, accountId, source, isInRoom, isAdmin, writing, field, run]);
   const closePopup = () => setPopup(undefined);
   return {
     acts,

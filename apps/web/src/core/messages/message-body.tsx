@@ -1,21 +1,19 @@
 import type { Message } from "@parley/client/browser";
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
-import { Attachments } from "../../features/files/attachments.tsx";
-import { t } from "../../text/t.ts";
-import { useAuthor, useBlocked, useChat, useIsSaved } from "../../ui/chat-context.ts";
+import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
-import { Icon } from "../../ui/icon.tsx";
 import { Markdown, summaryOf } from "../../ui/markdown/markdown.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
 import { linkTo } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
 import { useName } from "../people/names.tsx";
 import { Folded } from "./folded.tsx";
 import { referencesIn } from "./references.tsx";
+import { t } from "./texts.ts";
 
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
-  const { body, deleted, pinned } = message;
+  const { body, deleted } = message;
   const [isShown, setIsShown] = useState(false);
-  const isSaved = useIsSaved(message);
   const newProse = useCallback(() => referencesIn(message), [message]);
   return (
     <div className="body" dir="auto">
@@ -31,21 +29,10 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
           <Folded text={body}>
             <Markdown text={body} newProse={newProse} />
           </Folded>
-          <Attachments files={message.attachments} />
+          <Added to="attachments" files={message.attachments} />
         </>
       )}
-      {pinned && !deleted && (
-        <small className="pinned">
-          <Icon name="pin" />
-          {t("message.pinned")}
-        </small>
-      )}
-      {isSaved && !deleted && (
-        <small className="saved">
-          <Icon name="bookmark" />
-          {t("saved.mark")}
-        </small>
-      )}
+      {!deleted && <Added to="messageMarks" message={message} />}
       {message.version > 0 && !deleted && (
         <small className="edited" title={fullTime(message.editedAtMs)}>
           {t("message.edited")}

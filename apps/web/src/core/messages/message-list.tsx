@@ -7,15 +7,15 @@ import {
   useMemo,
   useState,
 } from "react";
-import { t } from "../../text/t.ts";
 import { Boundary } from "../../ui/boundary.tsx";
 import { useChat, useOutbox } from "../../ui/chat-context.ts";
 import { roomName } from "../../ui/format.ts";
-import { isTyping } from "../../ui/keyboard.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
+import { added } from "../additions.tsx";
 import { Jumps } from "./jumps.tsx";
+import { ListedContext } from "./listed.ts";
 import type { MessageActs } from "./message-acts.ts";
 import { stepsToMessage } from "./message-keys.ts";
 import type { Place } from "./place.ts";
@@ -23,6 +23,7 @@ import { useLooking, useMissed, useReadMark } from "./reading.ts";
 import { RowView, useRowContext } from "./row-view.tsx";
 import { rowsOf } from "./rows.ts";
 import { useScrolling } from "./scrolling.ts";
+import { t } from "./texts.ts";
 import { useWheelAround } from "./wheel.ts";
 
 const Copying = lazyPart(async () => (await import("./copying.tsx")).Copying);
@@ -53,13 +54,18 @@ export function MessageList(props: ListProps) {
   const isRead = isFollowing && isSeen;
   useReadMark({ room, threadRootSeq, messages, isFollowing, isRead });
   useMissed({ messages, isLooking, isRead, markedSeq, onMissed: setMissedFrom });
-  const context = useRowContext(props, messages);
+  const context = useRowContext(props);
+  const { atEnd } = view;
+  const listed = useMemo(
+    () => ({ room, threadRootSeq, messages, atEnd }),
+    [room, threadRootSeq, messages, atEnd],
+  );
   const items = list.getVirtualItems();
   const name = roomName(room, accountId);
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const isSearch = event.key === "/" && !isTyping(event.target);
-    if (isSearch || stepsToMessage(event)) event.preventDefault();
-    if (isSearch && threadRootSeq === 0) open("search-here");
+    const shortcut = added("listShortcuts").find(({ matches }) => matches(event.nativeEvent));
+    if (shortcut || stepsToMessage(event)) event.preventDefault();
+    shortcut?.run(open, listed);
   };
   return (
     <div className="messages">
@@ -80,11 +86,13 @@ export function MessageList(props: ListProps) {
         </Alert>
         <div className="all" style={{ height: list.getTotalSize() }}>
           <div style={{ transform: `translateY(${items[0]?.start ?? 0}px)` }}>
-            {items.map(({ key, index }) => (
-              <div key={key} data-key={key} data-index={index} ref={list.measureElement}>
-                <Boundary>{rows[index] && <RowView row={rows[index]} {...context} />}</Boundary>
-              </div>
-            ))}
+            <ListedContext value={listed}>
+              {items.map(({ key, index }) => (
+                <div key={key} data-key={key} data-index={index} ref={list.measureElement}>
+                  <Boundary>{rows[index] && <RowView row={rows[index]} {...context} />}</Boundary>
+                </div>
+              ))}
+            </ListedContext>
           </div>
         </div>
       </div>

@@ -1,8 +1,6 @@
-import type { Message } from "@parley/client/browser";
+import type { Message, Room } from "@parley/client/browser";
 import { useSyncExternalStore } from "react";
-import { ForwardDialog } from "../../features/forward/forward-dialog.tsx";
-import { type PlainKey, t } from "../../text/t.ts";
-import { useChat, useIsSaved, useIsUpgraded } from "../../ui/chat-context.ts";
+import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { isCopied } from "../../ui/copy-button.tsx";
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
@@ -11,12 +9,14 @@ import type { IconName } from "../../ui/icon.tsx";
 import { wordsOf } from "../../ui/markdown/markdown.tsx";
 import { MenuPopup } from "../../ui/menu.tsx";
 import type { Closable } from "../../ui/modal.tsx";
-import { useOpenDialog } from "../../ui/open-dialog.ts";
-import { goTo, pathOf } from "../../ui/route.ts";
-import { type ActionProps, QuickReactions } from "./message-actions.tsx";
+import { pathOf } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
+import { type PlainKey, t } from "./later-texts.ts";
+import { type ActionProps, QuickReactions, useTools } from "./message-actions.tsx";
 import type { Popup } from "./message-acts.ts";
 
 interface MessagePopupProps extends Popup, ActionProps, Closable {
+  readonly room: Room;
   readonly run: Run;
   readonly onNotice: (text: string) => void;
 }
@@ -41,12 +41,10 @@ export function MessagePopup(props: MessagePopupProps) {
   );
 }
 
-function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupProps) {
+function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessagePopupProps) {
   const { client, accountId } = useChat();
-  const open = useOpenDialog();
-  const { roomId, seq, threadRootSeq: thread, body, pinned } = message;
-  const isSaved = useIsSaved(message);
-  const isUpgraded = useIsUpgraded();
+  const tools = useTools(acts);
+  const { roomId, seq, threadRootSeq: thread, body } = message;
   const path = pathOf({ roomId, seq, thread });
   const [isSheet, mayRemove] = [kind === "sheet", acts.mayRemove(message)];
   const item = (icon: IconName, key: PlainKey, onSelect: () => unknown) => ({
@@ -56,10 +54,7 @@ function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupPr
   });
   const copy = async (text: string) =>
     onNotice(t((await isCopied(text)) ? "copy.done" : "copy.failed"));
-  const forward = () =>
-    open(({ onClose }) => <ForwardDialog message={message} path={path} onClose={onClose} />);
-  const pin = () => run(() => client.call("pin", { roomId, seq, pinned: !pinned }));
-  const save = () => run(() => client.call("saveMessage", { roomId, seq, saved: !isSaved }));
+
   const markUnread = () => run(() => client.call("setRoomPreference", { roomId, markedSeq: seq }));
   const remove = async () =>
     (await confirm({
@@ -70,13 +65,11 @@ function useItems({ kind, message, anchor, acts, run, onNotice }: MessagePopupPr
   return [
     isSheet && item("react", "message.reactOther", () => acts.open("emoji", message, anchor)),
     isSheet && item("reply", "message.reply", () => acts.reply(message)),
-    isSheet && acts.isInRoom && item("thread", "message.thread", () => goTo(roomId, 0, seq)),
+    ...(isSheet ? tools : []).map((tool) => ({ ...tool, onSelect: () => tool.run(message) })),
     message.authorId === accountId && item("edit", "message.edit", () => acts.edit(message)),
     body !== "" && item("copy", "message.copyText", () => copy(body)),
     item("link", "message.copyLink", () => copy(location.origin + path)),
-    item("forward", "message.forward", forward),
-    isUpgraded && item("bookmark", isSaved ? "saved.remove" : "saved.add", save),
-    acts.mayPin && item("pin", pinned ? "message.unpin" : "message.pin", pin),
+    <Added key="added" to="messageMenu" message={message} room={room} run={run} />,
     acts.isInRoom && item("unread", "message.markUnread", markUnread),
     acts.isInRoom && mayRemove && item("select", "message.select", () => acts.select(message)),
     mayRemove && { ...item("delete", "app.delete", remove), isDanger: true, startsGroup: true },

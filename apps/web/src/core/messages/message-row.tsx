@@ -1,13 +1,12 @@
 import { type Message, mentionsAccount } from "@parley/client/browser";
 import { type ComponentProps, memo, type SyntheticEvent, useState } from "react";
-import { ThreadLink } from "../../features/threads/thread-links.tsx";
-import { t } from "../../text/t.ts";
 import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { clockTime, fullTime } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
 import { Button } from "../../ui/parts.tsx";
 import { linkTo } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
 import { Author } from "../people/author.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
@@ -15,6 +14,7 @@ import { MessageActions } from "./message-actions.tsx";
 import type { MessageActs } from "./message-acts.ts";
 import { MessageBody, Quote } from "./message-body.tsx";
 import { Reactions } from "./reactions.tsx";
+import { t } from "./texts.ts";
 import { Withdrawn } from "./unsent-row.tsx";
 
 const Editor = lazyPart(async () => (await import("../composer/message-editor.tsx")).MessageEditor);
@@ -29,12 +29,11 @@ interface MessageRowProps {
   readonly quoted: Message | undefined;
   /** Undefined unless it can be selected right now. */
   readonly isSelected: boolean | undefined;
-  readonly unreadReplies: number;
   readonly acts: MessageActs;
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
-  const { message, isGrouped, isTarget, quoted, isSelected, unreadReplies, acts } = props;
+  const { message, isGrouped, isTarget, quoted, isSelected, acts } = props;
   const { roomId, seq, threadRootSeq, sentAtMs } = message;
   const { accountId } = useChat();
   const author = useAuthor(message);
@@ -89,7 +88,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         )}
         {isOwn && <Withdrawn message={message} />}
         {message.reactions.length > 0 && <Reactions message={message} onReact={acts.react} />}
-        {acts.isInRoom && <ThreadLink message={message} unread={unreadReplies} />}
+        <Added to="messageFooters" message={message} />
       </div>
       {hasActions && (isVisited ? <MessageActions {...props} tabIndex={tabIndex} /> : <Reveal />)}
     </article>

@@ -1,17 +1,14 @@
 import type { Room } from "@parley/client/browser";
 import { useEffect, useMemo, useRef, useState } from "react";
-import { PAGE, type TimelineView } from "../../chat/paged-messages.ts";
-import type { Timeline } from "../../chat/timeline.ts";
-import type { Thread } from "../../features/threads/thread.ts";
+import { PAGE, type PagedMessages, type TimelineView } from "../../chat/paged-messages.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { correct } from "../../ui/route.ts";
+import type { ListPlace } from "../feature.ts";
 
 /** The messages of a room or a thread, and where to open them. In the numbers, 0 means none. */
-export interface Place {
-  readonly room: Room;
-  readonly threadRootSeq: number;
-  readonly source: Timeline | Thread;
+export interface Place extends ListPlace {
+  readonly source: PagedMessages;
   readonly view: TimelineView;
   /** Fixed on opening, so that the "New" line stays put while the user reads. */
   readonly unreadFrom: number;

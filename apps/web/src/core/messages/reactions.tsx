@@ -1,9 +1,9 @@
 import type { Message } from "@parley/client/browser";
 import { useSyncExternalStore } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import type { MessageActs } from "./message-acts.ts";
+import { t } from "./texts.ts";
 
 interface ReactionsProps {
   readonly message: Message;

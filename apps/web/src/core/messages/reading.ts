@@ -1,9 +1,9 @@
 // Tracks whether the user sees the end of a list, and what arrived while they did not.
 import { followedThread, type Message } from "@parley/client/browser";
 import { type RefObject, useEffect, useRef, useState } from "react";
-import { isLookedAt } from "../../features/notifications/notify-choice.ts";
 import { serverNowMs, useChat } from "../../ui/chat-context.ts";
 import { useWindowEvent } from "../../ui/hooks.ts";
+import { isLookedAt } from "../../ui/looked-at.ts";
 import type { Place } from "./place.ts";
 
 export const AT_END_PX = 60;

@@ -14,6 +14,7 @@ import { useLoaded, useStore } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
+import { DirectoryDialog } from "../rooms/dialogs.ts";
 import { publicRooms } from "../rooms/public-rooms.ts";
 import { findRoom, foldName } from "./room-names.ts";
 
@@ -111,7 +112,7 @@ function RoomLink({ text, message }: ReferenceProps) {
   const room = own.find(({ id }) => id === found.room.id) ?? found.room;
   const onClick = (event: MouseEvent) => {
     event.preventDefault();
-    open("directory", room.name);
+    open(DirectoryDialog, { text: room.name });
   };
   return (
     <>

@@ -1,38 +1,24 @@
-import { followedThread, type Message, type Room } from "@parley/client/browser";
-import { useMemo, useSyncExternalStore } from "react";
-import { seenBy, seenText } from "../../features/receipts/seen.ts";
-import { t } from "../../text/t.ts";
-import { useChat, useReaders, useServerNowMs } from "../../ui/chat-context.ts";
-import { dayName, peerOf, plainName } from "../../ui/format.ts";
+import { useMemo } from "react";
+import { useServerNowMs } from "../../ui/chat-context.ts";
+import { dayName } from "../../ui/format.ts";
 import { linkTo } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
 import type { ListProps } from "./message-list.tsx";
 import { MessageRow } from "./message-row.tsx";
 import type { Place } from "./place.ts";
 import type { Row } from "./rows.ts";
+import { t } from "./texts.ts";
 import { UnsentRow } from "./unsent-row.tsx";
 
 /** What all rows of a list share. */
-export function useRowContext(props: ListProps, messages: readonly Message[]) {
-  const { room, threadRootSeq, view } = props;
-  const { people } = useChat();
-  const members = useSyncExternalStore(people.subscribe, () => people.of(room.id));
-  const receipts = useReaders(room);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: names come with the members
-  const readers = useMemo(
-    () =>
-      receipts.map((one) => ({ ...one, username: people.nameOf(one.accountId) || one.username })),
-    [receipts, members],
-  );
-  const seen = useMemo(
-    () => seenBy(messages, threadRootSeq === 0 ? readers : [], view.atEnd),
-    [messages, readers, threadRootSeq, view.atEnd],
-  );
+export function useRowContext(props: ListProps) {
+  const { view } = props;
   const bySeq = useMemo(() => new Map(view.messages.map((one) => [one.seq, one])), [view.messages]);
-  return { ...props, seen, bySeq, nowMs: useServerNowMs() };
+  return { ...props, bySeq, nowMs: useServerNowMs() };
 }
 
 export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { row: Row }) {
-  const { room, acts } = list;
+  const { acts } = list;
   switch (row.kind) {
     case "hidden":
       return <HiddenAbove {...list} />;
@@ -44,7 +30,7 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
       return <UnsentRow item={row.item} isGrouped={row.isGrouped} acts={acts} />;
     case "message": {
       const { message } = row;
-      const names = list.seen.get(message.seq)?.map(plainName);
+
       return (
         <>
           <MessageRow
@@ -55,23 +41,13 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
             isActive={message.seq === list.activeSeq}
             quoted={list.bySeq.get(message.replyToSeq)}
             isSelected={acts.mayRemove(message) ? list.selected?.has(message.seq) : undefined}
-            unreadReplies={followedThread(room, message.seq)?.unreadCount ?? 0}
             acts={acts}
           />
-          {names && <Seen names={names} room={room} />}
+          <Added to="afterMessage" message={message} />
         </>
       );
     }
   }
-}
-
-/** Unlike messages, receipts are not announced when they move. */
-function Seen({ names, room }: { readonly names: readonly string[]; readonly room: Room }) {
-  return (
-    <p className="seen" aria-live="off" title={peerOf(room) ? undefined : names.join(", ")}>
-      <bdi>{seenText(names, peerOf(room) !== undefined)}</bdi>
-    </p>
-  );
 }
 
 /** This is the only way into threads whose root message is hidden. */

@@ -1,8 +1,8 @@
 import type { Message, OutboxItem, Room } from "@parley/client/browser";
 import { describe, expect, test } from "vitest";
-import { matches } from "../../features/switcher/quick-switcher.tsx";
 import { plainName } from "../../ui/format.ts";
 import { parse, pathOf } from "../../ui/route.ts";
+import { matches } from "../rooms/matches.tsx";
 import { rowsOf } from "./rows.ts";
 
 const NOON_MS = new Date(2026, 10, 26, 12).getTime();

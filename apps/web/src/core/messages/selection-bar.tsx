@@ -1,9 +1,9 @@
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { useAction, useWindowEvent } from "../../ui/hooks.ts";
 import { isFreeEscape } from "../../ui/modal.tsx";
 import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import { SELECTED_MAX } from "./selection.ts";
 
 interface SelectionBarProps {

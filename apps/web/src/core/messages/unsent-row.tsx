@@ -1,18 +1,18 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { memo, useSyncExternalStore } from "react";
-import { Attachments } from "../../features/files/attachments.tsx";
-import { t } from "../../text/t.ts";
 import { useChat, useClient } from "../../ui/chat-context.ts";
 import { useProblemText } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Markdown } from "../../ui/markdown/markdown.tsx";
 import { Alert, Button } from "../../ui/parts.tsx";
+import { Added } from "../additions.tsx";
 import { Author } from "../people/author.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
 import { Folded } from "./folded.tsx";
 import type { MessageActs } from "./message-acts.ts";
+import { t } from "./texts.ts";
 
 const FailedActs = lazyPart(async () => (await import("./failed-message.tsx")).FailedActs);
 const NotDeleted = lazyPart(async () => (await import("./failed-message.tsx")).NotDeleted);
@@ -48,7 +48,7 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
           <Folded text={item.body}>
             <Markdown text={item.body} />
           </Folded>
-          <Attachments files={item.files ?? []} />
+          <Added to="attachments" files={item.files ?? []} />
         </div>
         {why !== "" && <Alert text={t("message.failed", { why })} />}
       </div>

@@ -18,7 +18,7 @@ export function PersonLink({ accountId, username, children, ...rest }: PersonPro
   const open = useOpenDialog();
   const name = useName(accountId, username);
   const show = ({ currentTarget: anchor }: MouseEvent) =>
-    open(({ onClose }) => <Card {...{ accountId, name, anchor, onClose }} />);
+    open(({ onClose }) => <Card {...{ accountId, name, anchor, onClose }} />, { isOfRoom: true });
   return (
     <button type="button" onClick={show} {...rest}>
       {children}

@@ -1,18 +1,18 @@
 // Picks one person for a direct message, or several for a group.
 import { type Account, LIMITS, othersIn } from "@parley/client/browser";
 import { useRef, useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { personName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
 import { Modal } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { Alert, PrimaryButton } from "../../ui/parts.tsx";
 import { enterRoom, useRoute } from "../../ui/route.ts";
-import type { DialogProps } from "../shell/dialogs.tsx";
 import { Face } from "./avatar.tsx";
 import { openConversation, usePeopleNamed } from "./find-people.ts";
+import { t } from "./later-texts.ts";
 import { Person } from "./person.tsx";
 
 const SUGGESTED_MAX = 6;

@@ -1,4 +1,3 @@
-import { t } from "../../text/t.ts";
 import { serverNowMs, useAccount, useBlocked, useChat, useShown } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { momentName, plainName } from "../../ui/format.ts";
@@ -7,6 +6,7 @@ import type { Closable } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
 import { Popover } from "../../ui/popover.tsx";
 import { enterRoom } from "../../ui/route.ts";
+import { t } from "./later-texts.ts";
 import { Person } from "./person.tsx";
 import { statusText, useStatus } from "./status.tsx";
 

@@ -1,8 +1,8 @@
 import { type Account, type AccountStatus, statusOf } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
 import { serverNowMs, useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { useRenderAfter } from "../../ui/hooks.ts";
+import { t } from "./texts.ts";
 
 export const DEFAULT_EMOJI = "💬";
 

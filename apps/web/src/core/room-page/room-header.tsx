@@ -1,15 +1,15 @@
-import { t } from "../../text/t.ts";
 import { serverNowMs, useChat, usePresent } from "../../ui/chat-context.ts";
 import { isDirect, peerOf, plainName, presenceText, roomName } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { Menu } from "../../ui/menu.tsx";
-import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { goTo } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
 import { Handle } from "../people/names.tsx";
 import { StatusMark, useStatus } from "../people/status.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import type { PanelTab, RoomPartProps } from "../rooms/room-panel.tsx";
+import { t } from "./texts.ts";
 
 export function RoomHeader({
   room,
@@ -17,7 +17,7 @@ export function RoomHeader({
   onPanel,
 }: RoomPartProps & { onPanel: (tab: PanelTab) => void }) {
   const chat = useChat();
-  const open = useOpenDialog();
+
   const { muted, memberCount } = room;
   const { star, mute } = preferenceItems(chat.client, { room, run });
   const settings = {
@@ -37,30 +37,13 @@ export function RoomHeader({
         className="for-keyboards"
         onClick={mute.onSelect}
       />
-      <IconButton
-        icon="search"
-        label={t("room.search")}
-        title={t("room.searchHere")}
-        onClick={() => open("search-here")}
-      />
-      <IconButton
-        icon="pin"
-        label={t("room.pins")}
-        className="for-keyboards"
-        onClick={() => open("pins")}
-      />
-      <IconButton
-        icon="help"
-        label={t("room.shortcuts")}
-        className="for-keyboards"
-        onClick={() => open("shortcuts")}
-      />
+      <Added to="roomButtons" room={room} />
       {!peerOf(room) && (
         <button
           type="button"
           className="icon-button members"
           aria-label={t("room.members", { count: memberCount })}
-          title={t(room.group ? "panel.members" : "room.membersHint")}
+          title={t(room.group ? "room.groupMembers" : "room.membersHint")}
           onClick={() => onPanel("members")}
         >
           <Icon name="people" /> {memberCount}
@@ -71,7 +54,7 @@ export function RoomHeader({
         items={[
           star,
           mute,
-          { label: t("room.pins"), icon: "pin", onSelect: () => open("pins") },
+          <Added key="added" to="roomMenu" room={room} />,
           !isDirect(room) && settings,
         ]}
       />

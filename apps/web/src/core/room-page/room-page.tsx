@@ -1,7 +1,5 @@
 import type { Room } from "@parley/client/browser";
 import { useEffect, useRef, useState } from "react";
-import { ThreadNews } from "../../features/threads/thread-links.tsx";
-import { t } from "../../text/t.ts";
 import { Boundary, DialogBoundary, WentWrong } from "../../ui/boundary.tsx";
 import { useChat } from "../../ui/chat-context.ts";
 import { isDirect, roomName } from "../../ui/format.ts";
@@ -9,60 +7,59 @@ import { useAction } from "../../ui/hooks.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
 import { goTo, type Route } from "../../ui/route.ts";
+import { useAdded } from "../additions.tsx";
 import { Conversation } from "../messages/conversation.tsx";
 import { useTimeline } from "../messages/place.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import type { PanelTab } from "../rooms/room-panel.tsx";
 import { RoomHeader } from "./room-header.tsx";
+import { t } from "./texts.ts";
 
 const RoomPanel = lazyPart(async () => (await import("../rooms/room-panel.tsx")).RoomPanel);
-const ThreadPanel = lazyPart(
-  async () => (await import("../../features/threads/thread-panel.tsx")).ThreadPanel,
-);
 
-export function RoomPage({ room, seq, thread }: Omit<Route, "roomId"> & { readonly room: Room }) {
+export function RoomPage({ room, route }: { readonly room: Room; readonly route: Route }) {
+  const { seq, thread } = route;
   const chat = useChat();
   const { run, problem, dismiss } = useAction();
   const field = useRef<HTMLTextAreaElement>(null);
   const timeline = useTimeline(room, seq, thread);
   // biome-ignore lint/correctness/useExhaustiveDependencies: reload when the member count changes
   useEffect(() => chat.people.load(room.id), [chat, room.id, room.memberCount]);
-  // The panel and a thread share one place.
+  // The room's own panel shares its place with those of the features.
+  const panel = useAdded("panels").find(({ isOpen }) => isOpen(route));
   const [tab, setTab] = useState<PanelTab>();
-  if (thread > 0 && tab !== undefined) setTab(undefined);
-  const closePanel = () => setTab(undefined);
-  const togglePanel = (wanted: PanelTab) => {
-    if (thread > 0) goTo(room.id);
+  if (panel && tab !== undefined) setTab(undefined);
+  const closeTab = () => setTab(undefined);
+  const toggleTab = (wanted: PanelTab) => {
+    if (panel) goTo(room.id);
     setTab(wanted === tab ? undefined : wanted);
   };
-  const closeThread = () => {
+  const closePanel = () => {
     goTo(room.id);
     field.current?.focus();
   };
-  const brokenThread = (again: () => void) => (
+  const brokenPanel = (again: () => void) => (
     <WentWrong onAgain={again}>
-      <QuietButton label={t("room.closeThread")} onClick={closeThread} />
+      {panel && <QuietButton label={panel.closeLabel} onClick={closePanel} />}
     </WentWrong>
   );
   return (
     <div className="room-and-thread" data-thread={thread > 0}>
       <section className="room-page" aria-label={roomName(room, chat.accountId)}>
-        <RoomHeader room={room} run={run} onPanel={togglePanel} />
+        <RoomHeader room={room} run={run} onPanel={toggleTab} />
         <Alert text={problem} onDismiss={dismiss} />
         <Conversation
           {...timeline}
           field={field}
-          empty={<EmptyRoom room={room} onInvite={() => togglePanel("members")} />}
-        >
-          <ThreadNews room={room} openThread={thread} />
-        </Conversation>
+          empty={<EmptyRoom room={room} onInvite={() => toggleTab("members")} />}
+        />
       </section>
-      <Boundary key={thread} instead={brokenThread}>
-        {thread > 0 && <ThreadPanel room={room} rootSeq={thread} seq={seq} onClose={closeThread} />}
+      <Boundary key={thread} instead={brokenPanel}>
+        {panel && <panel.View room={room} route={route} onClose={closePanel} />}
       </Boundary>
       {tab && (
-        <DialogBoundary key={tab} onClose={closePanel}>
-          <RoomPanel room={room} tab={tab} onClose={closePanel} />
+        <DialogBoundary key={tab} onClose={closeTab}>
+          <RoomPanel room={room} tab={tab} onClose={closeTab} />
         </DialogBoundary>
       )}
     </div>

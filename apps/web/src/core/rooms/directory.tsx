@@ -1,18 +1,18 @@
 // Public rooms to join, and people to message.
 import type { Account, Room } from "@parley/client/browser";
 import { useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat, useShown } from "../../ui/chat-context.ts";
 import { Form } from "../../ui/form.tsx";
 import { plainName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { Alert } from "../../ui/parts.tsx";
 import { enterRoom } from "../../ui/route.ts";
 import { useWhileTyping } from "../../ui/while-typing.ts";
 import { plainPattern, useDisplayNameSearch } from "../people/find-people.ts";
 import { Person } from "../people/person.tsx";
-import type { DialogProps } from "../shell/dialogs.tsx";
+import { t } from "./later-texts.ts";
 import { RoomMark } from "./room-mark.tsx";
 
 const SHOWN_MAX = 50;

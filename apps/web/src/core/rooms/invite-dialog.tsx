@@ -1,10 +1,10 @@
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useAction, useLoaded } from "../../ui/hooks.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, PrimaryButton } from "../../ui/parts.tsx";
 import { enterRoom } from "../../ui/route.ts";
 import { invitation } from "./invitation.ts";
+import { t } from "./later-texts.ts";
 
 /** Shown when someone who is signed in opens an invite link. */
 export function InviteDialog({ secret, onClose }: Closable & { readonly secret: string }) {

@@ -1,11 +1,11 @@
 import type { Account } from "@parley/client/browser";
 import { useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { personName } from "../../ui/format.ts";
 import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
 import { usePeopleNamed } from "../people/find-people.ts";
 import { Person } from "../people/person.tsx";
+import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
 export function InviteForm({ room, run }: RoomPartProps) {

@@ -1,12 +1,12 @@
 import { type Invite, invitePath, newSecret } from "@parley/client/browser";
 import { useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { Choice, LinkField } from "../../ui/form.tsx";
 import { DAY_MS, momentName, personName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
 const DURATIONS: readonly [number, string][] = [

@@ -1,6 +1,5 @@
 import { type Account, mayNotWrite, type RoomMember, RoomRole } from "@parley/client/browser";
 import { useState } from "react";
-import { t } from "../../text/t.ts";
 import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import {
@@ -14,6 +13,7 @@ import {
 import { Menu, type MenuItem, MenuPopup } from "../../ui/menu.tsx";
 import { enterRoom } from "../../ui/route.ts";
 import { Person } from "../people/person.tsx";
+import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
 const ROLES = [

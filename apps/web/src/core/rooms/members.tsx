@@ -1,13 +1,13 @@
 import { type Account, bannedFrom, type ParleyClient, type Room } from "@parley/client/browser";
 import { useState } from "react";
 import { loadPages } from "../../chat/pages.ts";
-import { t } from "../../text/t.ts";
 import { useChat, useShown } from "../../ui/chat-context.ts";
 import { isRoomAdmin, personName } from "../../ui/format.ts";
 import { type Run, useLoaded } from "../../ui/hooks.ts";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
 import { Person } from "../people/person.tsx";
 import { InviteForm } from "./invite-form.tsx";
+import { t } from "./later-texts.ts";
 import { MemberRow } from "./member-row.tsx";
 import type { RoomPartProps } from "./room-panel.tsx";
 
@@ -39,7 +39,7 @@ export function Members({ room, run: runAction }: RoomPartProps) {
 
 /** Loads `count` pages of members. Bans come with them, so the layout shifts only once. */
 async function loadMembers(client: ParleyClient, room: Room, count: number) {
-  // Older servers can't list bans.
+  // The members are worth showing even if the bans can't be loaded.
   const bans = isRoomAdmin(room) ? bannedFrom(client, room.id).catch(() => []) : [];
   const pages = await loadPages(count, (pageToken) =>
     client.call("listMembers", { roomId: room.id, pageSize: PAGE, pageToken }),

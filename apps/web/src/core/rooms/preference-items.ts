@@ -1,7 +1,7 @@
 import type { ParleyClient } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
 import type { MenuItem } from "../../ui/menu.tsx";
 import type { RoomPartProps } from "./room-panel.tsx";
+import { t } from "./texts.ts";
 
 export function preferenceItems(client: ParleyClient, { room, run }: RoomPartProps) {
   const { id: roomId, starred, muted } = room;

@@ -1,6 +1,5 @@
 // Creating a room, and changing its settings.
 import { LIMITS, type Room, RoomHistory, RoomVisibility } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { Field, Form, type Submit, Switch } from "../../ui/form.tsx";
@@ -9,6 +8,7 @@ import { useAction } from "../../ui/hooks.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
 import { enterRoom } from "../../ui/route.ts";
+import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
 const { ROOM_HISTORY_FROM_JOINING, ROOM_HISTORY_OPEN, ROOM_HISTORY_UNSPECIFIED } = RoomHistory;
@@ -97,7 +97,7 @@ function SettingsForm({ room, run }: RoomPartProps) {
           defaultChecked={room.historyOpen}
         />
       )}
-      <PrimaryButton type="submit" label={t("members.save")} />
+      <PrimaryButton type="submit" label={t("app.save")} />
     </Form>
   );
 }

@@ -1,7 +1,6 @@
 // Members, invite links and settings, beside the room. In a narrow window it replaces the room.
 import { type Room, RoomVisibility } from "@parley/client/browser";
 import { useEffect, useRef } from "react";
-import { t } from "../../text/t.ts";
 import { isRoomAdmin, plainName } from "../../ui/format.ts";
 import { type Run, useAction, useWindowEvent } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
@@ -9,6 +8,7 @@ import { isFreeEscape, type RoomDialogProps, useLayer } from "../../ui/modal.tsx
 import { Outcome } from "../../ui/parts.tsx";
 import { Tabs } from "../../ui/tabs.tsx";
 import { InviteLinks } from "./invite-links.tsx";
+import { t } from "./later-texts.ts";
 import { Members } from "./members.tsx";
 import { RoomSettings } from "./room-form.tsx";
 
@@ -35,7 +35,7 @@ export function RoomPanel({ room, tab, onClose }: RoomDialogProps & { readonly t
         <IconButton icon="close" label={t("app.close")} onClick={onClose} />
       </header>
       <Tabs
-        initial={t(`panel.${tab}`)}
+        initial={t(tab === "members" ? "panel.members" : "panel.settings")}
         tabs={[
           [t("panel.members"), <Members key="members" {...part} />],
           mayLink && [t("links.title"), <InviteLinks key="links" {...part} />],

@@ -1,68 +1,34 @@
-import {
-  ChangePassword,
-  DeleteAccount,
-  DisplayName,
-  FileUsage,
-  Sessions,
-} from "../../features/account/account-settings.tsx";
-import {
-  PasswordReset,
-  Registration,
-} from "../../features/administration/administration-settings.tsx";
-import { NotifyChoice, QuietChoice } from "../../features/notifications/notify-settings.tsx";
-import { OwnPicture } from "../../features/own-picture/own-picture.tsx";
-import { t } from "../../text/t.ts";
-import { useChat, useHealth, useIsUpgraded } from "../../ui/chat-context.ts";
-import { type Run, useAction } from "../../ui/hooks.ts";
+import { useChat, useHealth } from "../../ui/chat-context.ts";
+import { useAction } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { Outcome } from "../../ui/parts.tsx";
 import { Tabs } from "../../ui/tabs.tsx";
-import type { DialogProps } from "../shell/dialogs.tsx";
-import { BlockedPeople, Receipts, Theme, TypingChoice } from "./preferences.tsx";
-
-export interface SettingProps {
-  readonly run: Run;
-}
+import { useAdded } from "../additions.tsx";
+import type { Setting } from "../feature.ts";
+import { t } from "./later-texts.ts";
 
 export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
   const { client } = useChat();
   // The account is known only once connected.
   useHealth();
   const { run, status, problem } = useAction();
-  const isUpgraded = useIsUpgraded();
+  const settings = useAdded("settings");
+  const settingsOf = (wanted: Setting["group"]) =>
+    settings
+      .filter(({ group }) => group === wanted)
+      .map(({ rank, View }) => <View key={rank} run={run} onSignOut={onSignOut} />);
   const general = (
     <>
-      <section>
-        {isUpgraded && <OwnPicture run={run} />}
-        <DisplayName run={run} />
-        <Theme />
-        <FileUsage />
-      </section>
+      <section>{settingsOf("profile")}</section>
       <section>
         <h3>{t("settings.telling")}</h3>
-        <NotifyChoice />
-        <QuietChoice />
-        <TypingChoice />
-        <Receipts run={run} />
+        {settingsOf("privacy")}
       </section>
-      <BlockedPeople run={run} />
+      {settingsOf("general")}
     </>
   );
-  const security = (
-    <>
-      <section>
-        <ChangePassword run={run} />
-      </section>
-      <Sessions run={run} />
-      <DeleteAccount run={run} onDeleted={onSignOut} />
-    </>
-  );
-  const administration = (
-    <section>
-      <Registration run={run} />
-      <PasswordReset run={run} />
-    </section>
-  );
+  const administration = <section>{settingsOf("administration")}</section>;
   return (
     <Modal title={t("settings.title")} onClose={onClose} className="wide settings">
       {!globalThis.isSecureContext && <p className="notice">{t("settings.insecure")}</p>}
@@ -70,7 +36,7 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
         initial={t("settings.general")}
         tabs={[
           [t("settings.general"), general],
-          [t("settings.security"), security],
+          [t("settings.security"), settingsOf("security")],
           client.account?.owner === true && [t("settings.everybodys"), administration],
         ]}
       />

@@ -9,14 +9,15 @@ import {
   saveSignIn,
 } from "../../chat/local-storage.ts";
 import { sayProblem } from "../../text/problem-text.ts";
-import { t } from "../../text/t.ts";
 import { DialogBoundary } from "../../ui/boundary.tsx";
 import { ChatContext } from "../../ui/chat-context.ts";
 import { useWindowEvent } from "../../ui/hooks.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Status } from "../../ui/parts.tsx";
 import { forgetLink, goTo, inviteInAddress, passwordLinkInAddress } from "../../ui/route.ts";
+import { installedFeatures } from "../additions.tsx";
 import { Shell } from "./shell.tsx";
+import { t } from "./texts.ts";
 
 const SignInPage = lazyPart(async () => (await import("../sign-in/sign-in-page.tsx")).SignInPage);
 const Reset = lazyPart(async () => (await import("../sign-in/password-page.tsx")).PasswordPage);
@@ -71,6 +72,9 @@ function SignedIn({ signIn, onSignedOut, children }: SignedInProps) {
   useEffect(() => {
     let isGone = false;
     const opening = Chat.open(signIn, {
+      onStart: (started) => {
+        for (const { onChat } of installedFeatures()) onChat?.(started);
+      },
       onSignedOut: (why) => !isGone && onSignedOut(why),
       onDurability: (now) => !isGone && setDurability(now),
     });

@@ -1,18 +1,19 @@
 import { useWindowEvent } from "../../ui/hooks.ts";
 import { arrowStep, isComposing, isTyping } from "../../ui/keyboard.ts";
 import { isDialogOpen } from "../../ui/modal.tsx";
-import type { Dialog, OpenDialog } from "../../ui/open-dialog.ts";
+import type { OpenDialog } from "../../ui/open-dialog.ts";
+import { added } from "../additions.tsx";
 
 export function useGlobalKeys(open: OpenDialog): void {
   useWindowEvent("keydown", (event) => {
     if (isComposing(event) || event.defaultPrevented) return;
-    const dialog = dialogOf(event);
+    const shortcut = added("shortcuts").find(({ matches }) => matches(event));
     if (event.altKey && arrowStep(event) !== 0) {
       event.preventDefault();
       toNeighbour(arrowStep(event));
-    } else if (dialog !== undefined) {
+    } else if (shortcut !== undefined) {
       event.preventDefault();
-      open(dialog);
+      shortcut.run(open);
     } else if (isStrayText(event) && !isDialogOpen()) {
       // Moving the focus on keydown makes the character land in the composer.
       const place = event.target instanceof Element ? event.target : undefined;
@@ -20,13 +21,6 @@ export function useGlobalKeys(open: OpenDialog): void {
       panel.querySelector<HTMLElement>(".composer textarea")?.focus();
     }
   });
-}
-
-function dialogOf({ ctrlKey, metaKey, shiftKey, key, code }: KeyboardEvent): Dialog | undefined {
-  if (!ctrlKey && !metaKey) return undefined;
-  if (key.toLowerCase() === "k") return "switcher";
-  if (key === "/") return "shortcuts";
-  return shiftKey && code === "KeyF" ? "search" : undefined;
 }
 
 /** A character typed outside any field. Space does not count: it scrolls or presses a button. */

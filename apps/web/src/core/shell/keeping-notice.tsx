@@ -2,9 +2,9 @@
 import type { ParleyError } from "@parley/client/browser";
 import { type KeepingProblem, keeping } from "../../chat/local-storage.ts";
 import { formatList } from "../../text/locale.ts";
-import { t } from "../../text/t.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { Status } from "../../ui/parts.tsx";
+import { t } from "./texts.ts";
 
 /** `outbox`: why unsent messages are in memory only; `page`: why drafts and the sign-in are. */
 export function keepingText(outbox: ParleyError | undefined, page: KeepingProblem): string {

@@ -1,9 +1,9 @@
 import type { Event, Room } from "@parley/client/browser";
 import { useEffect, useEffectEvent, useRef, useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { personName, roomName } from "../../ui/format.ts";
 import { goTo } from "../../ui/route.ts";
+import { t } from "./texts.ts";
 
 /** Indexed by the removal's reason: the plain notice, and the one that names who did it. */
 const NOTICES = [

@@ -1,9 +1,6 @@
 // The signed-in page: sidebar, room and dialogs.
 import type { ParleyError } from "@parley/client/browser";
 import { useEffect } from "react";
-import { useAttention } from "../../features/notifications/attention.ts";
-import { useNotifications } from "../../features/notifications/use-notifications.ts";
-import { t } from "../../text/t.ts";
 import { Boundary, WentWrong } from "../../ui/boundary.tsx";
 import { useRooms } from "../../ui/chat-context.ts";
 import { Confirmations } from "../../ui/confirm.tsx";
@@ -11,19 +8,15 @@ import { fetchParts, lazyPart } from "../../ui/lazy.tsx";
 import { DialogContext } from "../../ui/open-dialog.ts";
 import { QuietButton } from "../../ui/parts.tsx";
 import { goTo, useRoute } from "../../ui/route.ts";
+import { Added, loadLaterAdditions } from "../additions.tsx";
 import { RoomPage } from "../room-page/room-page.tsx";
 import { Sidebar } from "../sidebar/sidebar.tsx";
 import { useDialogs } from "./dialogs.tsx";
 import { useGlobalKeys } from "./global-keys.ts";
 import { KeepingBanner } from "./keeping-notice.tsx";
 import { useRoomRemoved } from "./room-removed.ts";
+import { t } from "./texts.ts";
 
-const Leftovers = lazyPart(
-  async () => (await import("../../features/leftovers/leftovers.tsx")).Leftovers,
-);
-const NotifyPrompt = lazyPart(
-  async () => (await import("../../features/notifications/notify-prompt.tsx")).NotifyPrompt,
-);
 const Welcome = lazyPart(async () => (await import("./welcome.tsx")).Welcome);
 
 interface ShellProps {
@@ -32,13 +25,13 @@ interface ShellProps {
 }
 
 export function Shell({ durability, onSignOut }: ShellProps) {
-  const { roomId, seq, thread } = useRoute();
+  const route = useRoute();
+  const { roomId } = route;
   const room = useRooms().rooms.find(({ id }) => id === roomId);
   const dialogs = useDialogs(room, onSignOut);
   const notice = useRoomRemoved(roomId, room, dialogs.closeOfRoom);
   useGlobalKeys(dialogs.open);
-  useAttention();
-  useNotifications();
+  useEffect(() => void loadLaterAdditions(), []);
   useEffect(fetchParts, []);
   const brokenSidebar = (again: () => void) => (
     <div className="sidebar">
@@ -62,19 +55,19 @@ export function Shell({ durability, onSignOut }: ShellProps) {
         <main>
           <Boundary>
             <KeepingBanner outbox={durability} />
-            <Leftovers />
-            <NotifyPrompt />
+            <Added to="banners" />
           </Boundary>
           <Boundary key={roomId} instead={brokenRoom}>
             {room === undefined ? (
               <Welcome isMissing={roomId !== 0} notice={notice} />
             ) : (
-              <RoomPage room={room} seq={seq} thread={thread} />
+              <RoomPage room={room} route={route} />
             )}
           </Boundary>
         </main>
         {dialogs.element}
         <Confirmations />
+        <Added to="background" />
       </div>
     </DialogContext>
   );

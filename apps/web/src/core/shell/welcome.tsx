@@ -2,7 +2,6 @@
 import { type Room, RoomVisibility } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { keyNames } from "../../text/keys.ts";
-import { rich, t } from "../../text/t.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { plainName, roomName, waitingIn } from "../../ui/format.ts";
 import { type Run, useAction, useLoaded } from "../../ui/hooks.ts";
@@ -10,9 +9,11 @@ import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
 import { enterRoom, goTo } from "../../ui/route.ts";
 import { useName } from "../people/names.tsx";
+import { DirectoryDialog, NewRoomDialog } from "../rooms/dialogs.ts";
 import { Joinable } from "../rooms/directory.tsx";
 import { GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
+import { rich, t } from "./later-texts.ts";
 
 interface WelcomeProps {
   /** The URL names a room that the user is not in. */
@@ -47,8 +48,8 @@ export function Welcome({ isMissing, notice }: WelcomeProps) {
         </>
       )}
       <p className="row-buttons">
-        <Button label={t("sidebar.find")} onClick={() => open("directory")} />
-        <Button label={t("welcome.newRoom")} onClick={() => open("new-room")} />
+        <Button label={t("welcome.find")} onClick={() => open(DirectoryDialog)} />
+        <Button label={t("welcome.newRoom")} onClick={() => open(NewRoomDialog)} />
       </p>
       <Alert text={problem} />
     </div>

@@ -1,13 +1,14 @@
 // A room's newest message, in the list on a phone. Only rows on the screen ask for it.
 import { type Message, roomOf } from "@parley/client/browser";
 import { useEffect, useState } from "react";
+import { isolated } from "../../text/catalogue.ts";
 import { dateFormat } from "../../text/locale.ts";
-import { isolated, rich, t } from "../../text/t.ts";
 import { useBlocked, useChat, useHealth, useServerNowMs } from "../../ui/chat-context.ts";
 import { clockTime, dayKey } from "../../ui/format.ts";
 import { useIsOnScreen } from "../../ui/hooks.ts";
 import { summaryOf } from "../../ui/markdown/markdown.tsx";
 import { useName } from "../people/names.tsx";
+import { rich, t } from "./later-texts.ts";
 
 const REFRESH_MS = 500;
 const shortDay = dateFormat({ day: "numeric", month: "short" });

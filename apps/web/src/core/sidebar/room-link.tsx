@@ -2,7 +2,6 @@
 import type { Account, Room } from "@parley/client/browser";
 import { type MouseEvent, memo, useState, useSyncExternalStore } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
-import { t } from "../../text/t.ts";
 import { useChat, usePresent } from "../../ui/chat-context.ts";
 import { mentionsOf, peerOf, roomName, waitingIn } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
@@ -15,6 +14,7 @@ import { Handle } from "../people/names.tsx";
 import { StatusMark } from "../people/status.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
+import { t } from "./texts.ts";
 
 const LastWords = lazyPart(async () => (await import("./last-words.tsx")).LastWords);
 

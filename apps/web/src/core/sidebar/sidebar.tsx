@@ -2,20 +2,25 @@ import type { Room } from "@parley/client/browser";
 import { memo, type ReactNode, useMemo } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { draftedRooms } from "../../chat/local-storage.ts";
-import { HealthPill } from "../../features/cluster/health-pill.tsx";
-import { keepQuiet, QUIET_ALWAYS, quietUntil } from "../../features/notifications/notify-choice.ts";
-import { keyNames } from "../../text/keys.ts";
-import { t } from "../../text/t.ts";
-import { useAccount, useChat, useIsUpgraded, useRooms, useShown } from "../../ui/chat-context.ts";
-import { compareNames, isDirect, momentName, peerOf, roomName, unreadOf } from "../../ui/format.ts";
-import { type Run, useAction, useIsPhone, useStore } from "../../ui/hooks.ts";
-import { Icon, IconButton, type IconName } from "../../ui/icon.tsx";
-import { type Dialog, useOpenDialog } from "../../ui/open-dialog.ts";
-import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
+import { useChat, useRooms, useShown } from "../../ui/chat-context.ts";
+import { compareNames, isDirect, peerOf, roomName, unreadOf } from "../../ui/format.ts";
+import { type Run, useAction, useIsPhone } from "../../ui/hooks.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { Alert } from "../../ui/parts.tsx";
+import { Added } from "../additions.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
-import { statusText, useStatus } from "../people/status.tsx";
+import { NewRoomDialog } from "../rooms/dialogs.ts";
 import { RoomLink } from "./room-link.tsx";
+import { t } from "./texts.ts";
+
+const NewMessage = lazyPart(async () => (await import("../people/new-message.tsx")).NewMessage);
+const Settings = lazyPart(
+  async () => (await import("../settings/settings-dialog.tsx")).SettingsDialog,
+);
+const SignOut = lazyPart(async () => (await import("../sign-in/sign-out.tsx")).SignOut);
 
 /** Computes each name once, because there may be thousands of rooms. */
 function byName(rooms: readonly Room[], ownId: number): readonly Room[] {
@@ -44,7 +49,9 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
       <p className="brand">
         <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
       </p>
-      <Places />
+      <header>
+        <Added to="sidebarEntries" />
+      </header>
       <div className="lists">
         <Section title={t("sidebar.starred")} rooms={starred} {...common} />
         <Section title={t("sidebar.rooms")} rooms={others} {...common}>
@@ -55,69 +62,48 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
               onClick={() => markAllRead(chat, rooms)}
             />
           )}
-          <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open("new-room")} />
+          <IconButton
+            icon="plus"
+            label={t("sidebar.newRoom")}
+            onClick={() => open(NewRoomDialog)}
+          />
         </Section>
         <Section title={t("sidebar.direct")} rooms={direct} {...common}>
-          <IconButton icon="plus" label={t("group.new")} onClick={() => open("new-message")} />
+          <IconButton
+            icon="plus"
+            label={t("sidebar.newMessage")}
+            onClick={() => open(NewMessage)}
+          />
         </Section>
       </div>
       <footer>
         <Alert text={problem} onDismiss={dismiss} />
-        <QuietLine />
-        <HealthPill onOpen={() => open("cluster")} />
+        <Added to="sidebarFooter" />
         <Me />
       </footer>
     </nav>
   );
 });
 
-function Places() {
-  const open = useOpenDialog();
-  const isUpgraded = useIsUpgraded();
-  const place = (dialog: Dialog, icon: IconName, label: string) => (
-    <button type="button" className="switch" onClick={() => open(dialog)}>
-      <Icon name={icon} /> <span>{label}</span>
-    </button>
-  );
-  return (
-    <header>
-      <button type="button" className="switch field" onClick={() => open("switcher")}>
-        <Icon name="forward" /> <span>{t("sidebar.jump")}</span> <kbd>{keyNames("Ctrl K")}</kbd>
-      </button>
-      {place("directory", "browse", t("sidebar.find"))}
-      {place("search", "search", t("sidebar.search"))}
-      {isUpgraded && place("saved", "bookmark", t("saved.mark"))}
-    </header>
-  );
-}
-
 function Me() {
   const open = useOpenDialog();
   const { accountId, signIn } = useChat();
   const name = useName(accountId, signIn.username);
-  const status = useStatus(useAccount(accountId));
-  const isUpgraded = useIsUpgraded();
+
   return (
     <div className="me">
       <Avatar id={accountId} name={name} />
       <div>
         <bdi>{name}</bdi>
-        {isUpgraded && (
-          <Button
-            label={status ? statusText(status) : t("status.set")}
-            title={t("status.set")}
-            dir="auto"
-            onClick={() => open("status")}
-          />
-        )}
+        <Added to="underOwnName" />
       </div>
       <IconButton
         icon="settings"
         label={t("sidebar.account")}
         title={t("sidebar.accountHint")}
-        onClick={() => open("settings")}
+        onClick={() => open(Settings)}
       />
-      <IconButton icon="leave" label={t("sidebar.signOut")} onClick={() => open("sign-out")} />
+      <IconButton icon="leave" label={t("sidebar.signOut")} onClick={() => open(SignOut)} />
     </div>
   );
 }
@@ -130,23 +116,6 @@ function markAllRead(chat: Chat, rooms: readonly Room[]): void {
     }
     chat.unmark(room);
   }
-}
-
-function QuietLine() {
-  const untilMs = useStore(quietUntil);
-  if (untilMs === 0) return null;
-  return (
-    <p className="me do-not-disturb">
-      <span>
-        <Icon name="bellOff" />{" "}
-        {untilMs === QUIET_ALWAYS
-          ? t("sidebar.quiet")
-          : t("sidebar.quietUntil", { when: momentName(untilMs, Date.now()) })}
-      </span>
-      <span className="spacer" />
-      <QuietButton label={t("sidebar.quietEnd")} onClick={() => keepQuiet(undefined)} />
-    </p>
-  );
 }
 
 interface SectionProps {

@@ -1,10 +1,10 @@
 // Where a password reset link leads.
 import type { SavedSignIn } from "../../chat/local-storage.ts";
-import { t } from "../../text/t.ts";
 import { PasswordField, type Submit } from "../../ui/form.tsx";
 import { useAction } from "../../ui/hooks.ts";
 import type { Closable } from "../../ui/modal.tsx";
 import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import { logIn, useVisitor, VisitorForm } from "./visitor.tsx";
 
 interface PasswordPageProps extends Closable {

@@ -1,15 +1,13 @@
 import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { keeping, type SavedSignIn } from "../../chat/local-storage.ts";
-import { forgetNotifications } from "../../features/notifications/notified.ts";
-import { notifyChoice, quietUntil } from "../../features/notifications/notify-choice.ts";
-import { forgetOwnPush } from "../../features/notifications/shared-cookie.ts";
-import { t } from "../../text/t.ts";
 import { Field, PasswordField, type Submit } from "../../ui/form.tsx";
 import { useAction, useLoaded, useStore } from "../../ui/hooks.ts";
 import { Alert, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
+import { Added } from "../additions.tsx";
 import { invitation } from "../rooms/invitation.ts";
 import { joinLiveliest } from "../rooms/lively-rooms.ts";
+import { t } from "./later-texts.ts";
 import { logIn, signInOf, useVisitor, VisitorForm } from "./visitor.tsx";
 
 interface SignInPageProps {
@@ -22,12 +20,7 @@ interface SignInPageProps {
 
 export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps) {
   const { client, isOffline } = useVisitor();
-  // Every way of losing a session ends on this page.
-  useEffect(() => {
-    const mustTell = notice !== "" && notifyChoice() !== "none" && !quietUntil.getSnapshot();
-    forgetNotifications(mustTell).catch(() => {});
-  }, [notice]);
-  useEffect(forgetOwnPush, []);
+
   const ask = async () => client?.call("getRegistration", { inviteSecret: invite });
   const { value: registration, reload } = useLoaded(ask, client);
   const { run, isBusy, problem, dismiss } = useAction();
@@ -55,6 +48,7 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
   };
   return (
     <VisitorForm lead={t("signIn.lead")} onSubmit={submit}>
+      <Added to="signedOut" notice={notice} />
       <Status text={notice} />
       {keepsNothing && <Status text={t("signIn.keepsNothing")} />}
       {invite !== "" && registration && <Status text={invitation(registration.invite)} />}

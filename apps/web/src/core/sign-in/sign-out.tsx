@@ -1,13 +1,13 @@
 // Signing out wipes what the browser keeps, so unsent texts and files are shown first.
 import { useState } from "react";
 import { draftsOf } from "../../chat/local-storage.ts";
-import { rich, t } from "../../text/t.ts";
 import { useChat, useOutbox } from "../../ui/chat-context.ts";
 import { Modal } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { Alert, PrimaryButton } from "../../ui/parts.tsx";
 import { TextsToCopy } from "../../ui/texts-to-copy.tsx";
 import { useName } from "../people/names.tsx";
-import type { DialogProps } from "../shell/dialogs.tsx";
+import { rich, t } from "./later-texts.ts";
 
 const NAMES_MAX = 5;
 

@@ -2,8 +2,8 @@
 import { type CallResult, ParleyClient, webSocketTransport } from "@parley/client/browser";
 import { type PropsWithChildren, useEffect, useState } from "react";
 import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
-import { t } from "../../text/t.ts";
 import { Form, type Submit } from "../../ui/form.tsx";
+import { t } from "./later-texts.ts";
 
 export function useVisitor() {
   const [client, setClient] = useState<ParleyClient>();

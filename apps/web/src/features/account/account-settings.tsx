@@ -1,12 +1,12 @@
 import { LIMITS, type LoginSession } from "@parley/client/browser";
-import type { SettingProps } from "../../core/settings/settings-dialog.tsx";
-import { t } from "../../text/t.ts";
+import type { SettingProps } from "../../core/feature.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { Field, Form, PasswordField, type Submit } from "../../ui/form.tsx";
 import { momentName, plainName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Button, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 
 export function DisplayName({ run }: SettingProps) {
   const { client, people, accountId } = useChat();
@@ -37,11 +37,13 @@ export function ChangePassword({ run }: SettingProps) {
     if (await run(() => client.call("changePassword", request), done)) form.reset();
   };
   return (
-    <Form className="line" onSubmit={submit}>
-      <PasswordField label={t("settings.passwordNow")} />
-      <PasswordField label={t("settings.passwordNew")} name="new" isNew />
-      <Button type="submit" label={t("app.change")} />
-    </Form>
+    <section>
+      <Form className="line" onSubmit={submit}>
+        <PasswordField label={t("settings.passwordNow")} />
+        <PasswordField label={t("settings.passwordNew")} name="new" isNew />
+        <Button type="submit" label={t("app.change")} />
+      </Form>
+    </section>
   );
 }
 
@@ -73,33 +75,11 @@ export function Sessions({ run }: SettingProps) {
   );
 }
 
-/** Servers tell only the instance's owner about everyone's files. */
-export function FileUsage() {
-  const { client } = useChat();
-  const { value } = useLoaded(() => client.call("getAccount"));
-  const { fileBytes = 0, allFileBytes = 0, allFileBytesMax = 0 } = value ?? {};
-  const mebibytes = (bytes: number) => Math.ceil(bytes / 1024 / 1024);
-  const usage = (key: "settings.files" | "settings.allFiles", bytes: number, max: number) => (
-    <p>
-      <span className="meter">
-        <span style={{ width: `${(100 * bytes) / max}%` }} />
-      </span>
-      {t(key, { size: mebibytes(bytes), most: mebibytes(max) })}
-    </p>
-  );
-  return (
-    <>
-      {fileBytes > 0 && usage("settings.files", fileBytes, LIMITS.fileBytesPerAccountMax)}
-      {allFileBytesMax > 0 && usage("settings.allFiles", allFileBytes, allFileBytesMax)}
-    </>
-  );
-}
-
-export function DeleteAccount({ run, onDeleted }: SettingProps & { onDeleted: () => void }) {
+export function DeleteAccount({ run, onSignOut }: SettingProps) {
   const { client } = useChat();
   const submit: Submit = async (value) =>
     (await confirm({ title: t("settings.confirmDelete"), action: t("settings.deleteMine") })) &&
-    run(() => client.call("deleteAccount", { password: value("password") }).then(onDeleted));
+    run(() => client.call("deleteAccount", { password: value("password") }).then(onSignOut));
   return (
     <section>
       <h3>{t("settings.deleteAccount")}</h3>

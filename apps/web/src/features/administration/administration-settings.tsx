@@ -1,12 +1,11 @@
-// Settings for the instance's owner.
 import { newSecret, passwordPath, RegistrationMode } from "@parley/client/browser";
 import { useState } from "react";
-import type { SettingProps } from "../../core/settings/settings-dialog.tsx";
-import { t } from "../../text/t.ts";
+import type { SettingProps } from "../../core/feature.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { Choice, Field, Form, LinkField, type Submit } from "../../ui/form.tsx";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Button } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 
 const MODES = [
   [RegistrationMode.REGISTRATION_MODE_OPEN, t("settings.everybody")],
@@ -37,12 +36,12 @@ export function PasswordReset({ run }: SettingProps) {
     <Form className="line" onSubmit={submit}>
       <Field
         label={t("settings.forgot")}
-        placeholder={t("signIn.username")}
+        placeholder={t("settings.forgotWho")}
         name="username"
         required
         autoCapitalize="none"
       />
-      <Button type="submit" label={t("links.make")} />
+      <Button type="submit" label={t("settings.makeLink")} />
       {link !== "" && <LinkField label={t("settings.passwordLink")} link={link} />}
     </Form>
   );

@@ -1,15 +1,15 @@
 import type { ParleyClient } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
-import { troubleText } from "./cluster-watch.ts";
+import { clusterWatchOf, troubleText } from "./cluster-watch.ts";
 import { healthText } from "./health-pill.tsx";
+import { t } from "./later-texts.ts";
 
 const SIZE = 260;
 const RADIUS = 95;
-/** Indexed by `MemberRole`. Older servers do not report roles. */
+/** Indexed by `MemberRole`. */
 const ROLES = ["cluster.unknown", "cluster.voter", "cluster.learner", "cluster.witness"] as const;
 
 type NodePicture = ReturnType<typeof nodesOf>[number];
@@ -62,9 +62,9 @@ function standingOf(node: NodePicture, hasLeader: boolean): string {
 }
 
 export function ClusterDialog({ onClose }: Closable) {
-  const { client, cluster } = useChat();
-  const { ours, leaderId, term, hasQuorum, happenings } = useStore(cluster);
-  const nodes = nodesOf(client, ours);
+  const chat = useChat();
+  const { ours, leaderId, term, hasQuorum, happenings } = useStore(clusterWatchOf(chat));
+  const nodes = nodesOf(chat.client, ours);
   const health = useHealth();
   return (
     <Modal title={t("cluster.title")} onClose={onClose} className="wide cluster">

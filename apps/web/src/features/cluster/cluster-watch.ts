@@ -1,6 +1,7 @@
 // The cluster's state and recent events, for the cluster dialog.
 import { type ParleyClient, platformClock, type Trouble, View } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
+import { perChat } from "../../chat/per-chat.ts";
+import { t } from "./texts.ts";
 
 interface Happening {
   readonly key: number;
@@ -54,6 +55,17 @@ export class ClusterWatch extends View {
   }
 }
 
+const TROUBLES = {
+  closed: "trouble.closed",
+  refused: "trouble.refused",
+  timeout: "trouble.timeout",
+  unauthenticated: "trouble.unauthenticated",
+  behind: "trouble.behind",
+  malformed: "trouble.malformed",
+} as const;
+
 export function troubleText({ kind, address }: Trouble): string {
-  return t(`trouble.${kind}`, { address });
+  return t(TROUBLES[kind], { address });
 }
+
+export const clusterWatchOf = perChat(({ client }) => new ClusterWatch(client));

@@ -1,7 +1,7 @@
 import type { Health } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
 import { useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
+import { t } from "./texts.ts";
 
 export function healthText(health: Health): string {
   switch (health.kind) {

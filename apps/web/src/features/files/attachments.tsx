@@ -1,10 +1,8 @@
 import type { Attachment, OutboxFile } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { FileChip, isPicture, OneFile } from "./one-file.tsx";
-
-export { FileChip };
+import { t } from "./texts.ts";
 
 const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
 
@@ -14,7 +12,9 @@ export function Attachments({ files }: { readonly files: readonly (Attachment | 
   if (files.length === 0) return null;
   const pictures = files.filter((file) => "fileId" in file).filter(isPicture);
   const show = (first: Attachment) =>
-    open(({ onClose }) => <Viewer files={pictures} first={first} onClose={onClose} />);
+    open(({ onClose }) => <Viewer files={pictures} first={first} onClose={onClose} />, {
+      isOfRoom: true,
+    });
   return (
     <ul className="files" data-pictures={pictures.length} aria-label={t("files.of")}>
       {[...new Set([...pictures, ...files])].map((file) =>

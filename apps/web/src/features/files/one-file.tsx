@@ -1,12 +1,12 @@
 // Shows pictures inline and offers every file for saving. The page never runs or opens a file.
 import type { Attachment } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
-import { t } from "../../text/t.ts";
 import { fileSize, plainName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
 import { SaveButton } from "./save-button.tsx";
+import { t } from "./texts.ts";
 import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
 
 /** Larger pictures without a preview load on request. */

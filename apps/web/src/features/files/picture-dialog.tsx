@@ -3,12 +3,12 @@ import type { Attachment } from "@parley/client/browser";
 import { type ComponentProps, useRef, useState } from "react";
 import { flushSync } from "react-dom";
 import { direction } from "../../text/locale.ts";
-import { t } from "../../text/t.ts";
 import { plainName } from "../../ui/format.ts";
 import { useAction, useWindowEvent } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import { SaveButton } from "./save-button.tsx";
 import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
 

@@ -1,11 +1,11 @@
 import type { Attachment } from "@parley/client/browser";
 import { useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { retryImport } from "../../ui/retry-import.ts";
+import { t } from "./texts.ts";
 
 export function SaveButton({ file, run }: { readonly file: Attachment; readonly run: Run }) {
   const { client } = useChat();

@@ -4,21 +4,17 @@ import { downloadFile } from "@parley/client/files";
 import { useRef, useState } from "react";
 import { savedDraft } from "../../chat/local-storage.ts";
 import { useName } from "../../core/people/names.tsx";
-import { t } from "../../text/t.ts";
+import { Match, matches } from "../../core/rooms/matches.tsx";
 import { useAuthor, useChat, useRooms } from "../../ui/chat-context.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
 import { summaryOf } from "../../ui/markdown/markdown.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Status } from "../../ui/parts.tsx";
-import { goTo } from "../../ui/route.ts";
-import { Match, matches } from "../switcher/quick-switcher.tsx";
+import { goTo, pathOf } from "../../ui/route.ts";
+import { t } from "./later-texts.ts";
 
-export function ForwardDialog({
-  message,
-  path,
-  onClose,
-}: Closable & { message: Message; path: string }) {
+export function ForwardDialog({ message, onClose }: Closable & { readonly message: Message }) {
   const chat = useChat();
   const { run, isBusy, problem } = useAction();
   const [text, setText] = useState("");
@@ -33,6 +29,7 @@ export function ForwardDialog({
     // Closing the dialog during the download cancels.
     if (preview.current === null) return;
     chat.uploads(id, 0).add(files);
+    const path = pathOf({ ...message, thread: message.threadRootSeq });
     const quote = asQuote(`[${t("forward.from", { name })}](${path})\n\n${message.body}`);
     const draft = savedDraft(chat.scope, id, 0);
     draft.set(`${quote}\n${draft.get()}`);

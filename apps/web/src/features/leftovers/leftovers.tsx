@@ -3,12 +3,12 @@
 import { deleteOutbox, leftovers, outboxName } from "@parley/client/browser";
 import { useState } from "react";
 import { draftsOfOthers, forgetOthers } from "../../chat/local-storage.ts";
-import { t } from "../../text/t.ts";
 import { useChat, useOutbox, useRooms } from "../../ui/chat-context.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
 import { TextsToCopy } from "../../ui/texts-to-copy.tsx";
+import { t } from "./later-texts.ts";
 
 export function Leftovers() {
   return (

@@ -1,14 +1,14 @@
 // Shows unread messages in the tab's title and icon.
 import { useEffect } from "react";
-import { t } from "../../text/t.ts";
 import { useRooms } from "../../ui/chat-context.ts";
 import { waitingIn } from "../../ui/format.ts";
+import { t } from "./texts.ts";
 
 const SHOWN_MAX = 999;
 const ICON = "/icon.svg";
 const ICON_UNREAD = "/icon-unread.svg";
 
-export function useAttention(): void {
+export function Attention() {
   const { rooms } = useRooms();
   // An unread mark counts as one.
   const waiting = rooms.reduce(
@@ -17,6 +17,7 @@ export function useAttention(): void {
   );
   useEffect(() => show(waiting), [waiting]);
   useEffect(() => () => show(0), []);
+  return null;
 }
 
 function show(waiting: number): void {

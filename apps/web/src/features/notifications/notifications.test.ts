@@ -1,10 +1,10 @@
 import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Chat } from "../../chat/chat.ts";
-import { OWN_PUSH } from "../../chat/local-storage.ts";
 import { notifyOf } from "./notifications.ts";
 import { chooseHiddenText, keepQuiet } from "./notify-choice.ts";
 import { pushedElsewhere } from "./push.ts";
+import { OWN_PUSH } from "./shared-cookie.ts";
 import { ANSWER_MS } from "./tab-agreement.ts";
 
 const ME = 1;

@@ -2,14 +2,13 @@
 // it, and its notifications outlive the tab.
 import { isToldOf, type Message, RoomVisibility } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
-import { t } from "../../text/t.ts";
+import { isLookedAt } from "../../ui/looked-at.ts";
+import { t } from "./later-texts.ts";
 import { inTurn } from "./notified.ts";
-import { canNotify, hidesText, isLookedAt, notifyChoice, quietUntil } from "./notify-choice.ts";
+import { canNotify, hidesText, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { pushedElsewhere } from "./push.ts";
 import { sharedCookie } from "./shared-cookie.ts";
 import { tabAgreement } from "./tab-agreement.ts";
-
-export { keepPushing } from "./push.ts";
 
 /** Longer than a message can notify. */
 const CLAIM_SECONDS = 120;

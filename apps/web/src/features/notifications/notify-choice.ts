@@ -118,7 +118,3 @@ export const quietUntil: Observable<number> = {
     };
   },
 };
-
-export function isLookedAt(): boolean {
-  return document.visibilityState === "visible" && document.hasFocus();
-}

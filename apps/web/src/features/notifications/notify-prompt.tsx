@@ -1,10 +1,10 @@
 import { useEffect, useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { isDirect, mentionsOf, unreadOf } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import {
   chooseNotify,
   choosePush,

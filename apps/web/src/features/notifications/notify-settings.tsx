@@ -1,10 +1,10 @@
 import type { Notify } from "@parley/client/browser";
 import { useState } from "react";
-import { t } from "../../text/t.ts";
 import { Choice } from "../../ui/form.tsx";
 import { momentName } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { Alert, Button } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import {
   canNotify,
   chooseNotify,

@@ -1,8 +1,8 @@
 import { useSyncExternalStore } from "react";
-import { t } from "../../text/t.ts";
 import { Switch } from "../../ui/form.tsx";
 import { useStore } from "../../ui/hooks.ts";
 import { Alert } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 import {
   chooseHiddenText,
   choosePush,

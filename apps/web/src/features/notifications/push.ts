@@ -3,7 +3,7 @@
 
 import { Consistency, type Notify, ParleyError, PEOPLE_SINCE } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
-import { OWN_PUSH, read, write } from "../../chat/local-storage.ts";
+import { read, write } from "../../chat/local-storage.ts";
 import { Store } from "../../chat/store.ts";
 import { STOPPED_TAG } from "./notified.ts";
 import {
@@ -14,7 +14,7 @@ import {
   pushChoice,
   quietUntil,
 } from "./notify-choice.ts";
-import { sharedCookie } from "./shared-cookie.ts";
+import { OWN_PUSH, sharedCookie } from "./shared-cookie.ts";
 
 export type PushState =
   /** The browser has no push, or no server has answered yet. */

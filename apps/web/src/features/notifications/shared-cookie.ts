@@ -1,6 +1,9 @@
 // Each node's address has its own storage. Only cookies are shared across ports and subdomains.
 import type { Chat } from "../../chat/chat.ts";
-import { OWN_PUSH, read, write } from "../../chat/local-storage.ts";
+import { read, write } from "../../chat/local-storage.ts";
+
+/** The id of the push subscription that this session made. */
+export const OWN_PUSH = "parley:push-id";
 
 const domainsOf = (host: string) => host.split(".").map((_, at, all) => all.slice(at).join("."));
 export type SharedCookie = ReturnType<typeof sharedCookie>;

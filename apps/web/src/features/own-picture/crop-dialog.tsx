@@ -1,5 +1,4 @@
 import { type ComponentProps, useRef, useState } from "react";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { Form } from "../../ui/form.tsx";
 import { useAction } from "../../ui/hooks.ts";
@@ -8,6 +7,7 @@ import { arrowStep } from "../../ui/keyboard.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
 import { type Crop, draw, encoded, fitted, sideOf, ZOOM_MAX } from "./crop.ts";
+import { t } from "./later-texts.ts";
 
 const KEY_STEP = 0.05;
 
@@ -50,7 +50,7 @@ export function CropDialog({ photo, onClose }: Closable & { readonly photo: Imag
         <Alert text={problem} />
         <footer className="row-buttons">
           <Button label={t("app.cancel")} onClick={onClose} />
-          <PrimaryButton type="submit" label={t("members.save")} aria-busy={isBusy} />
+          <PrimaryButton type="submit" label={t("app.save")} aria-busy={isBusy} />
         </footer>
       </Form>
     </Modal>

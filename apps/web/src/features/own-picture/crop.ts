@@ -1,7 +1,7 @@
 // Turns a photo into a small square. Its metadata, such as the place, stays on the device.
 
 import { pictureOf, whyNotShown } from "../../chat/pictures.ts";
-import type { PlainKey } from "../../text/t.ts";
+import type { PlainKey } from "./later-texts.ts";
 
 export const ZOOM_MAX = 5;
 const FILE_BYTES_MAX = 100_000_000;

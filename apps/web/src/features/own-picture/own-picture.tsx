@@ -1,12 +1,12 @@
 import { useRef, useState } from "react";
+import type { SettingProps } from "../../core/feature.ts";
 import { Avatar } from "../../core/people/avatar.tsx";
 import { useName } from "../../core/people/names.tsx";
-import type { SettingProps } from "../../core/settings/settings-dialog.tsx";
-import { type PlainKey, t } from "../../text/t.ts";
 import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { Alert, Button } from "../../ui/parts.tsx";
 import { readPhoto } from "./crop.ts";
 import { CropDialog } from "./crop-dialog.tsx";
+import { type PlainKey, t } from "./later-texts.ts";
 
 export function OwnPicture({ run }: SettingProps) {
   const { client, accountId, signIn } = useChat();
@@ -34,7 +34,7 @@ export function OwnPicture({ run }: SettingProps) {
         <div className="row-buttons">
           <Button ref={upload} label={t("picture.upload")} onClick={() => input.current?.click()} />
           {hasPicture && (
-            <Button className="quiet danger" label={t("picture.remove")} onClick={remove} />
+            <Button className="quiet danger" label={t("picture.removeOwn")} onClick={remove} />
           )}
         </div>
       </div>

@@ -1,12 +1,17 @@
 import { ExcerptButton } from "../../core/messages/excerpt.tsx";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { roomName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Modal, type RoomDialogProps } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { Alert } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 
-export function PinsDialog({ room, onClose }: RoomDialogProps) {
+export function PinsDialog({ room, onClose }: DialogProps) {
+  return room && <Pins room={room} onClose={onClose} />;
+}
+
+function Pins({ room, onClose }: RoomDialogProps) {
   const chat = useChat();
   const { id: roomId } = room;
   const { value, problem } = useLoaded(() => chat.client.call("listPins", { roomId }), roomId);

@@ -1,5 +1,5 @@
 import type { Message, Reader } from "@parley/client/browser";
-import { t } from "../../text/t.ts";
+import { t } from "./texts.ts";
 
 const NAMES_MAX = 3;
 
@@ -11,17 +11,18 @@ export function seenBy(
   messages: readonly Message[],
   readers: readonly Reader[],
   atEnd: boolean,
-): ReadonlyMap<number, readonly string[]> {
-  const seen = new Map<number, string[]>();
+): ReadonlyMap<number, readonly Reader[]> {
+  const seen = new Map<number, Reader[]>();
   const newest = messages.at(-1)?.seq ?? 0;
-  for (const { accountId, username, seq } of readers) {
+  for (const reader of readers) {
+    const { accountId, seq } = reader;
     if (!atEnd && seq > newest) continue;
     // Writing implies having read everything above.
     const last = messages.findLast((one) => one.seq <= seq || one.authorId === accountId);
     if (last === undefined || last.authorId === accountId) continue;
-    const names = seen.get(last.seq);
-    if (names === undefined) seen.set(last.seq, [username]);
-    else names.push(username);
+    const others = seen.get(last.seq);
+    if (others === undefined) seen.set(last.seq, [reader]);
+    else others.push(reader);
   }
   return seen;
 }

@@ -2,19 +2,22 @@ import type { Event, Message } from "@parley/client/browser";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { loadPages } from "../../chat/pages.ts";
 import { ExcerptButton } from "../../core/messages/excerpt.tsx";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useAction, useLoaded, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
+import { BOOKMARK } from "./icon.ts";
+import { t } from "./later-texts.ts";
+import { savedOf } from "./state.ts";
 
 export function SavedDialog({ onClose }: Closable) {
-  const { client, saved, sync } = useChat();
+  const chat = useChat();
+  const { client, sync } = chat;
   const { run, problem } = useAction();
   const [pages, setPages] = useState(1);
   const list = useRef<HTMLUListElement>(null);
-  const ids = useStore(saved);
+  const ids = useStore(savedOf(chat));
   const roomCount = useStore(sync.rooms).rooms.length;
   const key = useMemo(() => [ids, roomCount, pages], [ids, roomCount, pages]);
   const ask = (pageToken: string) => client.call("listSaved", { pageToken });
@@ -35,12 +38,12 @@ export function SavedDialog({ onClose }: Closable) {
         {messages?.map((message) => (
           <li key={message.id}>
             <ExcerptButton message={message} onClose={onClose} />
-            <IconButton icon="bookmark" label={t("saved.remove")} onClick={() => remove(message)} />
+            <IconButton icon={BOOKMARK} label={t("saved.remove")} onClick={() => remove(message)} />
           </li>
         ))}
       </ul>
       {value?.at(-1)?.nextPageToken && (
-        <QuietButton label={t("search.more")} onClick={() => setPages(pages + 1)} />
+        <QuietButton label={t("saved.more")} onClick={() => setPages(pages + 1)} />
       )}
     </Modal>
   );

@@ -8,17 +8,17 @@ import {
 import { memo, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { Excerpt } from "../../core/messages/excerpt.tsx";
-import type { DialogProps } from "../../core/shell/dialogs.tsx";
-import { type PlainKey, t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { isDirect, roomName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
 import { lineOf } from "../../ui/markdown/blocks.ts";
 import { Modal } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { QuietButton, Status } from "../../ui/parts.tsx";
 import { goToMessage } from "../../ui/route.ts";
 import { useWhileTyping } from "../../ui/while-typing.ts";
+import { type PlainKey, t } from "./later-texts.ts";
 
 const FILTERS: readonly (readonly [filter: string, what: PlainKey])[] = [
   ["from:@", "search.from"],
@@ -57,8 +57,12 @@ function useSearch(query: string) {
 /** Only the question is kept. Its hits are fetched again, as some may be deleted by now. */
 const lastSearches = new WeakMap<Chat, { readonly text: string; readonly at: number }>();
 
+export function SearchDialog(props: DialogProps) {
+  return <RoomSearchDialog {...props} room={undefined} />;
+}
+
 /** With a `room`, the field starts with a filter for it. */
-export function SearchDialog({ room, text: typed, onClose }: DialogProps) {
+export function RoomSearchDialog({ room, text: typed, onClose }: DialogProps) {
   const chat = useChat();
   const filter = filterOf(room, chat.accountId);
   const last = typed ? { text: filter + typed, at: 0 } : lastSearches.get(chat);

@@ -1,39 +1,42 @@
+import { byRank, useAdded } from "../../core/additions.tsx";
+import type { Shortcut } from "../../core/feature.ts";
 import { keyNames } from "../../text/keys.ts";
-import { type PlainKey, rich, t } from "../../text/t.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
+import { rich, t } from "./later-texts.ts";
 
-const IN_MESSAGES = "keys.inMessages";
+interface KeyRow extends Pick<Shortcut, "rank" | "keys" | "about"> {
+  readonly isInList?: boolean;
+}
 
-const KEYS: readonly (readonly [keys: string, what: PlainKey, where?: "keys.inMessages"])[] = [
-  ["Ctrl K", "keys.jump"],
-  ["Ctrl Shift F", "keys.search"],
-  ["Ctrl /", "keys.list"],
-  ["Enter", "keys.send"],
-  ["Shift Enter", "keys.newLine"],
-  ["Ctrl B", "format.bold"],
-  ["Ctrl I", "format.italic"],
-  ["Ctrl Shift X", "format.strike"],
-  ["↑", "keys.editLast"],
-  ["↑ / ↓", "keys.messages", IN_MESSAGES],
-  ["/", "room.searchHere", IN_MESSAGES],
-  ["Escape", "keys.leave"],
-  ["Alt ↑ / Alt ↓", "keys.neighbour"],
+/** The keys that the core handles by itself. */
+const OF_CORE: readonly KeyRow[] = [
+  { rank: 40, keys: "Enter", about: t("keys.send") },
+  { rank: 50, keys: "Shift Enter", about: t("keys.newLine") },
+  { rank: 60, keys: "Ctrl B", about: t("keys.bold") },
+  { rank: 70, keys: "Ctrl I", about: t("keys.italic") },
+  { rank: 80, keys: "Ctrl Shift X", about: t("keys.strike") },
+  { rank: 90, keys: "↑", about: t("keys.editLast") },
+  { rank: 100, keys: "↑ / ↓", about: t("keys.messages"), isInList: true },
+  { rank: 120, keys: "Escape", about: t("keys.leave") },
+  { rank: 130, keys: "Alt ↑ / Alt ↓", about: t("keys.neighbour") },
 ];
 
-export function Shortcuts({ onClose }: Closable) {
+export function ShortcutsDialog({ onClose }: Closable) {
+  const inList = useAdded("listShortcuts").map((one) => ({ ...one, isInList: true }));
+  const rows = byRank<KeyRow>([...OF_CORE, ...useAdded("shortcuts"), ...inList]);
   return (
     <Modal title={t("keys.title")} onClose={onClose}>
       <dl className="keys">
-        {KEYS.map(([keys, what, where]) => (
+        {rows.map(({ keys, about, isInList }) => (
           <div key={keys}>
             <dt>
-              {where === undefined ? (
-                <kbd>{keyNames(keys)}</kbd>
+              {isInList ? (
+                rich("keys.inMessages", { keys: <kbd>{keys}</kbd> })
               ) : (
-                rich(where, { keys: <kbd>{keys}</kbd> })
+                <kbd>{keyNames(keys)}</kbd>
               )}
             </dt>
-            <dd>{t(what)}</dd>
+            <dd>{about}</dd>
           </div>
         ))}
       </dl>

@@ -1,7 +1,6 @@
 import { type AccountStatus, LIMITS } from "@parley/client/browser";
 import { useState } from "react";
 import { DEFAULT_EMOJI, useStatus } from "../../core/people/status.tsx";
-import { t } from "../../text/t.ts";
 import { serverNowMs, useAccount, useChat } from "../../ui/chat-context.ts";
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
 import { Choice, Field, Form, type Submit } from "../../ui/form.tsx";
@@ -10,6 +9,7 @@ import { useAction } from "../../ui/hooks.ts";
 import { useMenu } from "../../ui/menu.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
 
 interface Draft extends Omit<AccountStatus, "untilMs"> {
   /** A number is a duration in milliseconds. */
@@ -88,7 +88,7 @@ export function StatusDialog({ onClose }: Closable) {
         <Alert text={problem} />
         <footer className="row-buttons">
           {status && <Button label={t("status.clear")} onClick={clear} />}
-          <PrimaryButton type="submit" label={t("members.save")} aria-busy={isBusy} />
+          <PrimaryButton type="submit" label={t("app.save")} aria-busy={isBusy} />
         </footer>
       </Form>
       {picker.popup && (

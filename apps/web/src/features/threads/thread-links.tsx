@@ -1,9 +1,22 @@
-import type { Message, Room } from "@parley/client/browser";
-import { rich, t } from "../../text/t.ts";
+import { followedThread, type Message } from "@parley/client/browser";
+import type { ListPlace } from "../../core/feature.ts";
+import { useListed } from "../../core/messages/listed.ts";
 import { useServerNowMs } from "../../ui/chat-context.ts";
 import { fullTime, momentName } from "../../ui/format.ts";
 import { Button } from "../../ui/parts.tsx";
-import { goTo, linkTo } from "../../ui/route.ts";
+import { goTo, linkTo, useRoute } from "../../ui/route.ts";
+import { rich, t } from "./texts.ts";
+
+/** Most messages have none, and need not follow the list's changes. */
+export function Replies({ message }: { readonly message: Message }) {
+  return message.thread && <RepliesInList message={message} />;
+}
+
+function RepliesInList({ message }: { readonly message: Message }) {
+  const { room, threadRootSeq } = useListed();
+  const unread = followedThread(room, message.seq)?.unreadCount ?? 0;
+  return threadRootSeq === 0 && <ThreadLink message={message} unread={unread} />;
+}
 
 export function ThreadLink({ message, unread }: { message: Message; unread: number }) {
   const { thread, roomId, seq } = message;
@@ -28,9 +41,10 @@ function Moment({ atMs }: { readonly atMs: number }) {
 }
 
 /** Leads to the next thread with unread replies, whose root may be far out of view. */
-export function ThreadNews({ room, openThread }: { room: Room; openThread: number }) {
+export function ThreadNews({ room, threadRootSeq }: ListPlace) {
+  const openThread = useRoute().thread;
   const next = room.threads.find((one) => one.unreadCount > 0 && one.threadRootSeq !== openThread);
-  if (next === undefined) return null;
+  if (next === undefined || threadRootSeq > 0) return null;
   return (
     <Button
       className="float thread-news"

@@ -2,24 +2,20 @@
 
 import { followedThread } from "@parley/client/browser";
 import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react";
+import type { PanelProps } from "../../core/feature.ts";
 import { Conversation } from "../../core/messages/conversation.tsx";
-import { t } from "../../text/t.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { roomName } from "../../ui/format.ts";
 import { useAction, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { isFreeEscape, type RoomDialogProps } from "../../ui/modal.tsx";
+import { isFreeEscape } from "../../ui/modal.tsx";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
+import { threadsOf } from "./state.ts";
 
-interface ThreadPanelProps extends RoomDialogProps {
-  readonly rootSeq: number;
-  /** The reply that the URL points at, or 0. */
-  readonly seq: number;
-}
-
-export function ThreadPanel({ room, rootSeq, seq, onClose }: ThreadPanelProps) {
+export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: PanelProps) {
   const chat = useChat();
-  const thread = useMemo(() => chat.thread(room.id, rootSeq), [chat, room.id, rootSeq]);
+  const thread = useMemo(() => threadsOf(chat).get(room.id, rootSeq), [chat, room.id, rootSeq]);
   const view = useStore(thread);
   const { run, problem, dismiss } = useAction();
   const field = useRef<HTMLTextAreaElement>(null);
@@ -51,7 +47,13 @@ export function ThreadPanel({ room, rootSeq, seq, onClose }: ThreadPanelProps) {
         <IconButton icon="close" label={t("room.closeThread")} onClick={onClose} />
       </header>
       <Alert text={problem} onDismiss={dismiss} />
-      <Conversation {...place} markedSeq={0} isOpening={false} field={field} isClosed={isClosed} />
+      <Conversation
+        {...place}
+        markedSeq={0}
+        isOpening={false}
+        field={field}
+        whyClosed={isClosed ? t("thread.over") : undefined}
+      />
     </aside>
   );
 }

@@ -1,14 +1,22 @@
 // The line is always rendered, so that nothing moves when someone starts typing.
 import { useEffect, useRef, useState, useSyncExternalStore } from "react";
-import { t } from "../../text/t.ts";
+import type { ListPlace } from "../../core/feature.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
+import { typistsOf } from "./state.ts";
+import { t } from "./texts.ts";
 
 /** Limits screen reader announcements in a busy room. */
 const SAID_GAP_MS = 30_000;
 
-export function TypingLine({ roomId }: { readonly roomId: number }) {
-  const { typists, people } = useChat();
+export function TypingLine({ room, threadRootSeq }: ListPlace) {
+  return threadRootSeq === 0 && <Line roomId={room.id} />;
+}
+
+function Line({ roomId }: { readonly roomId: number }) {
+  const chat = useChat();
+  const { people } = chat;
+  const typists = typistsOf(chat);
   const here = useSyncExternalStore(typists.subscribe, () => typists.of(roomId));
   const text = typingText(
     here.map((one) => plainName(people.nameOf(one.accountId) || one.username)),

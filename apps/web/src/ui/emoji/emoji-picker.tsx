@@ -1,13 +1,13 @@
 // The picker and its data load when it first opens.
 import type { EmojiPickerListEmojiProps, EmojiPickerListRowProps } from "frimousse";
 import { type KeyboardEvent, useState } from "react";
-import { t } from "../../text/t.ts";
 import { DialogBoundary } from "../boundary.tsx";
 import { useLoaded } from "../hooks.ts";
 import { isComposing } from "../keyboard.ts";
 import { Alert, Status } from "../parts.tsx";
 import { Popover, type PopupProps } from "../popover.tsx";
 import { emojiTable } from "./emoji.ts";
+import { t } from "./later-texts.ts";
 import { saveEmojiUse, withOftenUsed } from "./often-used.ts";
 
 interface PickerProps extends PopupProps {

@@ -1,0 +1,72 @@
+// What the features have added, list by list. This is all that the core knows of them.
+
+import { useSyncExternalStore } from "react";
+import { Store } from "../chat/store.ts";
+import { addProblemTexts } from "../text/problem-text.ts";
+import { retryImport } from "../ui/retry-import.ts";
+import type { Additions, Entries, Feature, Part } from "./feature.ts";
+
+type List = keyof Entries;
+/** The name of a list of parts, with the props that those parts take. */
+type AddedProps = {
+  [Name in List]: Entries[Name] extends Part<infer Props> ? { readonly to: Name } & Props : never;
+}[List];
+
+const NOTHING: readonly never[] = [];
+
+let features: readonly Feature[] = [];
+let loading: Promise<void> | undefined;
+const lists = new Map<string, readonly Entries[List][]>();
+const changes = new Store();
+
+/** Call once, before the page is drawn. */
+export function installFeatures(all: readonly Feature[]): void {
+  features = all;
+  for (const { onLoad, onChat, onType, later, ...additions } of all) {
+    add(additions);
+    onLoad?.();
+  }
+}
+
+export const installedFeatures = (): readonly Feature[] => features;
+
+/** Resolves once the lists are complete. It tries for as long as that takes. */
+export function loadLaterAdditions(): Promise<void> {
+  const load = () => Promise.all(features.flatMap(({ later }) => later?.() ?? []));
+  loading ??= retryImport(load).then((loaded) => {
+    for (const { problems = {}, ...additions } of loaded.map((one) => one.additions)) {
+      addProblemTexts(problems);
+      add(additions);
+    }
+    changes.notify();
+  });
+  return loading;
+}
+
+function add(additions: Additions): void {
+  for (const [name, entries] of Object.entries(additions)) {
+    lists.set(name, byRank([...(lists.get(name) ?? []), ...entries]));
+  }
+}
+
+export function byRank<Entry extends { readonly rank: number }>(
+  entries: readonly Entry[],
+): Entry[] {
+  return entries.toSorted((one, other) => one.rank - other.rank);
+}
+
+/** A list as it is now, by rank. */
+export function added<Name extends List>(name: Name): readonly Entries[Name][] {
+  return (lists.get(name) ?? NOTHING) as readonly Entries[Name][];
+}
+
+/** Like `added`, and renders again when the later additions arrive. */
+export function useAdded<Name extends List>(name: Name): readonly Entries[Name][] {
+  return useSyncExternalStore(changes.subscribe, () => added(name));
+}
+
+/** Draws all parts of the list `to`. They get the other props. */
+export function Added({ to, ...props }: AddedProps) {
+  const parts = useAdded(to) as readonly Part[];
+  return parts.map(({ rank, View }) => <View key={rank} {...props} />);
+}

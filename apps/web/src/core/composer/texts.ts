@@ -1,0 +1,16 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t, rich } = catalogue({
+  ...shared,
+  "files.attach": "Attach files",
+  "files.tooMany": "You can attach up to {most} files at a time.",
+  "composer.label": "Message {name}",
+  "composer.thread": "Reply in thread",
+  "composer.short": "Message",
+  "composer.threadShort": "Reply",
+  "composer.answering": "Replying to {author}: {excerpt}",
+  "composer.muted": "{why} Your draft is saved.",
+  "composer.send": "Send",
+  "command.sendAnyway": "Send as message",
+});

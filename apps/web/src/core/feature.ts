@@ -1,0 +1,151 @@
+// What a feature can add to the page. Each list below is one place where the core shows or asks
+// whatever the features have put there. DESIGN.md walks through an example.
+
+import type { Attachment, Message, OutboxFile, Room } from "@parley/client/browser";
+import type { FC } from "react";
+import type { Chat } from "../chat/chat.ts";
+import type { ProblemTexts } from "../text/problem-text.ts";
+import type { Run } from "../ui/hooks.ts";
+import type { IconName } from "../ui/icon.tsx";
+import type { RoomDialogProps } from "../ui/modal.tsx";
+import type { OpenDialog } from "../ui/open-dialog.ts";
+import type { Route } from "../ui/route.ts";
+import type { SYNTAX } from "./command-syntax.ts";
+
+export interface Feature extends Additions {
+  /** Runs once, before anything is drawn. */
+  readonly onLoad?: () => void;
+  /** Runs for each new `Chat`, before its first event. State that follows events starts here. */
+  readonly onChat?: (chat: Chat) => unknown;
+  /** Runs for each key that adds to a message. It must be cheap. */
+  readonly onType?: (chat: Chat, roomId: number) => void;
+  /** Loads what the first screen can do without. It is fetched right after sign-in. */
+  readonly later?: () => Promise<{ readonly additions: LaterAdditions }>;
+}
+
+export interface LaterAdditions extends Additions {
+  readonly problems?: ProblemTexts;
+}
+
+export type Additions = { readonly [List in keyof Entries]?: readonly Entries[List][] };
+
+/** For each list, what one of its entries is. */
+export interface Entries {
+  // The page as a whole.
+  /** They draw nothing, and stay mounted while somebody is signed in. */
+  background: Part;
+  /** Mounted with the sign-in page. `notice` says why a sign-in has ended, if not by choice. */
+  signedOut: Part<{ notice: string }>;
+  banners: Part;
+  shortcuts: Shortcut;
+  settings: Setting;
+
+  // The sidebar.
+  /** Above the rooms. On a phone they are the bar at the bottom. */
+  sidebarEntries: Part;
+  sidebarFooter: Part;
+  underOwnName: Part;
+
+  // The open room.
+  roomButtons: Part<{ room: Room }>;
+  /** Each draws a `MenuEntry`, or nothing. */
+  roomMenu: Part<{ room: Room }>;
+  panels: Panel;
+
+  // A list of messages, be it a room's or a thread's.
+  overMessages: Part<ListPlace>;
+  underMessages: Part<ListPlace>;
+  /** They apply while the focus is in the list. */
+  listShortcuts: Shortcut;
+
+  // One message.
+  attachments: Part<{ files: readonly (Attachment | OutboxFile)[] }>;
+  /** Each draws a `MessageMark` after the text, or nothing. */
+  messageMarks: Part<{ message: Message }>;
+  messageFooters: Part<{ message: Message }>;
+  /** Between this message's row and the next. */
+  afterMessage: Part<{ message: Message }>;
+  messageTools: MessageTool;
+  /** Each draws a `MenuEntry`, or nothing. */
+  messageMenu: Part<MessageMenuProps>;
+
+  // The composer.
+  commands: Command;
+}
+
+/** Lower ranks come first. They count in tens, so that a new entry fits between any two. */
+interface Ranked {
+  readonly rank: number;
+}
+
+export interface Part<Props = object> extends Ranked {
+  readonly View: FC<Readonly<Props>>;
+}
+
+export interface Shortcut extends Ranked {
+  /** As the list of shortcuts writes them, such as "Ctrl K". */
+  readonly keys: string;
+  readonly about: string;
+  readonly matches: (event: KeyboardEvent) => boolean;
+  readonly run: (open: OpenDialog, list?: ListPlace) => void;
+}
+
+export interface Setting extends Part<SettingProps> {
+  /** In "general" and "security", each setting brings its own `<section>`. */
+  readonly group: "profile" | "privacy" | "general" | "security" | "administration";
+}
+
+export interface SettingProps {
+  readonly run: Run;
+  readonly onSignOut: () => void;
+}
+
+/** Stands beside the room for as long as the address asks for it. */
+export interface Panel extends Part<PanelProps> {
+  readonly isOpen: (route: Route) => boolean;
+  /** For the way out that is offered if the panel breaks. */
+  readonly closeLabel: string;
+}
+
+export interface PanelProps extends RoomDialogProps {
+  readonly route: Route;
+}
+
+export interface ListPlace {
+  readonly room: Room;
+  /** 0 in the room's own list. */
+  readonly threadRootSeq: number;
+}
+
+/** A button in a message's toolbar. On a touch screen it is an item of the menu instead. */
+export interface MessageTool extends Ranked {
+  readonly icon: IconName;
+  readonly label: string;
+  /** Whether the messages of a thread have it too. */
+  readonly isInThreads: boolean;
+  readonly run: (message: Message) => void;
+}
+
+export interface MessageMenuProps {
+  readonly message: Message;
+  readonly room: Room;
+  /** Shows a failure under the list, because the menu has closed by then. */
+  readonly run: Run;
+}
+
+export interface Command extends Ranked {
+  /** Without the slash, and the same as in the terminal chat. */
+  readonly name: string;
+  readonly syntax: keyof typeof SYNTAX;
+  readonly about: string;
+  /** A string that it returns is shown to the user. */
+  readonly run: (context: CommandContext, ...args: string[]) => unknown;
+}
+
+export interface CommandContext {
+  readonly chat: Chat;
+  readonly room: Room;
+  readonly open: OpenDialog;
+  /** The composer's field, for a popup to open beside. */
+  readonly anchor: Element | undefined;
+}

@@ -1,0 +1,36 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "list.room": "Messages in {room}",
+  "list.thread": "Messages in thread",
+  "list.hidden": "Messages from before you joined are hidden.",
+  "list.hiddenThread": "Earlier thread ({count} new)",
+  "list.toNewest": "Jump to latest",
+  "list.toNewestUnread": "Jump to latest ({count} unread)",
+  "list.toMissed": "Where you left off",
+  "list.new": "New",
+
+  "message.choose": "Select message from {author}, {when}",
+  "message.deleted": "This message was deleted.",
+  "message.blocked": "Blocked.",
+  "message.edited": "(edited)",
+  "message.actions": "Message actions",
+  "message.reactions": "Reactions",
+  "message.reactWith": "React with {emoji}",
+  "message.reactOther": "Add reaction",
+  "message.reply": "Reply",
+  "message.more": "More actions",
+  "message.showMore": "Show more",
+  "message.showLess": "Show less",
+  "message.answers": "Reply to message {seq}",
+  "message.quoteDeleted": "(deleted)",
+  "message.waiting": "sending",
+  "message.notSent": "not sent",
+  "message.failed": "Not sent: {why}",
+  "message.cancel": "Cancel",
+  "message.willBeDeleted": "will be deleted",
+  "message.waitingLong": "Sending. Saved here until most servers have it.",
+  "message.waitingWhy": "Waiting to send: {why}",
+});

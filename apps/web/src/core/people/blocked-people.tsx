@@ -1,0 +1,35 @@
+import type { Account } from "@parley/client/browser";
+import { useChat } from "../../ui/chat-context.ts";
+import { personName } from "../../ui/format.ts";
+import { useLoaded } from "../../ui/hooks.ts";
+import { QuietButton } from "../../ui/parts.tsx";
+import type { SettingProps } from "../feature.ts";
+import { t } from "./later-texts.ts";
+import { Person } from "./person.tsx";
+
+export function BlockedPeople({ run }: SettingProps) {
+  const { client } = useChat();
+  const { value, reload } = useLoaded(() => client.call("listBlocked"));
+  if (!value?.accounts.length) return null;
+  const unblock =
+    ({ username, displayName }: Account) =>
+    () => {
+      const done = t("members.isUnblocked", { name: personName({ username, displayName }) });
+      void run(() => client.call("block", { username, blocked: false }).then(reload), done);
+    };
+  return (
+    <section>
+      <h3>{t("settings.blocked")}</h3>
+      <ul className="people">
+        {value.accounts.map((account) => (
+          <li key={account.id}>
+            <Person account={account} />
+            {!account.deleted && (
+              <QuietButton label={t("members.unblock")} onClick={unblock(account)} />
+            )}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

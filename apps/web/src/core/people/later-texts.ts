@@ -1,0 +1,33 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as firstScreen } from "./texts.ts";
+
+export const { english, t } = catalogue({
+  ...firstScreen,
+  "command.dm": "Message a person or group",
+  "command.whois": "Show someone's profile",
+
+  "status.until": "Until {when}",
+
+  "group.new": "New conversation",
+  "group.start": "Start conversation",
+  "group.left": {
+    one: "You can add {count} more person.",
+    other: "You can add {count} more people.",
+  },
+  "group.full": "Groups hold {most} people, including you. For more, create a room.",
+
+  "directory.people": "People",
+  "directory.nobody": "No people found",
+  "directory.write": "Message",
+
+  "members.invite": "Add people by name",
+  "members.block": "Block",
+  "members.unblock": "Unblock",
+  "members.isUnblocked": "{name} is no longer blocked.",
+  "members.remove": "Remove",
+
+  "settings.blocked": "Blocked people",
+
+  "picture.remove": "Remove picture",
+  "picture.confirm": "Remove {name}'s picture?",
+});

@@ -1,0 +1,14 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "room.membersHint": "Members and room settings",
+  "room.muteOn": "Muted: only mentions notify you",
+  "room.muteOff": "Mute everything except mentions",
+  "room.groupMembers": "Members",
+  "list.empty": "No messages yet. Say hello!",
+  "list.emptyNotes": "Keep notes, links and files here. Only you can see them.",
+  "list.invite": "Invite people",
+  "members.change": "Room settings",
+});

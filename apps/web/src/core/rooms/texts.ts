@@ -1,0 +1,10 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "room.unmute": "Unmute this room",
+  "sidebar.find": "Find rooms and people",
+  "sidebar.starOn": "Remove from starred",
+  "sidebar.starOff": "Add to starred",
+});

@@ -1,0 +1,13 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "settings.title": "Your account",
+  "settings.insecure":
+    "This connection isn't secure. Notifications, one-click copying and reloading while the server is down all need HTTPS.",
+  "settings.telling": "Notifications and privacy",
+  "settings.everybodys": "Administration",
+  "settings.general": "General",
+  "settings.security": "Security",
+});

@@ -1,0 +1,17 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as firstScreen } from "./texts.ts";
+
+export const { english, t, rich } = catalogue({
+  ...firstScreen,
+  "welcome.loading": "Loading your rooms…",
+  "welcome.missing": "You're not in that room. If it's public, look under “Find rooms and people”.",
+  "welcome.hello": "Welcome, {name}",
+  "welcome.first": "Everyone can join #{room}.",
+  "welcome.others": "Or join one of these:",
+  "welcome.open": "Open #{room}",
+  "welcome.new": "While you were away:",
+  "welcome.newIn": { one: "{count} new message", other: "{count} new messages" },
+  "welcome.choose": "Pick a room from the sidebar, or press {keys} to jump to one.",
+  "welcome.newRoom": "New room",
+  "welcome.find": "Find rooms and people",
+});

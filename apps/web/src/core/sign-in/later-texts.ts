@@ -1,0 +1,44 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t, rich } = catalogue({
+  ...shared,
+  "signIn.lead": "The chat that keeps going when servers go down.",
+  "signIn.keepsNothing":
+    "Your browser is blocking storage. You can chat, but reloading signs you out.",
+  "signIn.username": "Username",
+  "signIn.password": "Password",
+  "signIn.passwordHint": "At least {least} characters",
+  "signIn.setupToken": "Setup token (printed when the server first started)",
+  "signIn.offline": "Can't reach any server. Retrying…",
+  "signIn.create": "Create account",
+  "signIn.enter": "Sign in",
+  "signIn.haveAccount": "Sign in instead",
+  "signIn.newHere": "Create an account",
+  "signIn.closed": "Sign-ups are closed.",
+  "signIn.inviteOnly": "New here? Ask a member for an invite link.",
+  "signIn.device": "browser ({host})",
+  "signIn.usernameHint": "No spaces. Use letters, numbers, dots, underscores and hyphens.",
+  "signIn.name": "Display name (optional)",
+  "signIn.nameHint": "The name others see, such as Grace Hopper",
+
+  "passwordLink.lead": "Choose a new password. You'll be signed out on all other devices.",
+  "passwordLink.new": "New password",
+  "passwordLink.set": "Set password",
+  "passwordLink.leave": "Cancel",
+
+  "signOut.title": "Sign out?",
+  "signOut.what":
+    "This removes {name}'s data from this browser. Sent messages stay on the servers.",
+  "signOut.lost": {
+    one: "{count} unsent message will be lost:",
+    other: "{count} unsent messages will be lost:",
+  },
+  "signOut.lostFiles": {
+    one: "{count} unsent file will be discarded: {names}",
+    other: "{count} unsent files will be discarded: {names}",
+  },
+  "signOut.texts": "Unsent messages",
+  "signOut.loseThem": "Discard and sign out",
+  "signOut.leave": "Sign out",
+});

@@ -1,0 +1,26 @@
+import { LIMITS } from "@parley/client/browser";
+import { useChat } from "../../ui/chat-context.ts";
+import { useLoaded } from "../../ui/hooks.ts";
+import { t } from "./later-texts.ts";
+
+/** Servers tell only the instance's owner about everyone's files. */
+export function FileUsage() {
+  const { client } = useChat();
+  const { value } = useLoaded(() => client.call("getAccount"));
+  const { fileBytes = 0, allFileBytes = 0, allFileBytesMax = 0 } = value ?? {};
+  const mebibytes = (bytes: number) => Math.ceil(bytes / 1024 / 1024);
+  const usage = (key: "settings.files" | "settings.allFiles", bytes: number, max: number) => (
+    <p>
+      <span className="meter">
+        <span style={{ width: `${(100 * bytes) / max}%` }} />
+      </span>
+      {t(key, { size: mebibytes(bytes), most: mebibytes(max) })}
+    </p>
+  );
+  return (
+    <>
+      {fileBytes > 0 && usage("settings.files", fileBytes, LIMITS.fileBytesPerAccountMax)}
+      {allFileBytesMax > 0 && usage("settings.allFiles", allFileBytes, allFileBytesMax)}
+    </>
+  );
+}

@@ -1,0 +1,16 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "files.of": "Files",
+  "files.show": "Show",
+  "files.showNamed": "Show {name}",
+  "files.save": "Save",
+  "files.saveNamed": "Save {name}",
+  "files.saving": "{percent}%",
+  "files.noPicture": "No preview available.",
+  "files.heic": "HEIC photo. Save it to view it.",
+  "files.large": "Very large photo.",
+  "files.tooLarge": "No preview available. This image is too large.",
+});

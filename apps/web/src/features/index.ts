@@ -1,0 +1,24 @@
+// The page's features, one line each. Their order means nothing: additions are sorted by rank.
+
+// Two parts of the core add commands and settings in the same way.
+export { people } from "../core/people/feature.ts";
+export { rooms } from "../core/rooms/feature.tsx";
+
+export { account } from "./account/feature.ts";
+export { administration } from "./administration/feature.ts";
+export { cluster } from "./cluster/feature.tsx";
+export { files } from "./files/feature.ts";
+export { forward } from "./forward/feature.ts";
+export { leftovers } from "./leftovers/feature.ts";
+export { notifications } from "./notifications/feature.tsx";
+export { ownPicture } from "./own-picture/feature.ts";
+export { pins } from "./pins/feature.tsx";
+export { receipts } from "./receipts/feature.tsx";
+export { saved } from "./saved/feature.tsx";
+export { search } from "./search/feature.tsx";
+export { shortcuts } from "./shortcuts/feature.tsx";
+export { status } from "./status/feature.tsx";
+export { switcher } from "./switcher/feature.tsx";
+export { theme } from "./theme/feature.ts";
+export { threads } from "./threads/feature.ts";
+export { typing } from "./typing/feature.ts";

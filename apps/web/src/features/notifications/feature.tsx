@@ -1,0 +1,38 @@
+// Tells of new messages: in the tab's title, by notifications, and by push if the page is closed.
+
+import type { Feature } from "../../core/feature.ts";
+import { momentName } from "../../ui/format.ts";
+import { useStore } from "../../ui/hooks.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { QuietButton } from "../../ui/parts.tsx";
+import { Attention } from "./attention.ts";
+import { keepQuiet, QUIET_ALWAYS, quietUntil } from "./notify-choice.ts";
+import { t } from "./texts.ts";
+import "./notifications.css";
+
+const SignedOut = lazyPart(async () => (await import("./signed-out.ts")).SignedOut);
+
+export const notifications: Feature = {
+  background: [{ rank: 10, View: Attention }],
+  signedOut: [{ rank: 10, View: SignedOut }],
+  sidebarFooter: [{ rank: 10, View: QuietLine }],
+  later: () => import("./later.ts"),
+};
+
+function QuietLine() {
+  const untilMs = useStore(quietUntil);
+  if (untilMs === 0) return null;
+  return (
+    <p className="me do-not-disturb">
+      <span>
+        <Icon name="bellOff" />{" "}
+        {untilMs === QUIET_ALWAYS
+          ? t("sidebar.quiet")
+          : t("sidebar.quietUntil", { when: momentName(untilMs, Date.now()) })}
+      </span>
+      <span className="spacer" />
+      <QuietButton label={t("sidebar.quietEnd")} onClick={() => keepQuiet(undefined)} />
+    </p>
+  );
+}

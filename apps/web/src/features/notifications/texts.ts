@@ -1,0 +1,10 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "app.titleWaiting": "({count}) Parley",
+  "sidebar.quiet": "Do not disturb",
+  "sidebar.quietUntil": "Do not disturb until {when}",
+  "sidebar.quietEnd": "Turn off",
+});

@@ -1,0 +1,10 @@
+// The service worker shows these too. It has no catalogue, so they are a plain object.
+export const english = {
+  "notification.title": "{author} in #{room}",
+  "notification.group": "{author} in a group",
+  "notification.hidden": "New message",
+  "notification.signedOut": "You were signed out of Parley",
+  "notification.signIn": "Sign in again to get notifications.",
+  "notification.stopped": "Notifications from Parley have stopped",
+  "notification.reopen": "Open Parley to turn them back on.",
+} as const;

@@ -1,0 +1,40 @@
+import type { LaterAdditions, MessageMenuProps } from "../../core/feature.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { isDirect, isRoomAdmin } from "../../ui/format.ts";
+import { MenuEntry } from "../../ui/menu-entry.tsx";
+import { type OpenDialog, useOpenDialog } from "../../ui/open-dialog.ts";
+import { PIN } from "./icon.ts";
+import { english, t } from "./later-texts.ts";
+import { PinsDialog } from "./pins-dialog.tsx";
+
+const showPins = (open: OpenDialog) => open(PinsDialog, { isOfRoom: true });
+
+export const additions: LaterAdditions = {
+  roomMenu: [{ rank: 10, View: PinsItem }],
+  messageMenu: [{ rank: 30, View: PinItem }],
+  commands: [
+    {
+      rank: 150,
+      name: "pins",
+      syntax: "none",
+      about: t("command.pins"),
+      run: ({ open }) => showPins(open),
+    },
+  ],
+  problems: {
+    LIMIT_REACHED: { pins: english["pins.limit"] },
+  },
+};
+
+function PinsItem() {
+  const open = useOpenDialog();
+  return <MenuEntry icon={PIN} label={t("room.pins")} onSelect={() => showPins(open)} />;
+}
+
+function PinItem({ message: { roomId, seq, pinned }, room, run }: MessageMenuProps) {
+  const { client } = useChat();
+  if (!isDirect(room) && !isRoomAdmin(room)) return null;
+  const label = t(pinned ? "message.unpin" : "message.pin");
+  const toggle = () => run(() => client.call("pin", { roomId, seq, pinned: !pinned }));
+  return <MenuEntry icon={PIN} label={label} onSelect={toggle} />;
+}

@@ -1,0 +1,36 @@
+// The list of keyboard shortcuts.
+
+import type { Feature } from "../../core/feature.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { hasCtrl } from "../../ui/keyboard.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { t } from "./texts.ts";
+import "./shortcuts.css";
+
+const List = lazyPart(async () => (await import("./shortcuts-dialog.tsx")).ShortcutsDialog);
+
+export const shortcuts: Feature = {
+  roomButtons: [{ rank: 30, View: HelpButton }],
+  shortcuts: [
+    {
+      rank: 30,
+      keys: "Ctrl /",
+      about: t("keys.list"),
+      matches: (event) => hasCtrl(event) && event.key === "/",
+      run: (open) => open(List),
+    },
+  ],
+};
+
+function HelpButton() {
+  const open = useOpenDialog();
+  return (
+    <IconButton
+      icon="help"
+      label={t("room.shortcuts")}
+      className="for-keyboards"
+      onClick={() => open(List)}
+    />
+  );
+}

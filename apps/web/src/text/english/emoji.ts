@@ -1,9 +1,0 @@
-export const emoji = {
-  "emoji.failed": "Couldn't load emoji. Try again when you're back online, or reload the page.",
-  "emoji.hint": "Search",
-  "emoji.search": "Search emoji",
-  "emoji.skinTone": "Change skin tone",
-  "emoji.none": "No emoji found",
-  "emoji.list": "Emoji",
-  "emoji.often": "Frequently used",
-} as const;

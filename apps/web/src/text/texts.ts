@@ -1,0 +1,50 @@
+// The texts of `ui/` and `chat/`, and those that several folders show. All catalogues have them.
+import { catalogue } from "./catalogue.ts";
+
+export const { english, t, rich } = catalogue({
+  "app.name": "Parley",
+  "app.loading": "Loading…",
+  "app.close": "Close",
+  "app.cancel": "Cancel",
+  "app.ok": "OK",
+  "app.copy": "Copy",
+  "app.show": "Show",
+  "app.tryAgain": "Try again",
+  "app.said": "{message}",
+  "app.otherCluster":
+    "These servers now run a different cluster. Sign in again. Unsent messages are saved.",
+  "app.signedOut": "You were signed out. Unsent messages are saved.",
+  "app.save": "Save",
+
+  "copy.done": "Copied.",
+  "copy.selected": "Your browser blocked copying. The text is selected: press {keys}.",
+  "copy.failed": "Your browser blocked copying.",
+  "copy.all": "Copy all",
+
+  "wrong.title": "Something went wrong",
+  "wrong.part": "Couldn't display this. Your drafts and unsent messages are safe.",
+  "wrong.reload": "Reload page",
+  "wrong.notLoaded": "Part of Parley didn't load.",
+
+  "name.none": "(no name)",
+  "name.unknown": "(unknown)",
+  "name.self": "Notes to self",
+
+  "day.today": "Today",
+  "day.yesterday": "Yesterday",
+
+  "composer.tooLong": "Message too long ({bytes} of {most} bytes). Shorten it or split it up.",
+
+  "files.size": "{size} KB",
+  "files.sizeLarge": "{size} MB",
+
+  "presence.online": "online",
+  "presence.lastSeen": "last seen {when}",
+
+  "room.back": "All rooms",
+  "room.members": { one: "{count} member", other: "{count} members" },
+  "room.mute": "Mute this room",
+  "room.mutedUntil": "An admin muted you until {when}.",
+  "room.muted": "An admin muted you.",
+  "room.more": "Room options",
+});

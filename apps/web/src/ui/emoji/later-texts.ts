@@ -1,0 +1,13 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "emoji.failed": "Couldn't load emoji. Try again when you're back online, or reload the page.",
+  "emoji.hint": "Search",
+  "emoji.search": "Search emoji",
+  "emoji.skinTone": "Change skin tone",
+  "emoji.none": "No emoji found",
+  "emoji.list": "Emoji",
+  "emoji.often": "Frequently used",
+});
