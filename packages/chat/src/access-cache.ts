@@ -3,7 +3,7 @@
 import { LIMITS, type ParleyError } from "@parley/protocol";
 import { sessionEnded } from "./checks.ts";
 import { RoomMap, SetMap } from "./collections.ts";
-import type { FileUse } from "./state/file-store.ts";
+import type { FileUse } from "./features/file-store.ts";
 import { type ChatTime, timeOf } from "./state/time.ts";
 import { STATE_VERSION_FIRST } from "./state-version.ts";
 import type { AccessChange, AccessSnapshot, Actor } from "./types.ts";

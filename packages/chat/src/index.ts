@@ -11,7 +11,7 @@ export {
 } from "./commands.ts";
 export type { DuePush, DuePushes } from "./features/push-due.ts";
 export { InvariantViolation, ProgramTooOldError } from "./invariant.ts";
-export type { ChatDatabase } from "./state/database.ts";
+export type { ChatDatabase } from "./sql/database.ts";
 export { type ChatTime, timeAfter } from "./state/time.ts";
 export * from "./state-version.ts";
 export * from "./text.ts";

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessCache } from "../src/access-cache.ts";
 import { checkCommand } from "../src/commands.ts";
-import { ChatMachine } from "../src/state/machine.ts";
+import { ChatMachine } from "../src/machine/machine.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import { deleteAccountCommand, endSessionCommand } from "./commands.ts";
 import { World } from "./world.ts";

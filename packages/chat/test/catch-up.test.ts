@@ -11,8 +11,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessCache } from "../src/access-cache.ts";
 import { deleteCommand, joinRoomCommand } from "../src/builders.ts";
-import { ChatMachine } from "../src/state/machine.ts";
-import { ChatReader } from "../src/state/reader.ts";
+import { ChatMachine } from "../src/machine/machine.ts";
+import { ChatReader } from "../src/machine/reader.ts";
 import type { AppliedEntry } from "../src/types.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import {

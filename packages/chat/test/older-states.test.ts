@@ -8,7 +8,7 @@ import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { raiseStateVersionCommand, versionNeeded } from "../src/commands.ts";
-import { ChatMachine } from "../src/state/machine.ts";
+import { ChatMachine } from "../src/machine/machine.ts";
 import { FULL_CHAT_SINCE, STATE_VERSION } from "../src/state-version.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 

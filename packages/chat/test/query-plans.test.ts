@@ -4,8 +4,8 @@ import { World } from "./world.ts";
 
 const noted = vi.hoisted(() => [] as string[]);
 
-vi.mock("../src/state/database.ts", async (original) => {
-  const real = await original<typeof import("../src/state/database.ts")>();
+vi.mock("../src/sql/database.ts", async (original) => {
+  const real = await original<typeof import("../src/sql/database.ts")>();
   const note = <Q extends { sql: string }>(made: Q) => {
     noted.push(made.sql);
     return made;
@@ -21,8 +21,8 @@ test("reading and applying scan no table: every step of every statement uses an 
   // Defines the SQL function that its statement calls.
   machine.recomputeHash();
   noted.length = 0;
-  await import("../src/state/reader.ts");
-  await import("../src/state/machine.ts");
+  await import("../src/machine/reader.ts");
+  await import("../src/machine/machine.ts");
   expect(noted.length).toBeGreaterThan(70);
   const scans: string[] = [];
   for (const sql of noted) {

@@ -3,7 +3,7 @@ import { DatabaseSync, StatementSync } from "node:sqlite";
 import { Command } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ChatMachine } from "../src/state/machine.ts";
+import { ChatMachine } from "../src/machine/machine.ts";
 import { RECENT_IDS_MAX } from "../src/state/messages.ts";
 import { START_MS, uuid, World } from "./world.ts";
 

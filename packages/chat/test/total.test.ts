@@ -4,7 +4,7 @@ import { Command, messageOf, SendCommand } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { COMMAND_BYTES_MAX, checkCommand, stampCommand } from "../src/commands.ts";
 import { InvariantViolation, ProgramTooOldError } from "../src/invariant.ts";
-import { ChatMachine } from "../src/state/machine.ts";
+import { ChatMachine } from "../src/machine/machine.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
 import { dump, START_MS, World } from "./world.ts";
 

@@ -3,7 +3,7 @@ import { LIMITS, ParleyError, RoomRemovalReason } from "@parley/protocol";
 import { ensure, isId } from "../checks.ts";
 import { read, write } from "../operation.ts";
 import { membershipOf } from "../state/access.ts";
-import { FILE_BYTES_OF_ACCOUNT } from "../state/file-store.ts";
+import { FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
 import { fitsPattern, foldPattern, pageSize, positionOf, scanPage } from "../state/paging.ts";
 import { ACCOUNTS, type AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
@@ -15,7 +15,7 @@ import { dropInvitesBy } from "./invites.ts";
 import { exitRoom } from "./members.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
 import { dropSaved } from "./saved.ts";
-import { closeSessionsOf } from "./sessions.ts";
+import { closeSessionsOf } from "./sign-ins.ts";
 
 const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
 

@@ -17,7 +17,7 @@ import { dropInvitesBy, dropInvitesTo } from "./invites.ts";
 import { passOwnership } from "./members.ts";
 import { saveWithLink } from "./passwords.ts";
 import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
-import { closeSessionsOf } from "./sessions.ts";
+import { closeSessionsOf } from "./sign-ins.ts";
 import { NO_STATUS } from "./status.ts";
 
 const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };

@@ -8,8 +8,8 @@ import { denied, ensure, invalid, isWhole, tooLarge } from "../checks.ts";
 import { read, write } from "../operation.ts";
 import { accountOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { contentHash } from "../state/hash.ts";
-import { blob, int, rowId, Table, text } from "../state/table.ts";
+import { contentHash } from "../sql/hash.ts";
+import { blob, int, rowId, Table, text } from "../sql/table.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 

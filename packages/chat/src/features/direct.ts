@@ -14,7 +14,7 @@ import type { Caller } from "../service/context.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
 import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { int, Table } from "../state/table.ts";
+import { int, Table } from "../sql/table.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import type { Actor } from "../types.ts";
 import { checkRoomLimits } from "./members.ts";

@@ -13,8 +13,8 @@ import { NO_BYTES, read, write } from "../operation.ts";
 import { equalBytes } from "../service/encoding.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { query, scalar } from "../state/database.ts";
-import { chargeOf, FILE_BYTES_OF_ACCOUNT } from "../state/file-store.ts";
+import { query, scalar } from "../sql/database.ts";
+import { chargeOf, FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
 import {
   type AccountRow,
   FILE_CHUNKS,

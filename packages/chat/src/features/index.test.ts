@@ -1,7 +1,7 @@
 import { OPERATIONS } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { ENTRIES } from "../commands.ts";
-import { REPLICATED_TABLES } from "../state/schema.ts";
+import { REPLICATED_TABLES } from "../machine/schema.ts";
 
 test("every operation of the contract has an entry of its kind", () => {
   for (const [name, { kind }] of Object.entries(OPERATIONS)) {

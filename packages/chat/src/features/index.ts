@@ -19,7 +19,7 @@ export * from "./registration.ts";
 export * from "./rooms.ts";
 export * from "./saved.ts";
 export * from "./search.ts";
-export * from "./sessions.ts";
+export * from "./sign-ins.ts";
 export * from "./status.ts";
 export * from "./threads.ts";
 export * from "./unread.ts";

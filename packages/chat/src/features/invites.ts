@@ -12,8 +12,8 @@ import {
   readableRoom,
 } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { hexOf } from "../state/hash.ts";
-import { int, rowId, Table, text } from "../state/table.ts";
+import { hexOf } from "../sql/hash.ts";
+import { int, rowId, Table, text } from "../sql/table.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
 import { validateSecret } from "../text.ts";

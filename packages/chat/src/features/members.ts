@@ -35,7 +35,7 @@ import {
   readableRoom,
 } from "../state/access.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
-import { hexOf } from "../state/hash.ts";
+import { hexOf } from "../sql/hash.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
 import {
   ACCOUNTS,

@@ -5,7 +5,7 @@ import { LIMITS, MentionList, type SendCommand } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import { isAdmin, type Membership } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { int, Table } from "../state/table.ts";
+import { int, Table } from "../sql/table.ts";
 import type { MessageRow, RoomRow } from "../state/tables.ts";
 import { readMarkerEvent } from "../state/views.ts";
 import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";

@@ -24,7 +24,7 @@ import {
   visibleMessage,
 } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { contentHash } from "../state/hash.ts";
+import { contentHash } from "../sql/hash.ts";
 import { messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
 import { messagesWhere } from "../state/queries.ts";

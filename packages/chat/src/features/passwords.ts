@@ -19,14 +19,14 @@ import {
 import { logged, served, write } from "../operation.ts";
 import { accountOf, isDirect } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { hexOf } from "../state/hash.ts";
+import { hexOf } from "../sql/hash.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
 import { NOBODY } from "../types.ts";
 import { passOwnership } from "./members.ts";
-import { closeSession } from "./sessions.ts";
+import { closeSession } from "./sign-ins.ts";
 
 export const changePassword = served(
   "changePassword",

@@ -11,7 +11,7 @@ import {
   readableRoom,
   visibleMessage,
 } from "../state/access.ts";
-import { scalar } from "../state/database.ts";
+import { scalar } from "../sql/database.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
 import { messagesWhere } from "../state/queries.ts";
 import { DISCRETION_SINCE } from "../state-version.ts";

@@ -5,7 +5,7 @@ import { write } from "../operation.ts";
 import { checkNotBlocked, checkNotMuted, membershipOf, visibleMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { reactionsOf } from "../state/messages.ts";
-import { int, rowId, Table, text } from "../state/table.ts";
+import { int, rowId, Table, text } from "../sql/table.ts";
 import type { MessageRow } from "../state/tables.ts";
 import { SPELLINGS_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validateEmoji } from "../text.ts";

@@ -15,7 +15,7 @@ import type { Dispatcher } from "../service/dispatcher.ts";
 import { equalBytes } from "../service/encoding.ts";
 import { expectAnswer } from "../service/reads.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
-import { hexOf } from "../state/hash.ts";
+import { hexOf } from "../sql/hash.ts";
 import { ACCOUNTS } from "../state/tables.ts";
 import { FULL_CHAT_SINCE } from "../state-version.ts";
 import {
@@ -44,7 +44,7 @@ import {
   openSession,
   repeatSignIn,
   signIn,
-} from "./sessions.ts";
+} from "./sign-ins.ts";
 
 const {
   REGISTRATION_MODE_OPEN: OPEN,

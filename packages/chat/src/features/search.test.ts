@@ -29,8 +29,8 @@ import { HOUR_MS, START_MS, World } from "../../test/world.ts";
 import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
 import { SEARCH_TABLES } from "../search/segments.ts";
 import { UNICODE_MARKS, unicodeMark } from "../search/unicode.ts";
-import { ChatMachine } from "../state/machine.ts";
-import { ChatReader } from "../state/reader.ts";
+import { ChatMachine } from "../machine/machine.ts";
+import { ChatReader } from "../machine/reader.ts";
 import type { Actor } from "../types.ts";
 import { mentionsIn } from "./mentions.ts";
 

@@ -16,7 +16,7 @@ import {
   readableRoom,
 } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
-import { query, scalar } from "../state/database.ts";
+import { query, scalar } from "../sql/database.ts";
 import { pageSize, pageToken, positionOf } from "../state/paging.ts";
 import { messagesWhere, OWN_ROOMS } from "../state/queries.ts";
 import { type AccountRow, type MessageRow, ROOMS } from "../state/tables.ts";

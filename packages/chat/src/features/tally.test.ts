@@ -4,7 +4,7 @@ import { blockCommand, markReadCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { ReadContext } from "../state/context.ts";
-import { Connection } from "../state/database.ts";
+import { Connection } from "../sql/database.ts";
 import { REMEMBERED_STEPS_MIN, tallyOf } from "./tally.ts";
 
 const MESSAGES = 8 * REMEMBERED_STEPS_MIN;

@@ -11,7 +11,7 @@ import { checkRoomAndSeq, ensure } from "../checks.ts";
 import { NO_BYTES, read, write } from "../operation.ts";
 import { historyFloor, type Membership, membershipOf, readableRoom } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { scalar } from "../state/database.ts";
+import { scalar } from "../sql/database.ts";
 import { pageSize } from "../state/paging.ts";
 import { followsWhere, messagesWhere } from "../state/queries.ts";
 import {

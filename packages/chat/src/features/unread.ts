@@ -7,7 +7,7 @@ import { checkRoomId, checkSeq } from "../checks.ts";
 import { read, write } from "../operation.ts";
 import { membershipOf } from "../state/access.ts";
 import type { Rows } from "../state/context.ts";
-import { query, scalar } from "../state/database.ts";
+import { query, scalar } from "../sql/database.ts";
 import { type FollowRow, type MemberRow, SENDERS, type SenderRow } from "../state/tables.ts";
 import { NOTHING_UNREAD, readMarkerEvent } from "../state/views.ts";
 import { noteRead } from "./push.ts";

@@ -6,8 +6,8 @@
 import { crc32 } from "node:zlib";
 import { MentionList } from "@parley/protocol";
 import { CountMap } from "../collections.ts";
-import { type Connection, query, scalar } from "../state/database.ts";
-import { contentHash } from "../state/hash.ts";
+import { type Connection, query, scalar } from "../sql/database.ts";
+import { contentHash } from "../sql/hash.ts";
 import type { MetaRow } from "../state/meta.ts";
 import type { MessageRow } from "../state/tables.ts";
 import { BUCKETS, find, invert, type Lookup, without } from "./postings.ts";

@@ -14,9 +14,9 @@ import {
   PEOPLE,
   type Place,
   type PlaceName,
-  Village,
+  PermissionFixture,
   WHISPERS,
-} from "../../test/support/village.ts";
+} from "../../test/support/permission-fixture.ts";
 
 const { ROOM_VISIBILITY_PUBLIC: PUBLIC, ROOM_VISIBILITY_PRIVATE: PRIVATE } = RoomVisibility;
 const { ROOM_ROLE_ADMIN: ADMIN } = RoomRole;
@@ -123,7 +123,7 @@ const ELSEWHERE = [
   elsewhere("setAvatar",          "ok       ok",      () => ({})),
   elsewhere("getPush",            "ok       ok",      () => ({})),
   elsewhere("setPush",            "ok       ok",      () => ({})),
-  // Push is turned off in the village.
+  // Push is turned off in the fixture.
   elsewhere("createPushKey",      "denied   denied",  () => ({})),
   elsewhere("block",              "ok       ok",      () => ({ username: "nina", blocked: true })),
   elsewhere("upload",             "ok       ok",      () => FILE),
@@ -141,13 +141,13 @@ const ELSEWHERE = [
   elsewhere("deleteAccount",      "ok       last",    (_, me) => ({ password: `${me}-password` })),
 ];
 
-let village: Village;
+let fixture: PermissionFixture;
 beforeAll(async () => {
-  village = await Village.build();
+  fixture = await PermissionFixture.build();
 });
 
 async function ask(who: string, { name, request }: Row<string>, place: Place) {
-  const answer = await village.ask(who, name, request(place, who));
+  const answer = await fixture.ask(who, name, request(place, who));
   const heard = Object.entries(WHISPERS).filter(([text]) => answer.words.includes(text));
   const leaks = heard.filter(([, readers]) => !readers.some((reader) => reader === who));
   expect(leaks, `${name} tells ${who}`).toEqual([]);
@@ -160,7 +160,7 @@ async function differences(
 ): Promise<string[]> {
   const found: string[] = [];
   for (const [who, row, where, expected] of asked) {
-    const { outcome } = await ask(who, row, village.places[where]);
+    const { outcome } = await ask(who, row, fixture.places[where]);
     if (outcome === (REASONS[expected] ?? expected)) continue;
     found.push(`${row.name} as ${who} in the ${where}: ${outcome}, and not ${expected}`);
   }
@@ -192,7 +192,7 @@ test("what people may do in a room is what they are there", async () => {
 });
 
 test("a room that one may not see can't be told from none", async () => {
-  const { places } = village;
+  const { places } = fixture;
   const outsiders = {
     attic: ["stranger", "removed", "banned", "root"],
     pair: ["stranger", "member", "root"],
@@ -220,7 +220,7 @@ test("what is about no room is for everybody, or for the instance's owner", asyn
   // Lists and searches go over all that there is.
   const reads = ELSEWHERE.filter(({ name }) => OPERATIONS[name].kind === "read");
   for (const who of PEOPLE) {
-    if (who !== "gone") for (const row of reads) await ask(who, row, village.places.attic);
+    if (who !== "gone") for (const row of reads) await ask(who, row, fixture.places.attic);
   }
 });
 

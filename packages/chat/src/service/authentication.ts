@@ -3,7 +3,7 @@
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { invalid } from "../checks.ts";
 import { NO_BYTES } from "../operation.ts";
-import { hexOf } from "../state/hash.ts";
+import { hexOf } from "../sql/hash.ts";
 import { cleanUsername, foldName, validateSecret } from "../text.ts";
 import type { Identity } from "./context.ts";
 import { becomeCurrent, type Patience } from "./freshness.ts";

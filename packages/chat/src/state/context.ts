@@ -4,7 +4,7 @@ import { encode, LIMITS, Message } from "@parley/protocol";
 import { cleanUsername, foldName } from "../text.ts";
 import type { AccessChange, Delivery } from "../types.ts";
 import { blockedIds } from "./access.ts";
-import type { Connection, HashedConnection } from "./database.ts";
+import type { Connection, HashedConnection } from "../sql/database.ts";
 import { messageChangedEvent, messageView } from "./messages.ts";
 import { type MetaRow, readMeta } from "./meta.ts";
 import type { ChatState } from "./state.ts";

@@ -9,8 +9,8 @@ import {
   ThreadSummary,
 } from "@parley/protocol";
 import type { SearchIndex, Text } from "../search/segments.ts";
-import { type HashedConnection, query, scalar } from "./database.ts";
-import { hashValues } from "./hash.ts";
+import { type HashedConnection, query, scalar } from "../sql/database.ts";
+import { hashValues } from "../sql/hash.ts";
 import { MESSAGES, type MessageRow } from "./tables.ts";
 
 /** Ids in memory (P11). When there are this many, all are forgotten. */

@@ -2,7 +2,7 @@
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { invalid } from "../checks.ts";
 import { roomKeyOf } from "../text.ts";
-import { hashText, hashValues, type SqlValue } from "./hash.ts";
+import { hashText, hashValues, type SqlValue } from "../sql/hash.ts";
 
 const CHECKSUM_LENGTH = 16;
 /** Names scanned for one page. After that the page ends early, with a token to go on. */

@@ -1,7 +1,7 @@
 // The joins that several features read through.
 
 import type { Message } from "@parley/protocol";
-import { type Query, query } from "./database.ts";
+import { type Query, query } from "../sql/database.ts";
 import { messageView } from "./messages.ts";
 import {
   FOLLOWS,

@@ -6,7 +6,7 @@ import { invalid } from "../checks.ts";
 import { CountMap } from "../collections.ts";
 import { uuidV7TimeMs } from "../request-id.ts";
 import { DATES_SINCE } from "../state-version.ts";
-import { query } from "./database.ts";
+import { query } from "../sql/database.ts";
 import type { ChatState } from "./state.ts";
 import { REQUESTS, type RequestRow } from "./tables.ts";
 

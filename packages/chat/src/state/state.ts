@@ -14,9 +14,9 @@ import {
   roomChange,
   sessionChange,
 } from "./context.ts";
-import { CachedTable, type HashedConnection } from "./database.ts";
-import { FileStore } from "./file-store.ts";
-import { hexOf } from "./hash.ts";
+import { CachedTable, type HashedConnection } from "../sql/database.ts";
+import { FileStore } from "../features/file-store.ts";
+import { hexOf } from "../sql/hash.ts";
 import { MessageStore } from "./messages.ts";
 import type { MetaRow } from "./meta.ts";
 import { RememberedRequests } from "./requests.ts";

@@ -22,12 +22,12 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "a repeated send is stored again",
     edits: [
       {
-        file: "packages/chat/src/state/machine.ts",
+        file: "packages/chat/src/machine/machine.ts",
         search: "rules.recognise?.(context, accountId, op.value) ?? ",
         replacement: "",
       },
       {
-        file: "packages/chat/src/state/table.ts",
+        file: "packages/chat/src/sql/table.ts",
         search: "name in unique",
         replacement: 'name in unique && name !== "messages_by_client_id"',
       },
@@ -184,7 +184,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "each renewal of a sign-in moves its cap too, so that it never ends",
     edits: [
       {
-        file: "packages/chat/src/features/sessions.ts",
+        file: "packages/chat/src/features/sign-ins.ts",
         search: "session.expiresAtMsMax || ",
         replacement: "",
       },

@@ -3,11 +3,11 @@
 import * as features from "../features/index.ts";
 import { invariant, ProgramTooOldError } from "../invariant.ts";
 import { SEARCH_TABLES } from "../search/segments.ts";
-import { type ChatDatabase, Connection, scalar } from "./database.ts";
-import { HashSum, hashValues, type SqlValue } from "./hash.ts";
-import { META, readMeta, SCHEMA_VERSION, stateHashOf, writeMeta } from "./meta.ts";
-import { Table } from "./table.ts";
-import * as shared from "./tables.ts";
+import { type ChatDatabase, Connection, scalar } from "../sql/database.ts";
+import { HashSum, hashValues, type SqlValue } from "../sql/hash.ts";
+import { META, readMeta, SCHEMA_VERSION, stateHashOf, writeMeta } from "../state/meta.ts";
+import { Table } from "../sql/table.ts";
+import * as shared from "../state/tables.ts";
 
 export const REPLICATED_TABLES = Object.values<unknown>({ ...shared, ...features })
   .filter((value): value is Table<unknown> => value instanceof Table)

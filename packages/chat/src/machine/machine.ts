@@ -25,14 +25,14 @@ import type {
   CommittedEntry,
   Outcome,
 } from "../types.ts";
-import { ApplyContext } from "./context.ts";
-import { type ChatDatabase, HashedConnection, scalar } from "./database.ts";
-import { contentHash, hexOf, type SqlValue } from "./hash.ts";
+import { ApplyContext } from "../state/context.ts";
+import { type ChatDatabase, HashedConnection, scalar } from "../sql/database.ts";
+import { contentHash, hexOf, type SqlValue } from "../sql/hash.ts";
 import { withoutNames, withPresentNames } from "./kept-answers.ts";
-import { type MetaRow, metaChecksum, readMeta, stateHashOf, writeMeta } from "./meta.ts";
+import { type MetaRow, metaChecksum, readMeta, stateHashOf, writeMeta } from "../state/meta.ts";
 import { openSchema, recomputeStateHash } from "./schema.ts";
-import { ChatState } from "./state.ts";
-import { type ChatTime, dateShift, timeAfter } from "./time.ts";
+import { ChatState } from "../state/state.ts";
+import { type ChatTime, dateShift, timeAfter } from "../state/time.ts";
 
 /** The state hash is kept at the newest HASHES_KEPT multiples of this index. */
 const HASH_INTERVAL = 256;

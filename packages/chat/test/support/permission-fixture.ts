@@ -55,7 +55,7 @@ export interface Answer {
   readonly words: string;
 }
 
-export class Village {
+export class PermissionFixture {
   readonly places: Readonly<Record<PlaceName, Place>>;
   /** Also of guests whose sign-in does not count. */
   readonly #tokens: ReadonlyMap<string, string>;
@@ -103,7 +103,7 @@ export class Village {
     return world;
   }
 
-  static async build(): Promise<Village> {
+  static async build(): Promise<PermissionFixture> {
     const world = await World.upgraded();
     const tokens = new Map<string, string>();
     for (const name of PEOPLE) tokens.set(name, (await world.register(name)).token);
@@ -159,6 +159,6 @@ export class Village {
     const { sessions } = await as("member", "listSessions", {});
     await as("member", "revokeSession", { sessionId: sessions.at(-1)?.id ?? 0 });
     await as("gone", "deleteAccount", { password: "gone-password" });
-    return new Village(world, tokens, { square, attic, pair, apart, nowhere });
+    return new PermissionFixture(world, tokens, { square, attic, pair, apart, nowhere });
   }
 }

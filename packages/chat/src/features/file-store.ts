@@ -1,7 +1,7 @@
 // Accounts for the space that files take, and sweeps deleted ones.
 import { LIMITS } from "@parley/protocol";
-import { type HashedConnection, scalar } from "./database.ts";
-import { FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "./tables.ts";
+import { type HashedConnection, scalar } from "../sql/database.ts";
+import { FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "../state/tables.ts";
 
 /** A file counts as at least one chunk, so the quotas also bound the number of files. */
 export function chargeOf(size: number): number {

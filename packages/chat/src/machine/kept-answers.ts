@@ -3,8 +3,8 @@
 // gets the present ones.
 import type { Account, Codec, Invite, Room, RoomMember } from "@parley/protocol";
 import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
-import type { ChatState } from "./state.ts";
-import { accountView } from "./views.ts";
+import type { ChatState } from "../state/state.ts";
+import { accountView } from "../state/views.ts";
 
 /** The fields through which the answer of a write can show people. */
 interface Answer {

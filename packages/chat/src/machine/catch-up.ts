@@ -10,12 +10,12 @@ import { encode, MentionList, Message } from "@parley/protocol";
 import { savedIds } from "../features/saved.ts";
 import { unreadInRoom, unreadInThread } from "../features/unread.ts";
 import type { ChatAnswer, QueryOf } from "../types.ts";
-import { historyFloor, type Membership, othersIn } from "./access.ts";
-import type { ReadContext, Rows } from "./context.ts";
-import { type Query, scalar } from "./database.ts";
+import { historyFloor, type Membership, othersIn } from "../state/access.ts";
+import type { ReadContext, Rows } from "../state/context.ts";
+import { type Query, scalar } from "../sql/database.ts";
 import { merge, type Pending, type Source } from "./merge.ts";
-import { messageChangedEvent, messageEvent } from "./messages.ts";
-import { followsWhere, messagesWhere } from "./queries.ts";
+import { messageChangedEvent, messageEvent } from "../state/messages.ts";
+import { followsWhere, messagesWhere } from "../state/queries.ts";
 import {
   ACCOUNTS,
   MEMBERS,
@@ -23,7 +23,7 @@ import {
   type MessageRow,
   ROOMS,
   type RoomRow,
-} from "./tables.ts";
+} from "../state/tables.ts";
 import {
   accountChangedEvent,
   blockedEvent,
@@ -36,7 +36,7 @@ import {
   roomWritingEvent,
   savedEvent,
   threadMarkerEvent,
-} from "./views.ts";
+} from "../state/views.ts";
 
 /** Within a revision: first the room, then who is in it, then what is said in it. */
 const RANK = {

@@ -7,11 +7,11 @@ import { registrationOf } from "../features/registration.ts";
 import { unreadOf } from "../features/unread.ts";
 import type { ChatAnswer, ChatQuery, QueryOf } from "../types.ts";
 import { catchUpCount, catchUpPage } from "./catch-up.ts";
-import { ReadContext } from "./context.ts";
-import { type ChatDatabase, Connection } from "./database.ts";
-import { stateHashOf } from "./meta.ts";
+import { ReadContext } from "../state/context.ts";
+import { type ChatDatabase, Connection } from "../sql/database.ts";
+import { stateHashOf } from "../state/meta.ts";
 import { recomputeStateHash } from "./schema.ts";
-import { ACCOUNTS, SESSIONS } from "./tables.ts";
+import { ACCOUNTS, SESSIONS } from "../state/tables.ts";
 
 export class ChatReader {
   readonly #db: Connection;

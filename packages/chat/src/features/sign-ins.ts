@@ -18,7 +18,7 @@ import type { Dispatcher } from "../service/dispatcher.ts";
 import { becomeCurrent } from "../service/freshness.ts";
 import { expectAnswer } from "../service/reads.ts";
 import { type ApplyContext, sessionChange } from "../state/context.ts";
-import { hexOf } from "../state/hash.ts";
+import { hexOf } from "../sql/hash.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
