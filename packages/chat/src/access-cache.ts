@@ -1,21 +1,41 @@
 // What the node's main loop keeps of the replicated state: tokens, accounts and memberships. It
 // starts from a snapshot and follows every change.
 import { LIMITS, type ParleyError } from "@parley/protocol";
+import type { Actor } from "./actor.ts";
 import { sessionEnded } from "./checks.ts";
 import { RoomMap, SetMap } from "./collections.ts";
 import type { FileUse } from "./features/file-store.ts";
+import type { AccessChange, AccessSnapshot } from "./state/changes.ts";
 import { type ChatTime, timeOf } from "./state/time.ts";
 import { STATE_VERSION_FIRST } from "./state-version.ts";
-import type { AccessChange, AccessSnapshot, Actor } from "./types.ts";
 
 type ChangeOf<K extends AccessChange["kind"]> = Extract<AccessChange, { kind: K }>;
 type CachedAccount = ChangeOf<"account">;
 type CachedRoom = ChangeOf<"room">;
 type CachedMember = ChangeOf<"member">;
 
+/**
+ * A map that a feature keeps in the access cache, so that the main loop can consult it without a
+ * query. Apply sends each change. The values must survive JSON.
+ */
+export class CachedMap<Value> {
+  readonly #name: string;
+
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  /** The change that sets an entry. Undefined removes it. */
+  change(key: number, value: Value | undefined): AccessChange {
+    return { kind: "cached", map: this.#name, key, value };
+  }
+
+  in(accessCache: Pick<AccessCache, "featureMap">): ReadonlyMap<number, Value> {
+    return accessCache.featureMap(this.#name) as Map<number, Value>;
+  }
+}
+
 export class AccessCache {
-  /** The sessions with a push subscription. */
-  readonly pushSessions = new Set<number>();
   /** The date on which each status ends, by account. */
   readonly statusEnds = new Map<number, number>();
   readonly #accounts = new Map<number, CachedAccount>();
@@ -27,6 +47,7 @@ export class AccessCache {
   readonly #roomsByAccount = new SetMap<number>();
   /** Blocked accounts, by their blocker. */
   readonly #blocked = new Map<number, ReadonlySet<number>>();
+  readonly #featureMaps = new Map<string, Map<number, unknown>>();
   #fileUse: FileUse = { bytes: 0, quotaBytes: LIMITS.fileQuotaBytesDefault };
   #ownerId = 0;
   #appliedIndex = 0;
@@ -55,6 +76,13 @@ export class AccessCache {
     return this.#time;
   }
 
+  /** Features read it through their `CachedMap`, which knows the type of its values. */
+  featureMap(name: string): Map<number, unknown> {
+    const map = this.#featureMaps.get(name) ?? new Map<number, unknown>();
+    this.#featureMaps.set(name, map);
+    return map;
+  }
+
   /** Starts from a snapshot; whatever was there is dropped. */
   load(snapshot: AccessSnapshot): void {
     this.#accounts.clear();
@@ -62,7 +90,7 @@ export class AccessCache {
     this.statusEnds.clear();
     this.#sessions.clear();
     this.#sessionIdByToken.clear();
-    this.pushSessions.clear();
+    for (const map of this.#featureMaps.values()) map.clear();
     this.#rooms.clear();
     this.#members.clear();
     this.#roomsByAccount.clear();
@@ -90,9 +118,9 @@ export class AccessCache {
       case "session-ended":
         this.#endSession(change.sessionId);
         return;
-      case "push":
-        if (change.isOn) this.pushSessions.add(change.sessionId);
-        else this.pushSessions.delete(change.sessionId);
+      case "cached":
+        if (change.value === undefined) this.featureMap(change.map).delete(change.key);
+        else this.featureMap(change.map).set(change.key, change.value);
         return;
       case "room":
         this.#rooms.set(change.roomId, change);

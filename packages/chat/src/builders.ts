@@ -7,11 +7,11 @@ import {
   RegisterCommand,
   type SendRequest,
 } from "@parley/protocol";
+import { type Actor, NOBODY } from "./actor.ts";
+import { NO_BYTES } from "./bytes.ts";
 import { commandOf } from "./commands.ts";
 import { NO_MENTIONS } from "./features/mentions.ts";
 import { sendDraft } from "./features/messages.ts";
-import { NO_BYTES } from "./operation.ts";
-import { type Actor, NOBODY } from "./types.ts";
 
 type WithId<Fields> = Fields & { readonly requestId: string };
 

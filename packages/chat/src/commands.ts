@@ -1,12 +1,20 @@
 // Builds, decodes and checks commands by the features' rules, and encodes their responses.
 import { type Codec, Command, joinBytes, LIMITS, ParleyError } from "@parley/protocol";
+import { type Actor, NOBODY } from "./actor.ts";
+import { NO_BYTES } from "./bytes.ts";
 import { ensure, isId, isWhole } from "./checks.ts";
 import * as features from "./features/index.ts";
-import type { AnyCommandRules, CommandName, CommandOf, Draft, Entry, Op } from "./operation.ts";
-import { NO_BYTES, type Result } from "./operation.ts";
+import type {
+  AnyCommandRules,
+  CommandName,
+  CommandOf,
+  Draft,
+  Entry,
+  Op,
+  Result,
+} from "./operation.ts";
 import { isUuidV7 } from "./request-id.ts";
 import { STATE_VERSION } from "./state-version.ts";
-import { type Actor, NOBODY } from "./types.ts";
 
 /** The year 2248. A later stamp can only be an error, and would end every session for good. */
 const STAMP_MS_MAX = 2 ** 43;

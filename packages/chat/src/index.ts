@@ -1,6 +1,7 @@
 // The replicated chat: commands in, rows and events out. What opens the database has its own
 // entries, `@parley/chat/machine` and `@parley/chat/reader`.
 export { AccessCache } from "./access-cache.ts";
+export { type Actor, NOBODY } from "./actor.ts";
 export * from "./builders.ts";
 export {
   checkCommand,
@@ -9,10 +10,13 @@ export {
   stampCommand,
   versionNeeded,
 } from "./commands.ts";
+export type * from "./entries.ts";
 export type { DuePush, DuePushes } from "./features/push-due.ts";
 export { InvariantViolation, ProgramTooOldError } from "./invariant.ts";
+export { askStore } from "./operation.ts";
+export type { ChatAnswer, ChatQuery, QueryOf } from "./queries.ts";
 export type { ChatDatabase } from "./sql/database.ts";
+export type * from "./state/changes.ts";
 export { type ChatTime, timeAfter } from "./state/time.ts";
 export * from "./state-version.ts";
 export * from "./text.ts";
-export type * from "./types.ts";

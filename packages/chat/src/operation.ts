@@ -6,14 +6,18 @@ import {
   OPERATIONS,
   type Operation,
   type OperationName,
+  ParleyError,
   type RequestOf,
   type ResponseOf,
 } from "@parley/protocol";
+import type { Actor } from "./actor.ts";
+import { NO_BYTES } from "./bytes.ts";
+import type { ChatAnswer, ChatQuery } from "./queries.ts";
+import { expectAnswer } from "./queries.ts";
 import type { Caller } from "./service/context.ts";
 import type { Dispatcher } from "./service/dispatcher.ts";
 import type { ApplyContext, ReadContext } from "./state/context.ts";
 import type { AccountRow } from "./state/tables.ts";
-import type { Actor } from "./types.ts";
 
 export type Op = NonNullable<Command["op"]>;
 export type CommandName = Op["$case"];
@@ -99,6 +103,8 @@ export interface Entry extends WriteRules<object, object> {
   readonly entryName: string;
   readonly command?: AnyCommandRules;
   readonly read?: ReadRules<object, object> & Operation<object, object>;
+  /** Of an internal read. */
+  answer?(context: ReadContext, question: object): unknown;
 }
 
 /** An operation that goes through the log as the command of the same name. */
@@ -137,4 +143,48 @@ export function logged<N extends CommandName, R>(
   return { entryName: name, command: { ...rules, response } } as unknown as Entry;
 }
 
-export const NO_BYTES: Uint8Array = new Uint8Array(0);
+/**
+ * A command that a node proposes by itself, such as the record of what a background job has done.
+ * It has no account and no answer. It may be applied twice, so the second time must do no harm.
+ * Build it with `commandOf(name, fields, NOBODY)`.
+ */
+export function internalCommand<N extends CommandName>(
+  name: N,
+  rules: Pick<CommandRules<CommandOf<N>, never>, "since" | "check"> & {
+    apply(context: ApplyContext, command: CommandOf<N>): void;
+  },
+): Entry {
+  const { since, check, apply } = rules;
+  const applyAnonymous = (context: ApplyContext, fields: CommandOf<N>) => {
+    apply(context, fields);
+    return NO_BYTES;
+  };
+  const command = { since, check, retryKey: "idempotent", applyAnonymous };
+  return { entryName: name, command } as unknown as Entry;
+}
+
+export interface InternalRead<Question extends object, Answer> extends Entry {
+  answer(context: ReadContext, question: Question): Answer;
+}
+
+/**
+ * A read for the node's own use, which no client can ask for. It runs on a reader's thread, so its
+ * question and its answer must be plain data.
+ */
+export function internalRead<Question extends object, Answer>(
+  name: string,
+  answer: (context: ReadContext, question: Question) => Answer,
+): InternalRead<Question, Answer> {
+  return { entryName: name, answer };
+}
+
+/** Runs an internal read on a chat store. Rejects with a ParleyError if the read refuses. */
+export async function askStore<Question extends object, Answer>(
+  store: { read(query: ChatQuery): Promise<ChatAnswer> },
+  { entryName: name }: InternalRead<Question, Answer>,
+  question: NoInfer<Question>,
+): Promise<Answer> {
+  const answer = await store.read({ kind: "internal", name, question });
+  if (answer.kind === "refused") throw ParleyError.fromWire(answer.error);
+  return expectAnswer(answer, "internal", name).value as Answer;
+}

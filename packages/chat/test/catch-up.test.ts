@@ -5,15 +5,15 @@ import {
   type Event as EventView,
   type FollowedThread,
   type Message,
-  UnreadResponse,
 } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessCache } from "../src/access-cache.ts";
 import { deleteCommand, joinRoomCommand } from "../src/builders.ts";
+import type { AppliedEntry } from "../src/entries.ts";
+import { unreadAtSignIn } from "../src/features/unread.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
 import { ChatReader } from "../src/machine/reader.ts";
-import type { AppliedEntry } from "../src/types.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import {
   deleteRoomCommand,
@@ -293,9 +293,8 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
         expect(subscriber.blocked).toEqual(always[i]?.blocked);
         expect(subscriber.saved).toEqual(always[i]?.saved);
         expect(subscriber.profiles).toEqual(always[i]?.profiles);
-        const counted = reader.read({ kind: "unread", accountId });
-        if (counted.kind !== "response") throw new Error("no counts");
-        expect(UnreadResponse.decode(counted.response).rooms).toEqual(always[i]?.counts());
+        const counted = reader.ask(unreadAtSignIn, { accountId });
+        expect(counted.rooms).toEqual(always[i]?.counts());
         expect(subscriber.counts()).toEqual(always[i]?.counts());
         // A new message may come again as changed on a later page.
         const whole = catchUp(reader, accountId, splitAt, 1_000_000);

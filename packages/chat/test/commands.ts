@@ -1,9 +1,9 @@
 // Commands as a server would build them, with what it would look up or hash as arguments.
 import type { Command } from "@parley/protocol";
+import { type Actor, NOBODY } from "../src/actor.ts";
 import { commandOf } from "../src/commands.ts";
 import type { CommandName, CommandOf, Draft } from "../src/operation.ts";
 import { validateDisplayName } from "../src/text.ts";
-import { type Actor, NOBODY } from "../src/types.ts";
 
 type Fields<N extends CommandName, Left extends string = never> = Omit<Draft<CommandOf<N>>, Left> &
   WithId;

@@ -3,9 +3,10 @@ import { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessCache } from "../src/access-cache.ts";
+import type { AppliedEntry } from "../src/entries.ts";
+import { SUBSCRIBED } from "../src/features/push.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
 import { ChatReader } from "../src/machine/reader.ts";
-import type { AppliedEntry } from "../src/types.ts";
 import { arbitraryCuts, arbitraryLog, asEntries, cut, type LogEntry } from "./arbitrary-log.ts";
 import { dump, World } from "./world.ts";
 
@@ -32,7 +33,7 @@ function mirrored(accessCache: AccessCache, ids: number): unknown {
     known.push(
       accessCache.account(id),
       accessCache.session(id),
-      accessCache.pushSessions.has(id),
+      SUBSCRIBED.in(accessCache).has(id),
       accessCache.room(id),
       accessCache.memberCount(id),
       [...accessCache.roomsOf(id)]

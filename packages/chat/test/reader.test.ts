@@ -15,8 +15,8 @@ import {
   RoomRole,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
+import type { Actor } from "../src/actor.ts";
 import { joinRoomCommand } from "../src/builders.ts";
-import type { Actor } from "../src/types.ts";
 import {
   deleteAccountCommand,
   endSessionCommand,

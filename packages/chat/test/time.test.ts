@@ -13,10 +13,10 @@ import {
   SearchResponse,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
+import type { Actor } from "../src/actor.ts";
 import { joinRoomCommand, registerCommand } from "../src/builders.ts";
 import { raiseStateVersionCommand } from "../src/commands.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import type { Actor } from "../src/types.ts";
 import { muteMemberCommand, updateProfileCommand } from "./commands.ts";
 import { HOUR_MS, START_MS, TTL_MS, uuid, World } from "./world.ts";
 

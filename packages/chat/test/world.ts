@@ -2,13 +2,16 @@
 import { DatabaseSync } from "node:sqlite";
 import { Command, Event, type Message, ParleyError, SendResponse } from "@parley/protocol";
 import { AccessCache } from "../src/access-cache.ts";
+import type { Actor } from "../src/actor.ts";
 import { createRoomCommand, registerCommand, sendCommand } from "../src/builders.ts";
 import { raiseStateVersionCommand, stampCommand } from "../src/commands.ts";
+import type { AppliedEntry } from "../src/entries.ts";
 import { mentionsIn } from "../src/features/mentions.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
 import { ChatReader } from "../src/machine/reader.ts";
+import type { InternalRead } from "../src/operation.ts";
+import type { ChatQuery } from "../src/queries.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import type { Actor, AppliedEntry, ChatQuery } from "../src/types.ts";
 import { createSessionCommand } from "./commands.ts";
 
 /** Noon of some day; the tests' replicated time starts here. */
@@ -164,6 +167,10 @@ export class World {
     const response = SendResponse.decode(this.ok(this.sendOf(actor, roomId, body, more)));
     if (response.message === undefined) throw new Error("a response without its message");
     return response.message;
+  }
+
+  ask<Question extends object, Answer>(read: InternalRead<Question, Answer>, question: Question) {
+    return new ChatReader(this.db).ask(read, question);
   }
 
   read(query: ChatQuery) {

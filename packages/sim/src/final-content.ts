@@ -3,6 +3,7 @@
 // at once.
 import { createHash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
+import { unreadAtSignIn } from "@parley/chat/features/unread";
 import type { ChatReader } from "@parley/chat/reader";
 import {
   type Attachment,
@@ -10,7 +11,6 @@ import {
   type Message,
   type Reaction,
   type ThreadSummary,
-  UnreadResponse,
 } from "@parley/protocol";
 import { unreadText } from "./checkers/unread-counts.ts";
 import type { FinalContent, FinalFile, FinalUnread, Wanted } from "./observer.ts";
@@ -221,9 +221,7 @@ function unreadOf(
     ofAccount(accounts, accountId).set(roomId, { counted, told: "nothing" });
   }
   for (const [accountId, own] of accounts) {
-    const answer = reader.read({ kind: "unread", accountId });
-    if (answer.kind !== "response") continue;
-    for (const room of UnreadResponse.decode(answer.response).rooms) {
+    for (const room of reader.ask(unreadAtSignIn, { accountId }).rooms) {
       const counted = own.get(room.roomId)?.counted ?? "none such room";
       const told = unreadText(room.unreadCount, room.mentionCount);
       own.set(room.roomId, { counted, told });

@@ -160,9 +160,7 @@ export class ChatReader {
           passwordHash: "",
           credentialsRevision: 0,
         };
-      case "push":
-      case "unread":
-      case "registration":
+      case "internal":
         throw new TypeError("told to break");
     }
   }

@@ -1,5 +1,8 @@
 // Web Push on one node. Only the leader sends. The rest of this folder loads on first use.
 import { createECDH } from "node:crypto";
+import { askStore } from "@parley/chat";
+import { SUBSCRIBED } from "@parley/chat/features/push";
+import { duePushes } from "@parley/chat/features/push-due";
 import type { ChatReads, Logger, PushPort } from "@parley/chat/service";
 import type { ChatNode } from "@parley/node";
 import { reasonOf } from "@parley/platform/errors";
@@ -62,7 +65,7 @@ export class WebPush implements PushPort {
     if (this.#sender?.isInCharge) return await this.#sender.tick();
     this.#sender?.close();
     this.#sender = undefined;
-    if (replica === undefined || replica.accessCache.pushSessions.size === 0) return;
+    if (replica === undefined || SUBSCRIBED.in(replica.accessCache).size === 0) return;
     const { leaderId, hasQuorum, term } = replica.view();
     if (leaderId === 0 || !hasQuorum) return;
     if (leaderId !== this.#parts.nodeId) return await this.#probe();
@@ -83,8 +86,7 @@ export class WebPush implements PushPort {
     const { PushService } = await import("./service.ts");
     const { store, config } = this.#parts;
     const range = { afterRevision: 0, upToRevision: 0, sinceMs: 0 };
-    const answer = await store.read({ kind: "push", sessionId: 0, ...range });
-    if (answer.kind !== "push") return;
+    const answer = await askStore(store, duePushes, { sessionId: 0, ...range });
     for (const url of answer.services?.flatMap((origin) => URL.parse(origin) ?? []) ?? []) {
       // Not awaited, since this node may have to send before a probe times out.
       void new PushService(config, answer.keys).probe(url).then((failure) => {

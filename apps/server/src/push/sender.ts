@@ -1,7 +1,9 @@
 // Sends pushes for one term of leadership. Each result goes into the log, where the next leader
 // finds it. A push in flight at a crash is sent again, and the service worker shows it once.
 import { setTimeout as pause } from "node:timers/promises";
-import { commandOf, type DuePush, type DuePushes } from "@parley/chat";
+import { askStore, commandOf, NOBODY } from "@parley/chat";
+import { SUBSCRIBED } from "@parley/chat/features/push";
+import { type DuePush, type DuePushes, duePushes } from "@parley/chat/features/push-due";
 import type { Replica } from "@parley/chat/service";
 import { reasonOf } from "@parley/platform/errors";
 import type { PushResult } from "@parley/protocol";
@@ -74,7 +76,7 @@ export class PushSender {
     const { replica, nodeId, term } = this.#parts;
     const view = replica.view();
     const leads = view.leaderId === nodeId && view.term === term;
-    return leads && !this.#isClosed && replica.accessCache.pushSessions.size > 0;
+    return leads && !this.#isClosed && SUBSCRIBED.in(replica.accessCache).size > 0;
   }
 
   close(): void {
@@ -109,7 +111,7 @@ export class PushSender {
     const { accessCache } = replica;
     const hasEnded = (id: number) =>
       (accessCache.session(id)?.expiresAtMs ?? 0) <= accessCache.time.ageMs;
-    const ended = [...accessCache.pushSessions].filter(
+    const ended = [...SUBSCRIBED.in(accessCache).keys()].filter(
       (id) => hasEnded(id) && !this.#queues.has(id),
     );
     for (const sessionId of ended.slice(0, SIGN_OUTS_PER_TICK)) {
@@ -121,9 +123,7 @@ export class PushSender {
   async #read(afterRevision: number, upToRevision: number, sessionId: number): Promise<DuePushes> {
     const { store, nowMs } = this.#parts;
     const range = { afterRevision, upToRevision, sinceMs: Math.floor(nowMs() - AGE_MS_MAX) };
-    const answer = await store.read({ kind: "push", sessionId, ...range });
-    if (answer.kind === "push") return answer;
-    throw new Error(`the chat store answered with ${answer.kind}`);
+    return await askStore(store, duePushes, { sessionId, ...range });
   }
 
   #enqueue(push: DuePush, keys: DuePushes["keys"]): void {
@@ -191,7 +191,7 @@ export class PushSender {
     if (this.#isRecording || this.#unrecorded.size === 0) return;
     this.#isRecording = true;
     const results = [...this.#unrecorded.keys()].slice(0, RESULTS_PER_COMMAND);
-    const command = commandOf("recordPushes", { results }, { accountId: 0, sessionId: 0 });
+    const command = commandOf("recordPushes", { results }, NOBODY);
     this.#parts.replica.propose(command, {
       deadlineMs: performance.now() + QUORUM_MS_MAX,
       onApplied: () => {

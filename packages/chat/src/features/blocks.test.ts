@@ -20,8 +20,8 @@ import {
   reactCommand,
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 
 class Street extends World {
   readonly anna = this.first("anna");

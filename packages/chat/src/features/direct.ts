@@ -8,15 +8,15 @@ import {
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
+import type { Actor } from "../actor.ts";
 import { accountDeactivated, checkAccountId, ensure, isId } from "../checks.ts";
 import { write } from "../operation.ts";
 import type { Caller } from "../service/context.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
+import { int, Table } from "../sql/table.ts";
 import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { int, Table } from "../sql/table.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
-import type { Actor } from "../types.ts";
 import { checkRoomLimits } from "./members.ts";
 import { foundRoom, ownRoomView } from "./rooms.ts";
 

@@ -22,8 +22,8 @@ import {
   uploadCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 
 const CHUNK = LIMITS.fileChunkBytesMax;
 const NO_PREVIEW: Uint8Array = new Uint8Array(0);

@@ -8,13 +8,12 @@ import {
   type SendCommand,
   type UploadCommand,
 } from "@parley/protocol";
+import { equalBytes, NO_BYTES } from "../bytes.ts";
 import { denied, ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
-import { NO_BYTES, read, write } from "../operation.ts";
-import { equalBytes } from "../service/encoding.ts";
+import { read, write } from "../operation.ts";
+import { query, scalar } from "../sql/database.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { query, scalar } from "../sql/database.ts";
-import { chargeOf, FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
 import {
   type AccountRow,
   FILE_CHUNKS,
@@ -24,6 +23,7 @@ import {
   type RoomRow,
 } from "../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
+import { chargeOf, FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
 
 /** Chunks in flight on one node: 4 MiB. An uploader only sees a slower upload (P11). */
 const UPLOADS_PENDING_MAX = 64;

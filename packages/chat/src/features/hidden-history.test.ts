@@ -30,9 +30,9 @@ import {
   uploadCommand,
 } from "../../test/commands.ts";
 import { seen, World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { historyFloor } from "../state/access.ts";
-import type { Actor } from "../types.ts";
 
 const FROM_JOINING = 1;
 const OPEN = 2;

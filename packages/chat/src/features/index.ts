@@ -14,6 +14,7 @@ export * from "./passwords.ts";
 export * from "./pins.ts";
 export * from "./preferences.ts";
 export * from "./push.ts";
+export * from "./push-due.ts";
 export * from "./reactions.ts";
 export * from "./registration.ts";
 export * from "./rooms.ts";

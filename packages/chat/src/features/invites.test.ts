@@ -1,7 +1,6 @@
 // Invites: who may make one, whom it admits, how often, and until when.
 import {
   CreateInviteResponse,
-  GetRegistrationResponse,
   JoinRoomResponse,
   LIMITS,
   ListInvitesRequest,
@@ -22,9 +21,10 @@ import {
   setRoleCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, TTL_MS, tokenHash, World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { joinRoomCommand, registerCommand } from "../builders.ts";
 import { validateSecret } from "../text.ts";
-import type { Actor } from "../types.ts";
+import { storedRegistration } from "./registration.ts";
 
 const { REGISTRATION_MODE_INVITE_ONLY, REGISTRATION_MODE_CLOSED } = RegistrationMode;
 
@@ -85,9 +85,7 @@ class House extends World {
 
   look(inviteHash: Uint8Array) {
     const hex = Buffer.from(inviteHash).toString("hex");
-    const answer = this.read({ kind: "registration", inviteHash: hex });
-    if (answer.kind !== "response") throw new Error(answer.kind);
-    return GetRegistrationResponse.decode(answer.response);
+    return this.ask(storedRegistration, { inviteHash: hex });
   }
 
   list(actor: Actor, roomId: number) {

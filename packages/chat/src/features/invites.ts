@@ -1,8 +1,10 @@
 // Whoever knows an invite's secret may register, and enters its room. An invite is valid only
 // while its maker still has the right to make it.
 import { type Invite, LIMITS, ParleyError } from "@parley/protocol";
+import { hexOf } from "../bytes.ts";
 import { checkSecretHash, denied, ensure, isId, isWhole, limitReached } from "../checks.ts";
 import { read, write } from "../operation.ts";
+import { int, rowId, Table, text } from "../sql/table.ts";
 import {
   isAdmin,
   isDirect,
@@ -12,8 +14,6 @@ import {
   readableRoom,
 } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { hexOf } from "../sql/hash.ts";
-import { int, rowId, Table, text } from "../sql/table.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
 import { validateSecret } from "../text.ts";

@@ -8,6 +8,7 @@ import {
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
+import { hexOf } from "../bytes.ts";
 import {
   checkAccountId,
   checkRoomId,
@@ -35,7 +36,6 @@ import {
   readableRoom,
 } from "../state/access.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
-import { hexOf } from "../sql/hash.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
 import {
   ACCOUNTS,

@@ -5,14 +5,14 @@ import {
   ListRoomsResponse,
   messageOf,
   type Room,
-  UnreadResponse,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { editCommand, leaveRoomCommand, markReadCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 import { mentionsIn } from "./mentions.ts";
+import { unreadAtSignIn } from "./unread.ts";
 
 function trio() {
   const world = new World();
@@ -37,9 +37,7 @@ function trio() {
 }
 
 function counts(world: World, { accountId }: Actor) {
-  const answer = world.read({ kind: "unread", accountId });
-  if (answer.kind !== "response") throw new Error(`the count is ${answer.kind}`);
-  const { unreadCount, mentionCount } = UnreadResponse.decode(answer.response);
+  const { unreadCount, mentionCount } = world.ask(unreadAtSignIn, { accountId });
   return { unreadCount, mentionCount };
 }
 

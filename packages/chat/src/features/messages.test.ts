@@ -1,5 +1,5 @@
 // Messages: once (P2), in order (P3), deleted into tombstones, read and unread.
-import { DeleteResponse, MarkReadResponse, SendResponse, UnreadResponse } from "@parley/protocol";
+import { DeleteResponse, MarkReadResponse, SendResponse } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -10,8 +10,9 @@ import {
   setRoleCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
+import { unreadAtSignIn } from "./unread.ts";
 
 function pair() {
   const world = new World();
@@ -21,10 +22,8 @@ function pair() {
   return { world, anna, bob, roomId };
 }
 
-function unread(world: World, actor: Actor): UnreadResponse {
-  const answer = world.read({ kind: "unread", accountId: actor.accountId });
-  if (answer.kind !== "response") throw new Error(`unexpected ${answer.kind}`);
-  return UnreadResponse.decode(answer.response);
+function unread(world: World, actor: Actor) {
+  return world.ask(unreadAtSignIn, { accountId: actor.accountId });
 }
 
 test("P3: each room counts 1, 2, 3 … without a gap, refused sends included", () => {

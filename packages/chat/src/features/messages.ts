@@ -12,6 +12,7 @@ import {
 } from "@parley/protocol";
 import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
 import { read, write } from "../operation.ts";
+import { contentHash } from "../sql/hash.ts";
 import {
   checkNotBlocked,
   checkNotMuted,
@@ -24,10 +25,9 @@ import {
   visibleMessage,
 } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { contentHash } from "../sql/hash.ts";
+import { messagesWhere } from "../state/joins.ts";
 import { messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
-import { messagesWhere } from "../state/queries.ts";
 import { type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { EDITS_FORGOTTEN_SINCE, SPELLINGS_SINCE } from "../state-version.ts";

@@ -18,9 +18,9 @@ import {
   setRoleCommand,
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { checkCommand } from "../commands.ts";
-import type { Actor } from "../types.ts";
 
 const HOUR_MS = 60 * 60 * 1000;
 

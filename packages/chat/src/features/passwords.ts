@@ -6,6 +6,8 @@ import {
   ResetPasswordResponse,
   UsePasswordLinkResponse,
 } from "@parley/protocol";
+import { NOBODY } from "../actor.ts";
+import { hexOf } from "../bytes.ts";
 import {
   accountDeactivated,
   checkAccountId,
@@ -19,12 +21,10 @@ import {
 import { logged, served, write } from "../operation.ts";
 import { accountOf, isDirect } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { hexOf } from "../sql/hash.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
-import { NOBODY } from "../types.ts";
 import { passOwnership } from "./members.ts";
 import { closeSession } from "./sign-ins.ts";
 

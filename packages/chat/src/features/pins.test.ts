@@ -3,8 +3,8 @@ import { LIMITS, ListPinsRequest, ListPinsResponse, messageOf } from "@parley/pr
 import { expect, test } from "vitest";
 import { openDirectCommand, pinCommand, setRoleCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 
 function pair() {
   const world = new World();

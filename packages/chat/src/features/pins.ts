@@ -2,6 +2,7 @@
 import { LIMITS } from "@parley/protocol";
 import { checkRoomAndSeq, denied, limitReached } from "../checks.ts";
 import { read, write } from "../operation.ts";
+import { scalar } from "../sql/database.ts";
 import {
   checkNotBlocked,
   historyFloor,
@@ -11,9 +12,8 @@ import {
   readableRoom,
   visibleMessage,
 } from "../state/access.ts";
-import { scalar } from "../sql/database.ts";
+import { messagesWhere } from "../state/joins.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
-import { messagesWhere } from "../state/queries.ts";
 import { DISCRETION_SINCE } from "../state-version.ts";
 
 // The plus makes SQLite use the index of pinned messages, not the one of all.

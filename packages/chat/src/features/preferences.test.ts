@@ -17,8 +17,8 @@ import {
   setRoomPreferenceCommand,
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 
 function pair() {
   const world = new World();

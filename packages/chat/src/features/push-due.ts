@@ -1,11 +1,11 @@
 // Finds the pushes that are due. It reads stored messages, so a send does no work for it.
 
 import type { Message } from "@parley/protocol";
+import { internalRead } from "../operation.ts";
 import { blockedIds, isDirect, isGroup } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
-import { messagesWhere } from "../state/queries.ts";
+import { messagesWhere } from "../state/joins.ts";
 import { MEMBERS } from "../state/tables.ts";
-import type { QueryOf } from "../types.ts";
 import {
   isSignedIn,
   PUSH_KEY,
@@ -25,6 +25,16 @@ export interface DuePush {
   readonly topic: string;
   /** JSON for the web app's service worker. */
   readonly payload: string;
+}
+
+/** Asks for one page of the pushes that are due for the messages in a range of revisions. */
+export interface PushRange {
+  readonly afterRevision: number;
+  readonly upToRevision: number;
+  /** Messages from before this date are skipped. */
+  readonly sinceMs: number;
+  /** 0 = for all sign-ins. For one that has ended, the answer is its last push. */
+  readonly sessionId: number;
 }
 
 export interface DuePushes {
@@ -73,7 +83,9 @@ function commonServices({ db }: ReadContext): string[] {
     .map(({ origin }) => origin);
 }
 
-export function duePushes(context: ReadContext, query: QueryOf<"push">): DuePushes {
+export const duePushes = internalRead("duePushes", findDue);
+
+function findDue(context: ReadContext, query: PushRange): DuePushes {
   const { db, revision } = context;
   const { afterRevision, sinceMs, sessionId } = query;
   const upToRevision = Math.min(query.upToRevision, afterRevision + PAGE_REVISIONS, revision);

@@ -2,11 +2,14 @@
 import { LIMITS, messageOf, PushSubscription } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { TTL_MS, World } from "../../test/world.ts";
+import { type Actor, NOBODY } from "../actor.ts";
 import { joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
 import type { CommandName, CommandOf, Draft } from "../operation.ts";
 import { STATE_VERSION } from "../state-version.ts";
-import { type Actor, NOBODY, type QueryOf } from "../types.ts";
+import { SUBSCRIBED } from "./push.ts";
+import type { PushRange } from "./push-due.ts";
+import { duePushes } from "./push-due.ts";
 
 const bytes = (length: number, value = 1) => new Uint8Array(length).fill(value);
 const ADDRESS = { endpoint: "https://push.invalid/1", p256dh: bytes(65), auth: bytes(16) };
@@ -28,11 +31,9 @@ function pair(settings: Partial<PushSubscription> = {}, stateVersion = STATE_VER
   };
   const say = (body: string, threadRootSeq = 0) =>
     world.send(anna, roomId, body, { threadRootSeq });
-  const due = (more: Partial<QueryOf<"push">> = {}) => {
+  const due = (more: Partial<PushRange> = {}) => {
     const all = { afterRevision: 0, upToRevision: world.revision, sinceMs: 0, sessionId: 0 };
-    const answer = world.read({ kind: "push", ...all, ...more });
-    if (answer.kind !== "push") throw new Error(answer.kind);
-    return answer;
+    return world.ask(duePushes, { ...all, ...more });
   };
   const texts = () => due().pushes.map(({ payload }) => JSON.parse(payload).text);
   /** Does what the sender does, and returns what Bob's device got. */
@@ -114,7 +115,7 @@ test("a subscription replaces only the one that it names, within its account", (
     const endpoint = `https://push.invalid/s${sessionId}`;
     const subscription = messageOf(PushSubscription, { ...ADDRESS, endpoint });
     run(actor, "setPush", { sessionId, subscription, siblingId });
-    return world.accessCache.pushSessions;
+    return new Set(SUBSCRIBED.in(world.accessCache).keys());
   };
   subscribe(phone, "");
   subscribe(anna, "laptop");
@@ -177,23 +178,23 @@ test("a recorded push is not due again, and a late result spares a renewed subsc
   subscribe({});
   record(two.id, true);
   world.reopen();
-  expect([...world.accessCache.pushSessions]).toEqual([sessionId]);
+  expect([...SUBSCRIBED.in(world.accessCache).keys()]).toEqual([sessionId]);
   record(say("three").id, true);
-  expect(world.accessCache.pushSessions.size).toBe(0);
+  expect(SUBSCRIBED.in(world.accessCache).size).toBe(0);
   expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
 });
 
 test("an address moves to its newest session, and ends with a sign-out or deactivation", () => {
   const { world, anna, bob, run, subscribe } = pair();
-  const { pushSessions } = world.accessCache;
+  const subscribed = SUBSCRIBED.in(world.accessCache);
   const again = world.login(bob);
   subscribe({}, again);
-  expect([...pushSessions]).toEqual([again.sessionId]);
+  expect([...subscribed.keys()]).toEqual([again.sessionId]);
   run(bob, "endSession", { sessionId: again.sessionId });
-  expect(pushSessions.size).toBe(0);
+  expect(subscribed.size).toBe(0);
   subscribe({});
   run(anna, "setAccountActive", { accountId: bob.accountId, active: false });
-  expect(pushSessions.size).toBe(0);
+  expect(subscribed.size).toBe(0);
 });
 
 test("an expired session gets nothing", () => {
@@ -265,7 +266,7 @@ test.each<[string, (pair: Pair) => unknown]>([
   const { messageId = 0, payload } = due({ sessionId }).pushes[0] ?? {};
   expect(payload).not.toMatch(/secret|anna|general/);
   run(NOBODY, "recordPushes", { results: [{ sessionId, messageId, failed: false, gone: true }] });
-  expect([notices(), world.accessCache.pushSessions.size]).toEqual([[], 0]);
+  expect([notices(), SUBSCRIBED.in(world.accessCache).size]).toEqual([[], 0]);
 });
 
 test("a deactivation also ends a subscription that waits for its last push", () => {
@@ -281,7 +282,7 @@ test("P11: few subscriptions wait for their last push", () => {
   times(150, () =>
     subscribe({ endpoint: `https://a.example/${world.revision}` }, world.login(bob)),
   );
-  expect(world.accessCache.pushSessions.size).toBe(100);
+  expect(SUBSCRIBED.in(world.accessCache).size).toBe(100);
 });
 
 test("the first key stays, and malformed subscriptions are refused", () => {

@@ -1,24 +1,19 @@
 // Web Push: the cluster's key, and at most one subscription per login session. A subscription may
 // outlive its session, until a last push has told the device.
 
-import {
-  encode,
-  LIMITS,
-  PEOPLE_SINCE,
-  type PushResult,
-  PushSubscription,
-  RecordPushesCommand,
-} from "@parley/protocol";
+import { encode, LIMITS, PEOPLE_SINCE, type PushResult, PushSubscription } from "@parley/protocol";
+import { CachedMap } from "../access-cache.ts";
+import { NO_BYTES } from "../bytes.ts";
 import { denied, ensure, invalid, isId, isWhole, sessionEnded } from "../checks.ts";
-import { logged, NO_BYTES, read, write } from "../operation.ts";
+import { internalCommand, read, write } from "../operation.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
 import type { PushPort } from "../service/ports.ts";
-import type { ApplyContext, ReadContext } from "../state/context.ts";
 import type { Connection } from "../sql/database.ts";
 import { blob, bool, int, onlyRow, rowId, Table, text } from "../sql/table.ts";
+import type { AccessChange } from "../state/changes.ts";
+import type { ApplyContext, ReadContext } from "../state/context.ts";
 import { SESSIONS } from "../state/tables.ts";
 import { PUSH_BOUND_SINCE } from "../state-version.ts";
-import type { AccessChange } from "../types.ts";
 
 const RESULTS_MAX = 1_000;
 const ID_LENGTH_MAX = 64;
@@ -66,6 +61,9 @@ export type PushRow = typeof PUSH_SUBSCRIPTIONS.blank;
 const OF_ACCOUNT = PUSH_SUBSCRIPTIONS.where("account_id = ? ORDER BY session_id");
 const WITH_UNREAD = PUSH_SUBSCRIPTIONS.where("account_id = ? AND unread_pushes > 0");
 const ALL = PUSH_SUBSCRIPTIONS.where("session_id > 0");
+
+/** The sign-ins that have a subscription, for the job that sends the pushes. */
+export const SUBSCRIBED = new CachedMap<true>("push");
 
 export const getPush = read("getPush", {
   answer(context, account, { siblingId }, sessionId) {
@@ -127,11 +125,11 @@ export const setPush = write("setPush", {
     if (subscription === undefined) return;
     const row = { ...subscription, id: subscription.id ?? "", sessionId, accountId, doneRevision };
     db.insert(PUSH_SUBSCRIPTIONS, { ...PUSH_SUBSCRIPTIONS.blank, ...row });
-    context.changes.push({ kind: "push", sessionId, isOn: true });
+    context.changes.push(SUBSCRIBED.change(sessionId, true));
   },
 });
 
-export const recordPushes = logged("recordPushes", RecordPushesCommand, {
+export const recordPushes = internalCommand("recordPushes", {
   since: PEOPLE_SINCE,
   check: ({ results }) =>
     ensure(
@@ -139,8 +137,7 @@ export const recordPushes = logged("recordPushes", RecordPushesCommand, {
         results.every(({ sessionId, messageId }) => isId(sessionId) && isId(messageId)),
       "The push results are out of range.",
     ),
-  retryKey: "idempotent",
-  applyAnonymous(context, { results }) {
+  apply(context, { results }) {
     for (const result of results) {
       const { sessionId, messageId, failed, gone } = result;
       const row = context.db.get(PUSH_SUBSCRIPTIONS.byKey, sessionId);
@@ -150,7 +147,6 @@ export const recordPushes = logged("recordPushes", RecordPushesCommand, {
       if (gone) dropPush(context, sessionId);
       else context.db.update(PUSH_SUBSCRIPTIONS, row, change);
     }
-    return NO_BYTES;
   },
 });
 
@@ -180,7 +176,7 @@ export function dropPush({ db, changes }: ApplyContext, sessionId: number): void
   const row = db.get(PUSH_SUBSCRIPTIONS.byKey, sessionId);
   if (row === undefined) return;
   db.delete(PUSH_SUBSCRIPTIONS, [row]);
-  changes.push({ kind: "push", sessionId, isOn: false });
+  changes.push(SUBSCRIBED.change(sessionId, undefined));
 }
 
 export function noteUnmute({ db, revision: unmutedRevision }: ApplyContext, id: number): void {
@@ -193,7 +189,7 @@ export function isSignedIn({ db, time }: ReadContext, { sessionId }: PushRow): b
 
 /** Tells an empty access cache which sessions are subscribed. */
 export function pushChanges(db: Connection): AccessChange[] {
-  return db.all(ALL).map(({ sessionId }) => ({ kind: "push", sessionId, isOn: true }));
+  return db.all(ALL).map(({ sessionId }) => SUBSCRIBED.change(sessionId, true));
 }
 
 function portOf({ parts }: Dispatcher): PushPort {

@@ -5,13 +5,13 @@ import {
   LIMITS,
   type Message,
   ReactResponse,
-  UnreadResponse,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { editCommand, leaveRoomCommand, reactCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
+import { unreadAtSignIn } from "./unread.ts";
 
 function pair() {
   const world = new World();
@@ -85,9 +85,7 @@ test("a reaction makes nothing unread, is no edit, and survives one", () => {
   const { world, anna, bob, roomId, react } = pair();
   world.send(anna, roomId, "helo");
   world.ok(react(bob, "👍"));
-  const unread = world.read({ kind: "unread", accountId: anna.accountId });
-  if (unread.kind !== "response") throw new Error("no count of what is unread");
-  expect(UnreadResponse.decode(unread.response).unreadCount).toBe(0);
+  expect(world.ask(unreadAtSignIn, { accountId: anna.accountId }).unreadCount).toBe(0);
   const edit = { roomId, seq: 1, body: "hello", expectedVersion: 0, requestId: world.id() };
   world.ok(editCommand(edit, anna));
   expect(shown(world, bob, roomId)[0]).toMatchObject({

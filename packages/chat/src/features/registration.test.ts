@@ -3,8 +3,8 @@ import { RegisterResponse, RegistrationMode } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { deleteAccountCommand, setRegistrationCommand } from "../../test/commands.ts";
 import { TTL_MS, World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { registerCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 
 const { REGISTRATION_MODE_OPEN, REGISTRATION_MODE_INVITE_ONLY, REGISTRATION_MODE_CLOSED } =
   RegistrationMode;

@@ -9,13 +9,12 @@ import {
   RegistrationMode,
   RoomRole,
 } from "@parley/protocol";
+import { NOBODY } from "../actor.ts";
+import { equalBytes, hexOf } from "../bytes.ts";
 import { checkSecretHash, denied, ensure } from "../checks.ts";
-import { type Draft, served, write } from "../operation.ts";
+import { type Draft, internalRead, served, write } from "../operation.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
-import { equalBytes } from "../service/encoding.ts";
-import { expectAnswer } from "../service/reads.ts";
-import type { ApplyContext, ReadContext } from "../state/context.ts";
-import { hexOf } from "../sql/hash.ts";
+import type { ApplyContext } from "../state/context.ts";
 import { ACCOUNTS } from "../state/tables.ts";
 import { FULL_CHAT_SINCE } from "../state-version.ts";
 import {
@@ -26,7 +25,6 @@ import {
   validatePassword,
   validateUsername,
 } from "../text.ts";
-import { NOBODY } from "../types.ts";
 import {
   findInvite,
   type InviteRow,
@@ -194,10 +192,7 @@ export const setRegistration = write("setRegistration", {
 export const getRegistration = served("getRegistration", async (dispatcher, request, caller) => {
   const inviteHash = hexOf(dispatcher.authentication.hashOfSecret(request.inviteSecret));
   await dispatcher.reads.freshen(request, caller);
-  const answer = await dispatcher.reads.query({ kind: "registration", inviteHash }, caller);
-  const stored = GetRegistrationResponse.decode(
-    expectAnswer(answer, "response", "registration").response,
-  );
+  const stored = await dispatcher.reads.ask(storedRegistration, { inviteHash }, caller);
   const { hasOwner } = dispatcher.accessCache;
   const preset = isInviteOnlyByDefault(dispatcher) ? INVITE_ONLY : OPEN;
   return GetRegistrationResponse.encode({
@@ -208,17 +203,18 @@ export const getRegistration = served("getRegistration", async (dispatcher, requ
   }).finish();
 });
 
-/** The stored part of GetRegistration's answer. */
-export function registrationOf(
-  context: ReadContext,
-  inviteHash: string,
-): Partial<GetRegistrationResponse> {
-  const row = findInvite(context, inviteHash);
-  const invite = row && isInviteValid(context, row) ? inviteView(context, row) : undefined;
-  // Strangers may learn who invites them, but not that person's status or last visit.
-  if (invite?.maker) invite.maker = { ...invite.maker, lastSeenMs: 0, status: undefined };
-  return { mode: context.meta.registration as RegistrationMode, invite };
-}
+/** What the state says to GetRegistration. `inviteHash` is in hex, and empty for no invite. */
+export const storedRegistration = internalRead(
+  "storedRegistration",
+  (context, { inviteHash }: { inviteHash: string }) => {
+    const row = findInvite(context, inviteHash);
+    const invite = row && isInviteValid(context, row) ? inviteView(context, row) : undefined;
+    // Strangers may learn who invites them, but not that person's status or last visit.
+    if (invite?.maker) invite.maker = { ...invite.maker, lastSeenMs: 0, status: undefined };
+    const mode = context.meta.registration as RegistrationMode;
+    return { mode, invite, revision: context.revision };
+  },
+);
 
 /** Until every server knows registration modes, the chat stays open. */
 function isInviteOnlyByDefault({ parts, accessCache }: Dispatcher): boolean {

@@ -19,8 +19,8 @@ import {
   updateRoomCommand,
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { createRoomCommand, joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
 
 function trio() {
   const world = new World();

@@ -24,6 +24,7 @@ import {
 } from "../state/access.ts";
 import { type ApplyContext, type Rows, roomChange } from "../state/context.ts";
 import { formerNamesFor, isPastPublic, withNameRetired } from "../state/former-names.ts";
+import { OWN_ROOMS } from "../state/joins.ts";
 import {
   cutPage,
   fitsPattern,
@@ -32,7 +33,6 @@ import {
   positionOf,
   scanPage,
 } from "../state/paging.ts";
-import { OWN_ROOMS } from "../state/queries.ts";
 import { type AccountRow, type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
 import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../state/views.ts";
 import { FULL_CHAT_SINCE } from "../state-version.ts";

@@ -3,12 +3,12 @@
 import { LIMITS, PEOPLE_SINCE } from "@parley/protocol";
 import { checkRoomAndSeq, limitReached } from "../checks.ts";
 import { read, write } from "../operation.ts";
+import { scalar } from "../sql/database.ts";
+import { int, rowId, Table } from "../sql/table.ts";
 import { canSeeMessage, membershipOf, visibleMessage } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { scalar } from "../sql/database.ts";
+import { messagesWhere } from "../state/joins.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
-import { messagesWhere } from "../state/queries.ts";
-import { int, rowId, Table } from "../sql/table.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { savedEvent } from "../state/views.ts";
 import { SAVED_OUTSIDE_SINCE } from "../state-version.ts";

@@ -26,12 +26,12 @@ import {
   removeMemberCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, START_MS, World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
-import { SEARCH_TABLES } from "../search/segments.ts";
-import { UNICODE_MARKS, unicodeMark } from "../search/unicode.ts";
 import { ChatMachine } from "../machine/machine.ts";
 import { ChatReader } from "../machine/reader.ts";
-import type { Actor } from "../types.ts";
+import { SEARCH_TABLES } from "../search/segments.ts";
+import { UNICODE_MARKS, unicodeMark } from "../search/unicode.ts";
 import { mentionsIn } from "./mentions.ts";
 
 function ask(db: DatabaseSync, accountId: number, fields: Partial<SearchRequest>) {

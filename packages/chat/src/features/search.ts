@@ -7,6 +7,7 @@ import { findPhrases, lookupsOf } from "../search/phrases.ts";
 import { type Lookup, lookupOf } from "../search/postings.ts";
 import { parseSearch, type SearchQuery } from "../search/query.ts";
 import { followedTo, matchesIn, SEGMENTS, tagsOf } from "../search/segments.ts";
+import { query, scalar } from "../sql/database.ts";
 import {
   blockedIds,
   directKey,
@@ -16,9 +17,8 @@ import {
   readableRoom,
 } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
-import { query, scalar } from "../sql/database.ts";
+import { messagesWhere, OWN_ROOMS } from "../state/joins.ts";
 import { pageSize, pageToken, positionOf } from "../state/paging.ts";
-import { messagesWhere, OWN_ROOMS } from "../state/queries.ts";
 import { type AccountRow, type MessageRow, ROOMS } from "../state/tables.ts";
 import { roomKeyOf } from "../text.ts";
 

@@ -6,19 +6,17 @@ import {
   type LoginRequest,
   LoginResponse,
   LogoutResponse,
+  messageOf,
   ParleyError,
-  RenewSessionsCommand,
-  UnreadResponse,
 } from "@parley/protocol";
+import { hexOf } from "../bytes.ts";
 import { ensure, isId } from "../checks.ts";
-import { logged, NO_BYTES, read, served } from "../operation.ts";
+import { internalCommand, logged, read, served } from "../operation.ts";
 import { unauthenticated, usernameKeyOf } from "../service/authentication.ts";
 import type { Caller, Identity } from "../service/context.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
 import { becomeCurrent } from "../service/freshness.ts";
-import { expectAnswer } from "../service/reads.ts";
 import { type ApplyContext, sessionChange } from "../state/context.ts";
-import { hexOf } from "../sql/hash.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
@@ -26,6 +24,7 @@ import { LAST_PUSH_SINCE, RENEWALS_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validateShown } from "../text.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
 import { dropPush, dropPushesOf, hasRoomForLastPush } from "./push.ts";
+import { unreadAtSignIn } from "./unread.ts";
 
 const TOKEN_BYTES = 32;
 const TOKEN_TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1000;
@@ -46,10 +45,9 @@ export const login = served("login", async (dispatcher, request, caller) => {
   refuseOversizedPassword(request.password);
   const signedIn = await signIn(dispatcher, request, requestId, caller);
   const { accountId } = signedIn.identity;
-  const answer = await dispatcher.reads.query({ kind: "unread", accountId }, caller);
-  const unread = UnreadResponse.decode(expectAnswer(answer, "response", "unread").response);
+  const unread = await dispatcher.reads.ask(unreadAtSignIn, { accountId }, caller);
   return LoginResponse.encode({
-    ...unread,
+    ...messageOf(LoginResponse, unread),
     ...handOverToken(dispatcher, signedIn, caller),
     unread: unread.rooms,
     revision: signedIn.revision,
@@ -71,15 +69,14 @@ export const createSession = logged("createSession", LoginResponse, {
   },
 });
 
-export const renewSessions = logged("renewSessions", RenewSessionsCommand, {
+export const renewSessions = internalCommand("renewSessions", {
   since: RENEWALS_SINCE,
   check({ sessionIds, idleMs, lifeMsMax }) {
     ensure(sessionIds.length <= RENEWALS_MAX && sessionIds.every(isId), "Invalid session ids.");
     const isInRange = isId(idleMs) && idleMs <= lifeMsMax && lifeMsMax <= TOKEN_TTL_MS_MAX;
     ensure(isInRange, "Invalid token lifetime.");
   },
-  retryKey: "idempotent",
-  applyAnonymous({ state, changes, ageMs }, { sessionIds, idleMs, lifeMsMax }) {
+  apply({ state, changes, ageMs }, { sessionIds, idleMs, lifeMsMax }) {
     for (const id of sessionIds) {
       const session = state.session(id);
       if (session === undefined || session.expiresAtMs <= ageMs) continue;
@@ -90,7 +87,6 @@ export const renewSessions = logged("renewSessions", RenewSessionsCommand, {
       state.saveSession(session, { expiresAtMs, expiresAtMsMax });
       changes.push(sessionChange(session));
     }
-    return NO_BYTES;
   },
 });
 

@@ -2,10 +2,10 @@
 import { EditResponse, ReactResponse, SendResponse } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
 import { SPELLINGS_SINCE } from "../state-version.ts";
-import type { Actor } from "../types.ts";
 
 function beforeUpgrade() {
   const world = new World();

@@ -4,7 +4,7 @@ import { World as ServerWorld } from "../../test/support/server-world.ts";
 import { team } from "../../test/support/team.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
-import { expectAnswer } from "../service/reads.ts";
+import { expectAnswer } from "../queries.ts";
 
 const AWAY = { emoji: "🌴", text: "Away", durationMs: HOUR_MS, requestId: "" };
 

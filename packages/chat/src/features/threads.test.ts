@@ -8,14 +8,14 @@ import {
   messageOf,
   ThreadRequest,
   ThreadResponse,
-  UnreadResponse,
 } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { followThreadCommand, leaveRoomCommand, markReadCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
+import type { Actor } from "../actor.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
-import type { Actor } from "../types.ts";
+import { unreadAtSignIn } from "./unread.ts";
 
 /** Anna, Bob and Carol in a room whose first message is Anna's. */
 function trio() {
@@ -41,9 +41,7 @@ function trio() {
 }
 
 function unread(world: World, { accountId }: Actor): string {
-  const answer = world.read({ kind: "unread", accountId });
-  if (answer.kind !== "response") throw new Error(`the count is ${answer.kind}`);
-  const { unreadCount, mentionCount } = UnreadResponse.decode(answer.response);
+  const { unreadCount, mentionCount } = world.ask(unreadAtSignIn, { accountId });
   return `${unreadCount} unread, ${mentionCount} mentions`;
 }
 

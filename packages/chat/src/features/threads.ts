@@ -7,13 +7,14 @@ import {
   ParleyError,
   ThreadSummary,
 } from "@parley/protocol";
+import { NO_BYTES } from "../bytes.ts";
 import { checkRoomAndSeq, ensure } from "../checks.ts";
-import { NO_BYTES, read, write } from "../operation.ts";
+import { read, write } from "../operation.ts";
+import { scalar } from "../sql/database.ts";
 import { historyFloor, type Membership, membershipOf, readableRoom } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { scalar } from "../sql/database.ts";
+import { followsWhere, messagesWhere } from "../state/joins.ts";
 import { pageSize } from "../state/paging.ts";
-import { followsWhere, messagesWhere } from "../state/queries.ts";
 import {
   type AccountRow,
   FOLLOWS,

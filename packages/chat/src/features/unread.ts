@@ -4,10 +4,10 @@
 // room does not show them.
 import { LIMITS, type RoomUnread } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
-import { read, write } from "../operation.ts";
+import { internalRead, read, write } from "../operation.ts";
+import { query, scalar } from "../sql/database.ts";
 import { membershipOf } from "../state/access.ts";
 import type { Rows } from "../state/context.ts";
-import { query, scalar } from "../sql/database.ts";
 import { type FollowRow, type MemberRow, SENDERS, type SenderRow } from "../state/tables.ts";
 import { NOTHING_UNREAD, readMarkerEvent } from "../state/views.ts";
 import { noteRead } from "./push.ts";
@@ -71,8 +71,14 @@ export const markRead = write("markRead", {
 
 export const unread = read("unread", { answer: (context, { id }) => unreadOf(context, id) });
 
+/** For the reply to a sign-in, whose caller has no token yet. */
+export const unreadAtSignIn = internalRead(
+  "unreadAtSignIn",
+  (context, { accountId }: { accountId: number }) => unreadOf(context, accountId),
+);
+
 /** Every room of the account, with its followed threads counted in. */
-export function unreadOf(rows: Rows, accountId: number): Counts & { rooms: RoomUnread[] } {
+function unreadOf(rows: Rows, accountId: number): Counts & { rooms: RoomUnread[] } {
   const threads = followedThreads(rows, accountId);
   const rooms = rows.db.all(POSITIONS, accountId).map(([roomId, lastSeq, readSeq]) => {
     const counts = unreadInRoom(rows, { roomId, accountId, readSeq }, lastSeq);

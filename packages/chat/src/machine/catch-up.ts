@@ -9,13 +9,12 @@
 import { encode, MentionList, Message } from "@parley/protocol";
 import { savedIds } from "../features/saved.ts";
 import { unreadInRoom, unreadInThread } from "../features/unread.ts";
-import type { ChatAnswer, QueryOf } from "../types.ts";
+import type { ChatAnswer, QueryOf } from "../queries.ts";
+import { type Query, scalar } from "../sql/database.ts";
 import { historyFloor, type Membership, othersIn } from "../state/access.ts";
 import type { ReadContext, Rows } from "../state/context.ts";
-import { type Query, scalar } from "../sql/database.ts";
-import { merge, type Pending, type Source } from "./merge.ts";
+import { followsWhere, messagesWhere } from "../state/joins.ts";
 import { messageChangedEvent, messageEvent } from "../state/messages.ts";
-import { followsWhere, messagesWhere } from "../state/queries.ts";
 import {
   ACCOUNTS,
   MEMBERS,
@@ -37,6 +36,7 @@ import {
   savedEvent,
   threadMarkerEvent,
 } from "../state/views.ts";
+import { merge, type Pending, type Source } from "./merge.ts";
 
 /** Within a revision: first the room, then who is in it, then what is said in it. */
 const RANK = {

@@ -3,6 +3,7 @@
 // order, a command of a newer version or a SQLite error does, and then the machine stops for good.
 
 import { ParleyError } from "@parley/protocol";
+import { hexOf } from "../bytes.ts";
 import { accountDeactivated, accountGone, sessionEnded } from "../checks.ts";
 import {
   type CheckedCommand,
@@ -11,28 +12,23 @@ import {
   encodeResponse,
   rulesOf,
 } from "../commands.ts";
+import type { AppliedBatch, AppliedEntry, CommittedEntry, Outcome } from "../entries.ts";
 import { moveMutes } from "../features/muting.ts";
 import { pushChanges } from "../features/push.ts";
 import { expireStatuses } from "../features/status.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
 import type { AnyCommandRules, RetryKey } from "../operation.ts";
 import { SearchIndex } from "../search/segments.ts";
-import { STATE_VERSION } from "../state-version.ts";
-import type {
-  AccessSnapshot,
-  AppliedBatch,
-  AppliedEntry,
-  CommittedEntry,
-  Outcome,
-} from "../types.ts";
-import { ApplyContext } from "../state/context.ts";
 import { type ChatDatabase, HashedConnection, scalar } from "../sql/database.ts";
-import { contentHash, hexOf, type SqlValue } from "../sql/hash.ts";
-import { withoutNames, withPresentNames } from "./kept-answers.ts";
+import { contentHash, type SqlValue } from "../sql/hash.ts";
+import type { AccessSnapshot } from "../state/changes.ts";
+import { ApplyContext } from "../state/context.ts";
 import { type MetaRow, metaChecksum, readMeta, stateHashOf, writeMeta } from "../state/meta.ts";
-import { openSchema, recomputeStateHash } from "./schema.ts";
 import { ChatState } from "../state/state.ts";
 import { type ChatTime, dateShift, timeAfter } from "../state/time.ts";
+import { STATE_VERSION } from "../state-version.ts";
+import { withoutNames, withPresentNames } from "./kept-answers.ts";
+import { openSchema, recomputeStateHash } from "./schema.ts";
 
 /** The state hash is kept at the newest HASHES_KEPT multiples of this index. */
 const HASH_INTERVAL = 256;

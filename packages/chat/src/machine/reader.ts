@@ -1,17 +1,16 @@
 // Answers each query from one read transaction. Runs beside apply, on its own connection.
-import { type Codec, GetRegistrationResponse, ParleyError, UnreadResponse } from "@parley/protocol";
+import { ParleyError } from "@parley/protocol";
 import { accountGone, sessionEnded } from "../checks.ts";
 import { ENTRIES, encodeResponse } from "../commands.ts";
-import { duePushes } from "../features/push-due.ts";
-import { registrationOf } from "../features/registration.ts";
-import { unreadOf } from "../features/unread.ts";
-import type { ChatAnswer, ChatQuery, QueryOf } from "../types.ts";
-import { catchUpCount, catchUpPage } from "./catch-up.ts";
-import { ReadContext } from "../state/context.ts";
+import type { InternalRead } from "../operation.ts";
+import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
+import { expectAnswer } from "../queries.ts";
 import { type ChatDatabase, Connection } from "../sql/database.ts";
+import { ReadContext } from "../state/context.ts";
 import { stateHashOf } from "../state/meta.ts";
-import { recomputeStateHash } from "./schema.ts";
 import { ACCOUNTS, SESSIONS } from "../state/tables.ts";
+import { catchUpCount, catchUpPage } from "./catch-up.ts";
+import { recomputeStateHash } from "./schema.ts";
 
 export class ChatReader {
   readonly #db: Connection;
@@ -36,22 +35,27 @@ export class ChatReader {
       this.#db.run("COMMIT");
     }
   }
+
+  /** An internal read on this thread. */
+  ask<Question extends object, Answer>(
+    { entryName: name }: InternalRead<Question, Answer>,
+    question: NoInfer<Question>,
+  ): Answer {
+    const answer = this.read({ kind: "internal", name, question });
+    return expectAnswer(answer, "internal", name).value as Answer;
+  }
 }
 
 function answer(context: ReadContext, query: ChatQuery): ChatAnswer {
   const { db, meta, revision } = context;
-  const respond = <R>(codec: Codec<R>, fields: Partial<R>): ChatAnswer => ({
-    kind: "response",
-    revision,
-    response: encodeResponse(codec, revision, fields),
-  });
   switch (query.kind) {
     case "operation":
       return { kind: "response", revision, response: readOperation(context, query) };
-    case "unread":
-      return respond(UnreadResponse, unreadOf(context, query.accountId));
-    case "registration":
-      return respond(GetRegistrationResponse, registrationOf(context, query.inviteHash));
+    case "internal": {
+      const read = ENTRIES.get(query.name);
+      if (read?.answer === undefined) throw unknownRead(query.name);
+      return { kind: "internal", revision, value: read.answer(context, query.question) };
+    }
     case "credentials": {
       const { id, passwordHash, credentialsRevision } =
         context.accountByKey(query.usernameKey) ?? ACCOUNTS.blank;
@@ -61,8 +65,6 @@ function answer(context: ReadContext, query: ChatQuery): ChatAnswer {
       return catchUpPage(context, query);
     case "catch-up-count":
       return catchUpCount(context, query);
-    case "push":
-      return { kind: "push", revision, ...duePushes(context, query) };
     case "recompute-hash":
       return { kind: "hash", revision, hash: recomputeStateHash(db), keptHash: stateHashOf(meta) };
   }
@@ -77,11 +79,13 @@ function readOperation(context: ReadContext, query: QueryOf<"operation">): Uint8
     throw sessionEnded();
   }
   const rules = ENTRIES.get(operation)?.read;
-  if (rules === undefined) {
-    throw new ParleyError("UNKNOWN_OPERATION", `Unknown operation ${operation.slice(0, 64)}.`);
-  }
+  if (rules === undefined) throw unknownRead(operation);
   const fields = rules.answer(context, account, decode(rules.request, query.request), sessionId);
   return encodeResponse(rules.response, context.revision, fields);
+}
+
+function unknownRead(name: string): ParleyError {
+  return new ParleyError("UNKNOWN_OPERATION", `Unknown operation ${name.slice(0, 64)}.`);
 }
 
 function decode<T>(codec: { decode(input: Uint8Array): T }, bytes: Uint8Array): T {

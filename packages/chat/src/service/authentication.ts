@@ -1,9 +1,8 @@
 // From a bearer token to an identity, out of memory. Only an unknown token costs a wait: the node
 // may be behind the one that gave the token out (P4).
 import { LIMITS, ParleyError } from "@parley/protocol";
+import { hexOf, NO_BYTES } from "../bytes.ts";
 import { invalid } from "../checks.ts";
-import { NO_BYTES } from "../operation.ts";
-import { hexOf } from "../sql/hash.ts";
 import { cleanUsername, foldName, validateSecret } from "../text.ts";
 import type { Identity } from "./context.ts";
 import { becomeCurrent, type Patience } from "./freshness.ts";

@@ -1,14 +1,14 @@
 // Checks passwords: throttled, equally slow whether or not the account exists, and a second time
 // on a node that may be behind (P4).
 import { type Command, ParleyError, type Reason } from "@parley/protocol";
-import type { ChatAnswer } from "../types.ts";
+import type { ChatAnswer } from "../queries.ts";
+import { expectAnswer } from "../queries.ts";
 import { unauthenticated } from "./authentication.ts";
 import type { Caller } from "./context.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import { becomeCurrent } from "./freshness.ts";
 import { LoginThrottle } from "./limits.ts";
 import type { PasswordHasher } from "./ports.ts";
-import { expectAnswer } from "./reads.ts";
 
 /** Each of these refusals cost a hash and a log entry, so it counts as a failed attempt. */
 const UNWELCOME: ReadonlySet<Reason> = new Set([

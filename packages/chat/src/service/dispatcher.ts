@@ -11,19 +11,20 @@ import {
   StatusCode,
 } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
+import { type Actor, NOBODY } from "../actor.ts";
 import { CountMap } from "../collections.ts";
 import { commandOf, ENTRIES, encodeResponse } from "../commands.ts";
 import { mentionsIn, NO_MENTIONS } from "../features/mentions.ts";
 import { sendDraft } from "../features/messages.ts";
 import type { CommandName, Entry, WriteName } from "../operation.ts";
+import { expectAnswer } from "../queries.ts";
 import { requestIdOf } from "../request-id.ts";
-import { type Actor, NOBODY } from "../types.ts";
 import { Authentication, unauthenticated, usernameKeyOf } from "./authentication.ts";
 import type { Caller, ServiceParts } from "./context.ts";
 import { Credentials } from "./credentials.ts";
 import { becomeCurrent } from "./freshness.ts";
 import { Refusals, SendRate } from "./limits.ts";
-import { expectAnswer, type Freshness, Reads } from "./reads.ts";
+import { type Freshness, Reads } from "./reads.ts";
 import { Renewals } from "./renewals.ts";
 import type { Replica } from "./replica.ts";
 import { type Answer, Writes } from "./writes.ts";

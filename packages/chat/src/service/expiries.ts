@@ -2,6 +2,7 @@
 // must be told of, the leader proposes one that does nothing else. Those are statuses, and sign-ins
 // with a push subscription.
 import { raiseStateVersionCommand } from "../commands.ts";
+import { SUBSCRIBED } from "../features/push.ts";
 import { timeAfter } from "../state/time.ts";
 import type { ServiceParts } from "./context.ts";
 import type { Timer } from "./ports.ts";
@@ -33,7 +34,8 @@ export class Expiries {
   /** A chat with neither runs no timer. */
   #watch(): void {
     const { replica, clock } = this.#parts;
-    const { statusEnds, pushSessions } = replica.accessCache;
+    const { statusEnds } = replica.accessCache;
+    const pushSessions = SUBSCRIBED.in(replica.accessCache);
     if (this.#timer || this.#isClosed || statusEnds.size + pushSessions.size === 0) return;
     this.#timer = clock.after(LOOK_MS, () => {
       this.#timer = undefined;
@@ -50,7 +52,7 @@ export class Expiries {
     if ([...accessCache.statusEnds.values()].some((untilMs) => untilMs <= nowMs)) return true;
     const { time, stateVersion } = accessCache;
     const { ageMs } = timeAfter(time, nowMs, stateVersion);
-    return [...accessCache.pushSessions].some((id) => {
+    return [...SUBSCRIBED.in(accessCache).keys()].some((id) => {
       const expiresAtMs = accessCache.session(id)?.expiresAtMs ?? 0;
       return time.ageMs < expiresAtMs && expiresAtMs <= ageMs;
     });

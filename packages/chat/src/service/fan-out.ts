@@ -4,8 +4,9 @@
 import { LIMITS } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import { SetMap } from "../collections.ts";
+import type { AppliedEntry } from "../entries.ts";
 import { historyFloor } from "../state/access.ts";
-import type { AccessChange, AppliedEntry, Audience } from "../types.ts";
+import type { AccessChange, Audience } from "../state/changes.ts";
 import { SharedEvent } from "./frame-writer.ts";
 import type { Clock } from "./ports.ts";
 import type { AppliedListener, Replica } from "./replica.ts";

@@ -8,7 +8,9 @@ import type {
   SnapshotHead,
   StateStore,
 } from "@parley/cluster";
-import type { AccessSnapshot, AppliedEntry, ChatAnswer, ChatQuery } from "../index.ts";
+import type { AppliedEntry } from "../entries.ts";
+import type { ChatAnswer, ChatQuery } from "../queries.ts";
+import type { AccessSnapshot } from "../state/changes.ts";
 
 export type * from "@parley/cluster/ports";
 

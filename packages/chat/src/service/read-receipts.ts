@@ -1,7 +1,7 @@
 // Tells the members of small rooms how far the others have read. Every node applies every read
 // position, so each tells its own subscribers: at most one frame a second for each room.
 import { LIMITS } from "@parley/protocol";
-import type { AccessChange } from "../types.ts";
+import type { AccessChange } from "../state/changes.ts";
 import type { FanOut } from "./fan-out.ts";
 import { readReceiptsField } from "./frame-writer.ts";
 import { BoundedTable } from "./limits.ts";

@@ -2,7 +2,9 @@
 // account's queries of one kind run one at a time, so a flood of them leaves the others a thread.
 import { Consistency, LIMITS, ParleyError } from "@parley/protocol";
 import { CountMap } from "../collections.ts";
-import type { ChatAnswer, ChatQuery, QueryOf } from "../types.ts";
+import type { InternalRead } from "../operation.ts";
+import { askStore } from "../operation.ts";
+import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
 import type { Caller, ServiceParts } from "./context.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
 import { becomeCurrent, reachRevision } from "./freshness.ts";
@@ -39,11 +41,21 @@ export class Reads {
     }
   }
 
+  ask<Question extends object, Answer>(
+    read: InternalRead<Question, Answer>,
+    question: NoInfer<Question>,
+    caller: Caller,
+  ): Promise<Answer> {
+    return askStore({ read: (query) => this.query(query, caller) }, read, question);
+  }
+
+  /** A query counts against the account that it names, or else against the caller's address. */
   query(query: ChatQuery, caller: Caller): Promise<ChatAnswer> {
     const { clock, tuning } = this.#parts;
     const { deadlineMs, signal } = caller;
     const { search, other } = this.#queues;
-    const owner = "accountId" in query ? query.accountId : remoteHost(caller.remote);
+    const asked: object = query.kind === "internal" ? query.question : query;
+    const owner = "accountId" in asked ? Number(asked.accountId) : remoteHost(caller.remote);
     const isSearch = query.kind === "operation" && query.operation === "search";
     if (isSearch && this.#searches.get(query.accountId) === LIMITS.searchesPerAccountMax) {
       throw new ParleyError("RATE_LIMITED", "you have too many searches in progress", RETRY);
@@ -104,13 +116,4 @@ function errorOf(reason: DropReason): ParleyError {
   if (reason === "late") return new ParleyError("DEADLINE_EXCEEDED", "the read timed out");
   if (reason === "cancelled") return new ParleyError("CANCELLED", "the read was cancelled");
   return new ParleyError("OVERLOADED", "too many reads in progress on this node", RETRY);
-}
-
-export function expectAnswer<Kind extends ChatAnswer["kind"]>(
-  answer: ChatAnswer,
-  kind: Kind,
-  asked: string,
-): Extract<ChatAnswer, { kind: Kind }> {
-  if (answer.kind === kind) return answer as Extract<ChatAnswer, { kind: Kind }>;
-  throw new ParleyError("INTERNAL", `the chat store answered ${asked} with ${answer.kind}`);
 }

@@ -1,9 +1,10 @@
 // Use prolongs a sign-in. Each node notes which of the sign-ins that it serves are due, and
 // proposes them together a moment later. No request waits for that.
+
+import { NOBODY } from "../actor.ts";
 import { commandOf } from "../commands.ts";
 import { RENEWALS_MAX } from "../features/sign-ins.ts";
 import { RENEWALS_SINCE } from "../state-version.ts";
-import { NOBODY } from "../types.ts";
 import type { ServiceParts } from "./context.ts";
 import type { Timer } from "./ports.ts";
 

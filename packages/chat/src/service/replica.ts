@@ -1,7 +1,9 @@
 // What the chat service sees of the replicated log.
 import type { Proposer as LogProposer, ProposeOptions } from "@parley/cluster";
 import type { ClusterView, Command, Positions, StatusResponse } from "@parley/protocol";
-import type { AccessCache, AccessChange, AppliedEntry } from "../index.ts";
+import type { AccessCache } from "../access-cache.ts";
+import type { AppliedEntry } from "../entries.ts";
+import type { AccessChange } from "../state/changes.ts";
 
 export type { ProposeOptions };
 export type Proposer = LogProposer<AppliedEntry>;

@@ -3,12 +3,13 @@
 // may see up to `position`, once.
 
 import { LIMITS, ParleyError } from "@parley/protocol";
+import { expectAnswer } from "../queries.ts";
 import type { Identity } from "./context.ts";
 import { withLeader } from "./dispatcher.ts";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./frame-writer.ts";
 import type { Clock, FrameSink, Timer } from "./ports.ts";
-import { expectAnswer, type Reads } from "./reads.ts";
+import type { Reads } from "./reads.ts";
 import type { Replica } from "./replica.ts";
 import type { SessionParts } from "./session.ts";
 

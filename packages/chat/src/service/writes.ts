@@ -2,7 +2,7 @@
 // it can only be shared fairly here, before a command enters the log.
 import { type Command, joinBytes, LIMITS, ParleyError } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
-import type { AppliedEntry } from "../types.ts";
+import type { AppliedEntry } from "../entries.ts";
 import type { ServiceParts } from "./context.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
 import type { ProposeOptions, Proposer } from "./replica.ts";

@@ -104,10 +104,6 @@ export function hashText({ a, b }: Hash): string {
   return [a, b].map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("");
 }
 
-export function hexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("hex");
-}
-
 export class HashSum implements Hash {
   a = 0;
   b = 0;

@@ -1,10 +1,10 @@
 // What an operation works with while it is applied, or while it reads.
 
 import { encode, LIMITS, Message } from "@parley/protocol";
-import { cleanUsername, foldName } from "../text.ts";
-import type { AccessChange, Delivery } from "../types.ts";
-import { blockedIds } from "./access.ts";
 import type { Connection, HashedConnection } from "../sql/database.ts";
+import { cleanUsername, foldName } from "../text.ts";
+import { blockedIds } from "./access.ts";
+import type { AccessChange, Delivery } from "./changes.ts";
 import { messageChangedEvent, messageView } from "./messages.ts";
 import { type MetaRow, readMeta } from "./meta.ts";
 import type { ChatState } from "./state.ts";

@@ -1,11 +1,15 @@
 // What commands work on. Accounts, sessions, rooms and members are in memory; the rest is queried.
 // Apply refuses by explicit checks only, never by a constraint of SQLite.
+
+import { hexOf } from "../bytes.ts";
 import { CountMap, RoomMap, SetMap, SortedList } from "../collections.ts";
 import { skeletonOf } from "../confusables.ts";
+import { FileStore } from "../features/file-store.ts";
 import type { SearchIndex } from "../search/segments.ts";
+import { CachedTable, type HashedConnection } from "../sql/database.ts";
 import { ABSENCE_SINCE, STATE_VERSION_FIRST } from "../state-version.ts";
-import type { AccessChange } from "../types.ts";
 import { blockedIds, type DirectPeople, directKey, isDirect, isOwner, isPublic } from "./access.ts";
+import type { AccessChange } from "./changes.ts";
 import {
   accountChange,
   blockedChange,
@@ -14,9 +18,6 @@ import {
   roomChange,
   sessionChange,
 } from "./context.ts";
-import { CachedTable, type HashedConnection } from "../sql/database.ts";
-import { FileStore } from "../features/file-store.ts";
-import { hexOf } from "../sql/hash.ts";
 import { MessageStore } from "./messages.ts";
 import type { MetaRow } from "./meta.ts";
 import { RememberedRequests } from "./requests.ts";

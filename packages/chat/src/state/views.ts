@@ -15,8 +15,8 @@ import {
   SavedList,
   ThreadMarker,
 } from "@parley/protocol";
+import { NO_BYTES } from "../bytes.ts";
 import type { Counts } from "../features/unread.ts";
-import { NO_BYTES } from "../operation.ts";
 import { historyFloor, type Others, UNTIL_LIFTED } from "./access.ts";
 import { formerNamesFor } from "./former-names.ts";
 import type { AccountRow, FollowRow, MemberRow, RoomRow } from "./tables.ts";

@@ -14,6 +14,8 @@ import {
 import type { VirtualClock } from "@parley/sim";
 import { AccessCache } from "../../src/access-cache.ts";
 import { stampCommand } from "../../src/commands.ts";
+import type { AppliedBatch, AppliedEntry, CommittedEntry } from "../../src/entries.ts";
+import type { ChatAnswer, ChatQuery } from "../../src/queries.ts";
 import type { ChatReads } from "../../src/service/ports.ts";
 import type {
   AppliedListener,
@@ -24,13 +26,6 @@ import type {
   TypingListener,
 } from "../../src/service/replica.ts";
 import { STATE_VERSION } from "../../src/state-version.ts";
-import type {
-  AppliedBatch,
-  AppliedEntry,
-  ChatAnswer,
-  ChatQuery,
-  CommittedEntry,
-} from "../../src/types.ts";
 
 interface Waiting {
   readonly revision: number;

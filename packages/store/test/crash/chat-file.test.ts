@@ -423,10 +423,12 @@ describe("failures of the chat", () => {
   test("a defect that a read meets fails that read alone", async () => {
     const store = await openFake();
     await store.apply({ entries: [entryOf(1, "fine")], confState: undefined });
-    await expect(store.read({ kind: "unread", accountId: 1 })).rejects.toMatchObject({
-      name: "StorageError",
-      kind: "invalid",
-    });
+    await expect(store.read({ kind: "internal", name: "any", question: {} })).rejects.toMatchObject(
+      {
+        name: "StorageError",
+        kind: "invalid",
+      },
+    );
     expect(await store.read({ kind: "recompute-hash" })).toMatchObject({ revision: 1 });
     await store.apply({ entries: [entryOf(2, "fine")], confState: undefined });
   });

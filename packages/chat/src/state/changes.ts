@@ -1,0 +1,85 @@
+// What applying a command tells the rest of the node: changes for the access cache, and events for
+// clients. Both are plain data, so that they cross threads.
+import type { Account } from "@parley/protocol";
+import type { AccountRow, MemberRow, RoomRow, SessionRow } from "./tables.ts";
+import type { ChatTime } from "./time.ts";
+
+/** Who is told of an event. */
+export type Audience =
+  | {
+      readonly kind: "room";
+      readonly roomId: number;
+      readonly exceptAccountId: number;
+      /** The older message that it is about, for members who can see it; 0 = for all. */
+      readonly ofSeq: number;
+    }
+  | {
+      readonly kind: "account";
+      readonly accountId: number;
+      /** Delivered only while the account is in this room; 0 = always. */
+      readonly roomId: number;
+    }
+  | { readonly kind: "everyone" };
+
+/** An encoded `parley.v1.Event` on its way to its audience: encoded once, sent to many. */
+export interface Delivery {
+  readonly audience: Audience;
+  readonly event: Uint8Array;
+}
+
+type Part<Row, Field extends keyof Row> = Readonly<Pick<Row, Field>>;
+
+type CachedAccount = Part<AccountRow, "username" | "displayName" | "owner" | "deleted"> &
+  Part<AccountRow, "lastSeenMs" | "credentialsRevision" | "readsHidden"> &
+  Part<Account, "avatarVersion" | "status"> & { readonly usernameKey: string };
+
+type CachedSession = Part<SessionRow, "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax">;
+
+type CachedRoom = Part<RoomRow, "visibility" | "deleted" | "historyOpenedRevision">;
+
+type CachedMember = Part<
+  MemberRow,
+  "roomId" | "accountId" | "role" | "joinedRevision" | "hiddenUpToSeq" | "writeForbiddenUntilMs"
+>;
+
+/** What the access cache must follow. Applied in order, before the entry's deliveries. */
+export type AccessChange =
+  | ({ readonly kind: "account"; readonly accountId: number } & CachedAccount)
+  | ({ readonly kind: "session"; readonly sessionId: number } & CachedSession)
+  | { readonly kind: "session-ended"; readonly sessionId: number }
+  | ({ readonly kind: "room"; readonly roomId: number } & CachedRoom)
+  | ({ readonly kind: "member" } & CachedMember)
+  | { readonly kind: "member-removed"; readonly roomId: number; readonly accountId: number }
+  /** Whom the account has blocked, all of them. */
+  | {
+      readonly kind: "blocked";
+      readonly accountId: number;
+      readonly blockedIds: readonly number[];
+    }
+  /** For read receipts. The cache does not keep it. */
+  | {
+      readonly kind: "read";
+      readonly roomId: number;
+      readonly accountId: number;
+      readonly seq: number;
+    }
+  /** The space that all files take, and their quota. */
+  | { readonly kind: "files"; readonly bytes: number; readonly quotaBytes: number }
+  /** An entry of a feature's `CachedMap`. Without a value, it is removed. */
+  | {
+      readonly kind: "cached";
+      readonly map: string;
+      readonly key: number;
+      readonly value?: unknown;
+    }
+  /** Replicated time has passed: told once a second, and when the clocks were set. */
+  | { readonly kind: "time"; readonly time: ChatTime }
+  /** From here on commands that came with this version may be proposed. */
+  | { readonly kind: "state-version"; readonly stateVersion: number };
+
+/** The changes that bring an empty access cache to the state at `appliedIndex`. */
+export interface AccessSnapshot {
+  readonly appliedIndex: number;
+  readonly appliedTerm: number;
+  readonly changes: readonly AccessChange[];
+}
