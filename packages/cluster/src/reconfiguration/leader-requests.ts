@@ -1,6 +1,7 @@
 // Any node accepts a membership change and forwards it to the leader, with retries. The change id
 // makes retries idempotent, so a lost request, reply or leader only costs time.
 import {
+  dropOldest,
   encode,
   LeaderReply,
   LeaderRequest,
@@ -101,8 +102,7 @@ export class LeaderRequests {
 
   noteApplied(changeId: string): void {
     this.#appliedChanges.add(changeId);
-    const [oldest = ""] = this.#appliedChanges;
-    if (this.#appliedChanges.size > APPLIED_MAX) this.#appliedChanges.delete(oldest);
+    dropOldest(this.#appliedChanges, APPLIED_MAX);
   }
 
   /** Undefined: there is nobody to ask, or no reply came in time. */
@@ -128,8 +128,7 @@ export class LeaderRequests {
     this.#nextId += 1;
     this.#pending.set(id, onReply);
     // Requests whose reply was lost are the oldest.
-    const [oldest = 0] = this.#pending.keys();
-    if (this.#pending.size > PENDING_MAX) this.#pending.delete(oldest);
+    dropOldest(this.#pending, PENDING_MAX);
     driver.schedulePump();
     return true;
   }

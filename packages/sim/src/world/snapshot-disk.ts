@@ -5,6 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { ChatMachine } from "@parley/chat/machine";
 import type { SnapshotHead, SnapshotPiece, SnapshotStore } from "@parley/cluster";
+import { dropOldest } from "@parley/protocol";
 import { isSameSnapshot, isSameState, StorageError, verifyContent } from "@parley/store";
 import type { Prng } from "./prng.ts";
 import type { VirtualProcess } from "./process.ts";
@@ -286,8 +287,7 @@ function headOf(snapshotId: string, bytes: Uint8Array): SnapshotHead {
   if (content === undefined) {
     content = contentOf(bytes);
     verified.set(key, content);
-    const [oldest = key] = verified.keys();
-    if (verified.size > VERIFIED_MAX) verified.delete(oldest);
+    dropOldest(verified, VERIFIED_MAX);
   }
   return { snapshotId, ...content };
 }
