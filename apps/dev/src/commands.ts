@@ -5,12 +5,11 @@ import {
   argument,
   type Commands,
   flag,
-  type Lines,
   option,
   plain,
-  printLines,
   type Values,
 } from "@parley/command/framework/entry";
+import { type Lines, printLines } from "@parley/command/text/lines";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { DEV_FOLDER } from "@parley/server/config/defaults";
 import { givenPath } from "@parley/server/config/paths";

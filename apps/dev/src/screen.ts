@@ -1,6 +1,6 @@
 // What `parley dev` prints: prefixed lines, the summary, the help.
 import { existsSync } from "node:fs";
-import { type Lines, printLines } from "@parley/command/framework/entry";
+import { type Lines, printLines } from "@parley/command/text/lines";
 import { pc } from "@parley/platform/colours";
 import { DEV_FOLDER } from "@parley/server/config/defaults";
 import type { ClusterConfig } from "@parley/server/config/load";

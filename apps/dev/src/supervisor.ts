@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type AskOptions, askAnyStatus, askStatus } from "@parley/command/connect/cluster-client";
 import { readClusterFile, writeClusterFile } from "@parley/command/connect/dev-cluster";
-import { printLines } from "@parley/command/framework/entry";
+import { printLines } from "@parley/command/text/lines";
 import { pc } from "@parley/platform/colours";
 import { reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";

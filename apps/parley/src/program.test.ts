@@ -1,12 +1,13 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findRoom } from "@parley/command/connect/rooms";
+import { findRoom } from "@parley/command/connect/lookups";
 import { SavedSignIns, savedSignIns } from "@parley/command/connect/saved-sign-ins";
 import { resolveServers, whereSignedIn } from "@parley/command/connect/servers";
-import { searchLines } from "@parley/command/features/history";
+import { searchLines } from "@parley/command/features/search";
 import { addressList, wholeNumber } from "@parley/command/framework/arguments";
-import { describeError, exitCodeOf, runProgram } from "@parley/command/framework/run";
+import { describeError, exitCodeOf } from "@parley/command/framework/errors";
+import { runProgram } from "@parley/command/framework/run";
 import { askedToChange } from "@parley/command/operator/membership";
 import { chatJson, clusterJson } from "@parley/command/text/json";
 import { formatTable } from "@parley/command/text/table";
@@ -21,8 +22,9 @@ import {
   SearchResponse,
 } from "@parley/protocol";
 import { ConfigError } from "@parley/server/config/config-error";
+import type { Command } from "commander";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { buildProgram } from "./program.ts";
+import { buildProgram, CATALOG } from "./program.ts";
 
 let folder = "";
 beforeEach(() => {
@@ -89,6 +91,26 @@ describe("the command line", () => {
     ]) {
       expect(names).toContain(name);
     }
+  });
+
+  it("lists each file's commands in the catalog, so that a command loads no other file", async () => {
+    for (const [names, load] of Object.values(CATALOG).flat()) {
+      expect(names).toBe(Object.keys((await load()).commands).join(" "));
+    }
+    const { commands } = await buildProgram(["saved", "--json"]);
+    expect(commands.map((command) => command.name())).toEqual(["bookmark", "saved"]);
+  });
+
+  it("has no help that is wider than 80 columns", async () => {
+    const tooWide = (command: Command): string[] => [
+      ...command
+        .configureOutput({ getOutHelpWidth: () => 80 })
+        .helpInformation()
+        .split("\n")
+        .filter((line) => line.length > 80),
+      ...command.commands.flatMap(tooWide),
+    ];
+    expect(tooWide(await buildProgram())).toEqual([]);
   });
 
   it("--json and --server are everywhere in the chat's commands", async () => {

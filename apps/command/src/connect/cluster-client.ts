@@ -5,7 +5,7 @@ import type { TlsOptions } from "@parley/client/grpc";
 import { ParleyError, StatusCode, type StatusResponse, Error as WireError } from "@parley/protocol";
 import type { ClusterService } from "@parley/protocol/services";
 import type { OperatorAccess } from "@parley/server/start/secrets";
-import { NoAnswerError } from "../framework/no-answer-error.ts";
+import { NoAnswerError } from "../framework/errors.ts";
 
 export interface AskOptions {
   readonly timeoutMs: number;

@@ -3,8 +3,8 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startServer } from "../../../../tests/harness/running-server.ts";
 import { askStatus } from "./cluster-client.ts";
-import { extendSignIn } from "./connection.ts";
 import { savedSignIns } from "./saved-sign-ins.ts";
+import { extendSignIn } from "./sign-in.ts";
 
 test("a sign-in extends to a member, but not to a server that only claims its cluster", async () => {
   const server = await startServer();

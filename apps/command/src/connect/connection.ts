@@ -1,27 +1,16 @@
 // A client that lives as long as one command.
 
-import { hostname } from "node:os";
-import { resolve } from "node:path";
 import { type ClientOptions, type ClientState, ParleyClient } from "@parley/client";
-import { UsageError } from "@parley/platform/usage-error";
-import { LIMITS, ParleyError } from "@parley/protocol";
-import { isSameAddress } from "@parley/server/config/addresses";
-import type { Action, Values } from "../framework/entry.ts";
-import { ask, askHidden, isInteractive } from "../framework/prompt.ts";
+import { ParleyError } from "@parley/protocol";
 import { chatJson, type Print, printer } from "../text/json.ts";
-import type { ACCOUNT_OPTIONS } from "./kinds.ts";
-import { type SavedSignIn, savedSignIns } from "./saved-sign-ins.ts";
-import { areGuessed, noServerAt, resolveServers, serversOf, whereSignedIn } from "./servers.ts";
+import type { CommonFlags } from "./options.ts";
+import { noServerAt, serversOf } from "./servers.ts";
 import { distrustOf, resolveTrust, type Trust } from "./trust.ts";
-
-type AllFlags = Values<typeof ACCOUNT_OPTIONS>;
-export type CommonFlags = Partial<AllFlags> & Pick<AllFlags, "json" | "timeout">;
 
 /** How long to wait for a session, or half of --timeout if that is longer. */
 const CONNECT_TIMEOUT_MS = 5_000;
 /** A live server answers by then. After that, check whether TLS is the problem. */
 const LOOK_AFTER_MS = 500;
-const LOGOUT_TIMEOUT_MS = 2_000;
 
 /** A client, or a command's connection, whose calls keep to --timeout. */
 export type Caller = Pick<ParleyClient, "call">;
@@ -34,12 +23,6 @@ export interface Connected extends Caller {
   /** The time limit of each request. `call` applies it. */
   readonly deadlineMs: number;
   readonly print: Print;
-}
-
-/** Shown in the account's list of sessions. */
-export function deviceName(): string {
-  const name = `terminal on ${hostname()}`;
-  return Buffer.byteLength(name) <= LIMITS.deviceBytesMax ? name : "terminal";
 }
 
 /** Statuses and mutes end by the servers' clock. */
@@ -95,54 +78,6 @@ async function waitOnline({ client, servers, trust, deadlineMs }: Connected, fla
   }
 }
 
-export async function usernameFor(flags: CommonFlags): Promise<string> {
-  if (flags.username !== undefined) return flags.username;
-  if (isInteractive()) return await ask("Username: ");
-  throw new UsageError("Specify the account with --username.");
-}
-
-export async function passwordFor(flags: CommonFlags, question = "Password: "): Promise<string> {
-  const given = flags.password ?? process.env.PARLEY_PASSWORD;
-  if (given !== undefined) return given;
-  if (isInteractive()) return await askHidden(question);
-  throw new UsageError(
-    "Set PARLEY_PASSWORD, or pass the password on standard input with --password -",
-  );
-}
-
-/** Asks twice on a terminal. Scripts pass it in `option`. */
-export async function newPassword(
-  given: string | undefined,
-  option = "--new-password",
-): Promise<string> {
-  if (given !== undefined) return given;
-  if (!isInteractive()) {
-    throw new UsageError(`Pass the new password on standard input with ${option} -`);
-  }
-  const first = await askHidden("New password: ");
-  if ((await askHidden("Repeat password: ")) !== first)
-    throw new UsageError("The passwords don't match.");
-  return first;
-}
-
-/** Saves the sign-in for later commands, or says what they need instead. */
-export function saveSignIn({ client, servers, trust }: Connected, revision: number): void {
-  const { clusterId, nodes, revision: seen, account } = client.state;
-  const problem = savedSignIns().save({
-    username: account?.username ?? "",
-    token: client.token,
-    token_revision: revision,
-    seen_revision: seen,
-    cluster_id: clusterId,
-    servers: [...new Set([...nodes, ...servers])],
-    ...(trust && { ca: resolve(trust.caFile) }),
-  });
-  if (problem === undefined) return;
-  process.stderr.write(
-    `Can't save this sign-in (${problem.message}). For later commands, use --username or set PARLEY_TOKEN to the token that --json prints.\n`,
-  );
-}
-
 /** Runs `action` with a connected client, which is signed out unless `signIn` has a token. */
 export async function withGuest<T>(
   flags: CommonFlags,
@@ -166,80 +101,4 @@ export async function withGuest<T>(
   } finally {
     await client.close();
   }
-}
-
-export async function logIn(flags: CommonFlags, { client, deadlineMs }: Connected) {
-  const username = await usernameFor(flags);
-  const fields = { username, password: await passwordFor(flags), device: deviceName() };
-  const explain = reworded("DEADLINE_EXCEEDED", ({ message }) =>
-    client.state.hasQuorum ? message : "Can't sign in: too many servers are down. Try again later.",
-  );
-  return { username, reply: await client.login(fields, { deadlineMs }).catch(explain) };
-}
-
-/**
- * Extends a saved sign-in to the named servers, if they joined its cluster since. Any server can
- * claim a cluster's id to get its token, so the servers that the sign-in knows have to confirm it.
- */
-export async function extendSignIn(flags: CommonFlags): Promise<boolean> {
-  const [named, all] = [resolveServers(flags.server), savedSignIns()];
-  if (areGuessed(named) || all.latest === undefined || all.find(named) !== undefined) return false;
-  const viewAt = (where: CommonFlags) =>
-    withGuest(where, async ({ client }) => client.cluster).catch(() => undefined);
-  const saved = all.ofCluster((await viewAt(flags))?.clusterId ?? "");
-  if (saved === undefined) return false;
-  const view = await viewAt({ ...flags, server: saved.servers, ...(saved.ca && { ca: saved.ca }) });
-  if (view?.clusterId !== saved.cluster_id) return false;
-  const added = named.filter((one) => view.nodes.some((node) => isSameAddress(node.address, one)));
-  if (added.length < named.length) return false;
-  return all.save({ ...saved, servers: [...saved.servers, ...added] }) === undefined;
-}
-
-/** Signs in with PARLEY_TOKEN, the saved sign-in, or a password for this command only. */
-export async function withAccount(given: CommonFlags, action: Action<Connected>): Promise<void> {
-  const flags = whereSignedIn(given);
-  const { username, password } = flags;
-  const token = process.env.PARLEY_TOKEN;
-  if (username === undefined && token) return withGuest(flags, action, { token });
-  if (username === undefined) await extendSignIn(flags);
-  const saved = savedSignIns().find(serversOf(flags));
-  // A password without a username signs nobody in: commands like `passwd` need it for themselves.
-  const isSameUser = username === saved?.username && password === undefined;
-  if (saved !== undefined && (username === undefined || isSameUser)) {
-    const run = (one: Connected) => action(one).then(() => rememberSeen(saved, one.client));
-    const explain = reworded("UNAUTHENTICATED", () => endedText(saved, flags !== given));
-    return withGuest(flags, run, resumed(saved)).catch(explain);
-  }
-  if (username === undefined) {
-    const message = "You're not signed in. Run `parley login`, or use --username and --password.";
-    throw new ParleyError("UNAUTHENTICATED", message);
-  }
-  return withGuest(flags, async (connected) => {
-    await logIn(flags, connected);
-    const logOut = () => connected.client.logout({ deadlineMs: LOGOUT_TIMEOUT_MS }).catch(() => {});
-    await action(connected).finally(logOut);
-  });
-}
-
-/** The client options that continue a saved sign-in. */
-export function resumed(saved: SavedSignIn) {
-  return {
-    token: saved.token,
-    tokenRevision: saved.token_revision,
-    clusterId: saved.cluster_id,
-    seenRevision: saved.seen_revision,
-  };
-}
-
-/** Explains a refused sign-in. `isElsewhere`: only the sign-in knows its servers. */
-function endedText({ username, servers, ca }: SavedSignIn, isElsewhere: boolean): string {
-  const where = isElsewhere ? ` --server ${servers[0]}${ca ? ` --ca ${ca}` : ""}` : "";
-  return `The session for ${username} has ended. Run \`parley login${where}\` again.`;
-}
-
-/** The next command sees nothing older than this one did (P4). */
-function rememberSeen(saved: SavedSignIn, client: ParleyClient): void {
-  const { revision, clusterId } = client.state;
-  if (client.token !== saved.token || clusterId !== saved.cluster_id) return;
-  if (revision > saved.seen_revision) savedSignIns().save({ ...saved, seen_revision: revision });
 }

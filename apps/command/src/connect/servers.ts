@@ -5,9 +5,9 @@ import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
 import { DEV_FOLDER, DEV_NODES } from "@parley/server/config/defaults";
 import { addressList } from "../framework/arguments.ts";
-import type { CommonFlags } from "./connection.ts";
 import { clusterFilePath, DEFAULT_BASE_PORT, HOST, readClusterFile } from "./dev-cluster.ts";
 import { LOCAL_FILE, type LocalCluster } from "./local-cluster.ts";
+import type { CommonFlags } from "./options.ts";
 import { savedSignIns } from "./saved-sign-ins.ts";
 
 /** The dev cluster's data folder at or above `folder`, as `git` finds its repository. */

@@ -11,7 +11,7 @@ import { givenPath } from "@parley/server/config/paths";
 import { OPERATOR_TOKEN_FILE, readSecret } from "@parley/server/start/secrets";
 import { verdictText } from "@parley/server/tls/caller";
 import { handshake } from "@parley/server/tls/inspect";
-import type { CommonFlags } from "./connection.ts";
+import type { CommonFlags } from "./options.ts";
 import { savedSignIns } from "./saved-sign-ins.ts";
 import { devFolderOf } from "./servers.ts";
 

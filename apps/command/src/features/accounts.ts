@@ -1,54 +1,21 @@
-// The subcommands of `parley accounts`, all for the instance's owner.
+// The list of accounts, and what the instance's owner does with them.
 
+import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
-import { LIMITS } from "@parley/protocol";
-import { givenPath } from "@parley/server/config/paths";
-import { InvalidArgumentError } from "commander";
-import { ACCOUNT, signedIn, unconnected } from "../connect/kinds.ts";
-import { UNIT_MS, wholeUnits } from "../framework/arguments.ts";
-import { argument, type Commands, flag, option, YES } from "../framework/entry.ts";
+import { serverTime } from "../connect/connection.ts";
+import { signedIn } from "../connect/kinds.ts";
+import { listAccounts } from "../connect/lookups.ts";
+import { ACCOUNT, limitOption } from "../connect/options.ts";
+import { argument, type Commands, YES } from "../framework/entry.ts";
 import { ask, isInteractive } from "../framework/prompt.ts";
+import { slash } from "../terminal/slash.ts";
+import { staleRemark } from "../text/format.ts";
+import { accountText, lastSeen, personLine, personStatus } from "../text/people.ts";
+import { formatTable } from "../text/table.ts";
+import { importCommand } from "./import/command.ts";
 
-/** The kinds of rows that an import skips. */
-export const MARKS = ["inactive", "guests", "bots", "rooms"] as const;
-
-export type Mark = (typeof MARKS)[number];
-
-function marksIn(text: string, before: readonly Mark[] = []): readonly Mark[] {
-  const named = text.split(",").map((word) => word.trim().toLowerCase());
-  if (named.some((word) => word !== "all" && !MARKS.some((mark) => mark === word)))
-    throw new InvalidArgumentError(`Choose from ${MARKS.join(", ")} and all.`);
-  return [...before, ...MARKS.filter((mark) => named.includes(mark) || named.includes("all"))];
-}
-
-export const IMPORT_INPUTS = {
-  file: argument("<file>", "usernames, names or emails (- for standard input)", givenPath),
-  out: option("--out <file>", "add the links to this private CSV file instead", givenPath),
-  links: option("--links <kind>", "password: one link each; invite: one shared sign-up link")
-    .oneOf(["password", "invite"])
-    .or("password"),
-  days: option(
-    "--days <n>",
-    "how long the links last",
-    wholeUnits("days", 1, LIMITS.firstLinkTtlMsMax / UNIT_MS.d),
-  ).or(LIMITS.firstLinkTtlMsDefault / UNIT_MS.d),
-  encoding: option("--encoding <name>", "for a file that is not Unicode, e.g. windows-1250"),
-  include: option(
-    "--include <kinds>",
-    `also import rows marked as ${MARKS.join(", ")}, or all`,
-    marksIn,
-  ),
-  renew: flag("--renew", "create new links for people who haven't set a password yet"),
-  dryRun: flag("--dry-run", "preview the import without changing anything"),
-};
-
-export const ownerCommands: Commands = {
-  import: unconnected({
-    help: "create accounts from a CSV file, and print a link for each person",
-    takes: IMPORT_INPUTS,
-    run: async (flags) => (await import("./import/people-import.ts")).importPeople(flags),
-  }),
-
+const OWNER_COMMANDS: Commands = {
+  import: importCommand,
   deactivate: activation(false, "deactivate an account, keeping its messages"),
   reactivate: activation(true, "let someone sign in again"),
 
@@ -70,6 +37,39 @@ export const ownerCommands: Commands = {
     },
   }),
 };
+
+export const commands: Commands = {
+  accounts: signedIn({
+    help: "list accounts, or import and manage them (instance owner)",
+    subcommands: OWNER_COMMANDS,
+    takes: {
+      pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
+      limit: limitOption(10_000, 200),
+    },
+    async run({ pattern, limit }, { client, call, print }) {
+      const reply = await listAccounts({ call }, pattern, limit);
+      const table = formatTable(reply.accounts, [
+        ["account", accountText],
+        ["", lastSeen],
+        ["", ({ owner }) => (owner ? pc.dim("owner") : "")],
+        ["", (account) => personStatus(account, serverTime(client))],
+      ]);
+      const more = reply.nextPageToken !== "" && pc.dim("Raise --limit to see more.");
+      print(reply, staleRemark(reply.staleMs), table.slice(1), more);
+    },
+  }),
+};
+
+export const slashCommands = [
+  slash("/accounts [PATTERN]", "list people; * is a wildcard", async ({ client, out }, args) => {
+    const page = await client.call("listAccounts", { pattern: args.all, pageSize: 100 });
+    out.list(
+      page.accounts.map((one) => personLine(one, serverTime(client))),
+      "no one matches",
+    );
+    if (page.nextPageToken !== "") out.note("more people match; try a narrower pattern");
+  }),
+];
 
 function activation(active: boolean, help: string) {
   return signedIn({

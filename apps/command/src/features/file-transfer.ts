@@ -14,7 +14,7 @@ import {
 import { codeOf } from "@parley/platform/errors";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import type { Caller } from "../connect/connection.ts";
-import { messageOf } from "../connect/rooms.ts";
+import { messageOf } from "../connect/lookups.ts";
 
 /** Files with the same name are numbered up to this. */
 const NAMESAKES_MAX = 1_000;

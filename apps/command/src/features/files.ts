@@ -1,18 +1,12 @@
-// Saving attachments, and the quota for them.
-
-import { UsageError } from "@parley/platform/usage-error";
-import { LIMITS, ParleyError } from "@parley/protocol";
+// Downloading attachments.
 import { givenPath } from "@parley/server/config/paths";
-import { bytes } from "@parley/server/config/values";
-import * as v from "valibot";
-import type { Connected } from "../connect/connection.ts";
-import { inRoom, MESSAGE, signedIn } from "../connect/kinds.ts";
-import { tellWhichCluster } from "../connect/servers.ts";
-import { type Commands, option, rest } from "../framework/entry.ts";
-import { printable, size } from "../text/format.ts";
+import { inRoom } from "../connect/kinds.ts";
+import { MESSAGE } from "../connect/options.ts";
+import { type Commands, option } from "../framework/entry.ts";
+import { slash } from "../terminal/slash.ts";
+import { typedFolder } from "../terminal/typed-path.ts";
+import { printable } from "../text/format.ts";
 import { filesOf, saveFile } from "./file-transfer.ts";
-
-const QUOTA = bytes(LIMITS.fileQuotaBytesMin, LIMITS.fileQuotaBytesMax);
 
 export const commands: Commands = {
   save: inRoom({
@@ -28,35 +22,16 @@ export const commands: Commands = {
       print({ paths }, paths.map(printable));
     },
   }),
-
-  "file-quota": signedIn({
-    help: "show file storage use, or set its limit (instance owner)",
-    takes: { quota: rest("[size...]", "new limit, e.g. 20GB or 50 GiB").map(quotaOf) },
-    check: (flags) => flags.quota !== undefined && tellWhichCluster(flags),
-    async run({ quota }, { call, print }) {
-      const reply =
-        quota === undefined ? await fileUse(call) : await call("setFileQuota", { bytes: quota });
-      print(reply, `Files use ${size(reply.usedBytes)} of ${size(reply.bytes)}.`);
-    },
-  }),
 };
 
-function quotaOf(words: readonly string[]): number | undefined {
-  if (words.length === 0) return undefined;
-  const parsed = v.safeParse(QUOTA, words.join(" "));
-  if (!parsed.success) throw new UsageError(`${parsed.issues[0].message}.`);
-  return parsed.output;
-}
-
-async function fileUse(call: Connected["call"]) {
-  const own = await call("getAccount");
-  if (own.account?.owner !== true) {
-    const message = "Only the instance owner can see file storage use.";
-    throw new ParleyError("PERMISSION_DENIED", message);
-  }
-  if (own.allFileBytesMax === 0) {
-    const message = "This server's version of Parley doesn't report file storage use.";
-    throw new ParleyError("NOT_YET_SUPPORTED", message);
-  }
-  return { bytes: own.allFileBytesMax, usedBytes: own.allFileBytes, revision: own.revision };
-}
+export const slashCommands = [
+  slash(
+    "/save N [FOLDER]",
+    "download the files of message N",
+    async ({ client, out, open }, { seq, rest }) => {
+      for (const file of await filesOf(client, open.require().id, seq)) {
+        out.note(`saved as ${printable(await saveFile(client, file, typedFolder(rest || ".")))}`);
+      }
+    },
+  ),
+];

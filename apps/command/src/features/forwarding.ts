@@ -1,21 +1,64 @@
 // A forward is an ordinary message that quotes another, in the same form as the web app's.
+
 import { randomUUID } from "node:crypto";
 import { asQuote, type OutboxFile, type ParleyClient } from "@parley/client";
 import { downloadFile, downloadPreview } from "@parley/client/files";
 import { LIMITS, type Message, ParleyError } from "@parley/protocol";
 import type { Caller } from "../connect/connection.ts";
-import { messageOf } from "../connect/rooms.ts";
+import { inRoom } from "../connect/kinds.ts";
+import { destination, messageOf } from "../connect/lookups.ts";
+import { MESSAGE } from "../connect/options.ts";
+import { argument, type Commands, rest } from "../framework/entry.ts";
+import { among, type Names } from "../terminal/completion.ts";
+import { slash, splitQuoted } from "../terminal/slash.ts";
+import { printable } from "../text/format.ts";
+import { roomTitle } from "../text/rooms.ts";
 import { uploadOnce } from "./file-transfer.ts";
+import { ID, sendOne, textOf } from "./sending.ts";
+
+export const commands: Commands = {
+  forward: inRoom({
+    help: "forward a message and its files",
+    takes: {
+      seq: MESSAGE,
+      to: argument("<to>", "where to send it, in the same form as room"),
+      comment: rest("[text...]", "your comment (- for standard input)").map(textOf),
+      id: ID,
+    },
+    async run({ seq, to, comment, id }, connected) {
+      const message = await forwardable(connected, connected.roomId, seq);
+      const room = await destination(connected, to);
+      const { body, ...options } = await forwardOf(connected.client, message, comment, id);
+      await sendOne(connected, room, body, options);
+    },
+  }),
+};
+
+export const slashCommands = [
+  slash(
+    "/forward N ROOM [TEXT]",
+    "forward message N to a room or @name",
+    async ({ client, out, open, send }, args) => {
+      const [to, comment] = splitQuoted(args.rest || args.fail());
+      const message = await forwardable(client, open.require().id, args.seq);
+      const room = await destination(client, to);
+      const { body, files } = await forwardOf(client, message, comment);
+      const confirm = () => out.note(`forwarded to ${printable(roomTitle(room))}`);
+      send(body, { files }, room.id).committed.then(confirm, () => {});
+    },
+    completeDestination,
+  ),
+];
 
 /** Comes before opening the destination, so that a wrong number creates no conversation. */
-export async function forwardable(caller: Caller, roomId: number, seq: number): Promise<Message> {
+async function forwardable(caller: Caller, roomId: number, seq: number): Promise<Message> {
   const message = await messageOf(caller, roomId, seq);
   if (message !== undefined && !message.deleted) return message;
   throw new ParleyError("MESSAGE_NOT_FOUND", "That message doesn't exist or was deleted.");
 }
 
 /** Files are copied, since the new readers may have no access to the original room. */
-export async function forwardOf(
+async function forwardOf(
   client: ParleyClient,
   message: Message,
   comment: string,
@@ -36,4 +79,13 @@ export async function forwardOf(
     files.push(await uploadOnce(client, key, { name: file.name, bytes, preview }));
   }
   return { body, files, clientMessageId };
+}
+
+/** The second argument is a room or a person. */
+function completeDestination(typed: string, { rooms, people }: Names) {
+  const [, seq, to] = /^(\S+ )("[^"]*|\S*)$/.exec(typed) ?? [];
+  if (to === undefined) return undefined;
+  const quoted = rooms.map((room) => (room.includes(" ") ? `"${room}"` : room));
+  const destinations = new Set([...quoted, ...people.map((one) => `@${one}`)]);
+  return among([...destinations], to).map((one) => `${seq}${one}`);
 }

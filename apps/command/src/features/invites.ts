@@ -1,17 +1,17 @@
 // Invite links.
-import { invitePath, inviteSecretIn, newSecret, type ParleyClient } from "@parley/client";
-import { UsageError } from "@parley/platform/usage-error";
+import { invitePath, newSecret, type ParleyClient } from "@parley/client";
 import { type Invite, LIMITS } from "@parley/protocol";
 import type { Caller } from "../connect/connection.ts";
 import { signedIn } from "../connect/kinds.ts";
-import { ownRoom } from "../connect/rooms.ts";
+import { ownRoom } from "../connect/lookups.ts";
 import { fromOne, UNIT_MS, wholeNumber, wholeUnits } from "../framework/arguments.ts";
 import { argument, type Commands, option } from "../framework/entry.ts";
+import { slash, splitFirst } from "../terminal/slash.ts";
 import { printable, shortTime } from "../text/format.ts";
 import { formatTable } from "../text/table.ts";
 
-export const INVITE_DAYS_DEFAULT = 7;
-export const inviteDays = wholeUnits("days", 0, LIMITS.inviteTtlMsMax / UNIT_MS.d);
+const INVITE_DAYS_DEFAULT = 7;
+const inviteDays = wholeUnits("days", 0, LIMITS.inviteTtlMsMax / UNIT_MS.d);
 
 export const commands: Commands = {
   "invite-link": signedIn({
@@ -58,13 +58,29 @@ export const commands: Commands = {
   }),
 };
 
-export function inviteSecretOf(link: string): string {
-  const secret = inviteSecretIn(link);
-  if (secret === undefined) {
-    throw new UsageError("That isn't an invite link. It should end in /join# and a long code.");
-  }
-  return secret;
-}
+export const slashCommands = [
+  slash(
+    "/invite-link [DAYS] [USES]",
+    "create an invite link; 0 = no limit",
+    async ({ client, out, open, tls }, args) => {
+      const days = args.first ? args.parsed(args.first, inviteDays) : INVITE_DAYS_DEFAULT;
+      const uses = args.number(splitFirst(args.rest)[0] || "0", LIMITS.inviteUsesMax, 0);
+      const { path } = await makeInvite(client, open.require().id, { days, uses });
+      out.print(...inviteLines(client, path, tls !== undefined));
+    },
+  ),
+
+  slash(
+    "/invite-links [revoke ID]",
+    "list or revoke invite links",
+    async ({ client, out, open }, args) => {
+      if (args.choice(["revoke"])) {
+        await client.call("revokeInvite", { inviteId: args.number(args.rest) });
+        out.note("invite link revoked");
+      } else out.print(...inviteTable((await open.call("listInvites")).invites));
+    },
+  ),
+];
 
 /** 0 days or uses means no limit. `path` follows any node's address, and can't be shown again. */
 export async function makeInvite(
@@ -78,7 +94,7 @@ export async function makeInvite(
   return { path: invitePath(secret), invite };
 }
 
-export function inviteLines(client: ParleyClient, path: string, isSecure: boolean): string[] {
+function inviteLines(client: ParleyClient, path: string, isSecure: boolean): string[] {
   return [
     "Anyone with this link can join. Copy it now; you won't see it again:",
     linkLine(client, path, isSecure),
@@ -97,7 +113,7 @@ export function linkLine(client: ParleyClient, path: string, isSecure: boolean):
   return `  ${linkOf(client, path, isSecure) ?? `${path} (append this to the web app's address)`}`;
 }
 
-export function inviteTable(invites: readonly Invite[]): readonly string[] {
+function inviteTable(invites: readonly Invite[]): readonly string[] {
   if (invites.length === 0) return ["No invite links."];
   return formatTable(invites, [
     ["id", ({ id }) => id, "right"],

@@ -4,11 +4,14 @@ import { UsageError } from "@parley/platform/usage-error";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { givenPath } from "@parley/server/config/paths";
 import { reworded, serverTime } from "../connect/connection.ts";
-import { ACCOUNT, signedIn } from "../connect/kinds.ts";
-import { duration, UNIT_MS } from "../framework/arguments.ts";
+import { signedIn } from "../connect/kinds.ts";
+import { ACCOUNT } from "../connect/options.ts";
+import { checkedDuration, duration, UNIT_MS } from "../framework/arguments.ts";
 import { argument, type Commands, flag, option, rest } from "../framework/entry.ts";
+import { slash } from "../terminal/slash.ts";
 import { splitEmoji, withEmoji } from "../text/emoji.ts";
-import { personLine, personStatus, printable } from "../text/format.ts";
+import { printable } from "../text/format.ts";
+import { personLine, personStatus } from "../text/people.ts";
 import { readFileUpTo } from "./file-transfer.ts";
 
 const statusDuration = duration(LIMITS.statusMsMax);
@@ -84,6 +87,39 @@ export const commands: Commands = {
     },
   }),
 };
+
+export const slashCommands = [
+  slash(
+    "/whois ACCOUNT",
+    "show someone's name and status",
+    async ({ client, out }, { username }) => {
+      const { account } = await client.call("getAccount", { username });
+      if (account !== undefined) out.list([personLine(account, serverTime(client))]);
+    },
+  ),
+
+  slash("/name [NAME]", "show or change your display name", async ({ client, out }, args) => {
+    const { account } = args.all
+      ? await client.call("updateProfile", { displayName: args.all })
+      : await client.call("getAccount");
+    out.note(`your display name is ${printable(account?.displayName ?? "")}`);
+  }),
+
+  slash(
+    "/my-status [TEXT [for TIME]|off]",
+    "set your status: :pizza: Lunch for 1h",
+    async ({ client, out }, args) => {
+      const { words, durationMs: typedMs } = typedStatus(args.all);
+      if (words === "" && typedMs !== undefined) args.fail();
+      const durationMs = checkedDuration(typedMs ?? UNIT_MS.d, LIMITS.statusMsMax);
+      const { account } = args.all
+        ? await client.call("setStatus", { ...splitEmoji(words), durationMs })
+        : await client.call("getAccount");
+      const status = personStatus(account, serverTime(client));
+      out.note(status ? `your status: ${status}` : "no status set");
+    },
+  ),
+];
 
 /** Ends or clears as /my-status does. But the text stays whole, since scripts read it back. */
 function asInChat(text: string): readonly [text: string, durationMs: number] {

@@ -1,17 +1,18 @@
-// Rooms and their members.
-import { bannedFrom, mayNotWrite, type ParleyClient } from "@parley/client";
-import { pc } from "@parley/platform/colours";
-import { LIMITS, type Room, type RoomMember, RoomVisibility } from "@parley/protocol";
-import { serverTime } from "../connect/connection.ts";
-import { ACCOUNT, inRoom, SAFER, signedIn } from "../connect/kinds.ts";
-import { joinByReference, listRooms, roomTitle, roomTopic } from "../connect/rooms.ts";
-import { duration } from "../framework/arguments.ts";
-import { argument, type Commands, flag, option } from "../framework/entry.ts";
-import { personLine, printable, shortTime, staleRemark } from "../text/format.ts";
-import { formatTable } from "../text/table.ts";
-import { ROLE_NAMES, ROLES, VISIBILITIES } from "./moderation.ts";
+// Finding, creating, joining and leaving rooms, and one's own preferences for them.
 
-export const muteTime = duration(LIMITS.muteMsMax);
+import { pc } from "@parley/platform/colours";
+import { type Room, RoomVisibility } from "@parley/protocol";
+import { inRoom, signedIn } from "../connect/kinds.ts";
+import { findDirect, joinByReference, listRooms, openDirect } from "../connect/lookups.ts";
+import { argument, type Commands, flag, option } from "../framework/entry.ts";
+import { SAFER } from "../framework/secrets.ts";
+import { among } from "../terminal/completion.ts";
+import type { ChatParts } from "../terminal/parts.ts";
+import { slash } from "../terminal/slash.ts";
+import { printable, staleRemark } from "../text/format.ts";
+import { roomTitle, roomTopic } from "../text/rooms.ts";
+import { formatTable } from "../text/table.ts";
+import { VISIBILITIES } from "./room-settings.ts";
 
 export const commands: Commands = {
   rooms: signedIn({
@@ -43,31 +44,6 @@ export const commands: Commands = {
     },
   }),
 
-  star: preference("starred", true, "star a room to keep it at the top"),
-  unstar: preference("starred", false, "unstar a room"),
-  mute: preference("muted", true, "mute a room, except for mentions"),
-  unmute: preference("muted", false, "unmute a room"),
-
-  seen: inRoom({
-    help: "show read receipts in a small room",
-    async run(_, { client, call, print, roomId }) {
-      const reply = await call("listMembers", { roomId, pageSize: 200 });
-      const lines = seenLines(reply.members, client.state.account?.id ?? 0);
-      print(reply, lines.length === 0 ? "No read receipts." : lines);
-    },
-  }),
-
-  "read-receipts": signedIn({
-    help: "show or change whether you send and see read receipts",
-    takes: { choice: argument("[choice]").oneOf(["on", "off"]) },
-    async run({ choice }, { call, print }) {
-      const shown = choice === "on";
-      const reply = choice ? await call("setReadReceipts", { shown }) : await call("getAccount");
-      const text = receiptsText(reply.account?.readsHidden === false);
-      print(reply, `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
-    },
-  }),
-
   join: signedIn({
     help: "join a public room or accept an invite",
     takes: {
@@ -86,56 +62,58 @@ export const commands: Commands = {
     },
   }),
 
-  invite: inRoom({
-    help: "add someone to a room",
-    takes: { account: ACCOUNT },
-    async run({ account }, { call, print, roomId, title }) {
-      const reply = await call("inviteMember", { roomId, username: account });
-      print(reply, `Added ${account} to ${title}.`);
-    },
-  }),
+  star: preference("starred", true, "star a room to keep it at the top"),
 
-  kick: inRoom({
-    help: "remove someone from a room",
-    takes: { account: ACCOUNT, ban: flag("--ban", "also ban them") },
-    async run({ account, ban }, { call, print, roomId, title }) {
-      const reply = await call("removeMember", { roomId, username: account, ban });
-      print(reply, `${ban ? "Banned" : "Removed"} ${account} from ${title}.`);
-    },
-  }),
+  unstar: preference("starred", false, "unstar a room"),
 
-  "mute-member": inRoom({
-    help: "stop someone from posting in a room (admins)",
-    takes: {
-      account: ACCOUNT,
-      durationMs: option("--for <time>", "e.g. 90m, 2h or 7d (default: until unmuted)", muteTime),
-    },
-    async run({ account, durationMs = 0 }, { call, print, roomId, title }) {
-      const request = { roomId, username: account, muted: true, durationMs };
-      print(await call("muteMember", request), `${account} can't post in ${title}.`);
-    },
-  }),
+  mute: preference("muted", true, "mute a room, except for mentions"),
 
-  "unmute-member": inRoom({
-    help: "let someone post in a room again (admins)",
-    takes: { account: ACCOUNT },
-    async run({ account }, { call, print, roomId, title }) {
-      const reply = await call("muteMember", { roomId, username: account, muted: false });
-      print(reply, `${account} can post in ${title}.`);
-    },
-  }),
-
-  who: inRoom({
-    help: "list a room's members",
-    takes: { banned: flag("--banned", "list banned people instead (admins)") },
-    async run({ banned }, { client, deadlineMs, call, print, roomId }) {
-      const reply = banned
-        ? { members: await bannedFrom(client, roomId, { deadlineMs }) }
-        : await call("listMembers", { roomId, pageSize: 200 });
-      print(reply, reply.members.length === 0 ? "No one." : memberLines(client, reply.members));
-    },
-  }),
+  unmute: preference("muted", false, "unmute a room"),
 };
+
+export const slashCommands = [
+  slash("/rooms", "list your rooms and those you can join", async ({ client, out, book }) => {
+    await book.reload(client);
+    if (book.rooms.length === 0) out.print("You haven't joined any rooms yet.");
+    else out.print(...roomLines(book.rooms, (id) => book.unread(id)));
+    const { rooms } = await listRooms(client, { public: true });
+    if (rooms.length > 0) out.print("You can join:", ...roomLines(rooms, () => 0));
+  }),
+
+  slash(
+    "/join ROOM",
+    "open or join a room, by name or invite link",
+    ({ client, book, open }, args) => {
+      const name = args.all || args.fail();
+      return open.switchTo(async () => {
+        if (!name.startsWith("@"))
+          return book.find(name) ?? (await joinByReference(client, name)).room;
+        const people = name.slice(1);
+        return findDirect(book.rooms, people) ?? openDirect(client, people);
+      });
+    },
+    (typed, { rooms }) => among(rooms, typed),
+  ),
+
+  slash("/create ROOM [private]", "create a room", ({ client, open }, args) => {
+    const name = args.all.replace(/\s+private$/i, "") || args.fail();
+    const request = { name, visibility: VISIBILITIES[name === args.all ? "public" : "private"] };
+    return open.switchTo(async () => (await client.call("createRoom", request)).room);
+  }),
+
+  slash("/leave", "leave this room", async ({ open }) => {
+    await open.call("leaveRoom");
+    open.close();
+  }),
+
+  slash("/star [off]", "keep this room at the top of your list", (parts, args) =>
+    prefer(parts, { starred: !args.is("off", args.first) }),
+  ),
+
+  slash("/mute [off]", "mute this room, except for mentions", (parts, args) =>
+    prefer(parts, { muted: !args.is("off", args.first) }),
+  ),
+];
 
 function preference(name: "starred" | "muted", isOn: boolean, help: string) {
   return inRoom({
@@ -147,13 +125,23 @@ function preference(name: "starred" | "muted", isOn: boolean, help: string) {
   });
 }
 
+async function prefer(
+  { book, open, out }: Pick<ChatParts, "book" | "open" | "out">,
+  wanted: Partial<Pick<Room, "starred" | "muted">>,
+): Promise<void> {
+  await open.call("setRoomPreference", wanted);
+  const room = { ...book.get(open.id), ...wanted };
+  const flags = (["starred", "muted"] as const).filter((flag) => room[flag]);
+  out.note(flags.join(" and ") || "not starred or muted");
+}
+
 function kindText({ visibility, group }: Room): string {
   if (group !== undefined) return "group";
   if (visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT) return "direct";
   return visibility === VISIBILITIES.private ? "private" : "public";
 }
 
-export function roomLines(rooms: readonly Room[], unreadIn: (roomId: number) => number): string[] {
+function roomLines(rooms: readonly Room[], unreadIn: (roomId: number) => number): string[] {
   const name = (room: Room) =>
     `${room.starred ? "★ " : ""}${printable(roomTitle(room))}${room.muted ? pc.dim(" (muted)") : ""}`;
   return formatTable(rooms, [
@@ -165,33 +153,4 @@ export function roomLines(rooms: readonly Room[], unreadIn: (roomId: number) => 
     ["unread", ({ id }) => (unreadIn(id) > 0 ? pc.bold(pc.yellow(unreadIn(id))) : ""), "right"],
     ["topic", (room) => printable(roomTopic(room))],
   ]);
-}
-
-/** The read positions of the others who share them, furthest first. */
-export function seenLines(members: readonly RoomMember[], ownId: number): readonly string[] {
-  return members
-    .filter(({ account, readSeq }) => account !== undefined && account.id !== ownId && readSeq > 0)
-    .sort((one, other) => other.readSeq - one.readSeq)
-    .map(({ account, readSeq }) => `#${readSeq}  ${printable(account?.username ?? "?")}`);
-}
-
-export function receiptsText(shown: boolean): string {
-  return shown
-    ? "read receipts are on: you send and see them in rooms of up to 50 members"
-    : "read receipts are off: you don't send or see them";
-}
-
-export function mutedText(member: { readonly writeForbiddenUntilMs: number }): string {
-  const untilMs = member.writeForbiddenUntilMs;
-  return untilMs === 0 ? "muted" : `muted until ${shortTime(untilMs)}`;
-}
-
-export function memberLines(client: ParleyClient, members: readonly RoomMember[]): string[] {
-  const nowMs = serverTime(client);
-  return members.map((member) => {
-    if (member.account === undefined) return "?";
-    const role = ROLE_NAMES.find((name) => name !== "member" && ROLES[name] === member.role);
-    const muted = mayNotWrite(member, nowMs) ? pc.dim(mutedText(member)) : "";
-    return personLine(member.account, nowMs, role ? pc.dim(role) : "", muted);
-  });
 }

@@ -1,23 +1,31 @@
 // Sending messages.
+
 import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
-import type { OutboxFile, ParleyClient, SendOptions } from "@parley/client";
+import type { OutboxFile, OutboxItem, ParleyClient, SendOptions } from "@parley/client";
+import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
 import { LIMITS, ParleyError, type Room, StatusCode } from "@parley/protocol";
 import { givenPath } from "@parley/server/config/paths";
-import { type Connected, withAccount } from "../connect/connection.ts";
-import { inRoom, MESSAGE, ROOM, unconnected } from "../connect/kinds.ts";
-import { absencesIn, destination, openDirect, roomTitle } from "../connect/rooms.ts";
+import type { Connected } from "../connect/connection.ts";
+import { unconnected } from "../connect/kinds.ts";
+import { destination } from "../connect/lookups.ts";
+import { ROOM } from "../connect/options.ts";
+import { withAccount } from "../connect/sign-in.ts";
 import { fromOne } from "../framework/arguments.ts";
-import { type Action, argument, type Commands, flag, option, rest } from "../framework/entry.ts";
-import { describeError, exitCodeOf } from "../framework/run.ts";
+import { type Action, type Commands, flag, option, rest } from "../framework/entry.ts";
+import { describeError, exitCodeOf } from "../framework/errors.ts";
+import type { Names } from "../terminal/completion.ts";
+import { slash } from "../terminal/slash.ts";
+import { typedFile } from "../terminal/typed-path.ts";
+import { printable } from "../text/format.ts";
+import { absencesIn, roomTitle } from "../text/rooms.ts";
 import { uploadPath } from "./file-transfer.ts";
-import { forwardable, forwardOf } from "./forwarding.ts";
 
 /** Lines of standard input that are being sent at once. */
 const IN_FLIGHT_MAX = 256;
-const WORDS = rest("[text...]", "message text (- for standard input)");
-const ID = option("--id <id>", "client message id, which makes retries safe");
+export const WORDS = rest("[text...]", "message text (- for standard input)");
+export const ID = option("--id <id>", "client message id, which makes retries safe");
 
 export const commands: Commands = {
   send: unconnected({
@@ -64,42 +72,54 @@ export const commands: Commands = {
       });
     },
   }),
-
-  dm: unconnected({
-    help: "send a direct message to a person or a group",
-    takes: { account: argument("<account>", "username, or several: ann,bob"), words: WORDS },
-    async run({ account, words, ...flags }) {
-      const body = await textOf(words);
-      await withAccount(flags, async (connected) => {
-        const room = await openDirect(connected, account);
-        if (words.length > 0) await sendOne(connected, room, body);
-        else connected.print({ room }, `The conversation with ${account} is room ${room.id}.`);
-      });
-    },
-  }),
-
-  forward: inRoom({
-    help: "forward a message and its files",
-    takes: {
-      seq: MESSAGE,
-      to: argument("<to>", "where to send it, in the same form as room"),
-      comment: rest("[text...]", "your comment (- for standard input)").map(textOf),
-      id: ID,
-    },
-    async run({ seq, to, comment, id }, connected) {
-      const message = await forwardable(connected, connected.roomId, seq);
-      const room = await destination(connected, to);
-      const { body, ...options } = await forwardOf(connected.client, message, comment, id);
-      await sendOne(connected, room, body, options);
-    },
-  }),
 };
+
+export const slashCommands = [
+  slash("/reply N TEXT", "reply to message N", ({ send }, args) =>
+    send(args.rest || args.fail(), { replyToSeq: args.seq }),
+  ),
+
+  slash(
+    "/attach FILE [TEXT]",
+    "send a file; quote names with spaces",
+    async ({ client, open, send }, args) => {
+      const [path, text] = typedFile(args.all || args.fail());
+      const roomId = open.require().id;
+      // Scripts rely on their files arriving byte for byte.
+      const file = await uploadPath(client, path, { keepsCameraData: !process.stdin.isTTY });
+      send(text, { files: [file] }, roomId);
+    },
+    completePath,
+  ),
+
+  slash(
+    "/unsent [cancel|drop]",
+    "list unsent messages, cancel them, or drop failed ones",
+    ({ client, out, book }, args) => {
+      for (const { clientMessageId } of client.outbox()) {
+        if (args.is("drop")) client.dismissFailed(clientMessageId);
+        else if (args.is("cancel")) client.cancelSend(clientMessageId);
+      }
+      const lines = client.outbox().map((item) => {
+        const where = book.get(item.roomId) ? pc.dim(`[${book.title(item.roomId)}] `) : "";
+        const state = unsentState(item, client.whyUnsent(item.clientMessageId));
+        return `${where}${printable(item.body)}  ${state}`;
+      });
+      out.list(lines, "no unsent messages");
+    },
+  ),
+];
 
 function addPath(text: string, before: string[] = []): string[] {
   return [...before, givenPath(text)];
 }
 
-async function sendOne(connected: Connected, room: Room, body: string, options?: SendOptions) {
+export async function sendOne(
+  connected: Connected,
+  room: Room,
+  body: string,
+  options?: SendOptions,
+) {
   const { client, deadlineMs, print } = connected;
   const signal = AbortSignal.timeout(deadlineMs);
   const queued = client.enqueue(room.id, body, { ...options, signal });
@@ -174,4 +194,16 @@ async function sendLines(client: ParleyClient, send: Action<string>, asJson: boo
   }
   await Promise.all(underWay);
   if (end !== undefined) throw end;
+}
+
+/** Only the first argument is a path. Text follows it. */
+function completePath(typed: string, { files }: Names) {
+  return !typed.includes(" ") || /^"[^"]*$/.test(typed) ? files(typed) : undefined;
+}
+
+function unsentState({ failure, withdrawal }: OutboxItem, refusal?: ParleyError): string {
+  const waits = refusal === undefined ? "waiting" : `waiting: ${refusal.message}`;
+  if (withdrawal === undefined) return failure === undefined ? waits : pc.red(failure.message);
+  if (failure === undefined) return "will be deleted after delivery";
+  return pc.red(`can't be deleted: ${failure.message}`);
 }

@@ -1,4 +1,5 @@
 // Marks, stars, mutes, read receipts and muted members at the terminal, against a real server.
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,10 +13,12 @@ import {
   type RunningServer,
   startServer,
 } from "../../../../tests/harness/running-server.ts";
+import { allSlashCommands } from "../chat.ts";
 import { Chat } from "../terminal/chat.ts";
 import { notifyChoice } from "../terminal/kept.ts";
 import type { ChatScreen } from "../terminal/screen/screen.ts";
 
+const commands = await allSlashCommands();
 let server: RunningServer;
 let state: string;
 /** What is to be undone, the last first. */
@@ -66,7 +69,7 @@ async function annAndBob() {
     ...{ token: ann.token, tokenRevision: ann.state.revision, clusterId: ann.state.clusterId },
     ...{ seenRevision: 0, servers: [server.address], key: "ann", isOwn: false, tls: undefined },
   };
-  const chat = new Chat(screen, signIn, { isPlain: false, tellsTyping: false });
+  const chat = new Chat(screen, signIn, { commands, isPlain: false, tellsTyping: false });
   const ended = chat.run();
   ends.push(async () => {
     chat.quit();

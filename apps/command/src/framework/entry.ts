@@ -27,6 +27,7 @@ class Input<T> {
 }
 
 type Parse<T> = (text: string, before: T | undefined) => T;
+
 type Given<Name, T> = Name extends `<${string}>` ? T : T | undefined;
 
 export function argument<Name extends string, T = string>(name: Name, help = "", parse?: Parse<T>) {
@@ -63,9 +64,13 @@ interface AnyInput {
   readonly declared: Argument | Option | undefined;
   readonly read: (parsed: unknown) => unknown;
 }
+
 type Inputs = Readonly<Record<string, AnyInput>>;
+
 type Value<I> = I extends AnyInput ? Awaited<ReturnType<I["read"]>> : never;
+
 type Optional<I> = { [K in keyof I]: undefined extends Value<I[K]> ? K : never }[keyof I];
+
 export type Values<I> = { readonly [K in Exclude<keyof I, Optional<I>>]: Value<I[K]> } & {
   readonly [K in Optional<I>]?: NonNullable<Value<I[K]>>;
 };
@@ -137,10 +142,3 @@ export function commandKind<Shared extends Inputs, Context>(
 export const plain = commandKind({}, (_, run) => run(undefined));
 export const YES = flag("--yes", "skip the confirmation");
 export const AS_JSON = flag("--json", "print JSON");
-
-/** Lines of output. `false` stands for a line that does not apply. */
-export type Lines = readonly (string | false | readonly string[])[];
-
-export function printLines(lines: Lines, to: NodeJS.WritableStream = process.stdout): void {
-  for (const line of lines.flat()) if (line !== false) to.write(`${line}\n`);
-}

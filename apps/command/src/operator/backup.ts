@@ -23,10 +23,10 @@ import {
   flag,
   option,
   plain,
-  printLines,
   required,
 } from "../framework/entry.ts";
 import { clusterJson, printer } from "../text/json.ts";
+import { printLines } from "../text/lines.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
 import { type Asked, asked, bestStatus } from "./status.ts";
 

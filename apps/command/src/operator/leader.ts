@@ -1,7 +1,8 @@
 // Who leads. Every session is told that before it signs in, so asking needs no operator.
 import { setTimeout as delay } from "node:timers/promises";
 import { type NodeAddress, ParleyError, StatusCode } from "@parley/protocol";
-import { type CommonFlags, withGuest } from "../connect/connection.ts";
+import { withGuest } from "../connect/connection.ts";
+import type { CommonFlags } from "../connect/options.ts";
 
 const PAUSE_MS = 100;
 

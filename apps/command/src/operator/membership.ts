@@ -5,13 +5,15 @@ import { UsageError } from "@parley/platform/usage-error";
 import { type Member, MemberRole, ParleyError, type StatusResponse } from "@parley/protocol";
 import { parseAddress } from "@parley/server/config/addresses";
 import { askNode, type Method, type RequestTo } from "../connect/cluster-client.ts";
-import { type CommonFlags, onRefusal } from "../connect/connection.ts";
+import { onRefusal } from "../connect/connection.ts";
 import { asOperator } from "../connect/kinds.ts";
+import type { CommonFlags } from "../connect/options.ts";
 import { areGuessed, serversToChange, tellWhichCluster } from "../connect/servers.ts";
 import { NODE_ID_MAX, nodeNumber, wholeUnits } from "../framework/arguments.ts";
-import { argument, type Commands, flag, option, printLines, rest } from "../framework/entry.ts";
-import { NoAnswerError } from "../framework/no-answer-error.ts";
+import { argument, type Commands, flag, option, rest } from "../framework/entry.ts";
+import { NoAnswerError } from "../framework/errors.ts";
 import type { Print } from "../text/json.ts";
+import { printLines } from "../text/lines.ts";
 import { CatchUp } from "./catch-up-progress.ts";
 import { type Asked, asked, bestStatus, leaderStatus } from "./status.ts";
 

@@ -12,15 +12,14 @@ import {
   argument,
   type Commands,
   flag,
-  type Lines,
   plain,
-  printLines,
   required,
   YES,
 } from "../framework/entry.ts";
 import { ask, isInteractive } from "../framework/prompt.ts";
 import { formatAge } from "../text/format.ts";
 import { clusterJson, printer } from "../text/json.ts";
+import { type Lines, printLines } from "../text/lines.ts";
 
 export const commands: Commands = {
   recover: plain({

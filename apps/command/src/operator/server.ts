@@ -5,7 +5,8 @@ import { UsageError } from "@parley/platform/usage-error";
 import { givenPath } from "@parley/server/config/paths";
 import type { CheckFlags } from "@parley/server/start/flags";
 import { addressList, nodeNumber } from "../framework/arguments.ts";
-import { type Commands, flag, option, plain, printLines } from "../framework/entry.ts";
+import { type Commands, flag, option, plain } from "../framework/entry.ts";
+import { printLines } from "../text/lines.ts";
 
 const SERVER_INPUTS = {
   id: option("--id <n>", "this node's id (required, except with --check)", nodeNumber),

@@ -3,8 +3,8 @@
 import { ExitCode } from "@parley/platform/exit-codes";
 import { ParleyError, type StatusResponse } from "@parley/protocol";
 import { askAnyStatus, askStatus } from "../connect/cluster-client.ts";
-import type { CommonFlags } from "../connect/connection.ts";
 import { asOperator } from "../connect/kinds.ts";
+import type { CommonFlags } from "../connect/options.ts";
 import { noServerAt, serversOf, whereSignedIn } from "../connect/servers.ts";
 import { distrustOf, operatorBearer, resolveTrust } from "../connect/trust.ts";
 import { nodeNumber } from "../framework/arguments.ts";

@@ -1,6 +1,7 @@
 // Describes how a message has changed.
 import type { Message, Reaction } from "@parley/protocol";
-import { bodyText, printable, reactionsText } from "../text/format.ts";
+import { printable } from "../text/format.ts";
+import { bodyText, reactionsText } from "../text/messages.ts";
 
 export interface Names {
   readonly ownId: number;

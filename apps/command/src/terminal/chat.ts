@@ -1,40 +1,40 @@
 // The terminal chat: its parts, its life cycle and its input. Start reading here.
+
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  type CallName,
-  type CallResult,
   ParleyClient,
   ParleyError,
   QUORUM_PATIENCE_MS,
-  type RoomMember,
-  type SearchFields,
   type SendOptions,
   type SubscriptionItem,
   Typists,
 } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { pc } from "@parley/platform/colours";
-import { LIMITS, type Message, type RequestOf } from "@parley/protocol";
+import type { Message } from "@parley/protocol";
 import { explainOldServer } from "../connect/connection.ts";
-import { listRooms } from "../connect/rooms.ts";
 import { withEmoji } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
+import { Cursors } from "./cursors.ts";
 import { greet } from "./greeting.ts";
 import { Incoming } from "./incoming.ts";
 import { parseInput } from "./input.ts";
 import { notifyChoice } from "./kept.ts";
 import { OpenRoom } from "./open-room.ts";
 import { OutboxSlot } from "./outbox-slot.ts";
+import { Output } from "./output.ts";
+import type { ChatParts } from "./parts.ts";
 import { People } from "./people.ts";
 import { RoomBook } from "./room-book.ts";
 import type { ChatScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
 import type { ChatSignIn } from "./sign-in.ts";
-import { Args, type Command } from "./slash.ts";
+import { Args, type SlashCommand } from "./slash.ts";
 import { TabNames } from "./tab-names.ts";
 import { WaitingSends } from "./waiting-sends.ts";
 
 export interface ChatOptions {
+  readonly commands: readonly SlashCommand[];
   /** Input or output is a pipe. */
   readonly isPlain: boolean;
   readonly tellsTyping: boolean;
@@ -54,22 +54,18 @@ const STATUS_EVERY_MS = 1_000;
 const WAITING_SHOWN_AFTER_MS = 1_500;
 
 export class Chat {
-  readonly screen: ChatScreen;
-  readonly signIn: ChatSignIn;
   readonly client: ParleyClient;
   readonly book = new RoomBook();
   readonly open: OpenRoom;
   readonly people = new People();
-  readonly names = new TabNames(this);
-  readonly waiting = new WaitingSends(this);
-  notify = notifyChoice();
-  /** Where a bare /search continues. */
-  nextSearch: SearchFields | undefined;
-  /** Where `/saved more` continues. */
-  nextSaved = "";
-  isHandling = false;
+  readonly names: TabNames;
+  readonly #screen: ChatScreen;
+  readonly #signIn: ChatSignIn;
   readonly #options: ChatOptions;
-  readonly #incoming = new Incoming(this);
+  readonly #out: Output;
+  readonly #parts: ChatParts;
+  readonly #waiting: WaitingSends;
+  readonly #incoming: Incoming;
   readonly #typists: Typists;
   readonly #outbox: OutboxSlot;
   readonly #begun = Promise.withResolvers<void>();
@@ -79,15 +75,19 @@ export class Chat {
   /** Lines are handled in order, once the rooms are known. */
   #lines = this.#begun.promise;
   #hasBegun = false;
+  #isHandling = false;
   #giveUpTimer: NodeJS.Timeout | undefined;
 
   constructor(screen: ChatScreen, signIn: ChatSignIn, options: ChatOptions) {
-    this.screen = screen;
-    this.signIn = signIn;
+    this.#screen = screen;
+    this.#signIn = signIn;
     this.#options = options;
+    this.#out = new Output((text) => screen.print(text));
     this.#leaving.promise.catch(() => {});
     this.#outbox = new OutboxSlot(signIn.key, (why) =>
-      this.note(`unsent messages can't be kept on disk and will be lost when you quit: ${why}`),
+      this.#out.note(
+        `unsent messages can't be kept on disk and will be lost when you quit: ${why}`,
+      ),
     );
     this.client = new ParleyClient({
       ...signIn,
@@ -99,28 +99,52 @@ export class Chat {
     this.open = new OpenRoom({
       client: this.client,
       book: this.book,
-      print: (text) => this.print(text),
-      named: (message) => this.named(message),
+      print: (text) => this.#out.print(text),
+      named: (message) => this.#named(message),
       isBlocked: (accountId) => this.#incoming.isBlocked(accountId),
       onChange: () => {
-        this.showStatus();
+        this.#showStatus();
         if (!options.isPlain) this.names.seeMembers().catch(() => {});
       },
+    });
+    this.#parts = {
+      client: this.client,
+      tls: signIn.tls,
+      out: this.#out,
+      book: this.book,
+      open: this.open,
+      cursors: new Cursors(),
+      bell: { choice: notifyChoice() },
+      ownId: () => this.client.account?.id ?? 0,
+      named: (message) => this.#named(message),
+      send: (...what) => this.#send(...what),
+      quit: () => this.quit(),
+    };
+    this.names = new TabNames({ ...this.#parts, people: this.people, commands: options.commands });
+    this.#waiting = new WaitingSends(this.#parts);
+    this.#incoming = new Incoming({
+      ...this.#parts,
+      screen,
+      people: this.people,
+      names: this.names,
+      waiting: this.#waiting,
+      isHandling: () => this.#isHandling,
+      onChange: this.#showStatus,
     });
   }
 
   /** Runs until the user quits or is signed out. */
   async run(): Promise<ChatEnd> {
-    const offState = this.client.onState(this.showStatus);
-    this.#typists.subscribe(this.showStatus);
-    this.client.onOutbox((change) => this.waiting.take(change));
+    const offState = this.client.onState(this.#showStatus);
+    this.#typists.subscribe(this.#showStatus);
+    this.client.onOutbox((change) => this.#waiting.take(change));
     this.client.onSignedOut(() => {
-      this.warn("You were signed out. Run `parley chat` to sign in again.");
+      this.#out.warn("You were signed out. Run `parley chat` to sign in again.");
       this.#ended.resolve("signed-out");
     });
     await this.client.start();
-    const statusTimer = setInterval(this.showStatus, STATUS_EVERY_MS);
-    this.showStatus();
+    const statusTimer = setInterval(this.#showStatus, STATUS_EVERY_MS);
+    this.#showStatus();
     void this.#begin();
     const end = await this.#ended.promise;
     clearInterval(statusTimer);
@@ -130,7 +154,7 @@ export class Chat {
   }
 
   enter(line: string): void {
-    const input = parseInput(line);
+    const input = parseInput(line, this.#options.commands);
     if (!this.#options.isPlain && input.kind === "command" && input.name === "quit") {
       if (this.#hasBegun) setTimeout(() => this.#abandonCommand(), QUIT_PATIENCE_MS).unref();
       else {
@@ -144,7 +168,8 @@ export class Chat {
   /** Others see that the user types a message, but not a command. */
   typing(line: string): void {
     this.names.typing(line).catch(() => {});
-    const isText = this.#options.tellsTyping && parseInput(line).kind === "text";
+    const isText =
+      this.#options.tellsTyping && parseInput(line, this.#options.commands).kind === "text";
     if (isText && this.open.id !== 0) this.client.typing(this.open.id);
   }
 
@@ -153,7 +178,7 @@ export class Chat {
     this.#lines = this.#lines.then(() => this.quit());
     if (this.#hasBegun) return;
     this.#giveUpTimer ??= setTimeout(() => {
-      this.warn(`Can't reach a server at ${this.signIn.servers.join(", ")}.`);
+      this.#out.warn(`Can't reach a server at ${this.#signIn.servers.join(", ")}.`);
       this.#ended.resolve("unreachable");
     }, GIVE_UP_MS);
   }
@@ -162,61 +187,21 @@ export class Chat {
     this.#ended.resolve("quit");
   }
 
-  get ownId(): number {
-    return this.client.account?.id ?? 0;
-  }
-
-  /** Throws if no room is open. */
-  get roomId(): number {
-    return this.open.require().id;
-  }
-
-  /** Calls an operation on the open room. */
-  inRoom<N extends CallName>(name: N, fields: Partial<RequestOf<N>> = {}): Promise<CallResult<N>> {
-    return this.client.call(name, { ...fields, roomId: this.roomId });
-  }
-
-  async members(): Promise<RoomMember[]> {
-    return (await this.inRoom("listMembers", { pageSize: LIMITS.membersPageMax })).members;
-  }
-
-  async loadRooms(): Promise<void> {
-    this.book.load((await listRooms(this.client)).rooms);
-  }
-
-  /** The message with its author as people read it. Pipes get the bare username. */
-  named(message: Message): Message {
+  #named(message: Message): Message {
     return this.#options.isPlain ? message : { ...message, author: this.people.authorOf(message) };
   }
 
   /** Reports a message that the outbox refuses. `WaitingSends` reports later failures. */
-  send(text: string, options: SendOptions = {}, roomId = this.roomId) {
+  #send(text: string, options: SendOptions = {}, roomId = this.open.require().id) {
     const queued = this.client.enqueue(roomId, text, options);
     queued.stored.catch((cause: unknown) => {
       const hint = this.#options.isPlain ? "" : "  (press ↑ to edit it)";
-      this.warn(`Not sent: ${ParleyError.from(cause).message}`, hint);
+      this.#out.warn(`Not sent: ${ParleyError.from(cause).message}`, hint);
     });
     return queued;
   }
 
-  print(...lines: readonly string[]): void {
-    for (const line of lines) this.screen.print(line);
-  }
-
-  list(lines: readonly string[], ifEmpty?: string): void {
-    for (const line of lines) this.print(`  ${line}`);
-    if (lines.length === 0 && ifEmpty !== undefined) this.note(ifEmpty);
-  }
-
-  note(text: string): void {
-    this.print(pc.dim(`-- ${text}`));
-  }
-
-  warn(text: string, hint = ""): void {
-    this.print(pc.red(text) + (hint && pc.dim(hint)));
-  }
-
-  readonly showStatus = (): void => {
+  readonly #showStatus = (): void => {
     const input = {
       state: this.client.state,
       atMs: Date.now(),
@@ -224,8 +209,8 @@ export class Chat {
       unreadElsewhere: this.book.waitingExcept(this.open.id),
       typists: this.#typists.of(this.open.id).map(({ username }) => printable(username)),
     };
-    this.screen.setPrompt(`${pc.cyan(this.open.title)}> `);
-    this.screen.setStatus(this.#options.isPlain ? plainStatusText(input) : statusText(input));
+    this.#screen.setPrompt(`${pc.cyan(this.open.title)}> `);
+    this.#screen.setStatus(this.#options.isPlain ? plainStatusText(input) : statusText(input));
   };
 
   async #begin(): Promise<void> {
@@ -233,13 +218,13 @@ export class Chat {
       await this.client.online();
       const onItem = (item: SubscriptionItem) => this.#incoming.take(item);
       this.client.subscribe({ maxCatchUpEvents: 10_000, onItem });
-      await this.loadRooms();
+      await this.book.reload(this.client);
       await this.#incoming.loadBlocked().catch(() => {});
       if (!this.#options.isPlain) await this.people.load(this.client);
-      await greet(this);
+      await greet(this.#parts);
     } catch (cause) {
       const { reason, message } = ParleyError.from(cause);
-      if (reason !== "CANCELLED" && reason !== "UNAUTHENTICATED") this.warn(message);
+      if (reason !== "CANCELLED" && reason !== "UNAUTHENTICATED") this.#out.warn(message);
     }
     this.#hasBegun = true;
     clearTimeout(this.#giveUpTimer);
@@ -248,17 +233,17 @@ export class Chat {
 
   async #leave(end: ChatEnd): Promise<void> {
     this.open.stop();
-    this.waiting.stop();
+    this.#waiting.stop();
     this.#typists.close();
     await this.#untilSent(QUIT_GRACE_MS);
     const { pendingSends } = this.client.state;
     if (pendingSends > 0) {
       const messages = pendingSends === 1 ? "1 message is" : `${pendingSends} messages are`;
       const fate = this.#outbox.isDurable ? "kept, to be sent when you next open the chat" : "lost";
-      this.note(`${messages} unsent: ${fate}`);
+      this.#out.note(`${messages} unsent: ${fate}`);
     }
     // An unsaved sign-in would only clutter the list of sessions.
-    if (this.signIn.isOwn && end === "quit") {
+    if (this.#signIn.isOwn && end === "quit") {
       await this.client.logout({ deadlineMs: 1_000 }).catch(() => {});
     }
     await this.client.close();
@@ -270,29 +255,31 @@ export class Chat {
   }
 
   async #handle(line: string): Promise<void> {
-    const input = parseInput(await withEmoji(line));
-    this.isHandling = true;
+    const input = parseInput(await withEmoji(line), this.#options.commands);
+    this.#isHandling = true;
     try {
-      if (input.kind === "text") this.send(input.text);
+      if (input.kind === "text") this.#send(input.text);
       else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
       else if (input.kind === "unknown") {
-        this.print(pc.yellow(`There is no /${printable(input.word)}. Type /help for commands.`));
+        this.#out.print(
+          pc.yellow(`There is no /${printable(input.word)}. Type /help for commands.`),
+        );
       }
     } catch (cause) {
-      this.warn(ParleyError.from(cause).message);
+      this.#out.warn(ParleyError.from(cause).message);
     }
-    this.isHandling = false;
+    this.#isHandling = false;
   }
 
-  async #runCommand({ usage, run }: Command, rest: string, line: string): Promise<void> {
+  async #runCommand({ usage, run }: SlashCommand, rest: string, line: string): Promise<void> {
     const { isPlain } = this.#options;
     if (isPlain) await this.#untilSent(SCRIPT_WAIT_MS);
-    else this.print(pc.dim(`> ${printable(line.trim())}`));
-    const done = run(this, new Args(usage, rest));
+    else this.#out.print(pc.dim(`> ${printable(line.trim())}`));
+    const done = run(this.#parts, new Args(usage, rest));
     const slow = setTimeout(() => {
       const { phase, hasQuorum } = this.client.state;
       const why = phase !== "online" || !hasQuorum ? " for servers to come back" : "";
-      this.note(`waiting${why} …`);
+      this.#out.note(`waiting${why} …`);
     }, WAITING_SHOWN_AFTER_MS);
     // A script may run any number of commands, and each race with `#leaving` would leak memory.
     const ends = isPlain ? [done] : [done, this.#leaving.promise];
@@ -303,7 +290,7 @@ export class Chat {
 
   /** Closes the room too: later lines may be meant for the room that the command was opening. */
   #abandonCommand(): void {
-    if (this.isHandling) this.open.close();
+    if (this.#isHandling) this.open.close();
     this.#leaving.reject(new ParleyError("CANCELLED", "Cancelled."));
   }
 }

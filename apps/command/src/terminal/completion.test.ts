@@ -2,10 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { allSlashCommands } from "../chat.ts";
 import { emojiNames, emojiOf, withEmoji } from "../text/emoji.ts";
 import { commonBeginning, completions } from "./completion.ts";
 import { filesFrom } from "./file-names.ts";
 
+const commands = await allSlashCommands();
 const sources = {
   rooms: ["lobby", "Lounge", "@ann"],
   people: ["bob", "ann"],
@@ -15,7 +17,7 @@ const sources = {
 
 describe("the Tab key", () => {
   it("knows commands, rooms and people, each where it belongs", () => {
-    expect(completions("/re", sources)).toEqual([
+    expect(completions("/re", commands, sources)).toEqual([
       "/react",
       "/read",
       "/receipts",
@@ -23,34 +25,37 @@ describe("the Tab key", () => {
       "/rename",
       "/reply",
     ]);
-    expect(completions("/join l", sources)).toEqual(["/join Lounge", "/join lobby"]);
-    expect(completions("/dm ", sources)).toEqual(["/dm ann", "/dm bob"]);
-    expect(completions("/dm @b", sources)).toEqual(["/dm bob"]);
-    expect(completions("/join @a", sources)).toEqual(["/join @ann"]);
-    expect(completions("/topic l", sources)).toEqual([]);
-    expect(completions("lob", sources)).toEqual([]);
-    expect(completions("//re", sources)).toEqual([]);
+    expect(completions("/join l", commands, sources)).toEqual(["/join Lounge", "/join lobby"]);
+    expect(completions("/dm ", commands, sources)).toEqual(["/dm ann", "/dm bob"]);
+    expect(completions("/dm @b", commands, sources)).toEqual(["/dm bob"]);
+    expect(completions("/join @a", commands, sources)).toEqual(["/join @ann"]);
+    expect(completions("/topic l", commands, sources)).toEqual([]);
+    expect(completions("lob", commands, sources)).toEqual([]);
+    expect(completions("//re", commands, sources)).toEqual([]);
   });
   it("knows names and emoji in texts, also behind a command", () => {
-    expect(completions("hello @a", sources)).toEqual(["hello @ann"]);
-    expect(completions("@", sources)).toEqual(["@ann", "@bob", "@room"]);
-    expect(completions("/reply 3 ask @B", sources)).toEqual(["/reply 3 ask @bob"]);
-    expect(completions("/dm ann ask @b", sources)).toEqual(["/dm ann ask @bob"]);
-    expect(completions("mail a@b", sources)).toEqual([]);
-    expect(completions("well done :tad", sources)).toEqual(["well done 🎉"]);
-    expect(completions("/react 3 :+1", sources)).toEqual(["/react 3 👍"]);
-    expect(completions("such a :hedge", sources)).toEqual(["such a 🦔"]);
-    expect(completions("a :thumbs", sources)).toEqual(["a :thumbsup:", "a :thumbsdown:"]);
-    expect(completions("at 10:30", sources)).toEqual([]);
+    expect(completions("hello @a", commands, sources)).toEqual(["hello @ann"]);
+    expect(completions("@", commands, sources)).toEqual(["@ann", "@bob", "@room"]);
+    expect(completions("/reply 3 ask @B", commands, sources)).toEqual(["/reply 3 ask @bob"]);
+    expect(completions("/dm ann ask @b", commands, sources)).toEqual(["/dm ann ask @bob"]);
+    expect(completions("mail a@b", commands, sources)).toEqual([]);
+    expect(completions("well done :tad", commands, sources)).toEqual(["well done 🎉"]);
+    expect(completions("/react 3 :+1", commands, sources)).toEqual(["/react 3 👍"]);
+    expect(completions("such a :hedge", commands, sources)).toEqual(["such a 🦔"]);
+    expect(completions("a :thumbs", commands, sources)).toEqual(["a :thumbsup:", "a :thumbsdown:"]);
+    expect(completions("at 10:30", commands, sources)).toEqual([]);
   });
   it("knows the people of a group, and where to forward", () => {
-    expect(completions("/dm ann,", sources)).toEqual(["/dm ann,bob"]);
-    expect(completions("/dm @bob,@a", sources)).toEqual(["/dm @bob,ann"]);
-    expect(completions("/whois b", sources)).toEqual(["/whois bob"]);
-    expect(completions("/forward 3 @", sources)).toEqual(["/forward 3 @ann", "/forward 3 @bob"]);
+    expect(completions("/dm ann,", commands, sources)).toEqual(["/dm ann,bob"]);
+    expect(completions("/dm @bob,@a", commands, sources)).toEqual(["/dm @bob,ann"]);
+    expect(completions("/whois b", commands, sources)).toEqual(["/whois bob"]);
+    expect(completions("/forward 3 @", commands, sources)).toEqual([
+      "/forward 3 @ann",
+      "/forward 3 @bob",
+    ]);
     const spaced = { ...sources, rooms: ["tea room"] };
-    expect(completions("/forward 3 t", spaced)).toEqual(['/forward 3 "tea room"']);
-    expect(completions('/forward 3 "tea room" t', spaced)).toEqual([]);
+    expect(completions("/forward 3 t", commands, spaced)).toEqual(['/forward 3 "tea room"']);
+    expect(completions('/forward 3 "tea room" t', commands, spaced)).toEqual([]);
   });
   it("knows files where one is attached", () => {
     const folder = `${mkdtempSync(join(tmpdir(), "parley-tab-"))}/`;
@@ -58,7 +63,7 @@ describe("the Tab key", () => {
       mkdirSync(`${folder}pictures`);
       for (const name of ["plan.txt", "my plan.txt", ".hidden"]) writeFileSync(folder + name, "");
       const offered = (typed: string) =>
-        completions(`/attach ${typed}`, sources).map((line) => line.replace(folder, ""));
+        completions(`/attach ${typed}`, commands, sources).map((line) => line.replace(folder, ""));
       expect(offered(folder)).toEqual([
         '/attach "my plan.txt"',
         "/attach pictures/",

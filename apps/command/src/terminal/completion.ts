@@ -1,57 +1,58 @@
 // Tab completion.
 import { completableAt, emojiCandidates, type NamedEmoji } from "@parley/client";
-import { CHAT_COMMANDS } from "./input.ts";
 
-export interface CompletionSources {
+/** What can be offered. */
+export interface Names {
   readonly rooms: readonly string[];
   readonly people: readonly string[];
   readonly emoji: readonly NamedEmoji[];
   readonly files: (begun: string) => readonly string[];
 }
 
+/** What the arguments that were `typed` could become. Undefined if the cursor is in free text. */
+export type Completer = (typed: string, names: Names) => readonly string[] | undefined;
+
+interface Completable {
+  readonly name: string;
+  readonly usage: string;
+  readonly complete: Completer | undefined;
+}
+
 function startsWith(text: string, beginning: string): boolean {
   return text.toLowerCase().startsWith(beginning.toLowerCase());
 }
 
-/** Whole lines that `text` could become. */
-export function completions(text: string, sources: CompletionSources): readonly string[] {
-  return argumentsOf(text, sources) ?? inText(text, sources);
+/** The candidates that begin so, in order. Case and an opening quote do not matter. */
+export function among(candidates: readonly string[], beginning: string): readonly string[] {
+  const unquoted = (text: string) => text.replace(/^"/, "");
+  return candidates.filter((one) => startsWith(unquoted(one), unquoted(beginning))).sort();
 }
 
-/** Undefined if the cursor is in free text. */
-function argumentsOf(text: string, sources: CompletionSources): readonly string[] | undefined {
-  if (!text.startsWith("/") || text.startsWith("//")) return undefined;
-  const [command = "", ...rest] = text.split(" ");
-  if (rest.length === 0) {
-    const names = CHAT_COMMANDS.map(({ name }) => `/${name}`);
-    return names.filter((one) => startsWith(one, text)).sort();
-  }
-  const typed = rest.join(" ");
-  const among = (names: readonly string[], beginning: string, before = "") =>
-    names
-      .filter((one) => startsWith(one.replace(/^"/, ""), beginning.replace(/^"/, "")))
-      .sort()
-      .map((one) => `${command} ${before}${one}`);
-  const name = command.slice(1).toLowerCase();
-  if (name === "join") return among(sources.rooms, typed);
-  const [, seq, to] = /^(\S+ )("[^"]*|\S*)$/.exec(typed) ?? [];
-  if (name === "forward" && to !== undefined) {
-    const rooms = sources.rooms.map((room) => (room.includes(" ") ? `"${room}"` : room));
-    return among([...new Set([...rooms, ...sources.people.map((one) => `@${one}`)])], to, seq);
-  }
-  // Only the first argument is a path or a username. Text follows it.
-  if (name === "attach" && (rest.length === 1 || /^"[^"]*$/.test(typed))) {
-    return sources.files(typed).map((path) => `${command} ${path}`);
-  }
-  const takesUser = CHAT_COMMANDS.find((one) => one.name === name)?.usage.includes("ACCOUNT");
-  if (!takesUser || rest.length > 1) return undefined;
-  const listed = typed.slice(0, name === "dm" ? typed.lastIndexOf(",") + 1 : 0);
-  const unlisted = sources.people.filter((one) => !listed.split(/[@,]/).includes(one));
-  return among(unlisted, typed.slice(listed.length).replace(/^@/, ""), listed);
+/** Whole lines that `text` could become. */
+export function completions(
+  text: string,
+  commands: readonly Completable[],
+  names: Names,
+): readonly string[] {
+  if (!text.startsWith("/") || text.startsWith("//")) return inText(text, names);
+  const [word = "", ...rest] = text.split(" ");
+  if (rest.length === 0)
+    return among(
+      commands.map(({ name }) => `/${name}`),
+      word,
+    );
+  const command = commands.find(({ name }) => `/${name}` === word.toLowerCase());
+  const complete = command?.complete ?? (command?.usage.includes("ACCOUNT") ? username : undefined);
+  return complete?.(rest.join(" "), names)?.map((one) => `${word} ${one}`) ?? inText(text, names);
+}
+
+/** Only the first argument is a username. Text follows it. */
+function username(typed: string, { people }: Names): readonly string[] | undefined {
+  return typed.includes(" ") ? undefined : among(people, typed.replace(/^@/, ""));
 }
 
 /** Completes `@na` to a username, and `:ta` to an emoji or to the names that match. */
-function inText(text: string, { people, emoji }: CompletionSources): readonly string[] {
+function inText(text: string, { people, emoji }: Names): readonly string[] {
   const found = completableAt(text, text.length);
   if (found === undefined) return [];
   const before = text.slice(0, found.from);

@@ -1,17 +1,21 @@
 // The open room: its history, which messages are shown, and the read marker.
+import type { CallName, CallResult } from "@parley/client";
 import { othersIn, type ParleyClient, ParleyError } from "@parley/client";
 import { pc } from "@parley/platform/colours";
-import type { HistoryRequest, Message, Room } from "@parley/protocol";
-import { serverTime } from "../connect/connection.ts";
-import { messageOf, roomTitle, roomTopic } from "../connect/rooms.ts";
 import {
-  clockTime,
-  dayName,
-  formatAge,
-  messageLine,
-  personStatus,
-  printable,
-} from "../text/format.ts";
+  type HistoryRequest,
+  LIMITS,
+  type Message,
+  type RequestOf,
+  type Room,
+  type RoomMember,
+} from "@parley/protocol";
+import { serverTime } from "../connect/connection.ts";
+import { messageOf } from "../connect/lookups.ts";
+import { clockTime, dayName, formatAge, printable } from "../text/format.ts";
+import { messageLine } from "../text/messages.ts";
+import { personStatus } from "../text/people.ts";
+import { roomTitle, roomTopic, threadNews } from "../text/rooms.ts";
 import { Quotes } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
 
@@ -32,13 +36,6 @@ export interface OpenRoomParts {
   readonly onChange: () => void;
   readonly named: (message: Message) => Message;
   readonly isBlocked: (accountId: number) => boolean;
-}
-
-/** Points to unread replies. They appear only in their threads, whose roots may be far up. */
-export function threadNews({ threads }: Room): readonly string[] {
-  return threads
-    .filter(({ unreadCount }) => unreadCount > 0)
-    .map((one) => `${one.unreadCount} new in a thread: /thread ${one.threadRootSeq}`);
 }
 
 export class OpenRoom {
@@ -84,6 +81,24 @@ export class OpenRoom {
     if (this.#current !== undefined) return this.#current;
     const message = "Open a room first: /rooms lists them, /join ROOM opens one.";
     throw new ParleyError("INVALID_ARGUMENT", message);
+  }
+
+  /** Calls an operation on this room. */
+  call<N extends CallName>(name: N, fields: Partial<RequestOf<N>> = {}): Promise<CallResult<N>> {
+    return this.#parts.client.call(name, { ...fields, roomId: this.require().id });
+  }
+
+  async members(): Promise<RoomMember[]> {
+    return (await this.call("listMembers", { pageSize: LIMITS.membersPageMax })).members;
+  }
+
+  /** A failure closes the current room, so that text meant for the new one can't end up there. */
+  async switchTo(find: () => Promise<Room | undefined>): Promise<void> {
+    const room = await find().catch((cause: unknown) => {
+      this.close();
+      throw cause;
+    });
+    if (room !== undefined) await this.open(room);
   }
 
   /** Shows the newest messages, and from then on each as it comes. */

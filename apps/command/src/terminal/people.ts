@@ -1,7 +1,7 @@
 // Everyone's display names, kept current by events. Messages carry only a username.
 import { othersIn, type ParleyClient } from "@parley/client";
 import type { Account, Event, Message } from "@parley/protocol";
-import { listAccounts } from "../features/sign-in.ts";
+import { listAccounts } from "../connect/lookups.ts";
 import { truncate } from "../text/width.ts";
 
 /** On larger instances, the rest are learned from the rooms that the user opens. */

@@ -2,7 +2,7 @@
 
 import type { ParleyClient } from "@parley/client";
 import type { Message } from "@parley/protocol";
-import { messageOf } from "../connect/rooms.ts";
+import { messageOf } from "../connect/lookups.ts";
 
 const KEPT_MAX = 500;
 /** Per page of history. Further replies go without a quote. */

@@ -1,4 +1,5 @@
 // The account's rooms, kept current by events.
+
 import {
   afterEvent,
   type CachedRoom,
@@ -8,8 +9,10 @@ import {
   withAccount,
 } from "@parley/client";
 import type { Event, Room } from "@parley/protocol";
-import { findRoom, roomTitle } from "../connect/rooms.ts";
+import type { Caller } from "../connect/connection.ts";
+import { findRoom, listRooms } from "../connect/lookups.ts";
 import { printable } from "../text/format.ts";
+import { roomTitle } from "../text/rooms.ts";
 
 /** A room marked as unread counts as one message. */
 function markedIn({ markedSeq }: Room): number {
@@ -35,6 +38,10 @@ export class RoomBook {
 
   find(reference: string): Room | undefined {
     return findRoom(this.rooms, reference);
+  }
+
+  async reload(caller: Caller): Promise<void> {
+    this.load((await listRooms(caller)).rooms);
   }
 
   /** Replaces all rooms, except those that events have already advanced further. */

@@ -1,9 +1,11 @@
-// `parley chat`.
+// Joins a chat to this process: its streams, its signals and its exit code.
+
 import { ExitCode } from "@parley/platform/exit-codes";
 import { Chat, type ChatEnd } from "./chat.ts";
 import { saveDraft, takeDraft } from "./kept.ts";
 import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 import { type ChatFlags, signInToChat } from "./sign-in.ts";
+import type { SlashCommand } from "./slash.ts";
 
 const EXIT_CODES: Readonly<Record<ChatEnd, number>> = {
   quit: ExitCode.ok,
@@ -12,7 +14,10 @@ const EXIT_CODES: Readonly<Record<ChatEnd, number>> = {
 };
 
 /** Runs until the person leaves; resolves with the exit code. */
-export async function runChat(flags: ChatFlags): Promise<number> {
+export async function runChat(
+  flags: ChatFlags,
+  commands: readonly SlashCommand[],
+): Promise<number> {
   const signIn = await signInToChat(flags);
   const isPlain = process.stdin.isTTY !== true || process.stdout.isTTY !== true;
   let chat: Chat | undefined;
@@ -25,7 +30,7 @@ export async function runChat(flags: ChatFlags): Promise<number> {
   const screen = isPlain
     ? new PlainScreen(process.stdin, process.stdout, events)
     : new TerminalScreen(process.stdin, process.stdout, events, takeDraft(signIn.key));
-  chat = new Chat(screen, signIn, { isPlain, tellsTyping: flags.typing });
+  chat = new Chat(screen, signIn, { commands, isPlain, tellsTyping: flags.typing });
   for (const signal of ["SIGTERM", "SIGHUP"] as const) process.once(signal, () => chat?.quit());
   try {
     return EXIT_CODES[await chat.run()];

@@ -4,22 +4,13 @@ import { QUORUM_PATIENCE_MS } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError, StatusCode } from "@parley/protocol";
-import {
-  type CommonFlags,
-  type Connected,
-  deviceName,
-  extendSignIn,
-  newPassword,
-  onRefusal,
-  passwordFor,
-  resumed,
-  withGuest,
-} from "../connect/connection.ts";
+import { type Connected, onRefusal, withGuest } from "../connect/connection.ts";
+import type { CommonFlags } from "../connect/options.ts";
+import { inviteSecretOf, MODES, registrationText } from "../connect/registration.ts";
 import { savedSignIns } from "../connect/saved-sign-ins.ts";
 import { serversOf, whereSignedIn } from "../connect/servers.ts";
+import { deviceName, extendSignIn, newPassword, passwordFor, resumed } from "../connect/sign-in.ts";
 import { resolveTrust } from "../connect/trust.ts";
-import { inviteSecretOf } from "../features/invites.ts";
-import { MODES, registrationText } from "../features/sign-in.ts";
 import { ask, askHidden, isInteractive } from "../framework/prompt.ts";
 
 export interface ChatSignIn extends ReturnType<typeof resumed> {

@@ -2,18 +2,27 @@
 
 import { reasonOf } from "@parley/platform/errors";
 import { ParleyError } from "@parley/protocol";
-import type { Chat } from "./chat.ts";
+import type { Completer } from "./completion.ts";
+import type { ChatParts } from "./parts.ts";
 
-export interface Command {
+export interface SlashCommand {
   readonly name: string;
+  /** Such as `/pin N [off]`. Tab completes the first argument if this has the word ACCOUNT. */
   readonly usage: string;
-  readonly text: string;
+  readonly help: string;
   /** May be async. The message of what it throws is shown to the user. */
-  readonly run: (chat: Chat, args: Args) => unknown;
+  readonly run: (parts: ChatParts, args: Args) => unknown;
+  /** For arguments that Tab should complete in another way. */
+  readonly complete: Completer | undefined;
 }
 
-export function command(usage: string, text: string, run: Command["run"]): Command {
-  return { name: splitFirst(usage.slice(1))[0], usage, text, run };
+export function slash(
+  usage: string,
+  help: string,
+  run: SlashCommand["run"],
+  complete?: Completer,
+): SlashCommand {
+  return { name: splitFirst(usage.slice(1))[0], usage, help, run, complete };
 }
 
 /** What follows the command's name. Reading an invalid argument throws the command's usage. */

@@ -1,16 +1,24 @@
 // Collects the names for Tab completion.
 import { type NamedEmoji, othersIn } from "@parley/client";
-import { listRooms, roomTitle } from "../connect/rooms.ts";
+import { listRooms } from "../connect/lookups.ts";
 import { emojiNames } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
-import type { Chat } from "./chat.ts";
+import { roomTitle } from "../text/rooms.ts";
 import { completions } from "./completion.ts";
 import { filesFrom } from "./file-names.ts";
+import type { ChatParts } from "./parts.ts";
+import type { People } from "./people.ts";
+import type { SlashCommand } from "./slash.ts";
 
 const PEOPLE_MAX = 1_000;
 
+interface Parts extends Pick<ChatParts, "client" | "book" | "open" | "ownId"> {
+  readonly people: People;
+  readonly commands: readonly SlashCommand[];
+}
+
 export class TabNames {
-  readonly #chat: Chat;
+  readonly #parts: Parts;
   /** Usernames by account. */
   readonly people = new Map<number, string>();
   /** The room whose members were loaded last. */
@@ -20,21 +28,21 @@ export class TabNames {
   #joinable: readonly string[] = [];
   #isJoining = false;
 
-  constructor(chat: Chat) {
-    this.#chat = chat;
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
   see(id: number, username: string): void {
-    if (id !== this.#chat.ownId && this.people.size < PEOPLE_MAX) this.people.set(id, username);
+    if (id !== this.#parts.ownId() && this.people.size < PEOPLE_MAX) this.people.set(id, username);
   }
 
   /** Members can be mentioned before they have said anything. A failure only costs names. */
   async seeMembers(): Promise<void> {
-    if (this.#roomId === this.#chat.open.id) return;
-    this.#roomId = this.#chat.open.id;
-    for (const { account } of this.#roomId === 0 ? [] : await this.#chat.members()) {
+    if (this.#roomId === this.#parts.open.id) return;
+    this.#roomId = this.#parts.open.id;
+    for (const { account } of this.#roomId === 0 ? [] : await this.#parts.open.members()) {
       if (account !== undefined) this.see(account.id, account.username);
-      this.#chat.people.add(account);
+      this.#parts.people.add(account);
     }
   }
 
@@ -43,19 +51,19 @@ export class TabNames {
     const wasJoining = this.#isJoining;
     this.#isJoining = /^\/j/i.test(line);
     if (this.#isJoining && !wasJoining) {
-      this.#joinable = (await listRooms(this.#chat.client, { public: true })).rooms.map(roomTitle);
+      this.#joinable = (await listRooms(this.#parts.client, { public: true })).rooms.map(roomTitle);
     } else if (line.includes(":")) this.#emoji = await emojiNames();
   }
 
   complete(text: string): readonly string[] {
-    const { rooms } = this.#chat.book;
-    const others = this.#chat.people.active.filter(({ id }) => id !== this.#chat.ownId);
+    const { rooms } = this.#parts.book;
+    const others = this.#parts.people.active.filter(({ id }) => id !== this.#parts.ownId());
     // A command can name anyone. A mention is for people the user has met.
     const known = text.startsWith("/")
       ? others
       : rooms.flatMap(othersIn).filter((one) => !one.deleted);
     const joinable = this.#isJoining ? this.#joinable : [];
-    return completions(text, {
+    return completions(text, this.#parts.commands, {
       rooms: [...new Set([...rooms.map(roomTitle), ...joinable])].map(printable),
       people: [...new Set([...known.map((one) => one.username), ...this.people.values()])].map(
         printable,

@@ -3,39 +3,47 @@ import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../../tests/harness/running-server.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
+import { allSlashCommands } from "../chat.ts";
 import { textWidth, truncate } from "../text/width.ts";
-import { CHAT_COMMANDS, helpLines, parseInput } from "./input.ts";
+import { helpLines } from "./help.ts";
+import { parseInput } from "./input.ts";
 import { RoomBook } from "./room-book.ts";
 import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
 import { wrap } from "./screen/wrap.ts";
 import { splitFirst } from "./slash.ts";
 
+const commands = await allSlashCommands();
+
 describe("a line of input", () => {
+  const parse = (line: string) => parseInput(line, commands);
   it("is a text, a command, or nothing", () => {
-    expect(parseInput("hello  there ")).toEqual({ kind: "text", text: "hello  there " });
-    expect(parseInput("   ")).toEqual({ kind: "nothing" });
-    expect(parseInput("//etc/passwd")).toEqual({ kind: "text", text: "/etc/passwd" });
-    expect(parseInput("/JOIN  lobby two ")).toEqual({
-      ...CHAT_COMMANDS.find(({ name }) => name === "join"),
+    expect(parse("hello  there ")).toEqual({ kind: "text", text: "hello  there " });
+    expect(parse("   ")).toEqual({ kind: "nothing" });
+    expect(parse("//etc/passwd")).toEqual({ kind: "text", text: "/etc/passwd" });
+    expect(parse("/JOIN  lobby two ")).toEqual({
+      ...commands.find(({ name }) => name === "join"),
       kind: "command",
       name: "join",
       rest: "lobby two",
     });
-    expect(parseInput("/dm ann two  spaces")).toMatchObject({ rest: "ann two  spaces" });
-    expect(parseInput("/explode")).toEqual({ kind: "unknown", word: "explode" });
-    expect(parseInput("/")).toEqual({ kind: "unknown", word: "" });
+    expect(parse("/dm ann two  spaces")).toMatchObject({ rest: "ann two  spaces" });
+    expect(parse("/explode")).toEqual({ kind: "unknown", word: "explode" });
+    expect(parse("/")).toEqual({ kind: "unknown", word: "" });
   });
   it("every command in the help is understood", () => {
-    for (const { name, usage } of CHAT_COMMANDS) {
+    for (const { name, usage } of commands) {
       expect(usage.startsWith(`/${name}`)).toBe(true);
-      expect(parseInput(usage)).toMatchObject({ kind: "command", name });
+      expect(parse(usage)).toMatchObject({ kind: "command", name });
     }
   });
+  it("no two features have a command of the same name", () => {
+    expect(new Set(commands.map(({ name }) => name)).size).toBe(commands.length);
+  });
   it("the first help fits on a terminal of 80 by 24, with the status line and the input", () => {
-    const rows = helpLines(false).map((line) => wrap(line, 80, 8).split("\n").length);
+    const rows = helpLines(commands, false).map((line) => wrap(line, 80, 8).split("\n").length);
     expect(rows.reduce((sum, count) => sum + count, 0)).toBeLessThan(19);
-    expect(helpLines(true)).toHaveLength(CHAT_COMMANDS.length);
+    expect(helpLines(commands, true)).toHaveLength(commands.length);
   });
   it("splits off its first word", () => {
     expect(splitFirst("3 some  words")).toEqual(["3", "some  words"]);

@@ -1,4 +1,5 @@
 // Typing indicators: shown in the status line, and sent for messages but not for commands.
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,9 +13,11 @@ import {
   startServer,
 } from "../../../../tests/harness/running-server.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
+import { allSlashCommands } from "../chat.ts";
 import { Chat } from "./chat.ts";
 import { type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 
+const commands = await allSlashCommands();
 let server: RunningServer;
 let state: string;
 /** What is to be undone, the last first. */
@@ -68,7 +71,7 @@ async function annAndBob(tellsTyping: boolean) {
     ...{ token: ann.token, tokenRevision: ann.state.revision, clusterId: ann.state.clusterId },
     ...{ seenRevision: 0, servers: [server.address], key: "ann", isOwn: false, tls: undefined },
   };
-  chat = new Chat(screen, signIn, { isPlain: false, tellsTyping });
+  chat = new Chat(screen, signIn, { commands, isPlain: false, tellsTyping });
   const ended = chat.run();
   ends.push(async () => {
     chat?.quit();

@@ -2,17 +2,19 @@
 import type { OutboxChange, OutboxItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { printable } from "../text/format.ts";
-import type { Chat } from "./chat.ts";
+import type { ChatParts } from "./parts.ts";
 
 const SHOWN_AFTER_MS = 700;
 
+type Parts = Pick<ChatParts, "client" | "book" | "open" | "out">;
+
 export class WaitingSends {
-  readonly #chat: Chat;
+  readonly #parts: Parts;
   readonly #timers = new Map<string, NodeJS.Timeout>();
   readonly #shown = new Set<string>();
 
-  constructor(chat: Chat) {
-    this.#chat = chat;
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
   take(change: OutboxChange): void {
@@ -24,7 +26,7 @@ export class WaitingSends {
     } else if (change.kind === "failed") {
       this.#shown.delete(id);
       const what = withdrawal === undefined ? "Not sent" : "Not deleted";
-      this.#chat.warn(`${what}: ${change.error.message}`, `  (${printable(body)})`);
+      this.#parts.out.warn(`${what}: ${change.error.message}`, `  (${printable(body)})`);
     } else if (change.kind === "removed") this.#shown.delete(id);
   }
 
@@ -40,12 +42,12 @@ export class WaitingSends {
   }
 
   #show({ clientMessageId, roomId, body }: OutboxItem): void {
-    const { book, open, client } = this.#chat;
+    const { book, open, client, out } = this.#parts;
     this.#shown.add(clientMessageId);
     const where = book.get(roomId) && roomId !== open.id ? ` to ${book.title(roomId)}` : "";
     const refusal = client.whyUnsent(clientMessageId);
     const why = refusal === undefined ? "" : ` (${refusal.message})`;
-    this.#chat.print(pc.dim(`      waiting to send${where}${why}: ${printable(body)}`));
+    out.print(pc.dim(`      waiting to send${where}${why}: ${printable(body)}`));
   }
 
   #cancel(clientMessageId: string): void {

@@ -2,7 +2,8 @@ import { stripVTControlCharacters } from "node:util";
 import { Message, messageOf } from "@parley/protocol";
 import pc from "picocolors";
 import { describe, expect, it } from "vitest";
-import { clockTime, emphasised, messageLine, printable, shortTime } from "./format.ts";
+import { clockTime, printable, shortTime } from "./format.ts";
+import { emphasised, messageLine } from "./messages.ts";
 
 describe("text for a terminal", () => {
   it("shows the time of today, and the local day of any other", () => {

@@ -7,7 +7,7 @@ import {
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
-import { type Lines, printLines } from "../framework/entry.ts";
+import { type Lines, printLines } from "./lines.ts";
 
 type Enum = Readonly<Record<string, number>>;
 

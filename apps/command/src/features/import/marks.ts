@@ -1,5 +1,5 @@
 // Exports also list those who should get no account: former staff, guests, bots and meeting rooms.
-import type { Mark } from "../accounts.ts";
+import type { Mark } from "./command.ts";
 import { wordOf } from "./headings.ts";
 import { hasValue, type Row, withoutAccents } from "./spreadsheet.ts";
 

@@ -3,7 +3,7 @@
 import { foldName } from "@parley/chat";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
-import type { Mark } from "../accounts.ts";
+import type { Mark } from "./command.ts";
 import { isGarbled, isWesternName, isWesternText } from "./encoding.ts";
 import type { Field } from "./headings.ts";
 import {

@@ -13,18 +13,16 @@ import {
   ParleyError,
   RegistrationMode,
 } from "@parley/protocol";
-import {
-  type CommonFlags,
-  type Connected,
-  onRefusal,
-  withAccount,
-} from "../../connect/connection.ts";
+import { type Connected, onRefusal } from "../../connect/connection.ts";
+import type { CommonFlags } from "../../connect/options.ts";
+import { withAccount } from "../../connect/sign-in.ts";
 import { UNIT_MS } from "../../framework/arguments.ts";
-import { printLines, type Values } from "../../framework/entry.ts";
+import type { Values } from "../../framework/entry.ts";
 import { chatJson } from "../../text/json.ts";
-import type { IMPORT_INPUTS } from "../accounts.ts";
+import { printLines } from "../../text/lines.ts";
 import { readUpTo } from "../file-transfer.ts";
 import { linkOf, makeInvite } from "../invites.ts";
+import type { IMPORT_INPUTS } from "./command.ts";
 import { withEarlierAccounts } from "./earlier-accounts.ts";
 import { type PeopleFile, readPeople } from "./people-file.ts";
 import type { Person } from "./person.ts";

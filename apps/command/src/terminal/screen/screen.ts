@@ -5,7 +5,7 @@ import { Writable } from "node:stream";
 import { pc } from "@parley/platform/colours";
 import { attempt } from "@parley/platform/errors";
 import { suspendJob } from "../../framework/prompt.ts";
-import { BODY_INDENT } from "../../text/format.ts";
+import { BODY_INDENT } from "../../text/messages.ts";
 import { commonBeginning } from "../completion.ts";
 import { Footer } from "./footer.ts";
 import { ASK_FOR_BRACKETS, NO_MORE_BRACKETS, PasteFilter, withLineBreaks } from "./paste.ts";

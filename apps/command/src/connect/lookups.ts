@@ -1,33 +1,10 @@
-// How people name rooms on the command line and in the chat.
-import { type CallOptions, inviteSecretIn, othersIn } from "@parley/client";
-import { ParleyError, type Room, RoomVisibility, visibleOnly } from "@parley/protocol";
+// Finds the rooms, messages and accounts that people name.
+import { type CallOptions, inviteSecretIn } from "@parley/client";
+import { type Account, ParleyError, type Room, visibleOnly } from "@parley/protocol";
+import { roomTitle } from "../text/rooms.ts";
 import { type Caller, reworded } from "./connection.ts";
 
 const PAGES_MAX = 20;
-
-export function roomTitle(room: Room): string {
-  if (room.visibility !== RoomVisibility.ROOM_VISIBILITY_DIRECT) return room.name;
-  const usernames = othersIn(room).map(({ username }) => username);
-  return `@${usernames.join(",") || "?"}`;
-}
-
-/** A conversation has no topic. It shows its people's names, if they add to the title. */
-export function roomTopic(room: Room): string {
-  const people = othersIn(room);
-  if (people.every((one) => one.displayName === one.username && !one.deactivated))
-    return room.topic;
-  return people
-    .map((one) => one.displayName + (one.deactivated ? " (deactivated)" : ""))
-    .join(", ");
-}
-
-/** Who in a conversation won't read a message now, such as "dee is deactivated". */
-export function absencesIn(room: Room): string[] {
-  return othersIn(room).flatMap(({ username, deactivated, lastSeenMs }) => {
-    if (deactivated) return `${username} is deactivated`;
-    return lastSeenMs === 0 ? `${username} has never signed in` : [];
-  });
-}
 
 /** One's own rooms, or the public ones that one is not in. */
 export async function listRooms(
@@ -127,4 +104,16 @@ export async function messageOf(caller: Caller, roomId: number, seq: number, lim
   const range = { roomId, afterSeq: seq - 1, beforeSeq: seq + 1, limit: 1 };
   const { messages } = await caller.call("history", range, limits);
   return messages.find((message) => message.seq === seq);
+}
+
+export async function listAccounts(caller: Caller, pattern: string, limit: number) {
+  const accounts: Account[] = [];
+  let [nextPageToken, staleMs] = ["", 0];
+  do {
+    const page = { pageSize: Math.min(200, limit - accounts.length), pageToken: nextPageToken };
+    const reply = await caller.call("listAccounts", { pattern, ...page });
+    accounts.push(...reply.accounts);
+    ({ nextPageToken, staleMs } = reply);
+  } while (nextPageToken !== "" && accounts.length < limit);
+  return { accounts, nextPageToken, staleMs };
 }

@@ -1,0 +1,67 @@
+// `parley chat`, and the slash commands that are about the terminal chat itself.
+
+import type { Notify } from "@parley/client";
+import { askAnyStatus } from "./connect/cluster-client.ts";
+import { unconnected } from "./connect/kinds.ts";
+import { INVITE } from "./connect/registration.ts";
+import { FEATURES } from "./features/index.ts";
+import { type Commands, flag } from "./framework/entry.ts";
+import { statusLines } from "./operator/status-table.ts";
+import { withHelp } from "./terminal/help.ts";
+import { NOTIFY, saveNotifyChoice } from "./terminal/kept.ts";
+import type { SlashCommand } from "./terminal/slash.ts";
+import { slash } from "./terminal/slash.ts";
+
+const STATUS_TIMEOUT_MS = 2_000;
+
+const NOTIFY_TEXTS: Readonly<Record<Notify, string>> = {
+  none: "the bell is off",
+  mentions: "the bell rings for mentions and direct messages",
+  all: "the bell rings for every message",
+};
+
+export const commands: Commands = {
+  chat: unconnected({
+    help: "chat in the terminal",
+    takes: {
+      register: flag("--register", "create an account first"),
+      invite: INVITE,
+      typing: flag("--no-typing", "don't tell others that you are typing"),
+    },
+    async run(flags) {
+      const { runChat } = await import("./terminal/run.ts");
+      process.exitCode = await runChat(flags, await allSlashCommands());
+    },
+  }),
+};
+
+export const slashCommands = [
+  slash(
+    "/notify [all|mentions|none]",
+    "choose when the terminal bell rings",
+    ({ out, bell }, args) => {
+      bell.choice = args.choice(NOTIFY) ?? bell.choice;
+      if (args.first !== "") saveNotifyChoice(bell.choice);
+      out.note(NOTIFY_TEXTS[bell.choice]);
+    },
+  ),
+
+  slash("/status", "show the cluster's status", async ({ client, out, tls }, args) => {
+    const { state, token } = client;
+    const options = { timeoutMs: STATUS_TIMEOUT_MS, token, tls };
+    out.print(...statusLines(await askAnyStatus(state.nodes, options), { withHttp: false }));
+    if (args.all !== "") out.note("to set your own status, use /my-status");
+  }),
+
+  slash("/quit", "quit the chat", ({ quit }) => quit()),
+];
+
+/** Loads every feature. The order is that of `/help all`. */
+export async function allSlashCommands(): Promise<readonly SlashCommand[]> {
+  const features = await Promise.all(
+    Object.values(FEATURES)
+      .flat()
+      .map(([, load]) => load()),
+  );
+  return withHelp([...features.flatMap((one) => one.slashCommands ?? []), ...slashCommands]);
+}

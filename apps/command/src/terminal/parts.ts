@@ -1,0 +1,32 @@
+// What a running chat offers to slash commands and to its other parts. Each picks what it needs.
+import type { Notify, ParleyClient, SendOptions } from "@parley/client";
+import type { TlsOptions } from "@parley/client/grpc";
+import type { Message } from "@parley/protocol";
+import type { Cursors } from "./cursors.ts";
+import type { OpenRoom } from "./open-room.ts";
+import type { Output } from "./output.ts";
+import type { RoomBook } from "./room-book.ts";
+
+export interface ChatParts {
+  readonly client: ParleyClient;
+  /** Undefined if the servers speak plain text. */
+  readonly tls: TlsOptions | undefined;
+  readonly out: Output;
+  /** The rooms that the account is in. */
+  readonly book: RoomBook;
+  readonly open: OpenRoom;
+  readonly cursors: Cursors;
+  /** Which messages ring the terminal's bell. */
+  readonly bell: { choice: Notify };
+  /** The account's id, or 0 until a server has told it. */
+  readonly ownId: () => number;
+  /** The message with its author as people read it. Pipes get the bare username. */
+  readonly named: (message: Message) => Message;
+  /** Sends to the open room, or to `roomId`, and tells the user if that fails. */
+  readonly send: (
+    text: string,
+    options?: SendOptions,
+    roomId?: number,
+  ) => ReturnType<ParleyClient["enqueue"]>;
+  readonly quit: () => void;
+}

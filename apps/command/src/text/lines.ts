@@ -1,0 +1,8 @@
+// Prints lines of output.
+
+/** Lines of output. `false` stands for a line that does not apply. */
+export type Lines = readonly (string | false | readonly string[])[];
+
+export function printLines(lines: Lines, to: NodeJS.WritableStream = process.stdout): void {
+  for (const line of lines.flat()) if (line !== false) to.write(`${line}\n`);
+}

@@ -1,0 +1,100 @@
+// How messages look on a terminal.
+import { snippetOf } from "@parley/client";
+import { pc } from "@parley/platform/colours";
+import type { Message, Reaction, SearchHit } from "@parley/protocol";
+import { clockTime, printable, shortTime, size } from "./format.ts";
+import { truncate } from "./width.ts";
+
+/** For the continuation lines of a message. */
+export const BODY_INDENT = 8;
+const AUTHOR_COLOURS = [pc.cyan, pc.magenta, pc.yellow, pc.blue, pc.green, pc.red] as const;
+
+export function authorText(authorId: number, author: string): string {
+  const colour = AUTHOR_COLOURS[authorId % AUTHOR_COLOURS.length] ?? pc.white;
+  return colour(printable(author));
+}
+
+const FENCE_CODE_OR_BOLD = /^```[\s\S]*?^```|`([^`\n]+)`|\*\*(\S(?:[^\n]*?\S)?)\*\*/gm;
+
+/** Shows bold and inline code if there are colours. Fenced code stays as it is. */
+export function emphasised(
+  text: string,
+  colours: Pick<typeof pc, "isColorSupported" | "bold" | "cyan"> = pc,
+): string {
+  if (!colours.isColorSupported) return text;
+  return text.replace(FENCE_CODE_OR_BOLD, (fence, code?: string, strong?: string) => {
+    if (code !== undefined) return colours.cyan(code);
+    return strong === undefined ? fence : colours.bold(strong);
+  });
+}
+
+export function bodyText(message: Message): string {
+  if (message.deleted) return pc.dim("(deleted)");
+  const body = emphasised(printable(message.body)).replaceAll("\n", `\n${" ".repeat(BODY_INDENT)}`);
+  const edited = message.version === 0 ? "" : ` ${pc.dim("(edited)")}`;
+  const reactions = reactionsText(message.reactions);
+  const pinned = message.pinned ? ` ${pc.dim("(pinned)")}` : "";
+  const words = [body, filesText(message)].filter((part) => part !== "").join("  ");
+  return `${words}${edited}${pinned}${threadText(message)}${reactions === "" ? "" : `  ${pc.dim(reactions)}`}`;
+}
+
+/** 📎 report.pdf (12 KiB), 📎 photo.png (3.4 MiB) */
+function filesText({ attachments }: Message): string {
+  return attachments
+    .map((file) => `📎 ${printable(file.name)} ${pc.dim(`(${size(file.size)})`)}`)
+    .join(", ");
+}
+
+function threadText({ seq, thread }: Message): string {
+  if (thread === undefined || thread.replyCount === 0) return "";
+  const { replyCount, lastReplyAtMs } = thread;
+  const replies = replyCount === 1 ? "1 reply" : `${replyCount} replies`;
+  return `  ${pc.dim(`${replies}, ${clockTime(lastReplyAtMs)} (/thread ${seq})`)}`;
+}
+
+/** 👍 3 🎉 1 */
+export function reactionsText(reactions: readonly Reaction[]): string {
+  return reactions.map(({ emoji, count }) => `${printable(emoji)} ${count}`).join(" ");
+}
+
+const QUOTE_COLUMNS = 40;
+
+/** The first words of the message that another one answers. */
+function quoteText(quoted: Message | undefined): string {
+  if (quoted === undefined) return "";
+  const [line = ""] = printable(quoted.body).trim().split("\n");
+  const words = quoted.deleted ? "(deleted)" : truncate(line, QUOTE_COLUMNS);
+  return ` ${printable(quoted.author)}: ${words}`;
+}
+
+/** `quoted`: what it answers, where that is known. */
+export function messageLine(
+  message: Message,
+  time = shortTime(message.sentAtMs),
+  quoted?: Message,
+): string {
+  const seq = pc.dim(`#${message.seq}`);
+  const { replyToSeq, threadRootSeq } = message;
+  const thread = threadRootSeq > 0 ? pc.dim(` (thread #${threadRootSeq})`) : "";
+  const reply = replyToSeq > 0 ? pc.dim(` (to #${replyToSeq}${quoteText(quoted)})`) : "";
+  const author = authorText(message.authorId, message.author);
+  return `${pc.dim(time)} ${seq} ${author}${thread}${reply}: ${bodyText(message)}`;
+}
+
+export function linesOf(messages: readonly (Message | undefined)[]): readonly string[] {
+  return messages.flatMap((message) => (message === undefined ? [] : messageLine(message)));
+}
+
+/** `room`: its title; empty where it is not known. */
+export function searchLine(hit: SearchHit, room: string): string {
+  const { message } = hit;
+  if (message === undefined) return "";
+  const where = room === "" ? `[room ${message.roomId}]` : `[${printable(room)}]`;
+  const snippet = snippetOf(hit).map(({ text, isMatch }) => {
+    const safe = printable(text);
+    return isMatch ? pc.bold(pc.yellow(safe)) : safe;
+  });
+  const author = authorText(message.authorId, message.author);
+  const place = `${pc.dim(shortTime(message.sentAtMs))} ${where} ${pc.dim(`#${message.seq}`)}`;
+  return `${place} ${author}: ${snippet.join("")}`;
+}
