@@ -1,9 +1,9 @@
 // The npm package of the SDK: the client and the protocol as JavaScript, with their types.
-import { cpSync, globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { rolldown } from "rolldown";
 import { MANIFEST, ROOT } from "../../apps/parley/bin/bundle.mjs";
-import { writePages } from "./pages.mjs";
+import { copySdkPages } from "./contents.mjs";
 import { readJson, run, write, writeJson } from "./tools.mjs";
 
 const CLIENT = readJson("packages/client/package.json");
@@ -71,13 +71,7 @@ function writeTypes(folder) {
 export async function stageSdk(folder) {
   await writeCode(folder);
   writeTypes(folder);
-  cpSync(join(ROOT, "LICENSE"), join(folder, "LICENSE"));
-  writePages(folder, {
-    "packages/client/README.md": "README.md",
-    "packages/client/DESIGN.md": "DESIGN.md",
-    "docs/ARCHITECTURE.md": "ARCHITECTURE.md",
-    "CHANGELOG.md": "CHANGELOG.md",
-  });
+  copySdkPages(folder);
   writeJson(join(folder, "package.json"), {
     name: CLIENT.name,
     version: MANIFEST.version,

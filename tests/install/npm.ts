@@ -59,8 +59,8 @@ function contentTests(): void {
   });
 
   test.for([
-    ["command", COMMAND, "docs/operating/secure.md config/three.yaml", "](docs/using.md)"],
-    ["SDK", SDK, "DESIGN.md", "](ARCHITECTURE.md#the-promises)"],
+    ["command", COMMAND, "docs/reference/commands.md config/three.yaml", "](docs/using.md)"],
+    ["SDK", SDK, "docs/reference/commands.md", "](docs/ARCHITECTURE.md#the-promises)"],
   ] as const)(
     "the %s has its manual, with links that work",
     async ([name, tarball, files, link]) => {

@@ -1,0 +1,74 @@
+// Every relative link and anchor in the Markdown leads somewhere: in a clone, and in the packages.
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+
+const ROOT = join(import.meta.dirname, "../..");
+const NOT_OURS = ["**/node_modules", "**/dist", "**/*.tmp"];
+
+function withoutBlocksOfCode(path: string): string {
+  return readFileSync(path, "utf8").replace(/^ *```.*?^ *```/gms, "");
+}
+
+/** As GitHub makes them from headings. A repeated one is numbered. */
+function anchorsIn(path: string): readonly string[] {
+  const plain = [...withoutBlocksOfCode(path).matchAll(/^#+ (.+)/gm)].map(([, heading = ""]) =>
+    heading
+      .toLowerCase()
+      .replace(/\]\([^)]*\)|[^\p{L}\p{N} _-]/gu, "")
+      .replaceAll(" ", "-"),
+  );
+  return plain.map((anchor, at) => {
+    const repeats = plain.slice(0, at).filter((one) => one === anchor).length;
+    return repeats === 0 ? anchor : `${anchor}-${repeats}`;
+  });
+}
+
+function brokenLinksIn(folder: string): readonly string[] {
+  const anchors = new Map<string, readonly string[]>();
+  const leadsSomewhere = (page: string, link: string) => {
+    const [path, anchor] = decodeURI(link).split("#");
+    const target = join(folder, path ? join(dirname(page), path) : page);
+    if (!target.startsWith(folder) || !existsSync(target)) return false;
+    if (anchor === undefined || !target.endsWith(".md")) return true;
+    if (!anchors.has(target)) anchors.set(target, anchorsIn(target));
+    return anchors.get(target)?.includes(anchor);
+  };
+  return globSync("**/*.md", { cwd: folder, exclude: NOT_OURS }).flatMap((page) => {
+    const text = withoutBlocksOfCode(join(folder, page)).replace(/`[^`\n]*`/g, "");
+    const links = text.matchAll(/(?:\]\(|\b(?:src|srcset|href)=")(?!\w+:)([^)"\s]+)/g);
+    const broken = [...links].filter(([, link = ""]) => !leadsSomewhere(page, link));
+    return broken.map(([, link]) => `${page} → ${link}`);
+  });
+}
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "parley-links-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test("a missing page or heading is found", () => {
+  const folder = temporaryFolder();
+  const links = "[a](a.md#the-db_path-1) [b](b.md) [c](#nowhere) [d](..) `[e](e.md)`";
+  writeFileSync(join(folder, "a.md"), `# The \`db_path\`\n# The db_path?\n${links}`);
+  expect(brokenLinksIn(folder)).toEqual(["a.md → b.md", "a.md → #nowhere", "a.md → .."]);
+});
+
+test("the repository's links work", () => {
+  expect(brokenLinksIn(ROOT)).toEqual([]);
+});
+
+// The tarball, the Debian package and the container image hold the command's npm package.
+test.for([
+  ["the command", "copyCommandFiles", "apps/command/DESIGN.md"],
+  ["the SDK", "copySdkPages", "DESIGN.md"],
+] as const)("the package of %s has the manual, with links that work", async ([, copy, design]) => {
+  const folder = temporaryFolder();
+  (await import(join(ROOT, "scripts/release/contents.mjs")))[copy](folder);
+  const manual = globSync("docs/{reference/**/*,using/*}.md", { cwd: ROOT });
+  const wanted = ["README.md", design, ...manual];
+  expect(wanted.filter((page) => !existsSync(join(folder, page)))).toEqual([]);
+  expect(brokenLinksIn(folder)).toEqual([]);
+});
