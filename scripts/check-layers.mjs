@@ -46,7 +46,7 @@ const EXTRA_IMPORTS = {
   "packages/chat/src/service/": ["@parley/cluster"],
   "packages/chat/src/features/avatars": ["image-size/*"],
   "packages/chat/src/search/segments": ["node:zlib"],
-  "packages/client/src/grpc": ["@grpc/grpc-js", "node:*"],
+  "packages/client/src/transports/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],
   "packages/client/src/platform": ["@noble/hashes/*"],

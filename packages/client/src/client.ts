@@ -14,8 +14,10 @@ import {
   type RegisterResponse,
   type RequestOf,
 } from "@parley/protocol";
-import { type SearchFields, searchOn } from "./chat/search.ts";
-import type { ConnectionState } from "./connection/connection-machine.ts";
+import type { ConnectionState, Phase } from "./connection/connection-machine.ts";
+import { ClientCore } from "./core.ts";
+import type { TypingNews } from "./events/signals.ts";
+import type { SubscribeOptions, Subscription } from "./events/subscription.ts";
 import { refusedSend } from "./outbox/outbox.ts";
 import type {
   CancelOutcome,
@@ -27,20 +29,17 @@ import type {
 } from "./outbox/sends.ts";
 import type { OutboxPeers } from "./outbox/sharing.ts";
 import type { Clock, OutboxItem, OutboxStore, Random, Transport, Trouble } from "./ports.ts";
-import type { CallName, CallOptions, CallResult } from "./session/calls.ts";
-import { Session } from "./session/session.ts";
-import type { TypingNews } from "./session/signals.ts";
-import type { SubscribeOptions, Subscription } from "./session/subscription.ts";
+import type { CarrierOption } from "./releases/0.1.0/carrier.ts";
+import type { CallName, CallOptions, CallResult } from "./requests/calls.ts";
+import { type SearchFields, searchOn } from "./requests/search-pages.ts";
 import { TIMING } from "./timing.ts";
 import { Deferred, type Listener, Listeners } from "./waiting.ts";
 
-export interface ClientOptions {
+export interface ClientOptions extends CarrierOption {
   /** `host:port,…` of any nodes. The client learns the others from the first that answers. */
   readonly servers: string | readonly string[];
-  /** How nodes are reached. Required, unless `carrier` is given. */
+  /** How nodes are reached. Required, unless it is given under its old name. */
   readonly transport?: Transport | undefined;
-  /** The name of `transport` in 0.1.0. */
-  readonly carrier?: Transport | undefined;
   /** In memory by default: unsent messages then die with the process. */
   readonly outbox?: OutboxStore | undefined;
   /** Other clients that share the outbox, such as those of other tabs: one of them sends. */
@@ -66,8 +65,6 @@ export interface ClientOptions {
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
 }
-
-export type Phase = "idle" | "connecting" | "online" | "closed";
 
 /** What a status line shows. */
 export interface ClientState {
@@ -105,28 +102,28 @@ const closed = () => new ParleyError("CANCELLED", "the client is closed");
 
 /** A connection to a cluster. Nothing happens before `start`. */
 export class ParleyClient {
-  readonly #session: Session;
+  readonly #core: ClientCore;
   readonly #onState = new Listeners<ClientState>();
 
   constructor(options: ClientOptions) {
-    this.#session = new Session(options, () => {
+    this.#core = new ClientCore(options, () => {
       if (this.#onState.size > 0) this.#onState.emit(this.state);
     });
   }
 
   /** Opens the outbox, or rejects, and starts connecting. While offline, calls and sends wait. */
   start(): Promise<void> {
-    return this.#session.start();
+    return this.#core.start();
   }
 
   /** Shuts down. Pending calls reject with CANCELLED; unsent messages stay in the outbox. */
   close(): Promise<void> {
-    return this.#session.close();
+    return this.#core.close();
   }
 
   /** Resolves once connected. Rejects with CANCELLED on abort or close. */
   online(signal?: AbortSignal): Promise<void> {
-    if (this.#session.phase === "online") return Promise.resolve();
+    if (this.#core.phase === "online") return Promise.resolve();
     const finish = (why?: string) => {
       stopListening();
       result.settle(why === undefined ? undefined : new ParleyError("CANCELLED", why));
@@ -143,30 +140,31 @@ export class ParleyClient {
 
   /** Tests the link at once: call it when the network changed or the page became visible again. */
   probe(): void {
-    this.#session.connection.dispatch("silence");
+    this.#core.connection.dispatch("silence");
   }
 
   /** A snapshot of the connection, the sign-in and the outbox. */
   get state(): ClientState {
-    const { view, staleMs } = this.#session.cluster;
+    const { phase, address, book, cluster, connection, outbox, signIn } = this.#core;
+    const { view } = cluster;
     return {
-      phase: this.#session.phase,
-      connection: this.#session.connection.state,
-      nodeId: this.#session.nodeId,
-      address: this.#session.address,
+      phase,
+      connection: connection.state,
+      nodeId: cluster.nodeId,
+      address,
       leaderId: view?.leaderId ?? 0,
       hasQuorum: view?.hasQuorum ?? false,
-      staleMs,
-      clusterId: this.#session.clusterId,
-      nodes: this.#session.book.addresses,
+      staleMs: cluster.staleMs,
+      clusterId: cluster.id,
+      nodes: book.addresses,
       pages: (view?.nodes ?? []).map((node) => node.httpAddress).filter((one) => one !== ""),
-      signedIn: this.#session.signIn.token !== "",
-      account: this.#session.signIn.account,
-      pendingSends: this.#session.outbox.pending,
-      revision: this.#session.seenRevision,
-      clockOffsetMs: this.#session.clockOffsetMs,
-      problem: this.#session.connection.problem,
-      trouble: this.#session.connection.trouble,
+      signedIn: signIn.token !== "",
+      account: signIn.account,
+      pendingSends: outbox.pending,
+      revision: cluster.seenRevision,
+      clockOffsetMs: cluster.clockOffsetMs,
+      problem: connection.problem,
+      trouble: connection.trouble,
     };
   }
 
@@ -175,19 +173,19 @@ export class ParleyClient {
     return this.#onState.listen(listener);
   }
 
-  /** Called when the token was refused for good, or the session revoked. Unsent messages stay. */
+  /** Called when the token was refused for good, or the sign-in revoked. Unsent messages stay. */
   onSignedOut(listener: Listener<ParleyError>): () => void {
-    return this.#session.signIn.onSignedOut.listen(listener);
+    return this.#core.signIn.onSignedOut.listen(listener);
   }
 
   /** Called for every change of an unsent message, those of earlier processes too. */
   onOutbox(listener: Listener<OutboxChange>): () => void {
-    return this.#session.outbox.onChange.listen(listener);
+    return this.#core.outbox.onChange.listen(listener);
   }
 
   /** How many members have `revision` on disk, if known. Needs a subscription. */
   spread(revision: number): { readonly replicas: number; readonly nodes: number } | undefined {
-    const { positions } = this.#session.signals;
+    const { positions } = this.#core.cluster;
     if (positions.length === 0) return undefined;
     const replicas = positions.filter((position) => position.revision >= revision).length;
     return { replicas, nodes: positions.length };
@@ -195,12 +193,12 @@ export class ParleyClient {
 
   /** Called when `spread` may have changed. */
   onPositions(listener: () => void): () => void {
-    return this.#session.signals.onPositions.listen(listener);
+    return this.#core.cluster.onPositions.listen(listener);
   }
 
   /** The latest view of the cluster, once a node has sent one. */
   get cluster(): ClusterView | undefined {
-    return this.#session.cluster.view;
+    return this.#core.cluster.view;
   }
 
   /** Compare it with `PEOPLE_SINCE`. 0 = not connected yet, or an older node. See `onState`. */
@@ -210,22 +208,22 @@ export class ParleyClient {
 
   /** Sorted ids of healthy nodes that this device recently failed to reach. See `onState`. */
   get unreached(): readonly number[] {
-    return this.#session.book.unreached(this.#session.clock.monotonicMs(), TIMING.unreachedShownMs);
+    return this.#core.book.unreached(this.#core.clock.monotonicMs(), TIMING.unreachedShownMs);
   }
 
   /** Each member's last reported log position on disk, including witnesses. See `spread`. */
   get positions(): readonly NodePosition[] {
-    return this.#session.signals.positions;
+    return this.#core.cluster.positions;
   }
 
   /** The bearer token; "" = nobody is signed in. */
   get token(): string {
-    return this.#session.signIn.token;
+    return this.#core.signIn.token;
   }
 
   /** Who is signed in, once a node has confirmed it. */
   get account(): Account | undefined {
-    return this.#session.signIn.account;
+    return this.#core.signIn.account;
   }
 
   /** Creates an account and signs in to it. */
@@ -233,27 +231,27 @@ export class ParleyClient {
     fields: Partial<RegisterRequest>,
     options?: CallOptions,
   ): Promise<RegisterResponse> {
-    const response = await this.#session.calls.call("register", fields, options);
-    this.#session.signIn.use(response.token, response.revision, response.account);
+    const response = await this.#core.calls.call("register", fields, options);
+    this.#core.signIn.use(response.token, response.revision, response.account);
     return response;
   }
 
   /** Signs in with a username and a password. */
   async login(fields: Partial<LoginRequest>, options?: CallOptions): Promise<LoginResponse> {
-    const response = await this.#session.calls.call("login", fields, options);
-    this.#session.signIn.use(response.token, response.revision, response.account);
+    const response = await this.#core.calls.call("login", fields, options);
+    this.#core.signIn.use(response.token, response.revision, response.account);
     return response;
   }
 
   /** Revokes the token and forgets it. Unsent messages stay in the outbox. */
   async logout(options?: CallOptions): Promise<void> {
     await this.call("logout", {}, options);
-    if (this.token !== "") this.#session.signIn.use("");
+    if (this.token !== "") this.#core.signIn.use("");
   }
 
   /** Signs in with an existing token. */
   useToken(token: string, tokenRevision = 0): void {
-    this.#session.signIn.use(token, tokenRevision);
+    this.#core.signIn.use(token, tokenRevision);
   }
 
   /**
@@ -266,11 +264,11 @@ export class ParleyClient {
     fields: Partial<RequestOf<N>> = {},
     options?: CallOptions,
   ): Promise<CallResult<N>> {
-    if (this.#session.phase === "closed") return Promise.reject(closed());
-    if (this.#session.signIn.token === "" && OPERATIONS[name].auth === "account") {
+    if (this.#core.phase === "closed") return Promise.reject(closed());
+    if (this.#core.signIn.token === "" && OPERATIONS[name].auth === "account") {
       return Promise.reject(new ParleyError("UNAUTHENTICATED", "not signed in"));
     }
-    return this.#session.calls.call(name, fields, options);
+    return this.#core.calls.call(name, fields, options);
   }
 
   /**
@@ -292,63 +290,63 @@ export class ParleyClient {
 
   /** Like `send`, for applications that show a message before it is committed. */
   enqueue(roomId: number, body: string, options?: SendOptions): QueuedSend {
-    if (this.#session.phase === "closed") return refusedSend("", closed());
-    this.#session.signals.typedAtMs.delete(roomId);
-    return this.#session.outbox.enqueue(roomId, body, options);
+    if (this.#core.phase === "closed") return refusedSend("", closed());
+    this.#core.signals.typedAtMs.delete(roomId);
+    return this.#core.outbox.enqueue(roomId, body, options);
   }
 
   /** Call on every key press. Other members are told every few seconds, on a best-effort basis. */
   typing(roomId: number): void {
-    if (this.#session.phase === "online") this.#session.signals.typed(roomId);
+    if (this.#core.phase === "online") this.#core.signals.typed(roomId);
   }
 
   /** Called when someone types, or stops by sending. Needs a subscription. See `Typists`. */
   onTyping(listener: Listener<TypingNews>): () => void {
-    return this.#session.signals.onTyping.listen(listener);
+    return this.#core.signals.onTyping.listen(listener);
   }
 
   /** Called when others read further in small rooms. Needs a subscription. See `RoomReaders`. */
   onReadReceipts(listener: Listener<ReadReceipts>): () => void {
-    return this.#session.signals.onReadReceipts.listen(listener);
+    return this.#core.signals.onReadReceipts.listen(listener);
   }
 
   /** Replaces the accounts whose presence is reported. The first 200 count. See `Presences`. */
   watch(accountIds: readonly number[]): void {
-    this.#session.signals.watch(accountIds);
+    this.#core.signals.watch(accountIds);
   }
 
   /** Called when watched accounts come or go, and with all of them after a reconnect. */
   onPresence(listener: Listener<PresenceNews>): () => void {
-    return this.#session.signals.onPresence.listen(listener);
+    return this.#core.signals.onPresence.listen(listener);
   }
 
   /** Uncommitted messages in the order of writing, including failed ones. */
   outbox(): readonly OutboxItem[] {
-    return [...this.#session.outbox.entries.values()].map(({ item }) => item);
+    return [...this.#core.outbox.entries.values()].map(({ item }) => item);
   }
 
   /** Why a waiting message was last refused, such as DISK_FULL. `onState` reports changes. */
   whyUnsent(clientMessageId: string): ParleyError | undefined {
-    return this.#session.outbox.entries.get(clientMessageId)?.refusal;
+    return this.#core.outbox.entries.get(clientMessageId)?.refusal;
   }
 
   /** Cancels a message. If already transmitted, it stays in the outbox until it is deleted. */
   cancelSend(clientMessageId: string): CancelOutcome {
-    return this.#session.outbox.cancellations.cancel(clientMessageId);
+    return this.#core.outbox.cancellations.cancel(clientMessageId);
   }
 
   /** Forgets a failed message, or one that could not be deleted. */
   dismissFailed(clientMessageId: string): boolean {
-    return this.#session.outbox.dismiss(clientMessageId);
+    return this.#core.outbox.dismiss(clientMessageId);
   }
 
   /** Retries a failed send or deletion. Resolves with whether there was one. */
   retryFailed(clientMessageId: string): Promise<boolean> {
-    return this.#session.outbox.retry(clientMessageId);
+    return this.#core.outbox.retry(clientMessageId);
   }
 
   /** Opens the client's one subscription. It survives reconnects and failovers (P5). */
   subscribe(options: SubscribeOptions = {}): Subscription {
-    return this.#session.subscribing.open(options);
+    return this.#core.subscribing.open(options);
   }
 }

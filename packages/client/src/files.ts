@@ -1,9 +1,9 @@
 // Attachments are transferred in chunks, so a transfer resumes on another node after a failover.
 import { type Attachment, LIMITS, ParleyError } from "@parley/protocol";
-import { fileNameOf } from "./chat/file-name.ts";
 import type { ParleyClient } from "./client.ts";
 import { platformSha256 } from "./platform.ts";
 import type { OutboxFile } from "./ports.ts";
+import { fileNameOf } from "./text/file-name.ts";
 import { TIMING } from "./timing.ts";
 
 export { withoutCameraData } from "@parley/protocol/picture-metadata";

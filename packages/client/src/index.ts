@@ -30,57 +30,46 @@ export {
   type ThreadSummary,
   visibleOnly,
 } from "@parley/protocol";
-export { bannedFrom } from "./chat/banned.ts";
-export * from "./chat/completion.ts";
-export * from "./chat/emoji-names.ts";
-export { fileNameOf } from "./chat/file-name.ts";
-export * from "./chat/lines.ts";
-export * from "./chat/links.ts";
-export { searchLocalDays } from "./chat/local-days.ts";
-export { isToldOf, type Noticed, type Notify } from "./chat/notify.ts";
-export { type SearchFields, type SnippetPart, snippetOf } from "./chat/search.ts";
-export { type TypedStatus, typedStatus } from "./chat/typed-status.ts";
-export { type ClientOptions, type ClientState, ParleyClient, type Phase } from "./client.ts";
+export { type ClientOptions, type ClientState, ParleyClient } from "./client.ts";
 export { parseSeeds } from "./connection/address-book.ts";
-export type { ConnectionState } from "./connection/connection-machine.ts";
+export type { ConnectionState, Phase } from "./connection/connection-machine.ts";
+export type { TypingNews } from "./events/signals.ts";
+export {
+  type SubscribeOptions,
+  Subscription,
+  type SubscriptionItem,
+} from "./events/subscription.ts";
+export * from "./features/index.ts";
 export { MemoryOutbox } from "./outbox/memory-outbox.ts";
 export type * from "./outbox/sends.ts";
 export type { OutboxNews, OutboxPeerEvents, OutboxPeers } from "./outbox/sharing.ts";
 export { platformClock, platformRandom } from "./platform.ts";
 export type * from "./ports.ts";
-export type { CallName, CallOptions, CallResult } from "./session/calls.ts";
-export type { TypingNews } from "./session/signals.ts";
-export {
-  type SubscribeOptions,
-  Subscription,
-  type SubscriptionItem,
-} from "./session/subscription.ts";
-export { QUORUM_PATIENCE_MS } from "./timing.ts";
+export type { Carrier, CarrierEvents, CarrierLink } from "./releases/0.1.0/carrier.ts";
+export type { CallName, CallOptions, CallResult } from "./requests/calls.ts";
+export type { SearchFields } from "./requests/search-pages.ts";
 export {
   afterEvent,
   type CacheContents,
   type CachedRoom,
   type ChatCacheStore,
-  followedThread,
-  mayNotWrite,
-  mentionsAccount,
   newCachedRoom,
-  othersIn,
-  roomOf,
-  statusOf,
-  unreadOf,
   withAccount,
-} from "./views/chat-cache.ts";
+} from "./sync/chat-cache.ts";
 export {
   ChatSync,
   type ChatSyncOptions,
   type HistoryResult,
   type RoomList,
-} from "./views/chat-sync.ts";
+} from "./sync/chat-sync.ts";
+export * from "./text/completion.ts";
+export * from "./text/emoji-names.ts";
+export { fileNameOf } from "./text/file-name.ts";
+export * from "./text/lines.ts";
+export * from "./text/links.ts";
+export { QUORUM_PATIENCE_MS } from "./timing.ts";
 export { COMMITTED_KEPT_MAX, Deliveries, type Delivery } from "./views/deliveries.ts";
+export type { EventFeed } from "./views/event-feed.ts";
 export { type Health, HealthMonitor } from "./views/health.ts";
-export { BlockedAccounts, SavedMessages } from "./views/id-sets.ts";
 export { type Observable, ObservableValue, View } from "./views/observable.ts";
-export { type Presence, Presences } from "./views/presences.ts";
-export { type Reader, RoomReaders } from "./views/room-readers.ts";
-export { type RoomTypist, Typists, typingText } from "./views/typists.ts";
+export { othersIn, roomOf } from "./views/rooms.ts";

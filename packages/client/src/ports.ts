@@ -115,12 +115,3 @@ export interface OutboxStore {
   remove(clientMessageId: string): void;
   close(): Promise<void>;
 }
-
-/** The name of `Transport` in 0.1.0. */
-export type Carrier = Transport;
-
-/** The name of `TransportEvents` in 0.1.0. */
-export type CarrierEvents = TransportEvents;
-
-/** The name of `TransportLink` in 0.1.0. */
-export type CarrierLink = TransportLink;

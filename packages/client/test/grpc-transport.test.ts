@@ -8,9 +8,9 @@ import * as grpc from "@grpc/grpc-js";
 import { LIMITS, messageOf, ServerFrame } from "@parley/protocol";
 import { ChatService } from "@parley/protocol/services";
 import { afterEach, expect, test, vi } from "vitest";
-import { closeClient, grpcTransport } from "../src/grpc-transport.ts";
 import { ParleyClient } from "../src/index.ts";
 import type { LinkEnd } from "../src/ports.ts";
+import { closeClient, grpcTransport } from "../src/transports/grpc.ts";
 import { ALICE, messageAt } from "./virtual-world.ts";
 
 type SessionCall = grpc.ServerDuplexStream<Uint8Array, Uint8Array>;

@@ -2,18 +2,18 @@
 // together, so the rows are loaded again.
 import type { Account, Event, Message } from "@parley/protocol";
 import { type DBSchema, deleteDB, type IDBPDatabase, type IDBPTransaction, openDB } from "idb";
+import { COMPLETE, completed } from "../releases/0.1.0/partial-cache.ts";
 import {
   afterEvent,
   type CacheContents,
   type CachedRoom,
   type ChatCacheStore,
-  completed,
   type EventBatch,
   type HistoryPage,
-  roomOf,
   withAccount,
-} from "../views/chat-cache.ts";
-import { rangeAt, withRange } from "../views/seq-ranges.ts";
+} from "../sync/chat-cache.ts";
+import { rangeAt, withRange } from "../sync/seq-ranges.ts";
+import { roomOf } from "../views/rooms.ts";
 import { atomically, guarded } from "./storage-error.ts";
 
 interface CacheSchema extends DBSchema {
@@ -29,8 +29,6 @@ type Change = IDBPTransaction<CacheSchema, ("rooms" | "messages" | "cursor")[], 
 export const CACHE_BYTES_MAX = 50 * 1024 * 1024;
 const STORES = ["rooms", "messages", "cursor"] as const;
 const CURSOR = "cursor";
-/** A copy of the cursor, which falls behind when an older page writes. */
-const COMPLETE = "complete";
 /** Raising it empties the cache. Optional fields are no reason; see `complete`. */
 const SCHEMA_VERSION = 4;
 const MESSAGE_OVERHEAD_BYTES = 300;

@@ -22,6 +22,9 @@ export const STATES = [
 ] as const;
 export type ConnectionState = (typeof STATES)[number];
 
+/** What the states come to for an application. */
+export type Phase = "idle" | "connecting" | "online" | "closed";
+
 export const EVENTS = [
   "start",
   /** The chosen candidate's time has come. */

@@ -1,21 +1,74 @@
-// Drives the connection machine: turns frames and timeouts into its events, and runs its effects.
-import type { ClusterView, ParleyError, ServerFrame, Welcome } from "@parley/protocol";
-import type { LinkEnd, Trouble } from "../ports.ts";
-import { Part } from "../session/part.ts";
-import { NODE_FAULTS } from "../session/retry.ts";
+// Keeps a link to some node. It turns frames and timeouts into the events of the connection
+// machine, runs the machine's effects, and tells its listener what the layers above must know.
+import {
+  type ClusterView,
+  type ParleyError,
+  PROTOCOL_VERSION,
+  type ServerFrame,
+  type Welcome,
+} from "@parley/protocol";
+import type { Clock, LinkEnd, Random, Transport, Trouble } from "../ports.ts";
+import { NODE_FAULTS } from "../retry.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm } from "../waiting.ts";
+import type { AddressBook } from "./address-book.ts";
 import {
   type ConnectionEffect,
   type ConnectionEvent,
   type ConnectionState,
   transition,
 } from "./connection-machine.ts";
-import { Link } from "./link.ts";
+import { Hedging } from "./hedging.ts";
+import { Link, type LinkListener } from "./link.ts";
+import type { SignIn } from "./sign-in.ts";
+
+/** What a hello needs to know of a subscription to resume it. */
+interface Resumable {
+  readonly clusterId: string;
+  readonly received: number | undefined;
+  readonly maxCatchUpEvents: number;
+}
+
+/** The layers above a connection: what they ask of a node, and what they are told. */
+export interface ConnectionListener {
+  /** The cluster that the client belongs to; "" = not known yet. */
+  readonly clusterId: string;
+  /** The subscription, if a node should be serving it now. */
+  readonly subscription: Resumable | undefined;
+  /** The primary link answered a hello, or a welcomed hedge became the primary. */
+  onWelcome(link: Link, welcome: Welcome): void;
+  /** The primary's node has sent its view of the cluster. */
+  onCluster(view: ClusterView): void;
+  /** Follows every `onWelcome`, and the view that came with it. */
+  onOnline(link: Link): void;
+  onOffline(): void;
+  /** A frame of a welcomed link, which is the primary or the hedge. */
+  onFrame(link: Link, frame: ServerFrame, isPrimary: boolean): void;
+  /** A hedge is ready to race the primary for the oldest requests. */
+  onHedge(link: Link): void;
+  /** The node can't resume the subscription, because it has not reached its cursor. */
+  onBehind(address: string): void;
+  /** The node is unreachable, or no better than the one in use. */
+  onUnfit(address: string): void;
+  /** `state` has changed. */
+  changed(): void;
+}
+
+interface Needs {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly transport: Transport;
+  readonly book: AddressBook;
+  readonly signIn: SignIn;
+}
 
 const ONLINE: ReadonlySet<ConnectionState> = new Set(["online", "probing", "hedging", "racing"]);
 
-export class Connection extends Part {
+export class Connection implements LinkListener {
+  readonly hedging: Hedging;
+  readonly #needs: Needs;
+  readonly #listener: ConnectionListener;
+  readonly #preferLeader: boolean;
   state: ConnectionState = "idle";
   /** The primary link. */
   link: Link | undefined;
@@ -25,9 +78,9 @@ export class Connection extends Part {
   #candidate = "";
   /** The primary's address. It outlives the link, to be penalised and avoided. */
   #address: string | undefined;
-  readonly #stateAlarm = new Alarm(this.clock);
-  readonly #livenessAlarm = new Alarm(this.clock);
-  readonly #helloAlarm = new Alarm(this.clock);
+  readonly #stateAlarm: Alarm;
+  readonly #livenessAlarm: Alarm;
+  readonly #helloAlarm: Alarm;
   #retryAfterMs = 0;
   #nonce = 0;
   readonly #events: ConnectionEvent[] = [];
@@ -35,7 +88,7 @@ export class Connection extends Part {
 
   readonly #effects: Readonly<Record<ConnectionEffect, () => void>> = {
     choose: () => this.#choose(),
-    dial: () => this.#use(new Link(this.session, this.#candidate, true)),
+    dial: () => this.#use(this.dial(this.#candidate, true)),
     "arm-dial": () => this.#arm(this.dialMs(this.#address)),
     "arm-greet": () => this.#arm(this.dialMs(this.#address)),
     "arm-probe": () => this.#arm(TIMING.probeMs),
@@ -48,22 +101,36 @@ export class Connection extends Part {
     penalise: () => {
       if (this.#address === undefined) return;
       this.backOff(this.#address);
-      this.session.onUnfit(this.#address);
+      this.unfit(this.#address);
     },
-    "dial-hedge": () => this.session.hedging.dial(this.#address ?? ""),
-    "close-hedge": () => this.session.hedging.release()?.close(),
-    "offer-hedge": () => this.session.hedging.offer(),
-    promote: () => this.#use(this.session.hedging.release()),
+    "dial-hedge": () => this.hedging.dial(this.#address ?? ""),
+    "close-hedge": () => this.hedging.release()?.close(),
+    "offer-hedge": () => {
+      // A hedge that was greeted with another sign-in would take the requests for someone else's.
+      const { link } = this.hedging;
+      if (link?.token === this.#needs.signIn.token) this.#listener.onHedge(link);
+    },
+    promote: () => this.#use(this.hedging.release()),
     "notify-online": () => this.#nowOnline(),
     "notify-offline": () => {
       this.#stopWatching();
-      this.session.onOffline();
+      this.#listener.onOffline();
     },
     "notify-closed": () => {
       this.#stopWatching();
-      this.session.hedging.dropGoal();
+      this.hedging.dropGoal();
     },
   };
+
+  constructor(needs: Needs, listener: ConnectionListener, preferLeader = false) {
+    this.#needs = needs;
+    this.#listener = listener;
+    this.#preferLeader = preferLeader;
+    this.#stateAlarm = new Alarm(needs.clock);
+    this.#livenessAlarm = new Alarm(needs.clock);
+    this.#helloAlarm = new Alarm(needs.clock);
+    this.hedging = new Hedging(needs, this);
+  }
 
   /** Events raised by an effect wait until the transition's other effects have run. */
   dispatch(event: ConnectionEvent): void {
@@ -80,13 +147,20 @@ export class Connection extends Part {
     } finally {
       this.#dispatching = false;
     }
-    if (this.state !== before) this.session.changed();
+    if (this.state !== before) this.#listener.changed();
+  }
+
+  /** Opens a link and queues its hello. A hedge asks for no events until it is the primary. */
+  dial(address: string, subscribe: boolean): Link {
+    const link = new Link(address, this.#needs.transport, this.#needs.clock, this);
+    this.#greet(link, subscribe);
+    return link;
   }
 
   /** Sends another hello, because the token or the subscription changed. */
   greetAgain(): void {
     if (this.link?.welcome === undefined) return;
-    this.link.greet(true);
+    this.#greet(this.link, true);
     this.#helloAlarm.setIfIdle(2 * TIMING.dialMs, () => {
       if (this.link?.settled === false) this.broken("the node didn't answer the hello");
     });
@@ -104,28 +178,46 @@ export class Connection extends Part {
     if (link === this.link && NODE_FAULTS.has(reason)) this.broken(reason);
   }
 
+  /** A request that was sent with `token` failed with UNAUTHENTICATED. */
+  tokenRefused(link: Link, token: string): void {
+    const { signIn } = this.#needs;
+    if (!signIn.isEndedBy(link, token)) return;
+    signIn.refused(token);
+    this.greetAgain();
+  }
+
+  /** The node is unreachable, or no better than the one in use. */
+  unfit(address: string): void {
+    this.#listener.onUnfit(address);
+  }
+
   /** The node will be dialled later than others, and no sooner than it asked for. */
   backOff(address: string): void {
-    this.session.book.failed(address, this.clock.monotonicMs(), this.#retryAfterMs);
+    this.#needs.book.failed(address, this.#needs.clock.monotonicMs(), this.#retryAfterMs);
     this.#retryAfterMs = 0;
   }
 
+  /** How long the node may take to open a link. It grows with the node's failures. */
   dialMs(address = ""): number {
-    const growth = Math.min(TIMING.dialGrowthMax, 1 + this.session.book.failures(address) / 2);
+    const growth = Math.min(TIMING.dialGrowthMax, 1 + this.#needs.book.failures(address) / 2);
     return TIMING.dialMs * growth;
+  }
+
+  onOpen(link: Link): void {
+    if (link === this.link) this.dispatch("opened");
   }
 
   onFrame(link: Link, frame: ServerFrame): void {
     const isProbing = this.#stateAlarm.isSet && ONLINE.has(this.state);
     if (isProbing && link === this.link) this.dispatch("heard");
     if (frame.welcome !== undefined) this.#onWelcome(link, frame.welcome);
-    if (link.isOpen && link.welcome) this.session.onFrame(link, frame, link === this.link);
+    if (link.isOpen && link.welcome) this.#listener.onFrame(link, frame, link === this.link);
     if (!link.isOpen) return;
     this.#onCluster(link, frame.cluster);
     if (frame.goAway === undefined) return;
     const { reason, retryAfterMs } = frame.goAway;
     this.#retryAfterMs = retryAfterMs;
-    if (link === this.link && reason === "BEHIND") this.session.subscribing.behind(link.address);
+    if (link === this.link && reason === "BEHIND") this.#listener.onBehind(link.address);
     this.onEnd(link, reason === "UNAUTHENTICATED" ? "unauthenticated" : "closed", reason);
   }
 
@@ -134,19 +226,31 @@ export class Connection extends Part {
     this.#fail(link, end, `${link.address}: ${end}${detail === "" ? "" : `, ${detail}`}`);
   }
 
+  #greet(link: Link, subscribe: boolean): void {
+    const subscription = subscribe ? this.#listener.subscription : undefined;
+    link.greet({
+      protocolVersion: PROTOCOL_VERSION,
+      token: this.#needs.signIn.token,
+      clusterId: subscription?.clusterId ?? this.#listener.clusterId,
+      subscribe: subscription !== undefined,
+      afterRevision: subscription?.received ?? 0,
+      maxCatchUpEvents: subscription?.maxCatchUpEvents ?? 0,
+    });
+  }
+
   #fail(link: Link, kind: Trouble["kind"], problem: string): void {
-    const { signIn, hedging } = this.session;
+    const { hedging } = this;
     this.problem = problem;
     this.trouble = { kind, address: link.address };
-    if (kind === "unauthenticated") signIn.refused(link.token);
+    if (kind === "unauthenticated") this.#needs.signIn.refused(link.token);
     if (link === hedging.link) hedging.failed(link);
     else this.dispatch(kind === "unauthenticated" || kind === "behind" ? "auth-rejected" : "lost");
   }
 
   #choose(): void {
-    const { book, options } = this.session;
-    const wishes = { avoid: this.#address, preferLeader: options.preferLeader ?? false };
-    const candidate = book.choose(this.clock.monotonicMs(), wishes);
+    const { book, clock } = this.#needs;
+    const wishes = { avoid: this.#address, preferLeader: this.#preferLeader };
+    const candidate = book.choose(clock.monotonicMs(), wishes);
     if (candidate === undefined) return;
     this.#candidate = candidate.address;
     if (candidate.waitMs === 0) this.dispatch("due");
@@ -164,13 +268,14 @@ export class Connection extends Part {
   }
 
   #onWelcome(link: Link, welcome: Welcome): void {
-    const { book, hedging, signIn } = this.session;
+    const { book, clock, signIn } = this.#needs;
+    const { hedging } = this;
     const isFirstWelcome = link.welcome === undefined;
     link.hellosUnanswered = Math.max(0, link.hellosUnanswered - 1);
     if (link === this.link && link.hellosUnanswered === 0) this.#helloAlarm.cancel();
     // The sign-in has changed. The hedge gets no requests until it knows whose they are.
     if (link === hedging.link && link.token !== signIn.token) {
-      link.greet(false);
+      this.#greet(link, false);
       return;
     }
     link.welcome = welcome;
@@ -180,42 +285,43 @@ export class Connection extends Part {
       this.#fail(link, "behind", "the node hasn't seen this sign-in yet");
       return;
     }
-    book.succeeded(link.address, welcome, this.clock.monotonicMs());
+    book.succeeded(link.address, welcome, clock.monotonicMs());
     if (link === hedging.link) hedging.judge(link, welcome);
     else if (isFirstWelcome) this.dispatch("welcome");
     else {
-      this.session.onWelcome(link, welcome);
+      this.#listener.onWelcome(link, welcome);
       this.#onCluster(link, welcome.cluster);
-      if (link === this.link) this.session.onOnline(link);
+      if (link === this.link) this.#listener.onOnline(link);
     }
   }
 
   #onCluster(link: Link, view: ClusterView | undefined): void {
     if (view === undefined) return;
     if (link.welcome !== undefined) link.welcome = { ...link.welcome, cluster: view };
-    this.session.book.quorum(link.address, view.hasQuorum);
-    const grew = this.session.book.learn(view);
-    if (link === this.link) this.session.cluster.update(view);
+    this.#needs.book.quorum(link.address, view.hasQuorum);
+    const grew = this.#needs.book.learn(view);
+    if (link === this.link) this.#listener.onCluster(view);
     if (grew) this.dispatch("addresses-changed");
   }
 
   #nowOnline(): void {
-    const { link, session } = this;
+    const { link } = this;
     if (link?.welcome === undefined) return;
     // The parts will set their goals again if this node does not suit them.
-    session.hedging.dropGoal();
-    session.onWelcome(link, link.welcome);
+    this.hedging.dropGoal();
+    this.#listener.onWelcome(link, link.welcome);
     this.#onCluster(link, link.welcome.cluster);
-    const subscribes = session.subscribing.wanted !== undefined;
-    if (subscribes !== link.subscribed || session.signIn.token !== link.token) this.greetAgain();
-    session.onOnline(link);
+    const subscribes = this.#listener.subscription !== undefined;
+    if (subscribes !== link.subscribed || this.#needs.signIn.token !== link.token)
+      this.greetAgain();
+    this.#listener.onOnline(link);
     this.#watch();
   }
 
   /** Pings a quiet link, and reports a silent one. */
   #watch(): void {
     if (this.link === undefined || !ONLINE.has(this.state)) return;
-    const quietMs = this.clock.monotonicMs() - this.link.heardAtMs;
+    const quietMs = this.#needs.clock.monotonicMs() - this.link.heardAtMs;
     let nextMs: number = TIMING.pingAfterMs;
     if (quietMs >= TIMING.silenceMs) this.dispatch("silence");
     else if (quietMs >= TIMING.pingAfterMs) {

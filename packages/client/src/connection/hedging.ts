@@ -1,26 +1,49 @@
 // The hedge: a second link beside the primary. It is dialled when the primary is slow, or to find a
 // node that meets a goal. Nodes are tried one by one, and then the search pauses.
 import type { Welcome } from "@parley/protocol";
-import { Part } from "../session/part.ts";
+import type { Clock, Random } from "../ports.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm } from "../waiting.ts";
-import { Link } from "./link.ts";
+import type { AddressBook } from "./address-book.ts";
+import type { Connection } from "./connection.ts";
+import type { Link } from "./link.ts";
+
+interface Needs {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly book: Pick<AddressBook, "choose" | "failed" | "quorum">;
+}
+
+/** The connection whose primary link the hedge competes with. */
+type Hedged = Pick<
+  Connection,
+  "state" | "link" | "dispatch" | "dial" | "dialMs" | "backOff" | "unfit"
+>;
 
 interface Goal {
   readonly kind: "quorum" | "revision" | "leader";
   readonly accepts: (welcome: Welcome) => boolean;
 }
 
-export class Hedging extends Part {
+export class Hedging {
+  readonly #needs: Needs;
+  readonly #connection: Hedged;
   link: Link | undefined;
   /** Without a goal, any node that answers before the primary will do. */
   #goal: Goal | undefined;
   readonly #tried = new Set<string>();
-  readonly #dialAlarm = new Alarm(this.clock);
-  readonly #searchAlarm = new Alarm(this.clock);
+  readonly #dialAlarm: Alarm;
+  readonly #searchAlarm: Alarm;
   /** Until this time, slowness alone does not start a hedge. */
   #notBeforeMs = 0;
   #pauseMs: number = TIMING.hedgePauseMsMin;
+
+  constructor(needs: Needs, connection: Hedged) {
+    this.#needs = needs;
+    this.#connection = connection;
+    this.#dialAlarm = new Alarm(needs.clock);
+    this.#searchAlarm = new Alarm(needs.clock);
+  }
 
   /** Looks for a better node while the session continues. Any other goal outranks `leader`. */
   seek(kind: Goal["kind"], accepts: Goal["accepts"]): void {
@@ -28,13 +51,13 @@ export class Hedging extends Part {
     this.dropGoal();
     this.#goal = { kind, accepts };
     if (this.link?.welcome !== undefined) this.judge(this.link, this.link.welcome);
-    else this.session.connection.dispatch("unanswered");
+    else this.#connection.dispatch("unanswered");
   }
 
   unseek(kind: Goal["kind"]): void {
     if (this.#goal?.kind !== kind) return;
     this.dropGoal();
-    if (this.session.connection.state === "hedging") this.session.connection.dispatch("settled");
+    if (this.#connection.state === "hedging") this.#connection.dispatch("settled");
   }
 
   dropGoal(): void {
@@ -45,9 +68,9 @@ export class Hedging extends Part {
 
   /** A request has been unanswered for too long. */
   overdue(): void {
-    const sinceMs = this.clock.monotonicMs() - this.#notBeforeMs;
+    const sinceMs = this.#needs.clock.monotonicMs() - this.#notBeforeMs;
     if (sinceMs > TIMING.hedgeForgetMs) this.#pauseMs = TIMING.hedgePauseMsMin;
-    if (sinceMs >= 0) this.session.connection.dispatch("unanswered");
+    if (sinceMs >= 0) this.#connection.dispatch("unanswered");
   }
 
   /** The primary answered after all. A hedge that was dialled for a goal stays. */
@@ -57,63 +80,57 @@ export class Hedging extends Part {
       this.#tried.add(this.link.address);
       this.#pause();
     }
-    this.session.connection.dispatch("settled");
+    this.#connection.dispatch("settled");
   }
 
   /** The hedge answered first. */
   won(): void {
-    const primary = this.session.connection.link;
-    const nowMs = this.clock.monotonicMs();
+    const primary = this.#connection.link;
+    const nowMs = this.#needs.clock.monotonicMs();
     // A node that sends nothing at all is worse than slow.
     if (primary !== undefined && nowMs - primary.heardAtMs >= TIMING.unansweredMs) {
-      this.session.book.failed(primary.address, nowMs);
+      this.#needs.book.failed(primary.address, nowMs);
     }
     this.#tried.clear();
     this.#pauseMs = TIMING.hedgePauseMsMin;
-    this.session.connection.dispatch("hedge-won");
+    this.#connection.dispatch("hedge-won");
   }
 
   dial(primary: string): void {
-    const { book, connection } = this.session;
+    const { book, clock } = this.#needs;
     const except = new Set([primary, ...this.#tried]);
-    const candidate = book.choose(this.clock.monotonicMs(), { avoid: primary, except });
+    const candidate = book.choose(clock.monotonicMs(), { avoid: primary, except });
     if (candidate === undefined) {
       if (this.#goal === undefined) this.#tried.clear();
       this.#pause();
-      connection.dispatch("hedge-lost");
+      this.#connection.dispatch("hedge-lost");
     } else if (candidate.waitMs > 0) {
       // It has just failed. The next search will try it again.
       this.#ruleOut(candidate.address);
       this.dial(primary);
     } else {
-      const link = new Link(this.session, candidate.address, false);
+      const link = this.#connection.dial(candidate.address, false);
       this.link = link;
-      this.#dialAlarm.set(2 * connection.dialMs(link.address), () => this.failed(link));
+      this.#dialAlarm.set(2 * this.#connection.dialMs(link.address), () => this.failed(link));
     }
   }
 
   /** A welcomed hedge races the primary, replaces it, or makes room for the next candidate. */
   judge(link: Link, welcome: Welcome): void {
-    const { book, connection } = this.session;
     this.#dialAlarm.cancel();
-    if (this.#goal === undefined) connection.dispatch("hedge-welcome");
+    if (this.#goal === undefined) this.#connection.dispatch("hedge-welcome");
     else if (this.#goal.accepts(welcome)) {
       this.dropGoal();
-      connection.dispatch("hedge-welcome");
-      connection.dispatch("hedge-won");
+      this.#connection.dispatch("hedge-welcome");
+      this.#connection.dispatch("hedge-won");
     } else {
-      book.quorum(link.address, welcome.cluster?.hasQuorum ?? false);
+      this.#needs.book.quorum(link.address, welcome.cluster?.hasQuorum ?? false);
       this.#tryNext(link);
     }
   }
 
-  /** A hedge that was greeted with another sign-in would take the requests for someone else's. */
-  offer(): void {
-    if (this.link?.token === this.session.signIn.token) this.session.exchange.offer(this.link);
-  }
-
   failed(link: Link): void {
-    this.session.connection.backOff(link.address);
+    this.#connection.backOff(link.address);
     this.#tryNext(link);
   }
 
@@ -127,23 +144,23 @@ export class Hedging extends Part {
 
   #tryNext({ address }: Link): void {
     this.#ruleOut(address);
-    this.session.connection.dispatch("hedge-lost");
-    this.session.connection.dispatch("unanswered");
+    this.#connection.dispatch("hedge-lost");
+    this.#connection.dispatch("unanswered");
   }
 
   #ruleOut(address: string): void {
     this.#tried.add(address);
-    this.session.onUnfit(address);
+    this.#connection.unfit(address);
   }
 
   #pause(): void {
-    const { random, connection } = this.session;
-    this.#notBeforeMs = this.clock.monotonicMs() + this.#pauseMs / 2 + random.int(this.#pauseMs);
+    const { clock, random } = this.#needs;
+    this.#notBeforeMs = clock.monotonicMs() + this.#pauseMs / 2 + random.int(this.#pauseMs);
     this.#pauseMs = Math.min(TIMING.hedgePauseMsMax, this.#pauseMs * 2);
     if (this.#goal === undefined || this.#searchAlarm.isSet) return;
     this.#searchAlarm.set(TIMING.seekPauseMs / 2 + random.int(TIMING.seekPauseMs), () => {
       this.#tried.clear();
-      connection.dispatch("unanswered");
+      this.#connection.dispatch("unanswered");
     });
   }
 }

@@ -1,19 +1,26 @@
 import {
   ClientFrame,
+  type Hello,
   LIMITS,
   messageOf,
   ParleyError,
-  PROTOCOL_VERSION,
   ServerFrame,
   type Welcome,
 } from "@parley/protocol";
-import type { TransportLink } from "../ports.ts";
-import { Part } from "../session/part.ts";
-import type { Session } from "../session/session.ts";
+import type { Clock, LinkEnd, Transport, TransportLink } from "../ports.ts";
 
-/** One stream to one node. It dials at once, and reports to the connection until it is closed. */
-export class Link extends Part {
+/** Whom a link reports to, until it is closed. */
+export interface LinkListener {
+  onOpen(link: Link): void;
+  onFrame(link: Link, frame: ServerFrame): void;
+  onEnd(link: Link, end: LinkEnd, detail: string): void;
+}
+
+/** One session: a stream of frames to one node. It dials at once, and is never dialled again. */
+export class Link {
   readonly address: string;
+  readonly #clock: Clock;
+  readonly #listener: LinkListener;
   readonly #stream: TransportLink;
   isOpen = true;
   /** The latest welcome, with the latest view of the cluster. */
@@ -22,20 +29,18 @@ export class Link extends Part {
   /** What the latest hello asked for. */
   token = "";
   subscribed = false;
-  heardAtMs = this.clock.monotonicMs();
+  heardAtMs: number;
 
-  constructor(session: Session, address: string, subscribe: boolean) {
-    super(session);
-    const { connection, transport } = session;
+  constructor(address: string, transport: Transport, clock: Clock, listener: LinkListener) {
     this.address = address;
+    this.#clock = clock;
+    this.#listener = listener;
+    this.heardAtMs = clock.monotonicMs();
     this.#stream = transport.dial(address, {
-      onOpen: () => {
-        if (this === connection.link) connection.dispatch("opened");
-      },
+      onOpen: () => listener.onOpen(this),
       onFrame: (bytes) => this.#receive(bytes),
-      onEnd: (end, detail) => connection.onEnd(this, end, detail),
+      onEnd: (end, detail) => listener.onEnd(this, end, detail),
     });
-    this.greet(subscribe);
   }
 
   /** Every hello has been answered, so requests may go out and events count. */
@@ -47,19 +52,10 @@ export class Link extends Part {
     return this.welcome?.cluster?.hasQuorum !== false;
   }
 
-  greet(subscribe: boolean): void {
-    const subscription = subscribe ? this.session.subscribing.wanted : undefined;
-    this.token = this.session.signIn.token;
-    this.subscribed = subscription !== undefined;
+  greet(hello: Hello): void {
+    this.token = hello.token;
+    this.subscribed = hello.subscribe;
     this.hellosUnanswered += 1;
-    const hello = {
-      protocolVersion: PROTOCOL_VERSION,
-      token: this.token,
-      clusterId: subscription?.clusterId ?? this.session.clusterId,
-      subscribe: this.subscribed,
-      afterRevision: subscription?.received ?? 0,
-      maxCatchUpEvents: subscription?.maxCatchUpEvents ?? 0,
-    };
     this.post({ hello });
   }
 
@@ -84,10 +80,10 @@ export class Link extends Part {
       frame = ServerFrame.decode(bytes);
     } catch (cause) {
       const detail = `the response is not Parley's protocol (${ParleyError.from(cause).message})`;
-      this.session.connection.onEnd(this, "malformed", detail);
+      this.#listener.onEnd(this, "malformed", detail);
       return;
     }
-    this.heardAtMs = this.clock.monotonicMs();
-    this.session.connection.onFrame(this, frame);
+    this.heardAtMs = this.#clock.monotonicMs();
+    this.#listener.onFrame(this, frame);
   }
 }

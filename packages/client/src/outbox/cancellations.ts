@@ -1,22 +1,38 @@
 // Cancelling a message. If a node may already have it, it is deleted once it is committed, if need
 // be by a later process or another tab.
 import { ParleyError } from "@parley/protocol";
-import { Part } from "../session/part.ts";
-import { isTransient, retryDelayMs } from "../session/retry.ts";
+import type { Clock, Random } from "../ports.ts";
+import type { Calls } from "../requests/calls.ts";
+import { isTransient, retryDelayMs } from "../retry.ts";
 import { Alarm } from "../waiting.ts";
 import type { Entry } from "./entry.ts";
+import type { Outbox } from "./outbox.ts";
 import type { CancelOutcome } from "./sends.ts";
+
+export interface CancellationNeeds {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly calls: Pick<Calls, "call" | "requestIds">;
+}
 
 /** An outbox may be full of cancelled messages (P11). */
 export const DELETIONS_AT_ONCE = 8;
 
-export class Cancellations extends Part {
+export class Cancellations {
+  readonly #needs: CancellationNeeds;
+  readonly #outbox: Outbox;
   readonly #running = new Map<Entry, AbortController>();
-  readonly #backoff = new Alarm(this.clock);
+  readonly #backoff: Alarm;
+
+  constructor(needs: CancellationNeeds, outbox: Outbox) {
+    this.#needs = needs;
+    this.#outbox = outbox;
+    this.#backoff = new Alarm(needs.clock);
+  }
 
   /** With `onlyUnsent`, a message that was already transmitted is left alone. */
   cancel(clientMessageId: string, onlyUnsent = false): CancelOutcome {
-    const { outbox } = this.session;
+    const outbox = this.#outbox;
     const entry = outbox.entries.get(clientMessageId);
     if (entry === undefined) return "unknown";
     if (entry.state === "failed") return "failed";
@@ -49,7 +65,7 @@ export class Cancellations extends Part {
 
   /** Starts the deletions that are due, as far as there is room. */
   wake(): void {
-    const { outbox } = this.session;
+    const outbox = this.#outbox;
     for (const entry of outbox.entries.values()) {
       if (!outbox.maySend || this.#running.size >= DELETIONS_AT_ONCE) return;
       if (entry.state !== "deleting" || this.#running.has(entry)) continue;
@@ -64,13 +80,14 @@ export class Cancellations extends Part {
   }
 
   async #delete(entry: Entry): Promise<void> {
-    const { outbox, calls, requestIds, random } = this.session;
+    const outbox = this.#outbox;
+    const { calls, random } = this.#needs;
     const controller = new AbortController();
     const { signal } = controller;
     this.#running.set(entry, controller);
     const { roomId, withdrawal } = entry.item;
     const seq = withdrawal?.seq ?? 0;
-    const requestId = withdrawal?.requestId || requestIds.next();
+    const requestId = withdrawal?.requestId || calls.requestIds.next();
     let error: ParleyError | undefined;
     try {
       if (requestId !== withdrawal?.requestId) {

@@ -1,16 +1,33 @@
 // Messages from writing to commit. Each is stored first, then sent by this client or by another one
 // that shares the store (P1, P2).
 import { ParleyError } from "@parley/protocol";
-import type { OutboxItem, OutboxStore } from "../ports.ts";
-import { Part } from "../session/part.ts";
-import { Uuid7Source } from "../session/uuid7.ts";
+import type { ClusterTracker } from "../connection/cluster-tracker.ts";
+import type { SignIn } from "../connection/sign-in.ts";
+import type { Clock, OutboxItem, OutboxStore, Random } from "../ports.ts";
+import { Uuid7Source } from "../requests/uuid7.ts";
 import { Deferred, Listeners, withResolvers } from "../waiting.ts";
-import { Cancellations } from "./cancellations.ts";
+import { type CancellationNeeds, Cancellations } from "./cancellations.ts";
 import { Entries } from "./entries.ts";
 import { asFailure, awaitsDeletion, cancelled, Entry, flawOf, optional } from "./entry.ts";
-import { SendWindow } from "./send-window.ts";
+import { SendWindow, type SendWindowNeeds } from "./send-window.ts";
 import type { OutboxBounds, OutboxChange, QueuedSend, SendOptions, SendResult } from "./sends.ts";
-import { newsOf, Sharing } from "./sharing.ts";
+import { newsOf, type OutboxPeers, Sharing, type SharingNeeds } from "./sharing.ts";
+
+interface Needs {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly signIn: Pick<SignIn, "account">;
+  readonly cluster: Pick<ClusterTracker, "id" | "observe">;
+  /** The number of pending messages may have changed. */
+  changed(): void;
+}
+
+/** As in `ClientOptions`. */
+interface Options {
+  readonly outbox?: OutboxStore | undefined;
+  readonly outboxPeers?: OutboxPeers | undefined;
+  readonly outboxBounds?: Partial<OutboxBounds> | undefined;
+}
 
 const BOUNDS: OutboxBounds = { itemsMax: 10_000, bytesMax: 32 * 1024 * 1024 };
 
@@ -28,21 +45,32 @@ export function refusedSend(clientMessageId: string, error: ParleyError): Queued
   return { clientMessageId, stored: rejected, committed: rejected };
 }
 
-export class Outbox extends Part {
+export class Outbox {
   readonly onChange = new Listeners<OutboxChange>();
-  readonly store: OutboxStore = this.session.options.outbox ?? NO_STORE;
+  readonly store: OutboxStore;
   readonly entries = new Entries();
-  readonly window = new SendWindow(this.session);
-  readonly sharing = new Sharing(this.session);
-  readonly cancellations = new Cancellations(this.session);
+  readonly window: SendWindow;
+  readonly sharing: Sharing;
+  readonly cancellations: Cancellations;
   /** Online and signed in. The client connects only once the store is open. */
   isReady = false;
-  readonly #bounds = { ...BOUNDS, ...this.session.options.outboxBounds };
-  readonly #ids = new Uuid7Source(this.clock, this.session.random);
+  readonly #needs: Needs;
+  readonly #bounds: OutboxBounds;
+  readonly #ids: Uuid7Source;
   readonly #opening = withResolvers<void>();
   #isOpen = false;
   #bytes = 0;
   readonly #failed = new Set<Entry>();
+
+  constructor(needs: Needs & SendWindowNeeds & SharingNeeds & CancellationNeeds, options: Options) {
+    this.#needs = needs;
+    this.#bounds = { ...BOUNDS, ...options.outboxBounds };
+    this.#ids = new Uuid7Source(needs.clock, needs.random);
+    this.store = options.outbox ?? NO_STORE;
+    this.window = new SendWindow(needs, this);
+    this.sharing = new Sharing(needs, this, options.outboxPeers);
+    this.cancellations = new Cancellations(needs, this);
+  }
 
   get pending(): number {
     return this.entries.size - this.#failed.size;
@@ -54,11 +82,11 @@ export class Outbox extends Part {
 
   /** A message waits for its author. One written before any sign-in goes to the first account. */
   isMine({ item }: Entry): boolean {
-    return item.accountId === 0 || item.accountId === this.session.signIn.account?.id;
+    return item.accountId === 0 || item.accountId === this.#needs.signIn.account?.id;
   }
 
   isForThisCluster({ item }: Entry): boolean {
-    return item.clusterId === "" || item.clusterId === this.session.clusterId;
+    return item.clusterId === "" || item.clusterId === this.#needs.cluster.id;
   }
 
   has(entry: Entry): boolean {
@@ -139,14 +167,14 @@ export class Outbox extends Part {
     const clientMessageId = options.clientMessageId ?? this.#ids.next();
     const entry = new Entry({
       clientMessageId,
-      clusterId: this.session.clusterId,
-      accountId: this.session.signIn.account?.id ?? 0,
+      clusterId: this.#needs.cluster.id,
+      accountId: this.#needs.signIn.account?.id ?? 0,
       roomId,
       body,
       replyToSeq: options.replyToSeq ?? 0,
       threadRootSeq: options.threadRootSeq ?? 0,
       files: options.files,
-      queuedAtMs: this.clock.wallMs(),
+      queuedAtMs: this.#needs.clock.wallMs(),
     });
     const refusal = options.signal?.aborted ? cancelled() : this.#refusal(entry, options);
     if (refusal !== undefined) return refusedSend(clientMessageId, refusal);
@@ -171,8 +199,8 @@ export class Outbox extends Part {
     if (entry?.state !== "failed") return false;
     const { failure: _, ...item } = entry.item;
     if (item.withdrawal === undefined) {
-      const { clusterId, signIn } = this.session;
-      this.replace(entry, { ...item, clusterId, accountId: signIn.account?.id ?? 0 });
+      const { cluster, signIn } = this.#needs;
+      this.replace(entry, { ...item, clusterId: cluster.id, accountId: signIn.account?.id ?? 0 });
       entry.state = "storing";
       await this.#store(entry);
     } else {
@@ -193,7 +221,7 @@ export class Outbox extends Part {
 
   committed(entry: Entry, result: SendResult): void {
     const { seq, revision } = result.message;
-    this.session.observe(revision);
+    this.#needs.cluster.observe(revision);
     if (entry.item.withdrawal === undefined) this.#drop(entry);
     else {
       this.replace(entry, { ...entry.item, withdrawal: { seq, requestId: "" } });
@@ -236,7 +264,7 @@ export class Outbox extends Part {
     else if (change.kind === "failed") entry?.settle(change.error);
     else if (change.kind === "removed") entry?.settle(cancelled());
     this.onChange.emit(change);
-    this.session.changed();
+    this.#needs.changed();
   }
 
   insert(entry: Entry): void {

@@ -4,14 +4,28 @@
 // than store it too early. The predecessor is looked up for every transmission: one that has failed
 // is skipped, and one that is committed needs no mention.
 import { ParleyError } from "@parley/protocol";
+import type { Connection } from "../connection/connection.ts";
 import type { Link } from "../connection/link.ts";
-import type { Timer } from "../ports.ts";
-import type { Op, Outcome } from "../session/exchange.ts";
-import { Part } from "../session/part.ts";
-import { isTransient, retryDelayMs } from "../session/retry.ts";
+import type { SignIn } from "../connection/sign-in.ts";
+import type { Clock, Random, Timer } from "../ports.ts";
+import type { Exchange, Op, Outcome } from "../requests/exchange.ts";
+import { isTransient, retryDelayMs } from "../retry.ts";
 import { TIMING } from "../timing.ts";
 import { coalesced } from "../waiting.ts";
 import type { Entry } from "./entry.ts";
+import type { Outbox } from "./outbox.ts";
+
+export interface SendWindowNeeds {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly exchange: Pick<Exchange, "submit" | "withdraw">;
+  readonly signIn: Pick<SignIn, "token">;
+  readonly connection: Pick<Connection, "leaveIfAtFault" | "tokenRefused">;
+  /** The reason why a message waits has changed. */
+  changed(): void;
+}
+
+type Source = Pick<Outbox, "maySend" | "isMine" | "committed" | "fail">;
 
 /** Sends in flight per room. */
 export const ROOM_WINDOW = 64;
@@ -45,12 +59,19 @@ class RoomQueue {
   }
 }
 
-export class SendWindow extends Part {
+export class SendWindow {
+  readonly #needs: SendWindowNeeds;
+  readonly #outbox: Source;
   readonly #rooms = new Map<number, RoomQueue>();
   /** Rooms that may have something to send. */
   readonly #dirty = new Set<number>();
   #inFlight = 0;
   #serial = 0;
+
+  constructor(needs: SendWindowNeeds, outbox: Source) {
+    this.#needs = needs;
+    this.#outbox = outbox;
+  }
 
   append(entry: Entry): void {
     const room = this.#rooms.get(entry.item.roomId) ?? new RoomQueue();
@@ -74,7 +95,7 @@ export class SendWindow extends Part {
     if (entry.state !== "sent") return;
     entry.state = "ready";
     this.#inFlight -= 1;
-    this.session.exchange.withdraw(entry.exchangeId);
+    this.#needs.exchange.withdraw(entry.exchangeId);
   }
 
   wake(roomId: number): void {
@@ -96,11 +117,11 @@ export class SendWindow extends Part {
   }
 
   #schedulePump(): void {
-    if (this.#dirty.size > 0 && this.session.outbox.maySend) this.#pumpSoon();
+    if (this.#dirty.size > 0 && this.#outbox.maySend) this.#pumpSoon();
   }
 
   readonly #pumpSoon = coalesced(() => {
-    if (!this.session.outbox.maySend) return;
+    if (!this.#outbox.maySend) return;
     for (const roomId of [...this.#dirty]) {
       if (this.#inFlight >= SENDS_IN_FLIGHT_MAX) return;
       this.#dirty.delete(roomId);
@@ -111,15 +132,15 @@ export class SendWindow extends Part {
 
   /** Stops at the first message that has to wait, since nothing may overtake it. */
   #pumpRoom(roomId: number, room: RoomQueue): void {
-    const nowMs = this.clock.monotonicMs();
+    const nowMs = this.#needs.clock.monotonicMs();
     let inFlight = 0;
     for (let entry = room.head; entry !== undefined && inFlight < ROOM_WINDOW; entry = entry.next) {
       if (entry.state !== "sent") {
-        if (!this.session.outbox.isMine(entry)) continue;
+        if (!this.#outbox.isMine(entry)) continue;
         if (entry.state !== "ready") return;
         if (entry.notBeforeMs > nowMs) {
           room.timer?.cancel();
-          room.timer = this.clock.after(entry.notBeforeMs - nowMs, () => this.wake(roomId));
+          room.timer = this.#needs.clock.after(entry.notBeforeMs - nowMs, () => this.wake(roomId));
           return;
         }
         if (this.#awaitsPredecessor(entry)) return;
@@ -135,7 +156,7 @@ export class SendWindow extends Part {
 
   #predecessor(entry: Entry): Entry | undefined {
     let ahead = entry.previous;
-    while (ahead !== undefined && !this.session.outbox.isMine(ahead)) ahead = ahead.previous;
+    while (ahead !== undefined && !this.#outbox.isMine(ahead)) ahead = ahead.previous;
     return ahead;
   }
 
@@ -148,7 +169,7 @@ export class SendWindow extends Part {
   #send(entry: Entry): void {
     entry.state = "sent";
     this.#inFlight += 1;
-    entry.exchangeId = this.session.exchange.submit({
+    entry.exchangeId = this.#needs.exchange.submit({
       build: () => this.#build(entry),
       answer: (outcome, link) => this.#answer(entry, outcome, link),
     });
@@ -157,7 +178,7 @@ export class SendWindow extends Part {
 
   #build(entry: Entry): { op: Op; timeoutMs: number } {
     entry.transmitted = true;
-    entry.token = this.session.signIn.token;
+    entry.token = this.#needs.signIn.token;
     const { clientMessageId, roomId, body, replyToSeq, threadRootSeq = 0, files = [] } = entry.item;
     const afterClientMessageId = this.#predecessor(entry)?.item.clientMessageId ?? "";
     const value = {
@@ -173,7 +194,7 @@ export class SendWindow extends Part {
   }
 
   #answer(entry: Entry, outcome: Outcome, link: Link): void {
-    const { outbox } = this.session;
+    const outbox = this.#outbox;
     this.recall(entry);
     if (outcome instanceof ParleyError) this.#refused(entry, outcome, link);
     else if (outcome.$case === "send" && outcome.value.message !== undefined) {
@@ -183,26 +204,26 @@ export class SendWindow extends Part {
   }
 
   #refused(entry: Entry, error: ParleyError, link: Link): void {
-    const { session } = this;
+    const { connection } = this.#needs;
     const isEarly = error.reason === "PREDECESSOR_MISSING";
     // Without a sign-in, the message stays queued until there is one.
-    if (error.reason === "UNAUTHENTICATED") session.signIn.requestRefused(link, entry.token);
+    if (error.reason === "UNAUTHENTICATED") connection.tokenRefused(link, entry.token);
     else if (isEarly || isTransient(error)) {
       this.#postpone(entry, error, isEarly);
-      session.connection.leaveIfAtFault(link, error);
-    } else session.outbox.fail(entry, error);
+      connection.leaveIfAtFault(link, error);
+    } else this.#outbox.fail(entry, error);
   }
 
   #postpone(entry: Entry, error: ParleyError, isEarly: boolean): void {
     if (isEarly) entry.refusedSerial = this.#serial;
     else {
       entry.refusal = error;
-      this.session.changed();
+      this.#needs.changed();
     }
     // A first early refusal needs no backoff: the predecessor's own answer follows at once.
     if (!isEarly || entry.attempts > 0) {
-      const delayMs = retryDelayMs(error, entry.attempts, this.session.random);
-      entry.notBeforeMs = this.clock.monotonicMs() + delayMs;
+      const delayMs = retryDelayMs(error, entry.attempts, this.#needs.random);
+      entry.notBeforeMs = this.#needs.clock.monotonicMs() + delayMs;
     }
     entry.attempts += 1;
     this.wake(entry.item.roomId);

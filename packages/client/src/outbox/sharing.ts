@@ -1,11 +1,12 @@
 // Clients that share an outbox store, such as browser tabs. All show the messages, and one sends.
 // Two senders at once do no harm, because a repeated message is stored once (P2).
 import { messageOf, ParleyError, Error as WireError } from "@parley/protocol";
-import type { OutboxItem } from "../ports.ts";
-import { Part } from "../session/part.ts";
+import type { ClusterTracker } from "../connection/cluster-tracker.ts";
+import type { Clock, OutboxItem } from "../ports.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm } from "../waiting.ts";
 import { awaitsDeletion, cancelled, Entry } from "./entry.ts";
+import type { Outbox } from "./outbox.ts";
 import type { OutboxChange } from "./sends.ts";
 
 /** What clients tell each other about their shared outbox, as plain data. */
@@ -45,13 +46,28 @@ function failedChange(item: OutboxItem): OutboxChange {
   return { kind: "failed", item, error: ParleyError.fromWire(messageOf(WireError, failure)) };
 }
 
-export class Sharing extends Part {
-  readonly peers = this.session.options.outboxPeers;
+export interface SharingNeeds {
+  readonly clock: Clock;
+  readonly cluster: Pick<ClusterTracker, "view" | "observe">;
+}
+
+/** Replays the other clients' changes in this outbox, so it uses nearly all of it. */
+export class Sharing {
+  readonly peers: OutboxPeers | undefined;
+  readonly #needs: SharingNeeds;
+  readonly #outbox: Outbox;
   /** This client is the sender. */
   leads = false;
   /** Counts changes of sender, so that a slow takeover can't undo a later change. */
   #epoch = 0;
-  readonly #stall = new Alarm(this.clock);
+  readonly #stall: Alarm;
+
+  constructor(needs: SharingNeeds, outbox: Outbox, peers: OutboxPeers | undefined) {
+    this.peers = peers;
+    this.#needs = needs;
+    this.#outbox = outbox;
+    this.#stall = new Alarm(needs.clock);
+  }
 
   join(): void {
     this.leads = this.peers === undefined;
@@ -73,18 +89,18 @@ export class Sharing extends Part {
   watchSender(): void {
     if (!this.#awaitsSender()) return;
     this.#stall.setIfIdle(TIMING.takeOverMs, () => {
-      if (!this.#awaitsSender() || !this.session.cluster.view?.hasQuorum) return;
+      if (!this.#awaitsSender() || !this.#needs.cluster.view?.hasQuorum) return;
       this.peers?.claim();
       this.watchSender();
     });
   }
 
   #awaitsSender(): boolean {
-    return !this.leads && this.session.outbox.isReady && this.session.outbox.pending > 0;
+    return !this.leads && this.#outbox.isReady && this.#outbox.pending > 0;
   }
 
   async #lead(): Promise<void> {
-    const { outbox } = this.session;
+    const outbox = this.#outbox;
     const epoch = ++this.#epoch;
     this.#stall.cancel();
     const known = [...outbox.entries.values()].filter((it) => it.state !== "storing" && it.lasts);
@@ -103,7 +119,7 @@ export class Sharing extends Part {
 
   /** Reports what the previous sender wrote to the store but did not announce. */
   #reconcile(before: ReadonlyMap<Entry, Entry["state"]>, stored: readonly OutboxItem[]): void {
-    const { outbox } = this.session;
+    const outbox = this.#outbox;
     const ids = new Set(stored.map(({ clientMessageId }) => clientMessageId));
     for (const entry of before.keys()) {
       if (ids.has(entry.item.clientMessageId) || !outbox.has(entry)) continue;
@@ -127,12 +143,12 @@ export class Sharing extends Part {
   #follow(): void {
     this.#epoch += 1;
     this.leads = false;
-    this.session.outbox.pause();
+    this.#outbox.pause();
     this.watchSender();
   }
 
   #onNews(news: OutboxNews): void {
-    const { outbox } = this.session;
+    const outbox = this.#outbox;
     if (news.kind === "cancel") {
       if (this.leads) outbox.cancellations.cancel(news.clientMessageId, news.onlyUnsent);
       return;
@@ -149,7 +165,7 @@ export class Sharing extends Part {
         outbox.window.wake(item.roomId);
         break;
       case "committed":
-        this.session.observe(news.result.message.revision);
+        this.#needs.cluster.observe(news.result.message.revision);
         if (entry !== undefined && awaitsDeletion(item)) outbox.replace(entry, item);
         else if (entry !== undefined) outbox.forget(entry);
         outbox.report(news, entry);

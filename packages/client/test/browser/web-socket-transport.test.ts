@@ -4,8 +4,8 @@ import { ClientFrame, LIMITS } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
 import { type WebSocket as ServerSocket, WebSocketServer } from "ws";
 import { ParleyClient, webSocketTransport } from "../../src/browser/index.ts";
-import { originOf, sessionUrl } from "../../src/browser/web-socket-transport.ts";
 import type { LinkEnd } from "../../src/ports.ts";
+import { originOf, sessionUrl } from "../../src/transports/web-socket.ts";
 import { Committed, chatty, serveNode } from "./scripted-node.ts";
 
 const cleanups: (() => unknown)[] = [];

@@ -79,7 +79,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "the client gives a request up when its node has no leader",
     edits: [
       {
-        file: "packages/client/src/session/retry.ts",
+        file: "packages/client/src/retry.ts",
         search: "TRANSIENT.has(error.reason) || error.retryAfterMs > 0",
         replacement: `TRANSIENT.has(error.reason) && error.reason !== "OUTCOME_UNKNOWN"`,
       },

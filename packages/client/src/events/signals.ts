@@ -1,0 +1,69 @@
+// Ephemeral traffic that is in no log: typing, read receipts and presence.
+import { LIMITS, type PresenceNews, type ReadReceipts, type ServerFrame } from "@parley/protocol";
+import type { Connection } from "../connection/connection.ts";
+import type { Link } from "../connection/link.ts";
+import type { Clock } from "../ports.ts";
+import { TIMING } from "../timing.ts";
+import { Listeners } from "../waiting.ts";
+
+/** Someone is typing in a room, or has stopped by sending a message. */
+export type TypingNews = { readonly roomId: number; readonly accountId: number } & (
+  | { readonly kind: "types"; readonly username: string }
+  | { readonly kind: "sent" }
+);
+
+const TYPED_ROOMS_MAX = 100;
+
+export class Signals {
+  readonly onTyping = new Listeners<TypingNews>();
+  readonly onReadReceipts = new Listeners<ReadReceipts>();
+  readonly onPresence = new Listeners<PresenceNews>();
+  /** When our own typing was last announced, by room, oldest first. */
+  readonly typedAtMs = new Map<number, number>();
+  readonly #clock: Clock;
+  readonly #connection: Pick<Connection, "link">;
+  #watched: number[] = [];
+
+  constructor(clock: Clock, connection: Pick<Connection, "link">) {
+    this.#clock = clock;
+    this.#connection = connection;
+  }
+
+  typed(roomId: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    const sinceMs = nowMs - (this.typedAtMs.get(roomId) ?? Number.NEGATIVE_INFINITY);
+    if (sinceMs < TIMING.typingRepeatMs || this.#link === undefined) return;
+    this.#link.post({ typing: { roomId } });
+    this.typedAtMs.delete(roomId);
+    this.typedAtMs.set(roomId, nowMs);
+    const [oldest = 0] = this.typedAtMs.keys();
+    if (this.typedAtMs.size > TYPED_ROOMS_MAX) this.typedAtMs.delete(oldest);
+  }
+
+  watch(accountIds: readonly number[]): void {
+    this.#watched = accountIds.slice(0, LIMITS.watchedAccountsMax);
+    this.#link?.post({ watch: { accountIds: this.#watched } });
+  }
+
+  /** A new node does not know whom we watch. */
+  online(): void {
+    if (this.#watched.length > 0) this.watch(this.#watched);
+  }
+
+  /** Must run before the frame's events are delivered: a message ends its author's typing. */
+  takeNews(frame: ServerFrame): void {
+    for (const typist of frame.typists) this.onTyping.emit({ kind: "types", ...typist });
+    for (const receipts of frame.readReceipts) this.onReadReceipts.emit(receipts);
+    for (const { event } of frame.events) {
+      if (event?.$case !== "message") continue;
+      const { roomId, authorId: accountId } = event.value;
+      this.onTyping.emit({ kind: "sent", roomId, accountId });
+    }
+  }
+
+  /** Signals are never queued. Without a signed-in link they are dropped. */
+  get #link(): Link | undefined {
+    const { link } = this.#connection;
+    return link?.settled && link.welcome?.account !== undefined ? link : undefined;
+  }
+}

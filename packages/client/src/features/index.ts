@@ -1,0 +1,13 @@
+// The features of the SDK, one line each, with what they give to applications.
+export { BlockedAccounts } from "./blocking.ts";
+export { bannedFrom, mayNotWrite } from "./moderation.ts";
+export { isToldOf, type Noticed, type Notify } from "./notifications.ts";
+export { type Presence, Presences } from "./presence.ts";
+export { type Reader, RoomReaders } from "./read-receipts.ts";
+export { SavedMessages } from "./saved.ts";
+export { type SnippetPart, snippetOf } from "./search.ts";
+export { searchLocalDays } from "./search-days.ts";
+export { statusOf, type TypedStatus, typedStatus } from "./status.ts";
+export { followedThread } from "./threads.ts";
+export { type RoomTypist, Typists, typingText } from "./typing.ts";
+export { mentionsAccount, unreadOf } from "./unread.ts";

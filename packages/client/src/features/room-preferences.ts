@@ -1,0 +1,6 @@
+// What an account has chosen for a room: a star, silence, a mark to come back to.
+import type { RoomRules } from "./room-rules.ts";
+
+export const ROOM_PREFERENCES: RoomRules = {
+  roomPreference: (room, { starred, muted, markedSeq }) => ({ ...room, starred, muted, markedSeq }),
+};
