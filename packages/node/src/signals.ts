@@ -2,11 +2,14 @@
 
 import type { PresenceListener, TypingListener } from "@parley/chat/service/replica";
 import { type Gossip, Interval, type ReplicatedLog } from "@parley/cluster";
-import { encode, type PeerFrame, PresenceReport, TypingReport } from "@parley/protocol";
+import {
+  encode,
+  type PeerFrame,
+  PeerFrameFields,
+  PresenceReport,
+  TypingReport,
+} from "@parley/protocol";
 
-/** Field numbers of PeerFrame. */
-const PRESENCE_FIELD = 6;
-const TYPING_FIELD = 13;
 /** The accounts of a peer that is silent for this long count as offline. */
 const PRESENCE_KEPT_MS = 10_000;
 /** Both are far more than a correct peer reports (P11). */
@@ -40,7 +43,7 @@ export class Signals implements Gossip {
       if (liveness.lastContactMs(peerId) > PRESENCE_KEPT_MS) this.presence.forget(peerId);
       const report = isFullDue || this.#toGreet.has(peerId) ? this.presence.full() : changes;
       if (report !== undefined)
-        mesh.to(peerId)?.queue(PRESENCE_FIELD, encode(PresenceReport, report));
+        mesh.to(peerId)?.queue(PeerFrameFields.presence, encode(PresenceReport, report));
     }
     this.#toGreet.clear();
   }
@@ -48,7 +51,7 @@ export class Signals implements Gossip {
   tellTyping(roomId: number, accountId: number): void {
     const { mesh, driver } = this.#log;
     const report = encode(TypingReport, { roomId, accountId });
-    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(TYPING_FIELD, report);
+    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(PeerFrameFields.typing, report);
     driver.schedulePump();
   }
 

@@ -14,6 +14,7 @@ import {
   LogReach,
   type NodeReport,
   type PeerFrame,
+  PeerFrameFields,
   type Sighting,
   TermHistory,
   type Verdict,
@@ -21,7 +22,6 @@ import {
 import type { Message, RawNode } from "@parley/raft";
 import type { Members } from "../membership/members.ts";
 import { standingOf } from "../membership/membership.ts";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, Logger, LogPosition, LogState, MonotonicClock } from "../ports.ts";
 import { isBefore } from "../positions.ts";
@@ -189,7 +189,10 @@ export class Integrity {
     const link = this.#node.mesh.to(to);
     if (link === undefined || link.toldTerm === term) return;
     if (type !== "MsgApp" && type !== "MsgHeartbeat" && type !== "MsgSnap") return;
-    if (this.#lead(term) && link.queue(PEER_FIELD.history, encode(TermHistory, this.#leader))) {
+    if (
+      this.#lead(term) &&
+      link.queue(PeerFrameFields.history, encode(TermHistory, this.#leader))
+    ) {
       link.toldTerm = term;
     }
   }
@@ -270,7 +273,7 @@ export class Integrity {
     if (reach !== undefined) {
       this.#heard(peerId, reach);
       const entries = gapFor(this.#node.cache, reach);
-      if (entries !== undefined) this.#node.mesh.to(peerId)?.queue(PEER_FIELD.gap, entries);
+      if (entries !== undefined) this.#node.mesh.to(peerId)?.queue(PeerFrameFields.gap, entries);
       this.#driver.schedulePump();
     }
     if (gap !== undefined && this.#doubter !== undefined) {
@@ -354,7 +357,7 @@ export class Integrity {
     const isOver = this.#endDoubtIfOver();
     if (!isOver && (this.#raft.lead !== 0 || !this.#telling.isDue(clock))) return;
     for (const peerId of mesh.peerIds) {
-      mesh.to(peerId)?.queue(PEER_FIELD.reach, encode(LogReach, this.#reachFor(peerId)));
+      mesh.to(peerId)?.queue(PeerFrameFields.reach, encode(LogReach, this.#reachFor(peerId)));
     }
   }
 

@@ -1,10 +1,9 @@
 // Nodes with the same log must have the same state, so they compare hashes while they run. Whoever
 // differs reads its own rows again, as every node does once a day. If those are whole, the smaller
 // group stops. Of two equal groups, nobody can tell which is right, so both only report it.
-import { encode, StateSample } from "@parley/protocol";
+import { encode, PeerFrameFields, StateSample } from "@parley/protocol";
 import { StartupError } from "../errors.ts";
 import type { Members } from "../membership/members.ts";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
@@ -147,7 +146,7 @@ export class StateCheck {
     const kept = keptAt > 0 ? await ports.store.stateHash(keptAt) : undefined;
     for (const { appliedIndex: index, hash } of kept ? [newest, kept] : [newest]) {
       const sample = encode(StateSample, { index, hash, agreeing: this.#groupSize });
-      for (const peerId of peerIds) mesh.to(peerId)?.queue(PEER_FIELD.samples, sample);
+      for (const peerId of peerIds) mesh.to(peerId)?.queue(PeerFrameFields.samples, sample);
     }
     driver.schedulePump();
   }

@@ -1,7 +1,6 @@
-import { MemberState, messageOf, NodeReport } from "@parley/protocol";
+import { MemberState, messageOf, NodeReport, PeerFrameFields } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { fakeNode } from "../../test/support/fake-node.ts";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import { PeerFrames } from "./peer-frames.ts";
 
 test("however patient a node is, its peers hear of it often enough for those that are not", () => {
@@ -9,7 +8,9 @@ test("however patient a node is, its peers hear of it often enough for those tha
   let nowMs = 0;
   const mesh = {
     peerIds: [2],
-    to: () => ({ queue: (field: number) => field === PEER_FIELD.report && toldMs.push(nowMs) > 0 }),
+    to: () => ({
+      queue: (field: number) => field === PeerFrameFields.report && toldMs.push(nowMs) > 0,
+    }),
   };
   const report = messageOf(NodeReport, { raftId: 1, state: MemberState.MEMBER_STATE_FOLLOWER });
   const status = { report: () => report };

@@ -1,8 +1,7 @@
 // The contents of peer frames. It hands each field of an arriving frame to the part that it is for,
 // and decides which of the core's messages are worth a frame of their own.
-import { encode, MemberState, NodeReport, type PeerFrame } from "@parley/protocol";
+import { encode, MemberState, NodeReport, type PeerFrame, PeerFrameFields } from "@parley/protocol";
 import type { Message } from "@parley/raft";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import { encodeMessage, judgePeerMessage } from "../peers/raft-messages.ts";
 import { Interval, Throttle } from "../time/timers.ts";
 import type { RunningNode } from "./running-node.ts";
@@ -80,7 +79,7 @@ export class PeerFrames {
       return;
     }
     const isUrgent = this.#isUrgent(message);
-    const isQueued = mesh.to(to)?.queue(PEER_FIELD.messages, encodeMessage(message), isUrgent);
+    const isQueued = mesh.to(to)?.queue(PeerFrameFields.messages, encodeMessage(message), isUrgent);
     if (type === "MsgSnap") raft.reportSnapshot(to, isQueued === true);
     else if (!isQueued) raft.reportUnreachable(to);
   }
@@ -121,7 +120,7 @@ export class PeerFrames {
     const isNew = report.length !== last.length || report.some((byte, at) => byte !== last[at]);
     if (!this.#reports.isDue(clock, isNew)) return;
     this.#lastReport = report;
-    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(PEER_FIELD.report, report);
+    for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(PeerFrameFields.report, report);
   }
 }
 

@@ -1,9 +1,14 @@
 // A node whose state is lost, and whose log begins too late to rebuild it. It has forgotten no
 // promise, so it votes and stores entries (P9). It serves nobody until a peer sends a snapshot.
 // The membership was lost with the state, so its core has none and never campaigns.
-import { CopyRequest, encode, ParleyError, type PeerFrame } from "@parley/protocol";
+import {
+  CopyRequest,
+  encode,
+  ParleyError,
+  type PeerFrame,
+  PeerFrameFields,
+} from "@parley/protocol";
 import type { Message } from "@parley/raft";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import { encodeMessage, messageFromWire } from "../peers/raft-messages.ts";
 import type { Timer } from "../ports.ts";
 import { Driver } from "../replication/driver.ts";
@@ -21,7 +26,8 @@ const POLL_MS = 100;
 
 export class RecoveringNode extends NodeBase implements SnapshotConsumer {
   readonly driver: Driver = new Driver(this, {
-    send: (message) => this.mesh.to(message.to)?.queue(PEER_FIELD.messages, encodeMessage(message)),
+    send: (message) =>
+      this.mesh.to(message.to)?.queue(PeerFrameFields.messages, encodeMessage(message)),
     flush: () => this.mesh.flush(),
   });
   readonly #installed = Promise.withResolvers<Disk>();
@@ -77,7 +83,7 @@ export class RecoveringNode extends NodeBase implements SnapshotConsumer {
     if (peer === undefined) return;
     this.#asked += 1;
     const request = encode(CopyRequest, { minIndex: cache.compactedIndex });
-    mesh.to(peer)?.queue(PEER_FIELD.copyRequest, request);
+    mesh.to(peer)?.queue(PeerFrameFields.copyRequest, request);
     mesh.flush();
     this.#busyUntilMs = this.clock.monotonicMs() + ASK_MS;
   }

@@ -8,6 +8,7 @@ import {
   messageOf,
   ParleyError,
   PeerFrame,
+  PeerFrameFields,
   type PeerHello,
 } from "@parley/protocol";
 import type { ClusterPorts, LinkEnd, OutgoingLink, OutgoingLinkEvents, Timer } from "../ports.ts";
@@ -26,22 +27,6 @@ const PARTS_HELD_MAX = 64;
 
 /** The answering direction carries a greeting or an error. */
 const ANSWER_BOUNDS = { bytesMax: 64 * 1024, partsMax: 1024 } as const;
-
-/** Field numbers of PeerFrame. */
-export const PEER_FIELD = {
-  messages: 2,
-  forwards: 3,
-  forwardReplies: 4,
-  report: 5,
-  copyRequest: 9,
-  leaderRequests: 10,
-  leaderReplies: 11,
-  reach: 15,
-  gap: 16,
-  history: 17,
-  samples: 18,
-} as const;
-const CLOCK_FIELD = 14;
 
 export type LinkPorts = Pick<ClusterPorts, "transport" | "clock" | "random" | "logger">;
 
@@ -153,7 +138,11 @@ export class PeerLink {
     this.#parts = [];
     const clockMs = Math.max(0, Math.floor(this.#ports.clock.wallMs()));
     while (parts.length > 0) {
-      const frame = joinBytes(parts.splice(0, partsInFrame(parts)), CLOCK_FIELD, clockMs);
+      const frame = joinBytes(
+        parts.splice(0, partsInFrame(parts)),
+        PeerFrameFields.clockMs,
+        clockMs,
+      );
       if (this.#state === "up" && this.#link?.send(frame) === true) continue;
       this.toldTerm = 0;
       return false;

@@ -7,6 +7,7 @@ import {
   LeaderRequest,
   messageOf,
   ParleyError,
+  PeerFrameFields,
   REASONS,
   type Reason,
 } from "@parley/protocol";
@@ -15,7 +16,6 @@ import { cancelled, shuttingDown } from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
 import type { Members } from "../membership/members.ts";
 import { isJoint, serverOfNode } from "../membership/membership.ts";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, MonotonicClock } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
@@ -124,7 +124,7 @@ export class LeaderRequests {
     const { raft, mesh, driver } = this.#node;
     const id = this.#nextId;
     const request = encode(LeaderRequest, { id, changeId, op });
-    if (!mesh.to(raft.lead)?.queue(PEER_FIELD.leaderRequests, request)) return false;
+    if (!mesh.to(raft.lead)?.queue(PeerFrameFields.leaderRequests, request)) return false;
     this.#nextId += 1;
     this.#pending.set(id, onReply);
     // Requests whose reply was lost are the oldest.
@@ -135,7 +135,7 @@ export class LeaderRequests {
 
   onRequest(peerId: number, request: LeaderRequest): void {
     const reply = messageOf(LeaderReply, { id: request.id, ...this.#answer(request) });
-    this.#node.mesh.to(peerId)?.queue(PEER_FIELD.leaderReplies, encode(LeaderReply, reply));
+    this.#node.mesh.to(peerId)?.queue(PeerFrameFields.leaderReplies, encode(LeaderReply, reply));
     this.#node.driver.schedulePump();
   }
 

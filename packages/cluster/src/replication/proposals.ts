@@ -7,10 +7,16 @@
 // may still be committed, so no refusal may claim that nothing was written.
 //
 // The core's own forwarding is off, because it loses proposals silently.
-import { encode, ForwardReply, ForwardRequest, ParleyError, renewed } from "@parley/protocol";
+import {
+  encode,
+  ForwardReply,
+  ForwardRequest,
+  ParleyError,
+  PeerFrameFields,
+  renewed,
+} from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import { cancelled, shuttingDown } from "../errors.ts";
-import { PEER_FIELD } from "../peers/peer-link.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, LogPosition, MonotonicClock } from "../ports.ts";
 import type { Proposer } from "../state-machine.ts";
@@ -142,7 +148,9 @@ export class Proposals {
     const { mesh, clock } = this.#node;
     const now = clock.monotonicMs();
     for (const write of writes) {
-      if (mesh.to(this.#leader.id)?.queue(PEER_FIELD.forwards, encode(ForwardRequest, write))) {
+      if (
+        mesh.to(this.#leader.id)?.queue(PeerFrameFields.forwards, encode(ForwardRequest, write))
+      ) {
         write.stage = "forwarded";
         write.forwardedMs = now;
         this.counts.forwarded += 1;
@@ -216,7 +224,7 @@ export class Proposals {
   }
 
   #reply(peerId: number, reply: ForwardReply): void {
-    this.#node.mesh.to(peerId)?.queue(PEER_FIELD.forwardReplies, encode(ForwardReply, reply));
+    this.#node.mesh.to(peerId)?.queue(PeerFrameFields.forwardReplies, encode(ForwardReply, reply));
   }
 
   // ---- Detours ---------------------------------------------------------------------------------
