@@ -14,25 +14,12 @@ import {
   ReadReceipts,
   type Reason,
   Resync,
+  ServerFrameFields,
   Typist,
   Welcome,
 } from "@parley/protocol";
 import type { FrameSink } from "./ports.ts";
 
-const FIELD = {
-  welcome: 1,
-  resync: 2,
-  replies: 3,
-  events: 4,
-  cursor: 5,
-  cluster: 6,
-  pong: 7,
-  goAway: 8,
-  positions: 9,
-  typists: 10,
-  readReceipts: 11,
-  presence: 12,
-} as const;
 /** A frame that has grown past this is closed; one part may overshoot it. */
 const FRAME_BYTES = 512 * 1024;
 /** Replies are bounded by what the client asked for; past this nobody reads them. */
@@ -42,11 +29,11 @@ const REPLY_BACKLOG_BYTES_MAX = 4 * LIMITS.sessionBacklogBytesMax;
 function fieldOf<T>(fieldNumber: number, codec: Codec<T>): (message: T) => Uint8Array {
   return (message) => lengthDelimitedField(fieldNumber, codec.encode(message).finish());
 }
-export const clusterField = fieldOf(FIELD.cluster, ClusterView);
-export const positionsField = fieldOf(FIELD.positions, Positions);
-export const typistField = fieldOf(FIELD.typists, Typist);
-export const readReceiptsField = fieldOf(FIELD.readReceipts, ReadReceipts);
-const presenceField = fieldOf(FIELD.presence, PresenceNews);
+export const clusterField = fieldOf(ServerFrameFields.cluster, ClusterView);
+export const positionsField = fieldOf(ServerFrameFields.positions, Positions);
+export const typistField = fieldOf(ServerFrameFields.typists, Typist);
+export const readReceiptsField = fieldOf(ServerFrameFields.readReceipts, ReadReceipts);
+const presenceField = fieldOf(ServerFrameFields.presence, PresenceNews);
 
 export class FrameWriter {
   readonly #sink: FrameSink;
@@ -91,11 +78,11 @@ export class FrameWriter {
   }
 
   welcome(welcome: Welcome): void {
-    this.#control(FIELD.welcome, Welcome.encode(welcome).finish());
+    this.#control(ServerFrameFields.welcome, Welcome.encode(welcome).finish());
   }
 
   resync(reason: string, revision: number): void {
-    this.#control(FIELD.resync, Resync.encode({ reason, revision }).finish());
+    this.#control(ServerFrameFields.resync, Resync.encode({ reason, revision }).finish());
     // Until the reader has this frame, no cursor is of use to it.
     this.#cursor = revision;
     this.#sentCursor = 0;
@@ -104,7 +91,9 @@ export class FrameWriter {
   /** `resultField` is the field of Reply.result with the encoded response or error in it. */
   reply(requestId: number, resultField: number, result: Uint8Array): void {
     if (this.#partsBytes > FRAME_BYTES) this.#closeFrame(this.#openRevision);
-    this.add(lengthDelimitedField(FIELD.replies, envelope(requestId, resultField, result)));
+    this.add(
+      lengthDelimitedField(ServerFrameFields.replies, envelope(requestId, resultField, result)),
+    );
   }
 
   /** Events come in revision order; those of one revision stay in one frame. */
@@ -135,7 +124,9 @@ export class FrameWriter {
   }
 
   pong(nonce: number, serverTimeMs: number): void {
-    this.add(lengthDelimitedField(FIELD.pong, Pong.encode({ nonce, serverTimeMs }).finish()));
+    this.add(
+      lengthDelimitedField(ServerFrameFields.pong, Pong.encode({ nonce, serverTimeMs }).finish()),
+    );
   }
 
   /**
@@ -167,7 +158,7 @@ export class FrameWriter {
     if (slow) this.clear();
     else this.flush(cursor);
     const goAway = { reason, cursor: slow ? this.#sentCursor : cursor, retryAfterMs };
-    this.#sink.send(lengthDelimitedField(FIELD.goAway, GoAway.encode(goAway).finish()));
+    this.#sink.send(lengthDelimitedField(ServerFrameFields.goAway, GoAway.encode(goAway).finish()));
     this.#sink.end();
   }
 
@@ -199,7 +190,7 @@ export class FrameWriter {
     this.#openRevision = 0;
     this.#openHasPresence = false;
     if (this.#parts.length === 0 && !hasMoved) return;
-    const frame = joinBytes(this.#parts, FIELD.cursor, hasMoved ? cursor : 0);
+    const frame = joinBytes(this.#parts, ServerFrameFields.cursor, hasMoved ? cursor : 0);
     this.#parts = [];
     this.#partsBytes = 0;
     this.#frames.push(frame);
@@ -219,7 +210,7 @@ export class SharedEvent {
 
   /** The event as a field of a ServerFrame; made when first asked for, then shared. */
   get frameField(): Uint8Array {
-    this.#frameField ??= lengthDelimitedField(FIELD.events, this.event);
+    this.#frameField ??= lengthDelimitedField(ServerFrameFields.events, this.event);
     return this.#frameField;
   }
 }

@@ -1,0 +1,41 @@
+// Who may call an operation. Its option says what they must show. The rest comes from the tables
+// that the chat's test of permissions runs against the real service, so the page can't be untrue.
+import { ELSEWHERE, IN_ROOMS } from "../../../packages/chat/src/service/access.test.data.ts";
+import { camelCase, type Method } from "../../generate/contract.ts";
+import { table } from "../markdown.ts";
+
+const CALLERS: Readonly<Record<string, string>> = {
+  AUTH_NONE: "Anybody may call it, without a token.",
+  AUTH_ACCOUNT: "It needs a token.",
+  AUTH_OPERATOR: "It is for operators.",
+  AUTH_OPERATOR_UNLESS_LOOPBACK: "It is for operators, or for anybody on a loopback-only server.",
+};
+
+const IN_ROOM = {
+  stranger: "non-member of a public room",
+  muted: "muted member",
+  member: "member",
+  admin: "admin",
+  owner: "room owner",
+  blocked: "blocked in a direct room",
+} as const;
+
+/** A sentence, and for an operation in a room a table. */
+export function permissionsOf({ name, options }: Method): [string, ...string[]] {
+  const isOwn = (row: { name: string }) => row.name === camelCase(name);
+  const forOwner = ELSEWHERE.filter(isOwn)
+    .filter(({ expected }) => expected.anybody !== "ok" && expected["instance's owner"] === "ok")
+    .map(({ when }) => `Only the instance owner may ${when ?? "call it"}.`);
+  const sentence = [CALLERS[options?.auth ?? ""], ...forOwner].join(" ");
+  const rows = IN_ROOMS.filter(isOwn).map(({ when, expected }) => [
+    when ?? "call it",
+    ...Object.keys(IN_ROOM).map((who) => answerOf(expected[who as keyof typeof IN_ROOM])),
+  ]);
+  if (rows.length === 0) return [sentence];
+  return [sentence, table(["who may", ...Object.values(IN_ROOM)], rows)];
+}
+
+function answerOf(expected: string): string {
+  if (expected === "ok") return "yes";
+  return expected.startsWith("ok/") ? "in a public room" : "no";
+}
