@@ -5,7 +5,7 @@ import { hexOf, NO_BYTES } from "../bytes.ts";
 import { invalid } from "../checks.ts";
 import { cleanUsername, foldName, validateSecret } from "../text.ts";
 import type { Identity } from "./context.ts";
-import { becomeCurrent, type Patience } from "./freshness.ts";
+import { becomeCurrent, type Patience, type Progress } from "./freshness.ts";
 import type { Clock, Sha256 } from "./ports.ts";
 import type { Renewals } from "./renewals.ts";
 import type { Replica } from "./replica.ts";
@@ -15,12 +15,17 @@ const TOKEN_LENGTH_MAX = 256;
 const utf8 = new TextEncoder();
 
 export class Authentication {
-  readonly #replica: Replica;
+  readonly #replica: Progress & Pick<Replica, "accessCache">;
   readonly #clock: Clock;
   readonly #sha256: Sha256;
-  readonly #renewals: Renewals;
+  readonly #renewals: Pick<Renewals, "noteUse">;
 
-  constructor(replica: Replica, clock: Clock, sha256: Sha256, renewals: Renewals) {
+  constructor(
+    replica: Progress & Pick<Replica, "accessCache">,
+    clock: Clock,
+    sha256: Sha256,
+    renewals: Pick<Renewals, "noteUse">,
+  ) {
     this.#replica = replica;
     this.#clock = clock;
     this.#sha256 = sha256;

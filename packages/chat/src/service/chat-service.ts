@@ -14,6 +14,7 @@ import {
 import { type Authentication, unauthenticated } from "./authentication.ts";
 import type { CallContext, Identity, ServiceParts } from "./context.ts";
 import { Dispatcher } from "./dispatcher.ts";
+import { EventStream } from "./event-stream.ts";
 import { Expiries } from "./expiries.ts";
 import { FanOut } from "./fan-out.ts";
 import { FlushScheduler } from "./flush-scheduler.ts";
@@ -22,7 +23,6 @@ import { Presence, PresenceWatch } from "./presence.ts";
 import { ReadReceipts } from "./read-receipts.ts";
 import { Session, type SessionHandler, type SessionParts } from "./session.ts";
 import { SessionRegistry, shuttingDown } from "./session-registry.ts";
-import { EventStream } from "./subscription.ts";
 import { Typing } from "./typing.ts";
 import { witnessError } from "./witness-error.ts";
 
@@ -76,7 +76,7 @@ export class ChatService {
     replica.onApplied({
       onChange: (change) => {
         if (change.kind === "read") this.#receipts.onRead(change);
-        else if (change.kind === "session-ended") this.#loginSessionEnded(change.sessionId);
+        else if (change.kind === "session-ended") this.#signInEnded(change.sessionId);
         else if (change.kind === "state-version") tellView();
         else if (change.kind === "time") this.#keepStreamsAlive();
       },
@@ -86,7 +86,7 @@ export class ChatService {
       },
       onJump: () => {
         tellView();
-        this.#endLoginSessions();
+        this.#endSignIns();
         this.#registry.cursorsMoved();
       },
     });
@@ -247,18 +247,18 @@ export class ChatService {
     }
   }
 
-  /** Ends what was opened under login sessions that have ended unseen. */
-  #endLoginSessions(): void {
+  /** Ends what was opened under sign-ins that have ended unseen. */
+  #endSignIns(): void {
     const { accessCache } = this.#parts.replica;
-    const ids = new Set(this.#registry.loginSessionIds);
+    const ids = new Set(this.#registry.signInIds);
     for (const stream of this.#streams) ids.add(stream.identity.sessionId);
-    for (const id of ids) if (!accessCache.session(id)) this.#loginSessionEnded(id);
+    for (const id of ids) if (!accessCache.session(id)) this.#signInEnded(id);
   }
 
-  #loginSessionEnded(loginSessionId: number): void {
-    this.#registry.loginSessionEnded(loginSessionId);
+  #signInEnded(signInId: number): void {
+    this.#registry.signInEnded(signInId);
     for (const stream of [...this.#streams]) {
-      if (stream.identity.sessionId === loginSessionId) {
+      if (stream.identity.sessionId === signInId) {
         stream.fail(new ParleyError("UNAUTHENTICATED", "the token has been revoked"));
       }
     }

@@ -36,6 +36,7 @@ export interface CallContext extends Patience {
 /** Whose token it is. */
 export interface Identity {
   readonly accountId: number;
+  /** The id of the sign-in. Commands in released logs give it this name. */
   readonly sessionId: number;
   /** The token expires when the chat has this age, unless it was prolonged since. */
   readonly expiresAtMs: number;

@@ -4,7 +4,7 @@ import { type Command, ParleyError, type Reason } from "@parley/protocol";
 import type { ChatAnswer } from "../queries.ts";
 import { expectAnswer } from "../queries.ts";
 import { unauthenticated } from "./authentication.ts";
-import type { Caller } from "./context.ts";
+import type { Caller, ServiceParts } from "./context.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import { becomeCurrent } from "./freshness.ts";
 import { LoginThrottle } from "./limits.ts";
@@ -21,12 +21,17 @@ const UNWELCOME: ReadonlySet<Reason> = new Set([
 
 type Stored = Extract<ChatAnswer, { kind: "credentials" }>;
 
+interface Needs extends Pick<Dispatcher, "accessCache" | "submit"> {
+  readonly parts: Pick<ServiceParts, "replica" | "hasher" | "clock" | "tuning">;
+  readonly reads: Pick<Dispatcher["reads"], "query">;
+}
+
 export class Credentials {
   readonly throttle: LoginThrottle;
-  readonly #dispatcher: Dispatcher;
+  readonly #dispatcher: Needs;
   readonly #passwords: Passwords;
 
-  constructor(dispatcher: Dispatcher) {
+  constructor(dispatcher: Needs) {
     const { hasher, clock, tuning } = dispatcher.parts;
     this.#dispatcher = dispatcher;
     this.#passwords = new Passwords(hasher);

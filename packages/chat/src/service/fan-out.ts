@@ -52,13 +52,13 @@ export interface LiveSubscriber {
   /** It has everything up to here already; deliveries at or below are not for it. */
   readonly liveAfter: number;
   readonly outlet: Pick<Outlet, "event" | "notify">;
-  /** The log jumped (a copy was installed): it must catch up from where it is. */
+  /** The log jumped (a snapshot was installed): it must catch up from where it is. */
   fallBack(): void;
 }
 
 export class FanOut implements AppliedListener {
   readonly limits: FanOutLimits;
-  readonly #replica: Replica;
+  readonly #replica: Pick<Replica, "accessCache" | "appliedRevision">;
   readonly #clock: Clock;
   readonly #live = new Set<LiveSubscriber>();
   readonly #byAccount = new SetMap<LiveSubscriber>();
@@ -76,7 +76,11 @@ export class FanOut implements AppliedListener {
   #dispatched = 0;
   #scheduled = false;
 
-  constructor(replica: Replica, clock: Clock, limits: FanOutLimits = DEFAULT_FAN_OUT_LIMITS) {
+  constructor(
+    replica: Pick<Replica, "accessCache" | "appliedRevision">,
+    clock: Clock,
+    limits: FanOutLimits = DEFAULT_FAN_OUT_LIMITS,
+  ) {
     this.#replica = replica;
     this.#clock = clock;
     this.limits = limits;

@@ -9,6 +9,9 @@ export interface Patience {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** How far a replica is, and the ways to wait for it. */
+export type Progress = Pick<Replica, "appliedRevision" | "readIndex" | "waitApplied">;
+
 /** The deadline of whoever waits, shortened to what waiting for a node that is behind may take. */
 function bounded(patience: Patience, clock: Clock): Patience {
   const latestMs = clock.monotonicMs() + LIMITS.behindWaitMsMax;
@@ -17,7 +20,7 @@ function bounded(patience: Patience, clock: Clock): Patience {
 
 /** Waits until `revision` is applied. Rejects with BEHIND after 1 s. */
 export async function reachRevision(
-  replica: Replica,
+  replica: Progress,
   clock: Clock,
   revision: number,
   patience: Patience,
@@ -40,7 +43,7 @@ export async function reachRevision(
  * whole deadline.
  */
 export async function becomeCurrent(
-  replica: Replica,
+  replica: Progress,
   clock: Clock,
   patience: Patience,
   whole: "whole" | "bounded" = "bounded",

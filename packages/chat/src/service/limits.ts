@@ -1,6 +1,6 @@
 // Rate limits, and the count of refusals. All their tables are bounded (P11).
 import { RareWarnings } from "@parley/cluster";
-import { ParleyError, type Reason } from "@parley/protocol";
+import { dropOldest, ParleyError, type Reason } from "@parley/protocol";
 import type { NodeTuning } from "./config.ts";
 import type { Clock, Logger } from "./ports.ts";
 
@@ -22,8 +22,9 @@ export class BoundedTable<Key, Value> extends Map<Key, Value> {
   override set(key: Key, value: Value): this {
     // A Map iterates in order of insertion: putting it in again makes it the newest.
     this.delete(key);
-    if (this.size >= this.#sizeMax) this.delete(this.keys().next().value as Key);
-    return super.set(key, value);
+    super.set(key, value);
+    dropOldest(this, this.#sizeMax);
+    return this;
   }
 
   /** Empties the table. */

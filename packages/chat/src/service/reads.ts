@@ -5,10 +5,12 @@ import { CountMap } from "../collections.ts";
 import type { InternalRead } from "../operation.ts";
 import { askStore } from "../operation.ts";
 import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
-import type { Caller, ServiceParts } from "./context.ts";
+import type { NodeTuning } from "./config.ts";
+import type { Caller } from "./context.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
-import { becomeCurrent, reachRevision } from "./freshness.ts";
+import { becomeCurrent, type Progress, reachRevision } from "./freshness.ts";
 import { remoteHost } from "./limits.ts";
+import type { ChatReads, Clock } from "./ports.ts";
 
 const RETRY = { retryAfterMs: 100 };
 
@@ -18,14 +20,21 @@ export interface Freshness {
   readonly minRevision: number;
 }
 
+interface Parts {
+  readonly replica: Progress;
+  readonly chatStore: Pick<ChatReads, "read">;
+  readonly clock: Clock;
+  readonly tuning: Pick<NodeTuning, "pendingReadsMax">;
+}
+
 export class Reads {
   pending = 0;
-  readonly #parts: ServiceParts;
+  readonly #parts: Parts;
   /** By account. A search holds its thread for a while, and others want to search too. */
   readonly #searches = new CountMap<number>();
   readonly #queues: Record<"search" | "catchUp" | "other", FairQueue>;
 
-  constructor(parts: ServiceParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
     const queue = () => new FairQueue(parts.clock, 1);
     this.#queues = { search: queue(), catchUp: queue(), other: queue() };

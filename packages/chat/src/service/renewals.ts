@@ -5,27 +5,37 @@ import { NOBODY } from "../actor.ts";
 import { commandOf } from "../commands.ts";
 import { RENEWALS_MAX } from "../features/sign-ins.ts";
 import { RENEWALS_SINCE } from "../state-version.ts";
-import type { ServiceParts } from "./context.ts";
-import type { Timer } from "./ports.ts";
+import type { NodeTuning } from "./config.ts";
+import type { Clock, Timer } from "./ports.ts";
+import type { Replica } from "./replica.ts";
 
 const GATHER_MS = 1_000;
 const QUORUM_MS_MAX = 5_000;
 
+interface Parts {
+  readonly replica: Pick<Replica, "accessCache" | "propose">;
+  readonly clock: Clock;
+  readonly tuning: Pick<
+    NodeTuning,
+    "tokenTtlMs" | "signInIdleMs" | "signInMsMax" | "signInRenewalMs"
+  >;
+}
+
 export class Renewals {
-  readonly #parts: ServiceParts;
+  readonly #parts: Parts;
   /** Each stays until its renewal is applied, so a failover loses none. */
   readonly #due = new Set<number>();
   /** Set until the proposal has an outcome. */
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(parts: ServiceParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 
-  noteUse(sessionId: number): void {
-    if (!this.#isDue(sessionId)) return;
-    this.#due.add(sessionId);
+  noteUse(signInId: number): void {
+    if (!this.#isDue(signInId)) return;
+    this.#due.add(signInId);
     this.#arm();
   }
 
@@ -34,13 +44,13 @@ export class Renewals {
     this.#timer?.cancel();
   }
 
-  #isDue(sessionId: number): boolean {
+  #isDue(signInId: number): boolean {
     const { tuning, replica } = this.#parts;
     const { time, stateVersion } = replica.accessCache;
     if (tuning.tokenTtlMs !== 0 || stateVersion < RENEWALS_SINCE) return false;
-    const session = replica.accessCache.session(sessionId);
-    if (session === undefined || session.expiresAtMs === session.expiresAtMsMax) return false;
-    const leftMs = session.expiresAtMs - time.ageMs;
+    const signIn = replica.accessCache.session(signInId);
+    if (signIn === undefined || signIn.expiresAtMs === signIn.expiresAtMsMax) return false;
+    const leftMs = signIn.expiresAtMs - time.ageMs;
     return leftMs > 0 && leftMs <= tuning.signInIdleMs - tuning.signInRenewalMs;
   }
 

@@ -19,7 +19,7 @@ export class SessionRegistry {
   readonly #flushScheduler: FlushScheduler;
   readonly #sessionsMax: number;
   readonly #sessions = new Set<Session>();
-  readonly #byLoginSession = new SetMap<Session>();
+  readonly #bySignIn = new SetMap<Session>();
   #sweepTimer: Timer | undefined;
   #cursorTimer: Timer | undefined;
   #viewTimer: Timer | undefined;
@@ -80,20 +80,20 @@ export class SessionRegistry {
     if (this.#sessions.size === 0) this.#emptied?.();
   }
 
-  signedIn(session: Session, loginSessionId: number): void {
-    this.#byLoginSession.add(loginSessionId, session);
+  signedIn(session: Session, signInId: number): void {
+    this.#bySignIn.add(signInId, session);
   }
 
-  signedOut(session: Session, loginSessionId: number): void {
-    this.#byLoginSession.remove(loginSessionId, session);
+  signedOut(session: Session, signInId: number): void {
+    this.#bySignIn.remove(signInId, session);
   }
 
-  get loginSessionIds(): IterableIterator<number> {
-    return this.#byLoginSession.keys();
+  get signInIds(): IterableIterator<number> {
+    return this.#bySignIn.keys();
   }
 
-  loginSessionEnded(loginSessionId: number): void {
-    for (const session of [...this.#byLoginSession.of(loginSessionId)]) session.revoke();
+  signInEnded(signInId: number): void {
+    for (const session of [...this.#bySignIn.of(signInId)]) session.revoke();
   }
 
   /** Tells all sessions, once for all the changes of a turn. */

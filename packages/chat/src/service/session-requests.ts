@@ -16,20 +16,22 @@ import type { Answer } from "./writes.ts";
 const ERROR_FIELD = 2;
 const RETRY_AFTER_MS = 200;
 
+export type RequestRunner = Pick<Dispatcher, "execute" | "send" | "refused">;
+
 export class SessionRequests {
-  readonly #dispatcher: Dispatcher;
+  readonly #dispatcher: RequestRunner;
   readonly #writer: FrameWriter;
   readonly #onAnswer: () => void;
   readonly #reads: ReadQueue;
   #unanswered = 0;
   #closed = false;
 
-  /** `onAnswer` is called when a reply is in the outbox. */
-  constructor(dispatcher: Dispatcher, writer: FrameWriter, onAnswer: () => void) {
+  /** `onAnswer` is called when a reply has been given to the writer. */
+  constructor(dispatcher: RequestRunner, clock: Clock, writer: FrameWriter, onAnswer: () => void) {
     this.#dispatcher = dispatcher;
     this.#writer = writer;
     this.#onAnswer = onAnswer;
-    this.#reads = new ReadQueue(dispatcher.parts.clock, () => writer.backlogBytes);
+    this.#reads = new ReadQueue(clock, () => writer.backlogBytes);
   }
 
   get unanswered(): number {

@@ -1,5 +1,9 @@
-// One client's connection: hello, requests and replies, events, farewell. The same for a gRPC
-// stream, a WebSocket and the simulator's wire.
+// A session is one client's stream to this node: hello, requests and replies, events, farewell. It
+// is the same for a gRPC stream, a WebSocket and the simulator's wire. Many sessions may share one
+// sign-in, and a session ends when its sign-in does.
+//
+// This file is long because a session is one state machine, and every step must see whether another
+// has just ended it.
 import {
   CLIENT_FRAME_BOUNDS,
   ClientFrame,
@@ -17,10 +21,12 @@ import type { Identity } from "./context.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import { FrameWriter, type SharedEvent } from "./frame-writer.ts";
+import type { Progress } from "./freshness.ts";
 import type { FrameSink, Logger } from "./ports.ts";
 import type { Presence, PresenceWatch, PresenceWatcher } from "./presence.ts";
+import type { Replica } from "./replica.ts";
 import type { SessionRegistry } from "./session-registry.ts";
-import { SessionRequests, timeoutMsOf } from "./session-requests.ts";
+import { type RequestRunner, SessionRequests, timeoutMsOf } from "./session-requests.ts";
 import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
 import type { Typing } from "./typing.ts";
 
@@ -43,7 +49,8 @@ export interface SessionHandler {
 export interface SessionParts extends SubscriptionParts {
   readonly nodeId: number;
   readonly logger: Logger;
-  readonly dispatcher: Dispatcher;
+  readonly replica: Progress & Pick<Replica, "view">;
+  readonly dispatcher: RequestRunner & Pick<Dispatcher, "authentication" | "ownAccount">;
   readonly presence: Presence;
   readonly typing: Typing;
   readonly presenceWatch: PresenceWatch;
@@ -74,7 +81,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#parts = parts;
     this.#remote = remote;
     this.#writer = new FrameWriter(sink);
-    this.#requests = new SessionRequests(parts.dispatcher, this.#writer, () =>
+    this.#requests = new SessionRequests(parts.dispatcher, parts.clock, this.#writer, () =>
       parts.flushScheduler.add(this),
     );
     this.openedMs = parts.clock.monotonicMs();

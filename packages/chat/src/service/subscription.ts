@@ -4,14 +4,11 @@
 
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { expectAnswer } from "../queries.ts";
-import type { Identity } from "./context.ts";
-import { withLeader } from "./dispatcher.ts";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./frame-writer.ts";
-import type { Clock, FrameSink, Timer } from "./ports.ts";
+import type { Progress } from "./freshness.ts";
+import type { Clock, Timer } from "./ports.ts";
 import type { Reads } from "./reads.ts";
-import type { Replica } from "./replica.ts";
-import type { SessionParts } from "./session.ts";
 
 const BACKLOG_POLL_MS = 10;
 /** A subscriber that takes nothing for so long while it catches up is too slow. */
@@ -43,7 +40,7 @@ export interface SubscriptionStart {
 }
 
 export interface SubscriptionParts {
-  readonly replica: Replica;
+  readonly replica: Progress;
   readonly reads: Pick<Reads, "catchUp">;
   readonly clock: Clock;
   readonly fanOut: FanOut;
@@ -224,81 +221,5 @@ export class Subscription implements LiveSubscriber {
       });
       if (this.#ended) return;
     }
-  }
-}
-
-const RETRY_AFTER_MS = 200;
-
-/** The Subscribe RPC: events alone, one by one, for tools that can't use a session. */
-export class EventStream implements Outlet {
-  readonly identity: Identity;
-  readonly #sink: FrameSink;
-  readonly #parts: SessionParts;
-  readonly #onEnd: (stream: EventStream) => void;
-  readonly #subscription: Subscription;
-  #ended = false;
-
-  constructor(
-    parts: SessionParts,
-    start: SubscriptionStart & { readonly identity: Identity },
-    sink: FrameSink,
-    onEnd: (stream: EventStream) => void,
-  ) {
-    this.identity = start.identity;
-    this.#sink = sink;
-    this.#parts = parts;
-    this.#onEnd = onEnd;
-    parts.presence.enter(start.accountId);
-    this.#subscription = new Subscription(parts, start, this);
-  }
-
-  start(): void {
-    this.#subscription.start();
-  }
-
-  event(_revision: number, event: SharedEvent): void {
-    if (this.#ended) return;
-    if (this.#sink.backlogBytes() > LIMITS.sessionBacklogBytesMax) {
-      this.fail(
-        new ParleyError("SLOW_SUBSCRIBER", "the client is reading events too slowly", {
-          retryAfterMs: RETRY_AFTER_MS,
-        }),
-      );
-      return;
-    }
-    this.#sink.send(event.event);
-  }
-
-  notify(): void {}
-
-  live(): void {}
-
-  flush(): void {}
-
-  backlogBytes(): number {
-    return this.#sink.backlogBytes();
-  }
-
-  /** There is no frame for it in this stream: the tool must start again, from 0. */
-  resync(reason: string): void {
-    this.fail(new ParleyError("WRONG_CLUSTER", `subscribe again from 0: ${reason}`));
-  }
-
-  fail(error: ParleyError): void {
-    if (this.#release()) this.#sink.end(withLeader(error, this.#parts.replica));
-  }
-
-  /** The reader is gone. */
-  cancel(): void {
-    if (this.#release()) this.#sink.end(new ParleyError("CANCELLED", "the reader disconnected"));
-  }
-
-  #release(): boolean {
-    if (this.#ended) return false;
-    this.#ended = true;
-    this.#subscription.end();
-    this.#parts.presence.leave(this.#subscription.accountId);
-    this.#onEnd(this);
-    return true;
   }
 }
