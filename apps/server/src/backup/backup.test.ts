@@ -12,14 +12,12 @@ import {
 import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { eventually, startServer } from "../../../../tests/harness/running-server.ts";
 import { parseConfig } from "../config/load.ts";
 import { verifyRest } from "./backup-file.ts";
 import { nameOf } from "./catalogue.ts";
 import { checkBackup } from "./check.ts";
-import { findCredentials } from "./credentials.ts";
 import { decrypterFor, encrypterFor, writeKey } from "./encryption.ts";
 import { Folder } from "./folder.ts";
 import { checkFolder } from "./folder-checks.ts";
@@ -173,35 +171,4 @@ test("mistakes in the section are named, and a private key is not repeated", () 
   expect(parse(`to: b, endpoint: '${endpoint}/'`)).toMatchObject({ endpoint });
   expect(() => parse("to: b, endpoint: 'https://s3.example.org/?a'")).toThrow(/backup.endpoint/);
   expect(() => encrypterFor([`age1${"q".repeat(58)}`])).toThrow(/mistyped/);
-});
-
-test("credentials come from the configured file, else from the environment", async () => {
-  const file = join(dir, "credentials");
-  const profile = (name: string) =>
-    `[${name}]\r\naws_access_key_id = ${name}\r\naws_secret_access_key = s/+=\r\n`;
-  writeFileSync(file, profile("work") + profile("default"));
-  const env = { AWS_ACCESS_KEY_ID: "env", AWS_SECRET_ACCESS_KEY: "s/+=" };
-  const keys = (accessKeyId: string) => ({ accessKeyId, secretAccessKey: "s/+=" });
-  expect(await findCredentials(file, env)).toEqual(keys("default"));
-  expect(await findCredentials(undefined, env)).toEqual(keys("env"));
-  const shared = { AWS_SHARED_CREDENTIALS_FILE: file, AWS_PROFILE: "work" };
-  expect(await findCredentials(undefined, shared)).toEqual(keys("work"));
-  await expect(findCredentials(file, { AWS_PROFILE: "none" })).rejects.toThrow(/Set both/);
-  await expect(findCredentials(`${file}-gone`, env)).rejects.toThrow(/No credentials/);
-});
-
-test("a secret is the rest of its line", async () => {
-  const file = join(dir, "secrets");
-  const read = async (line: string) => {
-    writeFileSync(file, `\ufeff[default]\r\naws_access_key_id = a\r\n${line}\r\n`);
-    return (await findCredentials(file, {})).secretAccessKey;
-  };
-  expect(await read("aws_secret_access_key: a#b=c:d")).toBe("a#b=c:d");
-  expect(await read("aws_secret_access_key = 'a'b")).toBe("'a'b");
-  expect(await read('export AWS_SECRET_ACCESS_KEY="a #b" # rotated in May')).toBe("a #b");
-  expect(await read("aws_secret_access_key = a # rotated in May")).toBe("a");
-  const isKept = async (secret: string) =>
-    (await read(`aws_secret_access_key = ${secret}`)) === secret;
-  const secrets = fc.stringMatching(/^[!-~]{1,20}$/).filter((one) => !/^(["'`]).*\1$/.test(one));
-  await fc.assert(fc.asyncProperty(secrets, isKept), { seed: 1, numRuns: 100 });
 });

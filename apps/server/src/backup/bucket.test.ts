@@ -9,7 +9,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { runCommand } from "../../../../tests/harness/command-line.ts";
 import { eventually, startServer } from "../../../../tests/harness/running-server.ts";
 import { HAS_SWIFT, Swift } from "../../test/support/swift.ts";
-import { Bucket } from "./bucket.ts";
+import type { Bucket } from "../bucket/bucket.ts";
+import { openBucket } from "./destination.ts";
 
 const MIB = 1024 ** 2;
 const swift = new Swift();
@@ -48,7 +49,7 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "
   });
 
   test("that vanishes half-way keeps what it had, and the draft is removed later", async () => {
-    const bucket = await Bucket.open("s3://chat/large", access(), IMPATIENT);
+    const bucket = await openBucket("s3://chat/large", access(), IMPATIENT);
     const bytes = randomBytes(11 * MIB);
     await write(bucket, "whole", bytes);
     await s3.getMultipartUploadId("large/foreign");
@@ -66,7 +67,7 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "
   });
 
   test("that refuses gets advice that fits the reason", async () => {
-    const list = async (url: string, how = access()) => (await Bucket.open(url, how)).list("");
+    const list = async (url: string, how = access()) => (await openBucket(url, how)).list("");
     await expect(list("s3://missing")).rejects.toThrow(/Create the bucket/);
     await expect(list("s3://chat", access("owner", "wrong"))).rejects.toThrow(/its secret/);
     await expect(list("s3://chat", access("guest"))).rejects.toThrow(/Allow this key/);
@@ -92,7 +93,7 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "
     await eventually("four backups", () => count("backed up to") >= 4);
     expect(await status()).toMatch(/last backup .* ago · one every 2 s\nnode/);
     await server.stop();
-    const bucket = await Bucket.open(to, access());
+    const bucket = await openBucket(to, access());
     await expect.poll(drafts).not.toContain("nightly");
     await expect.poll(() => bucket.list("")).toHaveLength(2);
     const [older = "", newest = ""] = await namesIn(bucket);

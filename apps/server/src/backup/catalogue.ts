@@ -1,7 +1,7 @@
 // How backups are named, which is the newest, and which may go. The names are the only catalogue.
 import { DIFFERS_MS } from "@parley/cluster";
 import type { BackupHead } from "@parley/protocol";
-import type { Listed } from "./destination.ts";
+import type { Listed } from "../bucket/bucket.ts";
 
 type Version = Pick<BackupHead, "madeAtMs" | "revision">;
 

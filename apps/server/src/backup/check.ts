@@ -2,9 +2,10 @@
 import { access, constants } from "node:fs/promises";
 import { dirname } from "node:path";
 import { codeOf, reasonOf } from "@parley/platform/errors";
+import { isBucket } from "../bucket/bucket.ts";
 import type { BackupConfig } from "../config/schema.ts";
-import { Bucket, isBucket } from "./bucket.ts";
 import { prefixOf } from "./catalogue.ts";
+import { openBucket } from "./destination.ts";
 import { encrypterFor } from "./encryption.ts";
 import { folderError } from "./folder.ts";
 import { checkFolder } from "./folder-checks.ts";
@@ -27,7 +28,7 @@ export async function checkBackup(config: BackupConfig) {
   try {
     if (isBucket(config.to)) {
       const timeout = Math.min(config.timeout, TIMEOUT_SECONDS_MAX);
-      const bucket = await Bucket.open(config.to, { ...config, timeout }, { patienceMs: 0 });
+      const bucket = await openBucket(config.to, { ...config, timeout }, { patienceMs: 0 });
       await bucket.list(prefixOf());
     } else {
       const warning = await checkFolder(config);

@@ -1,11 +1,12 @@
 // Where backups are kept: a folder or a bucket.
-import { Bucket, type BucketAccess, type BucketOptions, isBucket } from "./bucket.ts";
+import {
+  Bucket,
+  type BucketAccess,
+  type BucketOptions,
+  isBucket,
+  type Listed,
+} from "../bucket/bucket.ts";
 import { Folder } from "./folder.ts";
-
-export interface Listed {
-  readonly name: string;
-  readonly bytes: number;
-}
 
 /** Its errors say what to do. */
 export interface Destination {
@@ -21,11 +22,17 @@ export interface Destination {
   removeDrafts(prefix: string): Promise<void>;
 }
 
+export type Retries = Omit<BucketOptions, "section">;
+
+export function openBucket(url: string, access: BucketAccess = {}, retries?: Retries) {
+  return Bucket.open(url, access, { ...retries, section: "backup" });
+}
+
 /** Changes nothing there. */
 export async function openDestination(
   location: string,
   access?: BucketAccess,
-  options?: BucketOptions,
+  retries?: Retries,
 ): Promise<Destination> {
-  return isBucket(location) ? await Bucket.open(location, access, options) : new Folder(location);
+  return isBucket(location) ? await openBucket(location, access, retries) : new Folder(location);
 }

@@ -5,9 +5,10 @@ import { mkdir, open, readdir, rename, rm, stat, writeFile } from "node:fs/promi
 import { join } from "node:path";
 import { codeOf } from "@parley/platform/errors";
 import { ignoreIfUnsyncable } from "@parley/platform/unsyncable";
-import type { Destination, Listed } from "./destination.ts";
+import type { Listed } from "../bucket/bucket.ts";
 
-export class Folder implements Destination {
+/** A `Destination`. */
+export class Folder {
   readonly #path: string;
 
   constructor(path: string) {

@@ -2,10 +2,10 @@
 import { createReadStream, statSync } from "node:fs";
 import { UsageError } from "@parley/platform/usage-error";
 import type { Decrypter } from "age-encryption";
+import { type BucketAccess, isBucket } from "../bucket/bucket.ts";
 import { type OpenBackup, readBackup } from "./backup-file.ts";
-import { Bucket, type BucketAccess, type BucketOptions, isBucket } from "./bucket.ts";
 import { aheadOf, prefixOf, type Series, seriesIn, withoutTrials } from "./catalogue.ts";
-import { type Destination, openDestination } from "./destination.ts";
+import { type Destination, openBucket, openDestination, type Retries } from "./destination.ts";
 import { decrypted } from "./encryption.ts";
 
 export interface Wanted {
@@ -35,15 +35,15 @@ export async function find({ from, access, warn }: Wanted): Promise<Source | She
     if (found === undefined) throw new Error(`${from} doesn't exist. Check the name.`);
     if (!found.isDirectory()) return { location: from, read: () => createReadStream(from) };
   }
-  const options: BucketOptions = { onRetry: (problem) => warn(`trying again: ${problem}`) };
+  const retries: Retries = { onRetry: (problem) => warn(`trying again: ${problem}`) };
   const [, parent, object] = /^(s3:\/\/.+)\/([^/]+)$/.exec(from) ?? [];
   if (parent !== undefined && object !== undefined) {
-    const bucket = await Bucket.open(parent, access, options);
+    const bucket = await openBucket(parent, access, retries);
     // A key may be allowed to list only below the prefix. Other failures come up again there.
     const listed = await bucket.list(object).catch(() => []);
     if (listed.some(({ name }) => name === object)) return sourceIn(bucket, object);
   }
-  const place = await openDestination(from, access, options);
+  const place = await openDestination(from, access, retries);
   const series = seriesIn(await place.list(prefixOf()), Date.now());
   if (series.length > 0) return { place, series };
   throw new Error(`There is no backup at ${place.locate("")}. Check the name, or name a file.`);

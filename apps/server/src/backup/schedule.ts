@@ -8,10 +8,10 @@ import { DIFFERS_MS } from "@parley/cluster";
 import type { BackupSource } from "@parley/node";
 import { reasonOf } from "@parley/platform/errors";
 import { type BackupHead, BackupReport, messageOf } from "@parley/protocol";
+import { isBucket } from "../bucket/bucket.ts";
 import type { ServerNode } from "../config/load.ts";
 import type { BackupConfig } from "../config/schema.ts";
 import { encodeHead } from "./backup-file.ts";
-import { isBucket } from "./bucket.ts";
 import {
   aheadOf,
   nameOf,

@@ -1,18 +1,12 @@
 // What a push service's answer means, for the sender and for the operator.
-import type { IncomingHttpHeaders } from "node:http";
 import { codeOf } from "@parley/platform/errors";
-import { PrivateAddressError } from "./guard.ts";
+import { PrivateAddressError } from "../outgoing/addresses.ts";
+import { type Answer, isTimeout } from "../outgoing/client.ts";
+import { retryAfterMsOf } from "../outgoing/retry-after.ts";
 
 /** Microsoft's service says "too many requests" with 406. */
 const TEMPORARY = [406, 408, 429];
 const REASON_LENGTH_MAX = 200;
-
-export interface Answer {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  /** Its beginning. */
-  readonly body: string;
-}
 
 export interface Outcome {
   readonly kind: "sent" | "gone" | "refused" | "unreachable";
@@ -26,39 +20,34 @@ export function failureOf({ host }: URL, cause: unknown): Outcome {
   if (cause instanceof PrivateAddressError) {
     return { kind: "refused", problem: `the push service ${cause.message}` };
   }
-  const why = codeOf(cause) === "ABORT_ERR" ? "timed out" : codeOf(cause);
+  const why = isTimeout(cause) ? "timed out" : codeOf(cause);
   const problem = `can't reach the push service ${host} (${why}). Allow outgoing DNS and HTTPS from this node, or set push.enabled to false.`;
   return { kind: "unreachable", problem, retryAfterMs: 0 };
 }
 
 export function outcomeOf(url: URL, answer: Answer): Outcome {
-  const { status, headers } = answer;
+  const { status } = answer;
   if (status >= 200 && status < 300) return { kind: "sent" };
   if (status === 404 || status === 410) return { kind: "gone" };
   const reason = reasonIn(url, answer);
   const problem = `the push service ${url.host} refused a notification (HTTP ${status}${reason && `: ${reason}`}).`;
   if (TEMPORARY.includes(status) || status >= 500) {
-    return { kind: "refused", problem, retryAfterMs: retryAfterMsOf(headers) };
+    return { kind: "refused", problem, retryAfterMs: retryAfterMsOf(answer) };
   }
   const isToken = status === 401 || status === 403;
   const advice = isToken ? " Check push.contact and this machine's clock." : "";
   return { kind: "refused", problem: problem + advice };
 }
 
-/** Seconds, or a date by the service's own clock (RFC 9110, 10.2.3). */
-function retryAfterMsOf({ "retry-after": after = "", date = "" }: IncomingHttpHeaders): number {
-  const untilDateMs = Date.parse(after) - (Date.parse(date) || Date.now());
-  return Math.max(0, (/^[\d.]+$/.test(after) ? Number(after) * 1_000 : untilDateMs) || 0);
-}
-
 /**
  * The service's own words: Apple and Mozilla answer in JSON, Google in text, and Microsoft in
  * headers. Users choose the service, so this leaves one short line, without the address or tokens.
  */
-function reasonIn({ pathname }: URL, { headers, body }: Answer): string {
+function reasonIn({ pathname }: URL, { headers, body: bytes }: Answer): string {
+  const body = bytes.toString("latin1");
   const field = /"(?:reason|message)"\s*:\s*"([^"]+)"/.exec(body)?.[1];
   const said = headers["x-wns-error-description"] ?? headers["x-wns-status"] ?? field ?? body;
-  return (pathname === "/" ? String(said) : String(said).replaceAll(pathname, "/..."))
+  return (pathname === "/" ? said : said.replaceAll(pathname, "/..."))
     .replace(/[\w%+=-]{32,}/g, "...")
     .replace(/(?:<[^<>]*>|[^!-~])+/g, " ")
     .trim()

@@ -1,5 +1,4 @@
 // Nothing here opens a connection or asks a name server.
-import type { IncomingHttpHeaders } from "node:http";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { usableContact } from "./contact.ts";
@@ -7,8 +6,8 @@ import { outcomeOf } from "./outcome.ts";
 import { isFcm } from "./service.ts";
 
 const ADDRESS = new URL("https://push.example/send/secret");
-const outcome = (status: number, headers: IncomingHttpHeaders = {}, body = "") =>
-  outcomeOf(ADDRESS, { status, headers, body });
+const outcome = (status: number, headers: Record<string, string> = {}, body = "") =>
+  outcomeOf(ADDRESS, { status, headers, body: Buffer.from(body, "latin1") });
 
 test("FCM is known on all its hosts", () => {
   const at = (hosts: string) => hosts.split(" ").map((host) => isFcm(new URL(`https://${host}/`)));

@@ -16,6 +16,7 @@ beforeEach(() => {
 afterEach(() => void vi.unstubAllEnvs());
 
 const LARGE = randomBytes(5 * 1024 ** 2 + 100);
+const OPTIONS = { section: "backup" };
 const SMALL = Buffer.from("chat");
 
 /** Answers in the service's place. `serve` lets the service do its work all the same. */
@@ -69,8 +70,8 @@ async function service(root = "/chat/") {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => server.close().closeAllConnections());
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const open = (options?: BucketOptions) =>
-    Bucket.open("s3://chat/b", { endpoint, timeout: 60 }, options);
+  const open = (options?: Partial<BucketOptions>) =>
+    Bucket.open("s3://chat/b", { endpoint, timeout: 60 }, { ...OPTIONS, ...options });
   return { server, endpoint, objects, faults, open };
 }
 
@@ -141,7 +142,7 @@ test("what won't pass is explained at once", async () => {
   await refused(403, "InvalidObjectState").toThrow(/archived/);
   await refused(403, "SecondLevelDomainForbidden").toThrow(/name into backup.endpoint/);
   await refused(429, "", { "retry-after": "86400" }).toThrow(/refused \(429\)/);
-  const page = await Bucket.open("s3://other", { endpoint });
+  const page = await Bucket.open("s3://other", { endpoint }, OPTIONS);
   await expect(page.list("")).rejects.toThrow(/doesn't answer as S3 does/);
   server.close().closeAllConnections();
   vi.stubEnv("https_proxy", endpoint);
@@ -178,6 +179,6 @@ test.for([
   ["in the endpoint's path", "/storage/127/", "/storage/127"],
 ])("a bucket is found with its name %s", async ([, root, path]) => {
   const { endpoint, objects } = await service(root);
-  await write(await Bucket.open("s3://127/b", { endpoint: endpoint + path }), SMALL);
+  await write(await Bucket.open("s3://127/b", { endpoint: endpoint + path }, OPTIONS), SMALL);
   expect([...objects.keys()]).toEqual(["b/a"]);
 });

@@ -1,5 +1,7 @@
 // Why a request to a bucket failed, whether another try can help, and what to tell the operator.
 import { codeOf } from "@parley/platform/errors";
+import { type Answer, isTimeout } from "../outgoing/client.ts";
+import { retryAfterMsOf } from "../outgoing/retry-after.ts";
 
 /** The service answered, but not with what was asked for. */
 export class Refusal extends Error {
@@ -13,12 +15,9 @@ export class Refusal extends Error {
     this.retryAfterMs = retryAfterMs;
   }
 
-  static async of(response: Response): Promise<Refusal> {
-    const code = /<Code>(\w{1,80})</.exec(await response.text())?.[1] ?? "";
-    // Seconds, or a date.
-    const after = response.headers.get("retry-after") ?? "";
-    const afterMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.now();
-    return new Refusal(response.status, code, afterMs || 0);
+  static of(answer: Answer): Refusal {
+    const code = /<Code>(\w{1,80})</.exec(answer.body.toString())?.[1] ?? "";
+    return new Refusal(answer.status, code, retryAfterMsOf(answer));
   }
 
   static notS3(): Refusal {
@@ -31,18 +30,18 @@ const PASSING = /^(408|429|5(?!01|07)\d\d)\b|RequestTimeout|BadDigest|Incomplete
 const BAD_CERTIFICATE = /CERT|LEAF/;
 
 /** By S3's error code or the HTTP status. The first match counts. */
-const ADVICE: readonly (readonly [RegExp, string])[] = [
+const adviceFor = (section: string): readonly (readonly [RegExp, string])[] => [
   [/TimeTooSkewed|RequestExpired/, "Set this machine's clock: it differs from the bucket's."],
   [/InvalidAccessKeyId|SignatureDoesNotMatch/, "Check the access key and its secret."],
-  [/AuthorizationHeaderMalformed|^30/, "Check backup.region and backup.endpoint."],
+  [/AuthorizationHeaderMalformed|^30/, `Check ${section}.region and ${section}.endpoint.`],
   [
     /VirtualHost|PathStyle|SecondLevelDomain/,
-    "Put the bucket's name into backup.endpoint, as in https://BUCKET.s3.example.org.",
+    `Put the bucket's name into ${section}.endpoint, as in https://BUCKET.s3.example.org.`,
   ],
   [/NoSuchBucket/, "Create the bucket, or correct its name."],
-  [/InvalidObjectState/, "The backup is archived. Have the service bring it back first."],
+  [/InvalidObjectState/, "The object is archived. Have the service bring it back first."],
   [/Quota|StorageFull|EntityTooLarge|^(413|507)/, "Free up bucket space, or raise its quota."],
-  [/^404/, "Check the name and backup.endpoint."],
+  [/^404/, `Check the name and ${section}.endpoint.`],
 ];
 
 export function rootOf(error: unknown): unknown {
@@ -54,22 +53,31 @@ export function mayPass(cause: unknown): boolean {
   return !BAD_CERTIFICATE.test(codeOf(cause));
 }
 
-/** Continues a sentence that begins with the bucket. `right` is what the request needs. */
-export function explain(cause: unknown, right: string, timeoutMs: number): string {
+interface Failed {
+  /** Of the configuration. */
+  readonly section: string;
+  /** What the request needs, such as s3:GetObject. */
+  readonly right: string;
+  readonly timeoutMs: number;
+}
+
+/** Continues a sentence that begins with the bucket. */
+export function explain(cause: unknown, { section, right, timeoutMs }: Failed): string {
   if (cause instanceof Refusal) {
-    if (cause.status === 0) return "doesn't answer as S3 does. Check backup.endpoint.";
+    if (cause.status === 0) return `doesn't answer as S3 does. Check ${section}.endpoint.`;
     const isDenied = cause.status === 401 || cause.status === 403;
     const otherwise = isDenied ? `Allow this key ${right} there.` : "Check the bucket's service.";
-    const [, advice = otherwise] = ADVICE.find(([pattern]) => pattern.test(cause.message)) ?? [];
+    const known = adviceFor(section).find(([pattern]) => pattern.test(cause.message));
+    const advice = known?.[1] ?? otherwise;
     return `refused (${cause.message}). ${advice}`;
   }
-  if (cause instanceof Error && cause.name === "TimeoutError") {
-    return `did not answer within ${timeoutMs / 1_000} s. Check the service and the network, or raise backup.timeout.${proxyAdvice()}`;
+  if (isTimeout(cause)) {
+    return `did not answer within ${timeoutMs / 1_000} s. Check the service and the network, or raise ${section}.timeout.${proxyAdvice()}`;
   }
   const code = codeOf(cause).slice(0, 100);
   const advice = BAD_CERTIFICATE.test(code)
     ? "Check its certificate and this machine's clock; for a private CA, set NODE_EXTRA_CA_CERTS."
-    : `Check backup.endpoint, the service and the network.${proxyAdvice()}`;
+    : `Check ${section}.endpoint, the service and the network.${proxyAdvice()}`;
   return `can't be reached (${code}). ${advice}`;
 }
 

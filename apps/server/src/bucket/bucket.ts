@@ -1,17 +1,19 @@
-// Backups in an S3-compatible bucket.
+// Named objects below a prefix of an S3-compatible bucket, with retries and errors that say what to
+// do. It knows nothing of what is kept there.
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type AWSHeaders, S3mini, type UploadPart } from "s3mini";
 import * as v from "valibot";
-import type { BackupConfig } from "../config/schema.ts";
-import { explain, mayPass, Refusal, rootOf } from "./bucket-errors.ts";
+import { HttpClient, type Request } from "../outgoing/client.ts";
 import { type Credentials, findCredentials } from "./credentials.ts";
-import type { Destination, Listed } from "./destination.ts";
+import { explain, mayPass, Refusal, rootOf } from "./errors.ts";
 
 const PART_BYTES_MIN = 5 * 1024 ** 2;
 /** S3 allows 10,000. The rest is room for what encryption adds. */
 const PARTS_MAX = 9_000;
 const LISTED_MAX = 100_000;
+/** Well above a range of an object, and above a page of a listing. */
+const ANSWER_BYTES_MAX = 32 * 1024 ** 2;
 const TIMEOUT_SECONDS = 120;
 /** The pause between two tries doubles, unless the service asks for more. */
 const PAUSE_MS_MIN = 500;
@@ -24,11 +26,23 @@ const uploads = v.object({
   ListMultipartUploadsResult: v.object({ Upload: v.union([v.array(upload), upload]) }),
 });
 
-export type BucketAccess = Partial<
-  Pick<BackupConfig, "endpoint" | "region" | "credentials_file" | "timeout">
->;
+/** Named as in the configuration. What is missing comes from AWS's environment variables. */
+export interface BucketAccess {
+  readonly endpoint?: string | undefined;
+  readonly region?: string | undefined;
+  readonly credentials_file?: string | undefined;
+  /** Of one request, in seconds. */
+  readonly timeout?: number | undefined;
+}
+
+export interface Listed {
+  readonly name: string;
+  readonly bytes: number;
+}
 
 export interface BucketOptions {
+  /** The section of the configuration that holds the access. Errors name its settings. */
+  readonly section: string;
   /** Hears of each failed request that will be tried again after `pauseMs`. */
   readonly onRetry?: (problem: string, pauseMs: number) => void;
   /** Ends the retries. */
@@ -41,20 +55,22 @@ export function isBucket(location: string): boolean {
   return location.startsWith("s3://");
 }
 
-export class Bucket implements Destination {
+export class Bucket {
   readonly #url: string;
   /** Empty, or ends with a slash. */
   readonly #prefix: string;
   readonly #timeoutMs: number;
   readonly #options: BucketOptions;
+  readonly #http: HttpClient;
   /** The endpoint as it is. Undefined unless it seems to name the bucket. */
   readonly #direct: S3mini | undefined;
   #client: S3mini;
   #hasAnswered = false;
 
   /** `url` is s3://bucket/prefix. Reads the credentials anew, so they can be rotated. */
-  static async open(url: string, access: BucketAccess = {}, options: BucketOptions = {}) {
-    const bucket = new Bucket(url, access, await findCredentials(access.credentials_file), options);
+  static async open(url: string, access: BucketAccess, options: BucketOptions) {
+    const keys = await findCredentials(options.section, access.credentials_file);
+    const bucket = new Bucket(url, access, keys, options);
     await bucket.#chooseAddress();
     return bucket;
   }
@@ -75,7 +91,13 @@ export class Bucket implements Destination {
     this.#url = `s3://${bucket}/${this.#prefix}`;
     this.#timeoutMs = (access.timeout ?? TIMEOUT_SECONDS) * 1_000;
     this.#options = options;
-    const settings = { ...keys, region, requestAbortTimeout: this.#timeoutMs, fetch: this.#fetch };
+    // It follows no redirects, so the chat goes only where the operator said.
+    this.#http = new HttpClient({
+      chosenBy: "operator",
+      timeoutMs: this.#timeoutMs,
+      bodyBytesMax: ANSWER_BYTES_MAX,
+    });
+    const settings = { ...keys, region, fetch: this.#fetch };
     this.#client = new S3mini({ ...settings, endpoint: `${base}/${bucket}` });
     const hasName =
       this.#client.endpoint.host.startsWith(`${bucket}.`) || base.endsWith(`/${bucket}`);
@@ -109,6 +131,7 @@ export class Bucket implements Destination {
     return (objects ?? []).map(({ Key, Size }) => ({ name: Key.slice(start), bytes: Size }));
   }
 
+  /** The name appears only once all of `content` is stored. */
   async write(name: string, content: AsyncIterable<Uint8Array>, aboutBytes: number): Promise<void> {
     const key = this.#prefix + name;
     const partBytes = Math.max(PART_BYTES_MIN, Math.ceil(aboutBytes / PARTS_MAX));
@@ -135,8 +158,7 @@ export class Bucket implements Destination {
 
   #putWhole(key: string, bytes: Uint8Array, checksum: AWSHeaders): Promise<void> {
     return this.#ask("s3:PutObject", async (s3) => {
-      const answer = await s3.putObject(key, bytes, undefined, undefined, checksum);
-      await answer.bytes();
+      await s3.putObject(key, bytes, undefined, undefined, checksum);
     });
   }
 
@@ -165,6 +187,7 @@ export class Bucket implements Destination {
     }
   }
 
+  /** "hidden": a bucket with versions still stores it. */
   async remove(name: string): Promise<"removed" | "hidden"> {
     const { deleteMarker } = await this.#ask("s3:DeleteObject", (s3) =>
       s3.deleteObject(this.#prefix + name, { versionInfo: true }),
@@ -172,6 +195,7 @@ export class Bucket implements Destination {
     return deleteMarker ? "hidden" : "removed";
   }
 
+  /** Aborts the uploads that killed writers left behind. */
   async removeDrafts(namePrefix: string): Promise<void> {
     const prefix = this.#prefix + namePrefix;
     const found = await this.#drafts({ prefix });
@@ -193,16 +217,20 @@ export class Bucket implements Destination {
     });
   }
 
-  /** The client hides the headers of a refusal, and takes any web page for an empty listing. */
-  readonly #fetch: typeof fetch = async (url, init) => {
-    // The chat goes only where the operator said.
-    const response = await fetch(url, { ...init, redirect: "manual" });
+  /** s3mini hides the headers of a refusal, and takes any web page for an empty listing. */
+  readonly #fetch: typeof fetch = async (target, init) => {
+    const url = new URL(String(target));
+    // s3mini gives plain headers, and passes on the text or bytes that it was given.
+    const { method, headers: sent, body: content } = init as Required<Request>;
+    const answer = await this.#http.request(url, { method, headers: sent, body: content });
+    const { status, headers, body } = answer;
     this.#hasAnswered = true;
-    if (!response.ok) throw await Refusal.of(response);
-    const query = new URL(String(url)).searchParams;
-    const isListing = query.has("list-type");
-    if (!isListing && !(init?.method === "POST" && query.has("uploads"))) return response;
-    const xml = await response.text();
+    if (status < 200 || status > 299) throw Refusal.of(answer);
+    const isListing = url.searchParams.has("list-type");
+    if (!isListing && !(method === "POST" && url.searchParams.has("uploads"))) {
+      return new Response(body.length > 0 ? body : null, { status, headers });
+    }
+    const xml = body.toString();
     if (!xml.includes(isListing ? "<ListBucketResult" : "<UploadId>")) throw Refusal.notS3();
     // rclone's server has a name of its own for this element.
     return new Response(xml.replace(/(<\/?InitiateMultipartUpload)\b/g, "$1Result"));
@@ -210,7 +238,7 @@ export class Bucket implements Destination {
 
   /** Is patient only with a service that has answered, so that a wrong address shows at once. */
   async #ask<T>(right: string, request: (s3: S3mini) => Promise<T>): Promise<T> {
-    const { onRetry, signal, patienceMs = PATIENCE_MS } = this.#options;
+    const { section, onRetry, signal, patienceMs = PATIENCE_MS } = this.#options;
     const deadlineMs = performance.now() + patienceMs;
     for (let attempt = 1; ; attempt += 1) {
       try {
@@ -218,7 +246,7 @@ export class Bucket implements Destination {
       } catch (error) {
         const cause = rootOf(error);
         const where = `${this.#url} at ${this.#client.endpoint.origin}`;
-        const problem = `${where} ${explain(cause, right, this.#timeoutMs)}`;
+        const problem = `${where} ${explain(cause, { section, right, timeoutMs: this.#timeoutMs })}`;
         const askedMs = cause instanceof Refusal ? cause.retryAfterMs : 0;
         const pauseMs = Math.max(
           askedMs,

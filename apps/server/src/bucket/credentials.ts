@@ -10,26 +10,30 @@ export interface Credentials {
 }
 
 /** A configured file comes before the environment, and AWS's shared file after it. */
-export async function findCredentials(file?: string, env = process.env): Promise<Credentials> {
+export async function findCredentials(
+  section: string,
+  file?: string,
+  env = process.env,
+): Promise<Credentials> {
   if (file === undefined && env.AWS_ACCESS_KEY_ID) return keysIn(env, "The environment");
   const path = file ?? (env.AWS_SHARED_CREDENTIALS_FILE || join(homedir(), ".aws/credentials"));
   const text = await readFile(path, "utf8").catch((cause) => {
     throw new Error(
-      `No credentials for the bucket (${path}: ${codeOf(cause)}). Point backup.credentials_file at a readable file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.`,
+      `No credentials for the bucket (${path}: ${codeOf(cause)}). Point ${section}.credentials_file at a readable file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.`,
     );
   });
   const profile = env.AWS_PROFILE || "default";
-  const [top = "", ...sections] = text.split(/^\s*\[/m);
-  const section = sections.find((one) => one.startsWith(`${profile}]`)) ?? top;
-  return keysIn(settingsIn(section), `Profile [${profile}] of ${path}`);
+  const [top = "", ...profiles] = text.split(/^\s*\[/m);
+  const lines = profiles.find((one) => one.startsWith(`${profile}]`)) ?? top;
+  return keysIn(settingsIn(lines), `Profile [${profile}] of ${path}`);
 }
 
 /**
  * A value is the rest of its line, as for AWS's tools: people's own secrets have `#` and quotes in
  * them. A shell's `export`, quotes around the whole, and a comment after a space work too.
  */
-function settingsIn(section: string): NodeJS.Dict<string> {
-  const lines = section.matchAll(/^[^\S\r\n]*(?:export +)?(aws_\w+)[ \t]*[=:](.*)/gim);
+function settingsIn(text: string): NodeJS.Dict<string> {
+  const lines = text.matchAll(/^[^\S\r\n]*(?:export +)?(aws_\w+)[ \t]*[=:](.*)/gim);
   const settings = [...lines].map(([, key = "", rest = ""]) => {
     const quoted = /^(["'`])(.*?)\1(?:\s+#.*)?$/.exec(rest.trim())?.[2];
     return [key.toUpperCase(), quoted ?? rest.trim().replace(/\s#.*/, "")];
