@@ -9,7 +9,7 @@ interface KeyRow extends Pick<Shortcut, "rank" | "keys" | "about"> {
 }
 
 /** The keys that the core handles by itself. */
-const OF_CORE: readonly KeyRow[] = [
+const coreKeys = (): readonly KeyRow[] => [
   { rank: 40, keys: "Enter", about: t("keys.send") },
   { rank: 50, keys: "Shift Enter", about: t("keys.newLine") },
   { rank: 60, keys: "Ctrl B", about: t("keys.bold") },
@@ -23,7 +23,7 @@ const OF_CORE: readonly KeyRow[] = [
 
 export function ShortcutsDialog({ onClose }: Closable) {
   const inList = useAdded("listShortcuts").map((one) => ({ ...one, isInList: true }));
-  const rows = byRank<KeyRow>([...OF_CORE, ...useAdded("shortcuts"), ...inList]);
+  const rows = byRank<KeyRow>([...coreKeys(), ...useAdded("shortcuts"), ...inList]);
   return (
     <Modal title={t("keys.title")} onClose={onClose}>
       <dl className="keys">
