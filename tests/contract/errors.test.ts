@@ -1,0 +1,255 @@
+// Holds the errors that the .proto files list for each chat operation against what it really does.
+// Every operation is asked by many people, with many odd values, and in a few rare situations. It
+// must fail with each reason that it lists, and with no other that is special to it.
+
+import {
+  LIMITS,
+  messageOf,
+  OPERATIONS,
+  type OperationName,
+  ParleyError,
+  PushSubscription,
+  type Reason,
+  type RequestOf,
+} from "@parley/protocol";
+import { beforeAll, expect, test } from "vitest";
+import { makeRequestId } from "../../packages/chat/src/request-id.ts";
+import {
+  FILE,
+  PermissionFixture,
+  type Place,
+} from "../../packages/chat/test/support/permission-fixture.ts";
+import { plainHasher, seededRandom, World } from "../../packages/chat/test/support/server-world.ts";
+import { isTransient } from "../../packages/client/src/retry.ts";
+import { camelCase, operationsOf, readContract } from "../../scripts/generate/contract.ts";
+
+const SECRET = "x".repeat(22);
+const NEW_PASSWORD = "a new password";
+const UNKNOWN = 999;
+
+/** By the name of a request's field: an ordinary value, then odd ones to try one at a time. */
+const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]> => ({
+  ...Object.fromEntries(Object.entries({ ...FILE, ...place }).map(([name, one]) => [name, [one]])),
+  accountId: [0, UNKNOWN],
+  add: [true],
+  afterClientMessageId: ["", "unknown"],
+  banned: [false, true],
+  blocked: [true],
+  body: ["hello"],
+  bytes: [2 ** 30],
+  clientFileIds: [[], ["unknown"]],
+  clientMessageId: ["new"],
+  durationMs: [1_000],
+  emoji: ["👍"],
+  expectedVersion: [0, 1],
+  inviteSecret: ["", SECRET],
+  markedSeq: [undefined, UNKNOWN],
+  mode: [1],
+  muted: [true],
+  name: ["Cellar", "Square"],
+  newPassword: [NEW_PASSWORD],
+  offset: [0],
+  password: [`${me}-password`, "a wrong password"],
+  pinned: [true],
+  query: ["hello", "from:@nobody", "in:#nowhere"],
+  role: [1],
+  saved: [true],
+  secret: [SECRET],
+  seq: [2, UNKNOWN],
+  seqs: [[2], [UNKNOWN]],
+  sessionId: [UNKNOWN],
+  threadRootSeq: [2, UNKNOWN],
+  username: ["paul", "nobody", "nina", "owner", "blocker"],
+  usernames: [
+    ["nina", "paul"],
+    ["nina", "nobody"],
+    ["nina", "blocker"],
+  ],
+  visibility: [1],
+});
+
+const ASKERS = [
+  ...["root", "owner", "member", "muted", "stranger", "banned"].map((who) => [who, "square"]),
+  ["owner", "attic"],
+  ["member", "attic"],
+  ["blocked", "apart"],
+  ["owner", "nowhere"],
+] as [string, keyof PermissionFixture["places"]][];
+
+const contract = readContract();
+const reasons = contract.flatMap((file) => file.reasons);
+const NAMES = Object.keys(OPERATIONS) as OperationName[];
+const seen = new Map(NAMES.map((name) => [name, new Set<string>()]));
+
+/** Runs a call, and notes how it fails. */
+async function note(name: OperationName, call: Promise<unknown>): Promise<void> {
+  await call.catch((cause: unknown) => seen.get(name)?.add(ParleyError.from(cause).reason));
+}
+
+/** The ordinary request of an operation, then those with one odd value. */
+function requestsOf(name: OperationName, place: Place, me: string): object[] {
+  const blank = OPERATIONS[name].request.decode(new Uint8Array());
+  const values = Object.entries(valuesFor(place, me)).filter(([field]) => field in blank);
+  const ordinary = Object.fromEntries(values.map(([field, [first]]) => [field, first]));
+  const odd = values.flatMap(([field, [, ...others]]) =>
+    others.map((value) => ({ ...ordinary, [field]: value })),
+  );
+  return [ordinary, ...odd];
+}
+
+/** Makes every limit on a count zero while `run` lasts. */
+async function withLimitsReached(run: () => Promise<unknown>): Promise<void> {
+  const before = { ...LIMITS };
+  const counts = Object.keys(LIMITS).filter((name) => /Per(Account|Room|Message)Max$/.test(name));
+  Object.assign(LIMITS, Object.fromEntries(counts.map((name) => [name, 0])));
+  await run().finally(() => Object.assign(LIMITS, before));
+}
+
+async function askEverybody(fixture: PermissionFixture, name: OperationName): Promise<void> {
+  const ask = async (who: string, request: object) =>
+    seen.get(name)?.add((await fixture.ask(who, name, request)).outcome);
+  for (const [who, where] of ASKERS) {
+    const [ordinary = {}, ...odd] = requestsOf(name, fixture.places[where], who);
+    const isThorough = who === "blocked" || (where === "square" && /root|owner|member/.test(who));
+    for (const request of isThorough ? [ordinary, ...odd] : [ordinary]) await ask(who, request);
+  }
+  for (const who of ["owner", "stranger"]) {
+    for (const request of requestsOf(name, fixture.places.square, who)) {
+      // Any request first undoes the last write by a replay, which needs the true limits.
+      await fixture.ask("no sign-in", "logout", {});
+      await withLimitsReached(() => ask(who, request));
+    }
+  }
+}
+
+/** Root owns the instance and a room with one message. Ann is no member of it. */
+async function smallWorld(options: Parameters<typeof World.upgraded>[0] = {}) {
+  const world = await World.upgraded(options);
+  const root = await world.register("root");
+  const ann = await world.register("ann");
+  const by =
+    ({ token }: { token: string }) =>
+    <N extends OperationName>(name: N, request: Partial<RequestOf<N>>) =>
+      world.call(name, request, token);
+  const tries =
+    (who: { token: string }) =>
+    <N extends OperationName>(name: N, request: Partial<RequestOf<N>>) =>
+      note(name, by(who)(name, request));
+  const { room } = await by(root)("createRoom", { name: "Square", visibility: 1 });
+  const roomId = room?.id ?? 0;
+  await by(root)("send", { roomId, body: "hello", clientMessageId: "1" });
+  return {
+    world,
+    roomId,
+    annToken: ann.token,
+    asRoot: by(root),
+    asAnn: by(ann),
+    root: tries(root),
+    ann: tries(ann),
+  };
+}
+
+const NEWCOMER = { username: "newcomer", password: NEW_PASSWORD };
+
+/** What the fixture lacks. */
+const SITUATIONS: Record<string, () => Promise<void>> = {
+  async "an account is deactivated or deleted"() {
+    const { world, roomId, asRoot, asAnn, root, ann } = await smallWorld();
+    await world.register("ben");
+    const { room } = await asRoot("openDirect", { username: "ann" });
+    const send = { roomId: room?.id ?? 0, body: "hello", clientMessageId: "2" };
+    await asRoot("setAccountActive", { username: "ben", active: false });
+    await root("openGroup", { usernames: ["ann", "ben"] });
+    await root("inviteMember", { roomId, username: "ben" });
+    await ann("openDirect", { username: "ben" });
+    await ann("login", { username: "ben", password: "ben-password" });
+    await asAnn("deleteAccount", { password: "ann-password" });
+    await root("send", send);
+    const other = await smallWorld();
+    const direct = await other.asRoot("openDirect", { username: "ann" });
+    await other.asRoot("setAccountActive", { username: "ann", active: false });
+    await other.root("send", { ...send, roomId: direct.room?.id ?? 0 });
+  },
+  async "somebody is blocked, or is invited to a full room"() {
+    const { roomId, asRoot, asAnn, root } = await smallWorld();
+    await asAnn("block", { username: "root", blocked: true });
+    await root("inviteMember", { roomId, username: "ann" });
+    await asRoot("createInvite", { roomId, secret: SECRET });
+    await withLimitsReached(() => root("register", { ...NEWCOMER, inviteSecret: SECRET }));
+  },
+  async "registration is restricted, or repeated with another password"() {
+    const { world, asRoot, root } = await smallWorld();
+    const requestId = makeRequestId(world.clock, seededRandom(1));
+    await asRoot("register", { ...NEWCOMER, requestId });
+    await root("register", { ...NEWCOMER, requestId, password: "another password" });
+    for (const mode of [2, 3] as const) {
+      await asRoot("setRegistration", { mode });
+      await root("register", NEWCOMER);
+    }
+    const unowned = await World.upgraded({ setupToken: "secret" });
+    await note("register", unowned.call("register", NEWCOMER));
+  },
+  async "a password changes while it is checked"() {
+    const password = "ann-password";
+    for (const name of ["login", "changePassword", "deleteAccount"] as const) {
+      let interfere = async (): Promise<unknown> => undefined;
+      const verify = async (...given: [string, string]) => {
+        await interfere();
+        return plainHasher.verify(...given);
+      };
+      const { world, ann, annToken } = await smallWorld({ hasher: { ...plainHasher, verify } });
+      const change = () =>
+        world.start("changePassword", { password, newPassword: password }, annToken);
+      const meanwhile = async () => {
+        interfere = async () => undefined;
+        await change();
+        interfere = meanwhile;
+      };
+      interfere = meanwhile;
+      await ann(name, { username: "ann", password, newPassword: NEW_PASSWORD } as never);
+    }
+  },
+  async "a name is taken, or a picture is somebody else's"() {
+    const { world, roomId, asRoot, root, ann } = await smallWorld();
+    await asRoot("createRoom", { name: "Cellar", visibility: 1 });
+    await root("updateRoom", { roomId, name: "Cellar" });
+    // It is in Cyrillic letters, and looks like "cop".
+    const { id } = await world.register("cop");
+    await root("createAccount", { username: "\u0441\u043e\u0440", secret: SECRET });
+    await ann("setAvatar", { accountId: id });
+    await ann("setAvatar", { accountId: UNKNOWN });
+  },
+  async "push is turned off, and an upload has expired"() {
+    const { root } = await smallWorld();
+    const keys = { p256dh: new Uint8Array(65), auth: new Uint8Array(16) };
+    const subscription = messageOf(PushSubscription, { ...keys, endpoint: "https://push.test/" });
+    await root("setPush", { subscription });
+    await root("upload", { ...FILE, size: 2, offset: 1 });
+  },
+};
+
+beforeAll(async () => {
+  const fixture = await PermissionFixture.build();
+  for (const name of NAMES) await askEverybody(fixture, name);
+  for (const situation of Object.values(SITUATIONS)) await situation();
+}, 120_000);
+
+const operations = operationsOf(contract, "Chat").filter(({ isStreaming }) => !isStreaming);
+
+test.each(operations)("$name fails with the reasons that it lists", ({ name, options }) => {
+  const sources = ["SOURCE_ANY_OPERATION", options?.kind === "KIND_WRITE" && "SOURCE_ANY_WRITE"];
+  const common = reasons.filter(({ source }) => source && sources.includes(source));
+  const special = [...(seen.get(camelCase(name) as OperationName) ?? [])].filter(
+    (outcome) => outcome !== "ok" && !common.some((reason) => reason.name === outcome),
+  );
+  const hint = "Mend its `errors`, or provoke the missing one with a value or a situation here";
+  expect(special.sort(), hint).toEqual(options?.errors?.toSorted() ?? []);
+});
+
+test("the SDK repeats a request for exactly the reasons that say so", () => {
+  const listed = operations.flatMap(({ options }) => options?.errors ?? []);
+  for (const { name, source = "", retry } of reasons) {
+    if (!source.startsWith("SOURCE_ANY") && !listed.includes(name)) continue;
+    expect(isTransient(new ParleyError(name as Reason, "")), name).toBe(retry !== undefined);
+  }
+});
