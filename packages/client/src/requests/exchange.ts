@@ -1,6 +1,7 @@
 // Requests and replies. Unanswered requests are resent in order on the next link, and on a hedge
 // when the primary is slow. Repeating is harmless, because every write carries an id (P2).
 import {
+  ClientFrameFields,
   encode,
   joinBytes,
   LIMITS,
@@ -53,7 +54,6 @@ interface Pending {
   isInDoubt: boolean;
 }
 
-const REQUESTS_FIELD = 2;
 const FRAME_BYTES_TARGET = LIMITS.clientFrameBytesMax / 2;
 /** An overloaded cluster is slow at every node, and repeating all would double its load. */
 const HEDGED_MAX = 4;
@@ -239,7 +239,10 @@ function encodeRequest({ id, ask, primary, hedge }: Pending, link: Link): Uint8A
     const { op, timeoutMs } = ask.build();
     const sent = primary?.link === link ? primary : hedge;
     if (sent !== undefined) sent.answerByMs = sent.sentAtMs + timeoutMs + TIMING.overdueMs;
-    const part = lengthDelimitedField(REQUESTS_FIELD, encode(Request, { id, timeoutMs, op }));
+    const part = lengthDelimitedField(
+      ClientFrameFields.requests,
+      encode(Request, { id, timeoutMs, op }),
+    );
     if (part.length <= LIMITS.clientFrameBytesMax) return part;
     return new ParleyError("TOO_LARGE", `the request is ${part.length} bytes`);
   } catch (cause) {
