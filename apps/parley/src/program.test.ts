@@ -9,7 +9,7 @@ import { addressList, wholeNumber } from "@parley/command/framework/arguments";
 import { describeError, exitCodeOf } from "@parley/command/framework/errors";
 import { runProgram } from "@parley/command/framework/run";
 import { askedToChange } from "@parley/command/operator/membership";
-import { chatJson, clusterJson } from "@parley/command/text/json";
+import { loadJson, typed } from "@parley/command/text/json";
 import { formatTable } from "@parley/command/text/table";
 import { UsageError } from "@parley/platform/usage-error";
 import {
@@ -310,18 +310,24 @@ describe("what went wrong", () => {
 });
 
 describe("output", () => {
-  it("JSON has the names of the .proto files and enums as words", () => {
+  it("JSON has the names of the .proto files and enums as words", async () => {
+    const json = await loadJson();
     const reply = { unreadCount: 3, room: { visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC } };
-    expect(JSON.parse(chatJson(reply))).toEqual({
+    expect(JSON.parse(json({ ...typed("JoinRoomResponse", reply) }))).toEqual({
       unread_count: 3,
       room: { visibility: "ROOM_VISIBILITY_PUBLIC" },
     });
     const event = { revision: 4, event: { $case: "message", value: { roomId: 2, seq: 9 } } };
-    expect(JSON.parse(chatJson(event))).toEqual({ revision: 4, message: { room_id: 2, seq: 9 } });
-    expect(JSON.parse(chatJson({ role: RoomRole.ROOM_ROLE_OWNER }))).toEqual({
+    expect(JSON.parse(json(typed("Event", event)))).toEqual({
+      revision: 4,
+      message: { room_id: 2, seq: 9 },
+    });
+    expect(JSON.parse(json(typed("Room", { role: RoomRole.ROOM_ROLE_OWNER })))).toEqual({
       role: "ROOM_ROLE_OWNER",
     });
-    expect(JSON.parse(clusterJson({ members: [{ role: 1, state: 3, lag: 0 }] }))).toEqual({
+    expect(
+      JSON.parse(json(typed("StatusResponse", { members: [{ role: 1, state: 3, lag: 0 }] }))),
+    ).toEqual({
       members: [{ role: "MEMBER_ROLE_VOTER", state: "MEMBER_STATE_LEADER", lag: 0 }],
     });
   });
@@ -347,8 +353,9 @@ describe("output", () => {
       " 1  x",
     ]);
   });
-  it("JSON does not steer the terminal either", () => {
-    const line = chatJson({ body: "a\u009b2Jb\u007f" });
+  it("JSON does not steer the terminal either", async () => {
+    const json = await loadJson();
+    const line = json({ body: "a\u009b2Jb\u007f" });
     expect(line).toBe(String.raw`{"body":"a\u009b2Jb\u007f"}`);
     expect(JSON.parse(line)).toEqual({ body: "a\u009b2Jb\u007f" });
   });

@@ -1,8 +1,9 @@
 // A client that lives as long as one command.
 
 import { type ClientOptions, type ClientState, ParleyClient } from "@parley/client";
-import { ParleyError } from "@parley/protocol";
-import { chatJson, type Print, printer } from "../text/json.ts";
+import { OPERATIONS, ParleyError } from "@parley/protocol";
+import type { MessageName } from "@parley/protocol/json";
+import { type Print, replyPrinter, typed } from "../text/json.ts";
 import type { CommonFlags } from "./options.ts";
 import { noServerAt, serversOf } from "./servers.ts";
 import { distrustOf, resolveTrust, type Trust } from "./trust.ts";
@@ -91,8 +92,11 @@ export async function withGuest<T>(
   const transport = grpcTransport({ tls: trust?.tls });
   const client = new ParleyClient({ ...signIn, servers, transport });
   const deadlineMs = flags.timeout * 1_000;
-  const call: Connected["call"] = (name, fields) => client.call(name, fields, { deadlineMs });
-  const print = printer(flags.json, chatJson);
+  const call: Connected["call"] = async (name, fields) => {
+    const type = `${OPERATIONS[name].rpc}Response` as MessageName;
+    return typed(type, await client.call(name, fields, { deadlineMs }));
+  };
+  const print = await replyPrinter(flags.json);
   const connected = { client, servers, trust, deadlineMs, call, print };
   await client.start();
   try {

@@ -2,7 +2,7 @@
 import type { Room } from "@parley/protocol";
 import { type Action, commandKind } from "../framework/entry.ts";
 import { readSecrets } from "../framework/secrets.ts";
-import { clusterJson, type Print, printer } from "../text/json.ts";
+import { type Print, replyPrinter } from "../text/json.ts";
 import { roomTitle } from "../text/rooms.ts";
 import { type Connected, onRefusal, withGuest } from "./connection.ts";
 import { ownRoom } from "./lookups.ts";
@@ -10,7 +10,7 @@ import { ACCOUNT_OPTIONS, ROOM, SERVER_OPTIONS } from "./options.ts";
 import { extendSignIn, withAccount } from "./sign-in.ts";
 
 export const asOperator = commandKind(SERVER_OPTIONS, (flags, run: Action<Print>) => {
-  const attempt = () => run(printer(flags.json, clusterJson));
+  const attempt = async () => run(await replyPrinter(flags.json));
   const asOwner = async (refusal: Error) => {
     if (!(await extendSignIn(flags))) throw refusal;
     await attempt();

@@ -6,6 +6,7 @@ import { withAccount } from "../connect/sign-in.ts";
 import { argument, type Commands } from "../framework/entry.ts";
 import { among, type Names } from "../terminal/completion.ts";
 import { slash } from "../terminal/slash.ts";
+import { typed } from "../text/json.ts";
 import { sendOne, textOf, WORDS } from "./sending.ts";
 
 export const commands: Commands = {
@@ -17,7 +18,11 @@ export const commands: Commands = {
       await withAccount(flags, async (connected) => {
         const room = await openDirect(connected, account);
         if (words.length > 0) await sendOne(connected, room, body);
-        else connected.print({ room }, `The conversation with ${account} is room ${room.id}.`);
+        else
+          connected.print(
+            typed("OpenDirectResponse", { room }),
+            `The conversation with ${account} is room ${room.id}.`,
+          );
       });
     },
   }),

@@ -8,6 +8,7 @@ import { fromOne, fromZero } from "../framework/arguments.ts";
 import { type Commands, flag, option } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
 import { printable, staleRemark } from "../text/format.ts";
+import { typed } from "../text/json.ts";
 import { linesOf, messageLine } from "../text/messages.ts";
 import { roomTitle } from "../text/rooms.ts";
 
@@ -57,7 +58,7 @@ export const commands: Commands = {
           process.stderr.write(`Earlier events are no longer available (${item.reason}).\n`);
           continue;
         }
-        print(item.event, !json && eventLine(item.event));
+        print(typed("Event", item.event), !json && eventLine(item.event));
         seen += 1;
         if (seen === count) break;
       }

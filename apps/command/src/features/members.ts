@@ -10,6 +10,7 @@ import { duration } from "../framework/arguments.ts";
 import { argument, type Commands, flag, option } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
 import { printable } from "../text/format.ts";
+import { typed } from "../text/json.ts";
 import { mutedText, personLine } from "../text/people.ts";
 
 const ROLES = {
@@ -27,7 +28,9 @@ export const commands: Commands = {
     takes: { banned: flag("--banned", "list banned people instead (admins)") },
     async run({ banned }, { client, deadlineMs, call, print, roomId }) {
       const reply = banned
-        ? { members: await bannedFrom(client, roomId, { deadlineMs }) }
+        ? typed("ListMembersResponse", {
+            members: await bannedFrom(client, roomId, { deadlineMs }),
+          })
         : await call("listMembers", { roomId, pageSize: 200 });
       print(reply, reply.members.length === 0 ? "No one." : memberLines(client, reply.members));
     },

@@ -6,6 +6,7 @@ import { MODE_NAMES, MODES, registrationText } from "../connect/registration.ts"
 import { withAccount } from "../connect/sign-in.ts";
 import { argument, type Commands } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
+import { typed } from "../text/json.ts";
 
 export const commands: Commands = {
   registration: unconnected({
@@ -17,7 +18,8 @@ export const commands: Commands = {
         const reply = mode
           ? await call("setRegistration", { mode: MODES[mode] })
           : await call("getRegistration");
-        print(reply, registrationText(reply.mode));
+        // Scripts rely on `mode` being a number here, as it was released.
+        print(typed(undefined, reply), registrationText(reply.mode));
       });
     },
   }),

@@ -10,6 +10,7 @@ import { among } from "../terminal/completion.ts";
 import type { ChatParts } from "../terminal/parts.ts";
 import { slash } from "../terminal/slash.ts";
 import { printable, staleRemark } from "../text/format.ts";
+import { typed } from "../text/json.ts";
 import { roomTitle, roomTopic } from "../text/rooms.ts";
 import { formatTable } from "../text/table.ts";
 import { VISIBILITIES } from "./room-settings.ts";
@@ -26,7 +27,7 @@ export const commands: Commands = {
       const unread = json || others ? [] : (await call("unread")).rooms;
       const counts = new Map(unread.map(({ roomId, unreadCount }) => [roomId, unreadCount]));
       const lines = rooms.length === 0 ? "None." : roomLines(rooms, (id) => counts.get(id) ?? 0);
-      print({ rooms, staleMs }, staleRemark(staleMs), lines);
+      print(typed("ListRoomsResponse", { rooms, staleMs }), staleRemark(staleMs), lines);
     },
   }),
 

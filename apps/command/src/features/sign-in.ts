@@ -1,4 +1,5 @@
 // Signing up, in and out, and the end of an account.
+
 import { pc } from "@parley/platform/colours";
 import type { LoginSession } from "@parley/protocol";
 import { asGuest, signedIn } from "../connect/kinds.ts";
@@ -10,6 +11,7 @@ import { argument, type Commands, group, option, YES } from "../framework/entry.
 import { confirmDeletion } from "../framework/prompt.ts";
 import { slash } from "../terminal/slash.ts";
 import { shortTime } from "../text/format.ts";
+import { typed } from "../text/json.ts";
 import { roomTitle, unreadText } from "../text/rooms.ts";
 import { formatTable } from "../text/table.ts";
 
@@ -35,7 +37,7 @@ export const commands: Commands = {
       const reply = await client.register(fields, { deadlineMs });
       saveSignIn(connected, reply.revision);
       print(
-        reply,
+        typed("RegisterResponse", reply),
         `Welcome, ${username}. You're signed in.`,
         reply.account?.owner === true && "You're the first user, so you own this instance.",
         reply.room !== undefined && `Joined ${roomTitle(reply.room)}.`,

@@ -16,7 +16,7 @@ import {
 } from "@parley/server/backup/retrieve";
 import type { Decrypter } from "age-encryption";
 import { size } from "../text/format.ts";
-import { clusterJson, printer } from "../text/json.ts";
+import { replyPrinter } from "../text/json.ts";
 import { type Column, formatTable } from "../text/table.ts";
 
 interface Flags {
@@ -58,7 +58,8 @@ export async function listBackups(wanted: Wanted, flags: Flags): Promise<void> {
     ...formatTable(own, columns),
   ]);
   const problems = rows.flatMap(({ problem }) => problem ?? []);
-  printer(flags.json, clusterJson)({ backups: rows }, tables, problems);
+  const print = await replyPrinter(flags.json);
+  print({ backups: rows }, tables, problems);
   if (problems.length > 0) process.exitCode = ExitCode.failure;
 }
 

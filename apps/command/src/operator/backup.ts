@@ -25,7 +25,7 @@ import {
   plain,
   required,
 } from "../framework/entry.ts";
-import { clusterJson, printer } from "../text/json.ts";
+import { loadJson, printer } from "../text/json.ts";
 import { printLines } from "../text/lines.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
 import { type Asked, asked, bestStatus } from "./status.ts";
@@ -49,7 +49,7 @@ export const commands: Commands = {
       const target = isPiped ? outputTarget() : new FileTarget(file);
       const { revision, bytes, clusterId, stateHash } = await fetchBackup(source, from, target);
       const line = flags.json
-        ? clusterJson({ file, revision, bytes, clusterId, stateHash })
+        ? (await loadJson())({ file, revision, bytes, clusterId, stateHash })
         : `${isPiped ? "standard output" : file}: everything up to revision ${revision}, ${bytes} bytes, from ${source}`;
       printLines([line], isPiped ? process.stderr : process.stdout);
     },

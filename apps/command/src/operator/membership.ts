@@ -12,7 +12,7 @@ import { areGuessed, serversToChange, tellWhichCluster } from "../connect/server
 import { NODE_ID_MAX, nodeNumber, wholeUnits } from "../framework/arguments.ts";
 import { argument, type Commands, flag, option, rest } from "../framework/entry.ts";
 import { NoAnswerError } from "../framework/errors.ts";
-import type { Print } from "../text/json.ts";
+import { type Print, typed } from "../text/json.ts";
 import { printLines } from "../text/lines.ts";
 import { CatchUp } from "./catch-up-progress.ts";
 import { type Asked, asked, bestStatus, leaderStatus } from "./status.ts";
@@ -53,7 +53,7 @@ export const commands: Commands = {
       const from = asked({ ...flags, server: [member] });
       const status = await add(from, { id, address, learner }, wait, flags.json);
       const role = learner ? "a read replica, and has caught up" : "a voter";
-      print(status, `server ${id} is ${role}: ${membersText(status)}`);
+      print(typed("StatusResponse", status), `server ${id} is ${role}: ${membersText(status)}`);
     },
   }),
 
@@ -191,7 +191,10 @@ function isForAnother({ reason }: ParleyError): boolean {
 /** The change is done, even if no server can report the new membership. */
 async function report(from: Asked, print: Print, what: string): Promise<void> {
   const status = await bestStatus(from).catch(() => undefined);
-  print(status ?? {}, status === undefined ? what : `${what}: ${membersText(status)}`);
+  print(
+    typed("StatusResponse", status ?? {}),
+    status === undefined ? what : `${what}: ${membersText(status)}`,
+  );
 }
 
 function namesOf(members: readonly Member[], role: MemberRole): string {

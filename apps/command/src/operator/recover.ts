@@ -18,7 +18,7 @@ import {
 } from "../framework/entry.ts";
 import { ask, isInteractive } from "../framework/prompt.ts";
 import { formatAge } from "../text/format.ts";
-import { clusterJson, printer } from "../text/json.ts";
+import { replyPrinter } from "../text/json.ts";
 import { type Lines, printLines } from "../text/lines.ts";
 
 export const commands: Commands = {
@@ -50,7 +50,7 @@ export const commands: Commands = {
       if (node.isWitness) throw new UsageError(`Node ${id} is a witness and stores no messages.`);
       const survey = surveyDisk(dbPath);
       const facts = factsOf(survey, dbPath);
-      const print = printer(json, clusterJson);
+      const print = await replyPrinter(json);
       if (!json) printLines(surveyLines(survey, facts), process.stderr);
       if (dryRun) return print({ ...facts, clusterId: null });
       if (!yes) await confirm(facts.oldClusterId);

@@ -9,6 +9,7 @@ import { noServerAt, serversOf, whereSignedIn } from "../connect/servers.ts";
 import { distrustOf, operatorBearer, resolveTrust } from "../connect/trust.ts";
 import { nodeNumber } from "../framework/arguments.ts";
 import { type Commands, option } from "../framework/entry.ts";
+import { typed } from "../text/json.ts";
 import { whyNotStop } from "./can-stop.ts";
 import { awaitLeader, orAsGuest } from "./leader.ts";
 import { statusLines } from "./status-table.ts";
@@ -27,7 +28,7 @@ export const commands: Commands = {
     },
     async run({ id, ...flags }, print) {
       const status = await shownStatus(asked(flags));
-      if (id === undefined) return print(status, statusLines(status));
+      if (id === undefined) return print(typed("StatusResponse", status), statusLines(status));
       const reason = whyNotStop(status, id);
       const answer = reason === undefined ? `n${id} can stop.` : `Don't stop n${id}: ${reason}.`;
       print({ id, canStop: reason === undefined, reason: reason ?? "" }, answer);

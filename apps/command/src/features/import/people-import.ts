@@ -18,7 +18,7 @@ import type { CommonFlags } from "../../connect/options.ts";
 import { withAccount } from "../../connect/sign-in.ts";
 import { UNIT_MS } from "../../framework/arguments.ts";
 import type { Values } from "../../framework/entry.ts";
-import { chatJson } from "../../text/json.ts";
+import { loadJson } from "../../text/json.ts";
 import { printLines } from "../../text/lines.ts";
 import { readUpTo } from "../file-transfer.ts";
 import { linkOf, makeInvite } from "../invites.ts";
@@ -55,15 +55,15 @@ export async function importPeople(flags: ImportFlags): Promise<void> {
       const admit = flags.links === "invite" ? invite : create;
       const people = withEarlierAccounts(file, await allAccounts(connected));
       for await (const result of admit(connected, { ...file, people }, flags)) add(result);
-    }).catch((cause: unknown) => {
+    }).catch(async (cause: unknown) => {
       const next = file.people.find(({ line }) => line > (results.at(-1)?.line ?? Infinity));
       const message = "The import stopped here. Run it again to continue.";
       if (next) file.problems.push({ line: next.line, message });
-      if (results.length > 0) report(file, results, flags);
+      if (results.length > 0) await report(file, results, flags);
       throw cause;
     });
   }
-  report(file, results, flags);
+  await report(file, results, flags);
 }
 
 async function readBounded(path: string): Promise<Buffer> {
@@ -183,11 +183,12 @@ function linkTo({ client, trust }: Connected, path: string, expiresAtMs: number)
   return { link, expires: new Date(expiresAtMs).toISOString().slice(0, 10) };
 }
 
-function report(file: PeopleFile, people: Result[], flags: ImportFlags): void {
+async function report(file: PeopleFile, people: Result[], flags: ImportFlags): Promise<void> {
   const { skipped, problems, marked, warnings } = file;
   if (problems.length > 0) process.exitCode = ExitCode.failure;
   if (flags.json) {
-    printLines([chatJson({ people, skipped, problems })]);
+    const json = await loadJson();
+    printLines([json({ people, skipped, problems })]);
     printLines([warnings], process.stderr);
     return;
   }
