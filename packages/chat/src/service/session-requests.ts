@@ -5,6 +5,7 @@ import {
   LIMITS,
   OPERATIONS,
   ParleyError,
+  ReplyFields,
   type Request,
 } from "@parley/protocol";
 import type { Caller } from "./context.ts";
@@ -13,7 +14,6 @@ import type { FrameWriter } from "./frame-writer.ts";
 import type { Clock, Timer } from "./ports.ts";
 import type { Answer } from "./writes.ts";
 
-const ERROR_FIELD = 2;
 const RETRY_AFTER_MS = 200;
 
 export type RequestRunner = Pick<Dispatcher, "execute" | "send" | "refused">;
@@ -69,7 +69,7 @@ export class SessionRequests {
   }
 
   refuse(requestId: number, error: ParleyError): void {
-    this.#writer.reply(requestId, ERROR_FIELD, this.#encodeError(error));
+    this.#writer.reply(requestId, ReplyFields.error, this.#encodeError(error));
     this.#onAnswer();
   }
 
@@ -84,7 +84,7 @@ export class SessionRequests {
   }
 
   fail(requestId: number, cause: unknown): void {
-    this.answer(requestId, ERROR_FIELD, this.#encodeError(cause));
+    this.answer(requestId, ReplyFields.error, this.#encodeError(cause));
   }
 
   answer(requestId: number, resultField: number, result: Uint8Array): void {
