@@ -5,8 +5,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { parley } from "../tests/harness/command.ts";
 import { DevCluster } from "../tests/harness/dev-cluster.ts";
-import { freePort, JoiningServer, parley } from "../tests/harness/joining.ts";
+import { freePort } from "../tests/harness/ports.ts";
+import { JoiningServer } from "../tests/harness/server-process.ts";
 import { leaderOf, statusOf } from "../tests/harness/status.ts";
 import { closeWriters, connectWriters, type Fleet, prepareFleet, type Writer } from "./fleet.ts";
 import { percentile, table } from "./stats.ts";
@@ -88,7 +90,7 @@ function sleep(ms: number): Promise<void> {
 }
 
 async function succeed(...args: readonly string[]): Promise<void> {
-  const { code, output } = await parley(...args);
+  const { code, output } = await parley(args);
   if (code !== 0) throw new Error(output);
   const told = output.split("\n").filter((line) => line.includes("to go"));
   for (const line of told) console.error(`  ${line}`);

@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePort } from "../tests/harness/joining.ts";
+import { freePort } from "../tests/harness/ports.ts";
 import { total, watchCpu } from "./cpu.ts";
 
 export const NODES = 3;

@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { globSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { dirname, join } from "node:path";
-import { freePort } from "../../tests/harness/joining.ts";
+import { freePort } from "../../tests/harness/ports.ts";
 import { inTurn } from "../load.ts";
 import type { Servers } from "../servers.ts";
 import type { Contestant, Writers } from "./contestant.ts";

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { connect } from "amqplib";
-import { freePort } from "../../tests/harness/joining.ts";
+import { freePort } from "../../tests/harness/ports.ts";
 import { inTurn } from "../load.ts";
 import { freePorts, NODES, type Servers } from "../servers.ts";
 import type { Contestant, Writers } from "./contestant.ts";

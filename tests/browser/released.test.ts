@@ -238,7 +238,7 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
     writeFileSync(config, JSON.stringify({ nodes }));
     const start = async (some: readonly LoneServer[], program?: string) => {
       for (const [at, server] of some.entries()) {
-        server.run(["--id", String(at + 1), "--config", config], {}, program);
+        server.run(["--id", String(at + 1), "--config", config], { program });
       }
       for (const { address } of some) {
         await expect

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));

@@ -2,11 +2,13 @@
 // with `kill -9`, one or two at a time, the leader at least half the time.
 import { MemberRole } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
-import { freePort, JoiningServer, parley, wipe } from "../harness/joining.ts";
 import { sameStateEverywhere } from "../harness/oracle.ts";
+import { freePort } from "../harness/ports.ts";
 import { seededRandom } from "../harness/seeded-random.ts";
+import { JoiningServer, wipe } from "../harness/server-process.ts";
 import { IS_SOAK, SEED } from "../harness/soak.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
 import { verify } from "../harness/verify.ts";
@@ -82,7 +84,7 @@ describe(`kill -9 under load (PARLEY_SEED=${SEED})`, () => {
     fourth.start([first]);
     const address = `127.0.0.1:${await freePort()}`;
     vi.stubEnv("PARLEY_OPERATOR_TOKEN", crowd.token);
-    const added = await parley("add-server", first, "4", address);
+    const added = await parley(["add-server", first, "4", address]);
     expect(added, added.output).toMatchObject({ code: 0 });
     expect(added.output).toContain("server 4 is a voter");
 

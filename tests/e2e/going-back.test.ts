@@ -10,9 +10,10 @@ import { MemberRole } from "@parley/protocol";
 import { convertPath, highWaterPath } from "@parley/store/files";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { chatFileOf } from "../harness/chat-file.ts";
+import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort, parley, wipe } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import {
   FIRST_RELEASE,
   HAS_HISTORY,
@@ -20,7 +21,7 @@ import {
   programBefore,
   type Release,
 } from "../harness/program-before.ts";
-import { ServerProcess } from "../harness/server-process.ts";
+import { ServerProcess, wipe } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
 import { verify } from "../harness/verify.ts";
 
@@ -50,7 +51,7 @@ async function isSettled({ address }: Server): Promise<boolean> {
 }
 
 function run({ id, process }: Server, program: string | undefined): void {
-  process.run(["--id", String(id), "--config", join(dir, "config.yaml")], {}, program);
+  process.run(["--id", String(id), "--config", join(dir, "config.yaml")], { program });
 }
 
 /** Whether the server has dropped the start of its log. */
@@ -88,12 +89,19 @@ async function expectBack(server: Server): Promise<void> {
   const writing = crowd;
   const count = writing?.acknowledged.length ?? 0;
   await until(() => (writing?.acknowledged.length ?? 0) > count + 30, "acknowledgements");
-  const verified = await parley("verify", "--deep", "--server", server.address, "--timeout", "60");
+  const verified = await parley([
+    "verify",
+    "--deep",
+    "--server",
+    server.address,
+    "--timeout",
+    "60",
+  ]);
   expect(verified, verified.output).toMatchObject({ code: 0 });
 }
 
 async function lead({ id, address }: Server): Promise<void> {
-  const transferred = await parley("transfer-leader", address, String(id), "--timeout", "60");
+  const transferred = await parley(["transfer-leader", address, String(id), "--timeout", "60"]);
   expect(transferred, transferred.output).toMatchObject({ code: 0 });
 }
 

@@ -1,4 +1,5 @@
 // What real servers write for people and for machines.
+
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -9,9 +10,10 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { PARLEY } from "../harness/command.ts";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
-import { canMount, IDS, type Id, PARLEY, ThreeServers } from "../harness/three-servers.ts";
+import { freePort } from "../harness/ports.ts";
+import { canMount, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
 
 const TEXT = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d (INFO |WARN |ERROR|FATAL) n\d \S/;
 const JSON_LINE = /^\{"level":"fatal","time":"[^"]+Z","node":1,"pid":\d+,"event":"fatal",/m;

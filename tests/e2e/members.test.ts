@@ -1,16 +1,25 @@
 // P8 and P9 with real processes: servers are added, removed, replaced and wiped while people write.
+
 import { cpSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, type StatusResponse } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import type { RunOptions } from "../harness/command.ts";
+import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
-import { freePort, interruptedParley, JoiningServer, parley, wipe } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
+import { JoiningServer, wipe } from "../harness/server-process.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
 import { verify } from "../harness/verify.ts";
+
+/** Presses Ctrl-C as soon as the command has said this. */
+function interruptAt(said: string): RunOptions {
+  return { onOutput: ({ output, child }) => output.includes(said) && child.kill("SIGINT") };
+}
 
 let cluster: DevCluster | undefined;
 let crowd: Crowd | undefined;
@@ -64,28 +73,28 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     fourth.start([any]);
     await until(() => fourth.says("has no server 4 yet"), "the fourth to say what it waits for");
     const port4 = await freePort();
-    const added4 = await parley("add-server", any, "4", `127.0.0.1:${port4}`);
+    const added4 = await parley(["add-server", any, "4", `127.0.0.1:${port4}`]);
     expect(added4, added4.output).toMatchObject({ code: 0 });
     expect(added4.output).toContain("server 4 is a voter");
 
     // Interrupt the command before the server exists, and again during catch-up. A rerun resumes.
     const port5 = await freePort();
     const add5 = ["add-server", any, "5", `127.0.0.1:${port5}`, "--wait", "120"] as const;
-    const waiting = await interruptedParley("no server answers", ...add5);
+    const waiting = await parley(add5, interruptAt("no server answers"));
     expect(waiting.code, waiting.output).not.toBe(0);
     expect((await statusOf(any))?.members.map(({ id }) => id)).toEqual([1, 2, 3, 4]);
     const onlooker = new ParleyClient({ servers: [any], transport: grpcTransport() });
     await onlooker.start();
-    const adding5 = interruptedParley("server 5 is a learner", ...add5);
+    const adding5 = parley(add5, interruptAt("server 5 is a learner"));
     const fifth = joiner(5);
     fifth.start([`127.0.0.1:${port4}`]);
     await adding5;
-    const added5 = await parley(...add5);
+    const added5 = await parley(add5);
     // It may have become a voter meanwhile, with nobody waiting for it.
     expect(added5, added5.output).toMatchObject({ code: 0 });
     expect(added5.output).toContain("server 5 is a voter");
     expect(voters(await statusOf(any))).toContain(5);
-    const again5 = await parley(...add5);
+    const again5 = await parley(add5);
     expect(again5, again5.output).toMatchObject({ code: 0 });
     expect(again5.output).toContain("server 5 is a voter");
     expect(again5.output).not.toContain("learner");
@@ -97,7 +106,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     await progress(run.crowd);
 
     const leader = await leaderOf(run.cluster);
-    const removed = await parley("remove-server", `127.0.0.1:${port4}`, String(leader));
+    const removed = await parley(["remove-server", `127.0.0.1:${port4}`, String(leader)]);
     expect(removed, removed.output).toMatchObject({ code: 0 });
     const left = [1, 2, 3, 4, 5].filter((id) => id !== leader);
     await until(
@@ -111,7 +120,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
         "the removed one to know",
       );
       expect((await fetch(`http://${gone.http}/readyz`)).status).toBe(503);
-      const status = await parley("status", "--server", gone.grpc);
+      const status = await parley(["status", "--server", gone.grpc]);
       expect(status.output).toContain(`n${leader} has been removed`);
     }
     await progress(run.crowd);
@@ -120,22 +129,22 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     const stays = leader === 4 ? fifth : fourth;
     const [id, member] = [String(stays.id), `127.0.0.1:${leader === 4 ? port5 : port4}`];
     const elsewhere = `127.0.0.1:${await freePort()}`;
-    const twice = await parley("add-server", member, id, elsewhere);
+    const twice = await parley(["add-server", member, id, elsewhere]);
     expect(twice, twice.output).toMatchObject({ code: 1 });
     expect(twice.output).toContain("ID_EXISTS");
     expect(twice.output).toContain(member);
-    const asLearner = await parley("add-server", member, id, member, "--learner");
+    const asLearner = await parley(["add-server", member, id, member, "--learner"]);
     expect(asLearner, asLearner.output).toMatchObject({ code: 1 });
     expect(asLearner.output).toContain("ID_EXISTS");
     expect(asLearner.output).toContain(`parley demote ${id}`);
-    const nobody = await parley(
+    const nobody = await parley([
       "add-server",
       member,
       "9",
       `127.0.0.1:${await freePort()}`,
       "--wait",
       "1",
-    );
+    ]);
     expect(nobody.code).not.toBe(0);
     expect(nobody.output).toMatch(/no server answers .*--join/);
 
@@ -161,7 +170,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
       if (leader === before) {
         // The two must be different servers.
         leader = before === 1 ? 2 : 1;
-        const given = await parley("transfer-leader", run.cluster.node(3).grpc, String(leader));
+        const given = await parley(["transfer-leader", run.cluster.node(3).grpc, String(leader)]);
         expect(given, given.output).toMatchObject({ code: 0 });
       }
       const id = which === "leader" ? leader : leader === 5 ? 4 : 5;
@@ -194,7 +203,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     for (const id of [4, 5]) {
       const address = `127.0.0.1:${await freePort()}`;
       joiner(id).start(run.cluster.addresses);
-      const added = await parley("add-server", run.cluster.node(1).grpc, String(id), address);
+      const added = await parley(["add-server", run.cluster.node(1).grpc, String(id), address]);
       expect(added, added.output).toMatchObject({ code: 0 });
       later.push(address);
     }
@@ -249,14 +258,20 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     const port4 = await freePort();
     fourth.start(run.cluster.addresses);
     const address4 = `127.0.0.1:${port4}`;
-    const added = await parley("add-server", run.cluster.node(1).grpc, "4", address4, "--learner");
+    const added = await parley([
+      "add-server",
+      run.cluster.node(1).grpc,
+      "4",
+      address4,
+      "--learner",
+    ]);
     expect(added, added.output).toMatchObject({ code: 0 });
     const leader = await leaderOf(run.cluster);
     const [old = 0, asked = 0] = [1, 2, 3].filter((id) => id !== leader);
     let isAskedFor = true;
-    const replacing = parley(
+    const replacing = parley([
       ...["replace-server", run.cluster.node(asked).grpc, String(old), "4", "--timeout", "60"],
-    ).finally(() => {
+    ]).finally(() => {
       isAskedFor = false;
     });
     // Wait until any node shows the change as started or finished.
@@ -279,11 +294,11 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     // A rerun succeeds, with or without the address.
     const replace = ["replace-server", run.cluster.node(asked).grpc, String(old), "4"];
     for (const args of [replace, [...replace, address4]]) {
-      const again = await parley(...args);
+      const again = await parley(args);
       expect(again, again.output).toMatchObject({ code: 0 });
       expect(again.output).toContain(`server 4 replaced server ${old}: voters`);
     }
-    const elsewhere = await parley(...replace, `127.0.0.1:${await freePort()}`);
+    const elsewhere = await parley([...replace, `127.0.0.1:${await freePort()}`]);
     expect(elsewhere, elsewhere.output).toMatchObject({ code: 1 });
     expect(elsewhere.output).toContain("ID_EXISTS");
     await verify(run.crowd, [

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 
 test("what it has compiled is kept once it serves", { tags: "slow" }, async ({
@@ -22,7 +22,7 @@ test("what it has compiled is kept once it serves", { tags: "slow" }, async ({
   const server = new ServerProcess();
   onTestFinished(() => server.kill());
   const env = { NODE_COMPILE_CACHE: cache, PARLEY_SOURCES: "1" };
-  server.run(["--id", "1", "--config", config], env);
+  server.run(["--id", "1", "--config", config], { env });
   const readyz = () => fetch(`http://127.0.0.1:${port + 1_000}/readyz`).catch(() => undefined);
   await until(async () => (await readyz())?.status === 200, "the server to be ready");
   await server.kill();

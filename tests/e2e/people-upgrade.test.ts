@@ -5,7 +5,7 @@ import { STATE_VERSION } from "@parley/chat";
 import { expect, onTestFinished, test } from "vitest";
 import { parley } from "../harness/command.ts";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import { FIRST_RELEASE, HAS_HISTORY, programBefore } from "../harness/program-before.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
@@ -43,7 +43,7 @@ test.runIf(HAS_HISTORY)(
     ];
 
     const start = (id: number, program?: string) =>
-      servers[id - 1]?.run(["--id", String(id), "--config", config], {}, program);
+      servers[id - 1]?.run(["--id", String(id), "--config", config], { program });
     for (const id of [1, 2, 3]) start(id, programBefore(FIRST_RELEASE));
     await reach(FIRST_RELEASE.stateVersion);
     await Promise.all(servers.map((server) => server.stop()));

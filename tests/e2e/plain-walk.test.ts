@@ -1,11 +1,9 @@
-// The first steps as people type them, in a folder with a config.yaml of three local nodes.
-import { spawn } from "node:child_process";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { claimFreePorts } from "../../apps/dev/src/ports.ts";
-import { PARLEY, runCommand } from "../harness/command-line.ts";
+import { parley } from "../harness/command.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 
@@ -27,13 +25,12 @@ test("three servers, a chat without arguments, and a fourth server", async () =>
     );
   const start = (id: number) => {
     const server = new ServerProcess();
-    const args = [PARLEY, "server", "--id", `${id}`, "--config", "config.yaml"];
-    server.follow(spawn(process.execPath, args, { cwd }));
+    server.run(["--id", `${id}`, "--config", "config.yaml"], { cwd });
     servers.push(server);
   };
   const env = { XDG_STATE_HOME: join(cwd, "state"), PARLEY_PASSWORD: "correct horse" };
-  const run = (line: string, input = "") => runCommand(line.split(" "), { cwd, env, input });
-  const done = (out: string) => ({ code: 0, out: expect.stringContaining(out) });
+  const run = (line: string, input = "") => parley(line.split(" "), { cwd, env, input });
+  const done = (out: string) => ({ code: 0, stdout: expect.stringContaining(out) });
 
   write("nodes:\n");
   [1, 2, 3].forEach(list);
@@ -55,6 +52,6 @@ test("three servers, a chat without arguments, and a fourth server", async () =>
   const refused = await run("login --username ann --timeout 2");
   expect(refused).toMatchObject({
     code: 4,
-    err: expect.stringContaining("too many servers are down"),
+    stderr: expect.stringContaining("too many servers are down"),
   });
 }, 180_000);

@@ -10,9 +10,9 @@ import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { until } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
-import { freePort, JoiningServer } from "../harness/joining.ts";
 import { checkHistory } from "../harness/oracle.ts";
-import { ServerProcess } from "../harness/server-process.ts";
+import { freePort } from "../harness/ports.ts";
+import { JoiningServer, ServerProcess } from "../harness/server-process.ts";
 import { stateHashOf, statusOf } from "../harness/status.ts";
 
 const SIZE = 5;

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { buildProgram } from "../../apps/parley/src/program.ts";
 import { parseConfig } from "../../apps/server/src/config/load.ts";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import { FIRST_RELEASE, HAS_HISTORY, programBefore, RELEASES } from "../harness/program-before.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";

@@ -1,5 +1,5 @@
 // Three processes, each with a backup folder of its own, so that only gossip coordinates them.
-import { spawn, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import {
   globSync,
   mkdirSync,
@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { PARLEY, runCommand } from "../harness/command-line.ts";
+import { parley } from "../harness/command.ts";
 import { eventually, freePort } from "../harness/running-server.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
@@ -45,8 +45,8 @@ async function cluster(schedule: string) {
     await Promise.all(all.map((one) => one.kill()));
     rmSync(dir, { recursive: true });
   });
-  const parley = (...args: string[]) => runCommand(args, { cwd: dir, env: { HOME: dir } });
-  return { all, parley, backups: () => globSync(join(dir, "backups*/*.backup")) };
+  const run = (...args: string[]) => parley(args, { cwd: dir, env: { HOME: dir } });
+  return { all, run, backups: () => globSync(join(dir, "backups*/*.backup")) };
 }
 
 function timeOf(path: string): number {
@@ -54,7 +54,7 @@ function timeOf(path: string): number {
 }
 
 test("no period gets two backups while their maker dies and returns", SLOW, async () => {
-  const { all, backups, parley } = await cluster("every: 4s, keep: 100");
+  const { all, backups, run } = await cluster("every: 4s, keep: 100");
   const [first, , third] = all;
   const twoMore = async (where = "") => {
     const count = () => backups().filter((path) => path.startsWith(where)).length;
@@ -70,7 +70,7 @@ test("no period gets two backups while their maker dies and returns", SLOW, asyn
   });
   await first.kill();
   await twoMore();
-  expect((await parley("status", "--server", third.address)).out).toMatch(
+  expect((await run("status", "--server", third.address)).stdout).toMatch(
     /last backup \d+ m?s ago/,
   );
   first.run(first.args);
@@ -107,30 +107,22 @@ test.skipIf(!CAN_MOUNT)(
   "a full folder keeps its backups, and another node takes over",
   SLOW,
   async () => {
-    const { all, backups, parley } = await cluster("every: 2s, keep: 100");
+    const { all, backups, run } = await cluster("every: 2s, keep: 100");
     const [first, ...others] = all;
     mkdirSync(first.folder);
     const mount = ["-rm", "sh", "-c", 'mount -t tmpfs -o size=700k tmpfs "$0" && exec "$@"'];
-    const child = spawn("unshare", [
-      ...mount,
-      first.folder,
-      process.execPath,
-      PARLEY,
-      "server",
-      ...first.args,
-    ]);
-    first.follow(child);
+    first.run(first.args, { node: ["unshare", ...mount, first.folder, process.execPath] });
     for (const one of others) one.run(one.args);
     await eventually("a full folder", () => first.says("is full"));
     const before = backups().length;
     await eventually("a backup elsewhere", () => backups().length > before);
-    expect((await parley("status", "--server", others[1].address)).out).toMatch(
+    expect((await run("status", "--server", others[1].address)).stdout).toMatch(
       /n1: .*is full. It needs space/,
     );
     const made = first.output.flatMap(
       (line) => /backed up to \S+\/([\w.-]+)/.exec(line)?.[1] ?? [],
     );
     expect(made).not.toEqual([]);
-    await expect.poll(() => readdirSync(`/proc/${child.pid}/root${first.folder}`)).toEqual(made);
+    await expect.poll(() => readdirSync(`/proc/${first.pid}/root${first.folder}`)).toEqual(made);
   },
 );

@@ -1,22 +1,21 @@
 // With real processes: a lagging follower recovers by snapshot, and a backup becomes a new cluster.
-import { spawnSync } from "node:child_process";
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { STATE_VERSION } from "@parley/chat";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { changeOneRow, damageMessagesPage, isIndexed } from "../harness/chat-file.ts";
+import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { DevCluster, until } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
 import { checkHistory, sameStateEverywhere } from "../harness/oracle.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
 
-const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 const SHORT_LOG =
   "compaction: {log_entries_max: 200, log_tail_entries: 20, copy_bytes_per_second: 500000}";
 
@@ -31,14 +30,6 @@ afterEach(async () => {
   vi.unstubAllEnvs();
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
 });
-
-function parley(...args: string[]): { readonly code: number | null; readonly text: string } {
-  const done = spawnSync(process.execPath, [PARLEY, ...args], {
-    encoding: "utf8",
-    timeout: 120_000,
-  });
-  return { code: done.status, text: done.stdout + done.stderr };
-}
 
 function scratch(): string {
   const folder = mkdtempSync(join(tmpdir(), "parley-snapshots-"));
@@ -121,8 +112,8 @@ describe("snapshots of the chat file", () => {
     }
     direct.close();
     expect(talkers.errors).toEqual([]);
-    const status = parley("status", "--server", running.addresses.join(","));
-    expect(status.text).toMatch(/KiB|MiB/);
+    const status = await parley(["status", "--server", running.addresses.join(",")]);
+    expect(status.output).toMatch(/KiB|MiB/);
   });
 
   test("P7, P9: a leader whose chat file is damaged can't give a snapshot: it hands over and stops, and comes back with another's", {
@@ -186,9 +177,9 @@ describe("snapshots of the chat file", () => {
       "messages to be editable",
     );
     await sameStateEverywhere(running);
-    const sound = parley("verify", "--deep", "--server", servers);
-    expect(sound, sound.text).toMatchObject({ code: 0 });
-    expect(sound.text).toMatch(/^all 3 nodes hold the same state at revision \d+$/m);
+    const sound = await parley(["verify", "--deep", "--server", servers]);
+    expect(sound, sound.output).toMatchObject({ code: 0 });
+    expect(sound.output).toMatch(/^all 3 nodes hold the same state at revision \d+$/m);
 
     // Change it while the node runs. At start-up it would notice and rebuild its tables.
     const changed = 2;
@@ -198,23 +189,23 @@ describe("snapshots of the chat file", () => {
       roomId,
       seq,
     );
-    const shallow = parley("verify", "--server", servers);
-    expect(shallow, shallow.text).toMatchObject({ code: 0 });
-    const deep = parley("verify", "--deep", "--server", servers);
-    expect(deep, deep.text).toMatchObject({ code: 1 });
-    expect(deep.text).toMatch(/^n1 .*tables: sound$/m);
-    expect(deep.text).toMatch(/^n2 .*tables: DAMAGED$/m);
-    expect(deep.text).toMatch(/^n3 .*tables: sound$/m);
-    const json = parley("verify", "--deep", "--json", "--server", servers);
+    const shallow = await parley(["verify", "--server", servers]);
+    expect(shallow, shallow.output).toMatchObject({ code: 0 });
+    const deep = await parley(["verify", "--deep", "--server", servers]);
+    expect(deep, deep.output).toMatchObject({ code: 1 });
+    expect(deep.output).toMatch(/^n1 .*tables: sound$/m);
+    expect(deep.output).toMatch(/^n2 .*tables: DAMAGED$/m);
+    expect(deep.output).toMatch(/^n3 .*tables: sound$/m);
+    const json = await parley(["verify", "--deep", "--json", "--server", servers]);
     expect(json.code).toBe(1);
-    expect(JSON.parse(json.text)).toMatchObject({ equal: true, sound: false });
+    expect(JSON.parse(json.output)).toMatchObject({ equal: true, sound: false });
 
     // Anything derived from the row now differs on that node.
     await editor.call("edit", { roomId, seq, body: "hello", expectedVersion: 0 });
     await editor.close();
-    const differing = parley("verify", "--server", servers);
-    expect(differing, differing.text).toMatchObject({ code: 1 });
-    expect(differing.text).toMatch(/^the nodes DIFFER at revision \d+$/m);
+    const differing = await parley(["verify", "--server", servers]);
+    expect(differing, differing.output).toMatchObject({ code: 1 });
+    expect(differing.output).toMatch(/^the nodes DIFFER at revision \d+$/m);
 
     // On restart it finds the damage and recovers the others' state.
     running.kill(changed);
@@ -222,8 +213,8 @@ describe("snapshots of the chat file", () => {
     await running.restart(changed);
     await sameStateEverywhere(running);
     expect(logOf(running, changed)).toContain("repairing damage; check this disk");
-    const mended = parley("verify", "--deep", "--server", servers);
-    expect(mended, mended.text).toMatchObject({ code: 0 });
+    const mended = await parley(["verify", "--deep", "--server", servers]);
+    expect(mended, mended.output).toMatchObject({ code: 0 });
   });
 
   test("a live backup becomes a new cluster with the same chat; verify finds all nodes equal", {
@@ -244,11 +235,11 @@ describe("snapshots of the chat file", () => {
     const file = join(folder, "chat.backup");
     const known = [...talkers.acknowledged];
     vi.stubEnv("PARLEY_OPERATOR_TOKEN", talkers.token);
-    const made = parley("backup", file, "--server", servers, "--json");
-    expect(made.code, made.text).toBe(0);
-    const { revision } = JSON.parse(made.text) as { revision: number };
-    const verified = parley("verify", "--deep", "--server", servers);
-    expect(verified.text).toMatch(/hold the same state/);
+    const made = await parley(["backup", file, "--server", servers, "--json"]);
+    expect(made.code, made.output).toBe(0);
+    const { revision } = JSON.parse(made.output) as { revision: number };
+    const verified = await parley(["verify", "--deep", "--server", servers]);
+    expect(verified.output).toMatch(/hold the same state/);
     expect(verified.code).toBe(0);
     const roomIds = [...talkers.roomIds];
     const { token } = talkers;
@@ -268,13 +259,13 @@ describe("snapshots of the chat file", () => {
       (id) => `  - {id: ${id}, host: 127.0.0.1, port: ${7_400 + id}, db_path: n${id}/parley.db}`,
     );
     writeFileSync(config, `nodes:\n${list.join("\n")}\n`);
-    const refused = parley("restore", damaged, "--config", config);
+    const refused = await parley(["restore", damaged, "--config", config]);
     expect(refused.code).not.toBe(0);
-    expect(refused.text).toMatch(/damaged/);
-    const restored = parley("restore", file, "--config", config);
-    expect(restored.text).toMatch(new RegExp(`revision ${revision}`));
-    const again = parley("restore", file, "--config", config);
-    expect(again.text).toMatch(/a node's data already exists/);
+    expect(refused.output).toMatch(/damaged/);
+    const restored = await parley(["restore", file, "--config", config]);
+    expect(restored.output).toMatch(new RegExp(`revision ${revision}`));
+    const again = await parley(["restore", file, "--config", config]);
+    expect(again.output).toMatch(/a node's data already exists/);
 
     cluster = await DevCluster.start(3, fresh);
     const now = cluster;

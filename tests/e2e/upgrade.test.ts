@@ -6,10 +6,11 @@ import { STATE_VERSION } from "@parley/chat";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, expect, test, vi } from "vitest";
+import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort, JoiningServer, parley } from "../harness/joining.ts";
-import { OLDER_PROGRAM, ServerProcess } from "../harness/server-process.ts";
+import { freePort } from "../harness/ports.ts";
+import { JoiningServer, OLDER_PROGRAM, ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
 import { verify } from "../harness/verify.ts";
 
@@ -73,7 +74,7 @@ test("a newer program comes to one server after the other; what it brings is the
   for (let at = 0; at < SIZE; at += 1) {
     const server = new ServerProcess();
     servers.push(server);
-    server.run(args(at), OLDER_PROGRAM);
+    server.run(args(at), { env: OLDER_PROGRAM });
   }
   await settled(0);
   crowd = await Crowd.gather({ servers: addresses, writers: 4, subscribers: 2, rooms: 2 });
@@ -109,7 +110,7 @@ test("a newer program comes to one server after the other; what it brings is the
 
   // The old program is refused with a reason, both as a member and as a newcomer.
   await servers[4]?.stop();
-  servers[4]?.run(args(4), OLDER_PROGRAM);
+  servers[4]?.run(args(4), { env: OLDER_PROGRAM });
   await until(() => servers[4]?.isRunning === false, "the older program to refuse");
   expect(servers[4]?.says("run a newer Parley")).toBe(true);
   // It must not set newer files aside as damaged, or downgrading all servers would lose the chat.
@@ -120,13 +121,13 @@ test("a newer program comes to one server after the other; what it brings is the
   vi.stubEnv("PARLEY_OPERATOR_TOKEN", crowd.token);
   const add = ["add-server", addresses[0] ?? "", "6", `127.0.0.1:${await freePort()}`] as const;
   late.start(addresses, OLDER_PROGRAM);
-  const refused = await parley(...add, "--wait", "120");
+  const refused = await parley([...add, "--wait", "120"]);
   expect(refused, refused.output).toMatchObject({ code: 1 });
   expect(refused.output).toContain("TOO_OLD");
   expect(refused.output).toContain("upgrade Parley on that server");
   expect((await statusOf(addresses[0] ?? ""))?.members).toHaveLength(SIZE);
   await late.stop();
   late.start(addresses);
-  const added = await parley(...add, "--wait", "120");
+  const added = await parley([...add, "--wait", "120"]);
   expect(added, added.output).toMatchObject({ code: 0 });
 });

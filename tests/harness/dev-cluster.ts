@@ -1,15 +1,20 @@
 // Runs `parley dev`, with real server processes that tests kill by pid.
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { connect } from "node:net";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
+import {
+  type ClusterFileNode,
+  readClusterFile,
+} from "../../apps/command/src/connect/dev-cluster.ts";
+import {
+  askSupervisor,
+  type ControlReply,
+  type ControlRequest,
+  findControlPath,
+} from "../../apps/dev/src/control.ts";
+import { ParleyProcess } from "./command.ts";
 
-const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 /** Generous: the machines are slow at times. */
 const START_MS_MAX = 120_000;
 /** A slower node is polled again. */
@@ -30,29 +35,19 @@ function preferredBasePort(): number {
   return 15_000 + ((range * 20) % 1_000);
 }
 
-export interface ClusterFileNode {
-  readonly id: number;
-  readonly pid: number | null;
-  readonly grpc: string;
-  readonly http: string;
-  readonly db_path: string;
-  /** Absent for a data node. */
-  readonly role?: "witness";
-}
-
 export class DevCluster {
   readonly dir: string;
-  #child: ChildProcess | undefined;
-  #output: string[] = [];
+  #supervisor: ParleyProcess | undefined;
 
-  private constructor(dir: string) {
+  /** Starts nothing. */
+  constructor(dir = mkdtempSync(join(tmpdir(), "parley-e2e-"))) {
     this.dir = dir;
   }
 
   /** Waits for the "ready" line. `settings`: extra YAML sections. */
   static async start(
     nodes: number,
-    dir = mkdtempSync(join(tmpdir(), "parley-e2e-")),
+    dir?: string,
     settings = "",
     witnesses = 0,
   ): Promise<DevCluster> {
@@ -63,17 +58,18 @@ export class DevCluster {
       return `  - {id: ${at + 1}, host: 127.0.0.1, port: ${base + at + 1}, db_path: n${at + 1}/parley.db${role}}`;
     });
     const kept = settings === "" ? "" : `# Settings below this line are kept.\n${settings}\n`;
-    writeFileSync(join(dir, "cluster.yaml"), `nodes:\n${list.join("\n")}\n${kept}`);
-    await cluster.#spawn(nodes, witnesses);
+    writeFileSync(join(cluster.dir, "cluster.yaml"), `nodes:\n${list.join("\n")}\n${kept}`);
+    await cluster.launch("--nodes", String(nodes), "--witnesses", String(witnesses));
     return cluster;
   }
 
   get nodes(): readonly ClusterFileNode[] {
-    return (
-      JSON.parse(readFileSync(join(this.dir, "cluster.json"), "utf8")) as {
-        nodes: ClusterFileNode[];
-      }
-    ).nodes;
+    return readClusterFile(this.dir)?.nodes ?? [];
+  }
+
+  /** Of the nodes that run. */
+  get pids(): readonly number[] {
+    return this.nodes.flatMap(({ pid }) => pid ?? []);
   }
 
   node(id: number): ClusterFileNode {
@@ -94,7 +90,7 @@ export class DevCluster {
 
   /** The last lines that the supervisor printed, for messages of failed tests. */
   get tail(): string {
-    return this.#output.slice(-40).join("\n");
+    return (this.#supervisor?.output ?? "").split("\n").slice(-40).join("\n");
   }
 
   /** `kill -9`, from outside. */
@@ -113,15 +109,8 @@ export class DevCluster {
   }
 
   /** Asks the supervisor through its control socket. */
-  async control(cmd: string, node?: number): Promise<unknown> {
-    const socket = connect(join(this.dir, "control.sock"));
-    await once(socket, "connect");
-    const lines = createInterface({ input: socket });
-    const answer = once(lines, "line");
-    socket.write(`${JSON.stringify({ cmd, node })}\n`);
-    const [line] = (await answer) as [string];
-    socket.destroy();
-    return JSON.parse(line);
+  control(cmd: ControlRequest["cmd"], node?: number): Promise<ControlReply> {
+    return askSupervisor(findControlPath(this.dir), { cmd, node });
   }
 
   async restart(id: number): Promise<void> {
@@ -139,7 +128,7 @@ export class DevCluster {
       const { pid, http } = this.node(id);
       if (pid === null) await this.restart(id);
       // It may have exited since its pid was recorded.
-      else if (isAlive(pid)) process.kill(pid, "SIGCONT");
+      else if (!isDead(pid)) process.kill(pid, "SIGCONT");
       const answer = await fetch(`http://${http}/readyz`, {
         signal: AbortSignal.timeout(LOOK_MS_MAX),
       }).catch(() => undefined);
@@ -151,60 +140,50 @@ export class DevCluster {
 
   /** As Ctrl-C does. */
   async stop(): Promise<void> {
-    const child = this.#child;
-    if (child === undefined || child.exitCode !== null) return;
-    const closed = once(child, "close");
-    child.kill("SIGINT");
-    await closed;
-    this.#child = undefined;
+    await this.#supervisor?.end("SIGINT");
   }
 
   /** Restarts after `stop`, from the same directory. */
   async startAgain(nodes: number): Promise<void> {
-    await this.#spawn(nodes, 0);
+    await this.launch("--nodes", String(nodes));
   }
 
   /** Skips the graceful shutdown, since the data is discarded. */
   async destroy(): Promise<void> {
-    if (this.#child?.exitCode === null) for (const { id } of this.nodes) this.kill(id);
+    const isRunning = this.#supervisor?.child.exitCode === null;
+    if (isRunning) for (const pid of this.pids) if (!isDead(pid)) process.kill(pid, "SIGKILL");
     await this.stop();
     rmSync(this.dir, { recursive: true, force: true });
   }
 
-  async #spawn(nodes: number, witnesses: number): Promise<void> {
-    const counts = ["--nodes", String(nodes), "--witnesses", String(witnesses)];
-    const child = spawn(process.execPath, [PARLEY, "dev", ...counts, "--data", this.dir], {
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    this.#child = child;
-    // The cluster must not outlive the tests.
-    const end = () => child.kill("SIGTERM");
-    process.once("exit", end);
-    child.once("exit", () => process.off("exit", end));
+  /** Runs `parley dev` with these flags, and waits for its "ready" line. */
+  async launch(...flags: readonly string[]): Promise<ParleyProcess> {
     const ready = Promise.withResolvers<void>();
-    const take = (line: string) => {
-      this.#output.push(line);
-      if (this.#output.length > 2_000) this.#output.splice(0, 1_000);
-      if (line.startsWith("ready")) ready.resolve();
-    };
-    createInterface({ input: child.stdout }).on("line", take);
-    createInterface({ input: child.stderr }).on("line", take);
-    child.once("close", (code) =>
-      ready.reject(new Error(`parley dev ended with ${code}:\n${this.tail}`)),
-    );
-    const timer = setTimeout(
-      () => ready.reject(new Error(`not ready in ${START_MS_MAX} ms:\n${this.tail}`)),
-      START_MS_MAX,
-    );
+    const supervisor = new ParleyProcess(["dev", "--data", this.dir, ...flags], {
+      onOutput: ({ output }) => /^ready /m.test(output) && ready.resolve(),
+    });
+    this.#supervisor = supervisor;
+    // The cluster must not outlive the tests.
+    const end = () => supervisor.child.kill("SIGTERM");
+    process.once("exit", end);
+    const fail = (why: string) => ready.reject(new Error(`parley dev ${why}:\n${this.tail}`));
+    void supervisor.ended.then((code) => {
+      process.off("exit", end);
+      fail(`ended with ${code}`);
+    });
+    const timer = setTimeout(() => fail(`is not ready after ${START_MS_MAX} ms`), START_MS_MAX);
     await ready.promise.finally(() => clearTimeout(timer));
+    return supervisor;
   }
 }
 
-function isAlive(pid: number): boolean {
+export function isDead(pid: number): boolean {
   try {
-    return process.kill(pid, 0);
+    process.kill(pid, 0);
+    // A killed child that nobody has waited for yet counts as dead.
+    return existsSync("/proc") && readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
   } catch {
-    return false;
+    return true;
   }
 }
 

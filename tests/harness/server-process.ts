@@ -1,9 +1,12 @@
 // `parley server` as a process of its own, which can be stopped, killed and started again.
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { type SpawnOptions, spawnParley } from "./command.ts";
 
-const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 const OLDER = fileURLToPath(new URL("./older-program.ts", import.meta.url));
 /** Variables that make a server the program from before messages could be edited. */
 export const OLDER_PROGRAM = { NODE_OPTIONS: `--import=${OLDER}`, PARLEY_SOURCES: "1" };
@@ -13,18 +16,8 @@ export class ServerProcess {
   readonly output: string[] = [];
   #child: ChildProcess | undefined;
 
-  /** `env` extends this process's environment. For `program`, see program-before.ts. */
-  run(
-    args: readonly string[],
-    env: Readonly<Record<string, string>> = {},
-    program: string = PARLEY,
-  ): void {
-    this.follow(
-      spawn(process.execPath, [program, "server", ...args], {
-        stdio: ["ignore", "pipe", "pipe"],
-        env: { ...process.env, ...env },
-      }),
-    );
+  run(args: readonly string[], options: SpawnOptions = {}): void {
+    this.follow(spawnParley(["server", ...args], options));
   }
 
   /** Adopts a process that was started elsewhere with piped output. */
@@ -43,9 +36,17 @@ export class ServerProcess {
     return this.output.some((line) => line.includes(text));
   }
 
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
   get isRunning(): boolean {
     const child = this.#child;
     return child !== undefined && child.exitCode === null && child.signalCode === null;
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child?.kill(signal);
   }
 
   kill(): Promise<void> {
@@ -65,5 +66,33 @@ export class ServerProcess {
     const gone = new Promise((resolve) => child.once("close", resolve));
     child.kill(signal);
     await gone;
+  }
+}
+
+/** `parley server --id N --join … --data DIR`. */
+export class JoiningServer extends ServerProcess {
+  readonly id: number;
+  readonly dir = mkdtempSync(join(tmpdir(), "parley-join-"));
+
+  constructor(id: number) {
+    super();
+    this.id = id;
+  }
+
+  start(seeds: readonly string[], env: Readonly<Record<string, string>> = {}): void {
+    this.run(["--id", String(this.id), "--join", seeds.join(","), "--data", this.dir], { env });
+  }
+
+  async destroy(): Promise<void> {
+    await this.kill();
+    rmSync(this.dir, { recursive: true, force: true });
+  }
+}
+
+/** Simulates a lost disk by deleting every file of `dbPath`. */
+export function wipe(dbPath: string): void {
+  const folder = dirname(dbPath);
+  for (const name of readdirSync(folder)) {
+    if (name.startsWith(basename(dbPath))) rmSync(join(folder, name), { force: true });
   }
 }

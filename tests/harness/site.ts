@@ -1,6 +1,6 @@
 // A cluster and a crowd in separate network namespaces. They share one folder with the config and
 // the certificates.
-import { execFile } from "node:child_process";
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Event, Message } from "@parley/protocol";
 import { expect } from "vitest";
+import { parley, type Ran } from "./command.ts";
 import { until } from "./dev-cluster.ts";
 import { Asked, Machines } from "./machines.ts";
 import { type Acknowledged, checkHistory, checkSubscription } from "./oracle.ts";
@@ -15,9 +16,7 @@ import { OLDER_PROGRAM, ServerProcess } from "./server-process.ts";
 
 export const PORT = 7400;
 
-const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 const CROWD = fileURLToPath(new URL("crowd-process.ts", import.meta.url));
-const COMMAND_MS_MAX = 180_000;
 /** A member further behind is unhealthy. */
 const LAG_MAX = 500;
 /** Compacts early, so that new and wiped servers need a snapshot. */
@@ -36,11 +35,6 @@ export interface Status {
     readonly lag: number;
     readonly storage?: { readonly compacted_index: number };
   }[];
-}
-
-export interface Ran {
-  readonly code: number;
-  readonly output: string;
 }
 
 /** One line of `nodes:`. */
@@ -144,8 +138,7 @@ export class Site {
   ): ServerProcess {
     const server = this.#servers.get(id) ?? new ServerProcess();
     this.#servers.set(id, server);
-    const args = ["server", "--id", String(id), "--config", config];
-    server.follow(this.#machines.spawn(id, [PARLEY, ...args], env));
+    server.run(["--id", String(id), "--config", config], { env, node: this.#nodeOn(id) });
     return server;
   }
 
@@ -174,14 +167,12 @@ export class Site {
   }
 
   #run(machine: number, token: string, args: readonly string[]): Promise<Ran> {
-    const [program, rest] = this.#machines.command(machine, [PARLEY, ...args]);
-    const env = { ...process.env, PARLEY_CA: this.#ca, PARLEY_OPERATOR_TOKEN: token };
-    return new Promise((resolve) => {
-      execFile(program, rest, { timeout: COMMAND_MS_MAX, env }, (error, stdout, stderr) => {
-        const code = error === null ? 0 : typeof error.code === "number" ? error.code : -1;
-        resolve({ code, output: stdout + stderr });
-      });
-    });
+    const env = { PARLEY_CA: this.#ca, PARLEY_OPERATOR_TOKEN: token };
+    return parley(args, { env, node: this.#nodeOn(machine) });
+  }
+
+  #nodeOn(machine: number): readonly string[] {
+    return this.#machines.command(machine, []).flat();
   }
 
   /** A command that must succeed; resolves with what it says. */

@@ -14,6 +14,12 @@ export function statusOf(address: string): Promise<StatusResponse | undefined> {
   });
 }
 
+/** The leader as the node at `address` sees it; 0 = none, or no majority, or no answer. */
+export async function leaderSeenBy(address: string): Promise<number> {
+  const status = await statusOf(address);
+  return status?.hasQuorum === true ? status.leaderId : 0;
+}
+
 /** Waits until a node names a leader. With `allBack`, all must follow it and have caught up. */
 export async function leaderOf(cluster: DevCluster, allBack = false): Promise<number> {
   let leader = 0;

@@ -1,5 +1,5 @@
 // Three `parley server` processes on loopback, whose disks can run full or go back in time.
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import {
   cpSync,
   mkdirSync,
@@ -11,13 +11,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { claimFreePorts, type PortClaim } from "../../apps/dev/src/ports.ts";
 import { parley, type Ran } from "./command.ts";
 import { until } from "./dev-cluster.ts";
 import { ServerProcess } from "./server-process.ts";
 
-export const PARLEY = fileURLToPath(new URL("../../apps/parley/bin/parley.mjs", import.meta.url));
 export const IDS = [1, 2, 3] as const;
 export type Id = (typeof IDS)[number];
 export const DISK_BYTES = 2 * 1024 ** 3;
@@ -26,7 +24,6 @@ export const canMount = spawnSync("unshare", ["--mount", "true"]).status === 0;
 export class ThreeServers {
   readonly dir = mkdtempSync(join(tmpdir(), "parley-three-"));
   readonly servers = { 1: new ServerProcess(), 2: new ServerProcess(), 3: new ServerProcess() };
-  readonly #children = new Map<Id, ChildProcess>();
   readonly #ports: PortClaim;
   #isMounted = false;
 
@@ -70,10 +67,7 @@ export class ThreeServers {
   /** Stops the server first if it runs. */
   async start(id: Id, env: NodeJS.ProcessEnv = {}): Promise<void> {
     await this.servers[id].stop();
-    const args = [PARLEY, "server", "--id", `${id}`, "--config", join(this.dir, "cluster.yaml")];
-    const child = spawn(process.execPath, args, { env: { ...process.env, ...env } });
-    this.#children.set(id, child);
-    this.servers[id].follow(child);
+    this.servers[id].run(["--id", `${id}`, "--config", join(this.dir, "cluster.yaml")], { env });
   }
 
   /** Starts these servers together, and waits until each is ready. */
@@ -124,7 +118,7 @@ export class ThreeServers {
   }
 
   signal(id: Id, signal: NodeJS.Signals): void {
-    this.#children.get(id)?.kill(signal);
+    this.servers[id].signal(signal);
   }
 
   leaveFree(id: Id, bytes: number): void {

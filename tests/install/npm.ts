@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { VERSION } from "../../packages/platform/src/version.ts";
 import { bufCurl } from "../harness/buf-curl.ts";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import {
   COMMAND,
   configure,

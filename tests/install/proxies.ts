@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { until } from "../harness/dev-cluster.ts";
-import { freePort } from "../harness/joining.ts";
+import { freePort } from "../harness/ports.ts";
 import { configure, startServer, webClient } from "./support/release.ts";
 import { missing, ROOT, Shell } from "./support/shell.ts";
 

@@ -2,9 +2,11 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test, vi } from "vitest";
+import { parley } from "../../harness/command.ts";
 import { until } from "../../harness/dev-cluster.ts";
-import { freePort, JoiningServer, parley } from "../../harness/joining.ts";
+import { freePort } from "../../harness/ports.ts";
 import { seededRandom } from "../../harness/seeded-random.ts";
+import { JoiningServer } from "../../harness/server-process.ts";
 import { BadNetwork } from "../bad-network.ts";
 import { CHROMIUM, Person } from "../chromium.ts";
 import { ONE_BY_ONE, ownStage } from "../stage.ts";
@@ -42,7 +44,7 @@ describe.skipIf(CHROMIUM === undefined)(
       vi.stubEnv("PARLEY_OPERATOR_TOKEN", (JSON.parse(signIn ?? "{}") as { token: string }).token);
       onTestFinished(() => void vi.unstubAllEnvs());
       const port = await freePort();
-      const added = await parley("add-server", first.grpc, "2", `127.0.0.1:${port}`, "--learner");
+      const added = await parley(["add-server", first.grpc, "2", `127.0.0.1:${port}`, "--learner"]);
       expect(added, added.output).toMatchObject({ code: 0 });
       const isTold = (origin: string) => localStorage.getItem("parley:servers")?.includes(origin);
       await page.waitForFunction(isTold, `127.0.0.1:${port + 1_000}`);

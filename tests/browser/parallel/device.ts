@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { chromium, type Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../harness/dev-cluster.ts";
-import { freePort } from "../../harness/joining.ts";
+import { freePort } from "../../harness/ports.ts";
 import { ServerProcess } from "../../harness/server-process.ts";
 import {
   CHROMIUM,

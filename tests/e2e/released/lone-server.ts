@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { STATE_VERSION } from "@parley/chat";
 import { parley, type Ran } from "../../harness/command.ts";
 import { until } from "../../harness/dev-cluster.ts";
-import { freePort } from "../../harness/joining.ts";
+import { freePort } from "../../harness/ports.ts";
 import { programBefore, type Release } from "../../harness/program-before.ts";
 import { ServerProcess } from "../../harness/server-process.ts";
 import { statusOf } from "../../harness/status.ts";
@@ -32,7 +32,7 @@ export class LoneServer extends ServerProcess {
   /** Runs a release, or else the current program. */
   async start(release?: Release): Promise<void> {
     const program = release && programBefore(release);
-    this.run(["--id", "1", "--config", join(this.dir, "config.yaml")], {}, program);
+    this.run(["--id", "1", "--config", join(this.dir, "config.yaml")], { program });
     const version = release?.stateVersion ?? STATE_VERSION;
     await until(async () => {
       if (!this.isRunning) throw new Error(this.output.join("\n"));

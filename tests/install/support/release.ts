@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { VERSION } from "../../../packages/platform/src/version.ts";
 import { until } from "../../harness/dev-cluster.ts";
-import { freePort } from "../../harness/joining.ts";
 import { Asked } from "../../harness/machines.ts";
+import { freePort } from "../../harness/ports.ts";
 import type { ServerProcess } from "../../harness/server-process.ts";
 import { CACHE, ROOT, Shell, WORK } from "./shell.ts";
 

@@ -5,12 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import {
-  type CommandOptions,
-  PARLEY,
-  type Result,
-  runCommand,
-} from "../../../../tests/harness/command-line.ts";
+import { PARLEY, parley, type Ran, type RunOptions } from "../../../../tests/harness/command.ts";
 import {
   freePort,
   type RunningServer,
@@ -20,24 +15,25 @@ import {
 let server: RunningServer;
 let folder = "";
 
-type Options = Partial<Omit<CommandOptions, "cwd">>;
+/** Whoever reads standard output goes away after the first of it, as `head -1` does. */
+const READS_LITTLE: RunOptions = { onOutput: ({ child }) => child.stdout.destroy() };
 
 const environment = () => ({
   XDG_STATE_HOME: join(folder, "ann"),
   PARLEY_SERVER: server.address,
 });
 
-function run(args: readonly string[], options: Options = {}): Promise<Result> {
+function run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const env = { ...environment(), ...options.env };
-  return runCommand(args, { ...options, cwd: folder, env });
+  return parley(args, { ...options, cwd: folder, env });
 }
 
 const PASSWORD = "correct horse";
 const AS_ANN = ["--username", "ann", "--password", PASSWORD];
 
 async function bodies(room: string): Promise<readonly string[]> {
-  const { out } = await run(["history", room, "--json"]);
-  return JSON.parse(out).messages.map(({ body }: { readonly body: string }) => body);
+  const { stdout } = await run(["history", room, "--json"]);
+  return JSON.parse(stdout).messages.map(({ body }: { readonly body: string }) => body);
 }
 
 beforeAll(async () => {
@@ -61,14 +57,14 @@ test.each([
   const room = `below ${name}`;
   await run(["create-room", room]);
   const signedIn = await run(["login", ...AS_ANN, "--json"], { env });
-  expect([signedIn.code, signedIn.err]).toEqual([0, expect.stringContaining("Can't save")]);
-  const { token } = JSON.parse(signedIn.out);
+  expect([signedIn.code, signedIn.stderr]).toEqual([0, expect.stringContaining("Can't save")]);
+  const { token } = JSON.parse(signedIn.stdout);
   const sent = await run(["send", room, "kept nowhere"], {
     env: { ...env, PARLEY_TOKEN: token },
   });
-  expect([sent.code, sent.err]).toEqual([0, ""]);
+  expect([sent.code, sent.stderr]).toEqual([0, ""]);
   const chat = await run(["chat", ...AS_ANN], { env, input: `/join ${room}\nfrom the chat\n` });
-  expect([chat.code, chat.out]).toEqual([
+  expect([chat.code, chat.stdout]).toEqual([
     0,
     expect.stringContaining("unsent messages can't be kept"),
   ]);
@@ -78,7 +74,7 @@ test.each([
 test("one refused line ends no stream, and is told with its number", async () => {
   const input = `one\n   \n${"x".repeat(20_000)}\nfour\n`;
   const sent = await run(["send", "log", "--stdin"], { input });
-  expect([sent.code, sent.err]).toEqual([1, expect.stringMatching(/^parley: Line 3: .*\n$/)]);
+  expect([sent.code, sent.stderr]).toEqual([1, expect.stringMatching(/^parley: Line 3: .*\n$/)]);
   expect(await bodies("log")).toEqual(["one", "four"]);
 });
 
@@ -86,26 +82,26 @@ test("who reads the output may go: what was to be sent is sent, and who only fol
   const lines = Array.from({ length: 50 }, (_, at) => `line ${at}`);
   const sent = await run(["send", "log", "--stdin"], {
     input: lines.join("\n"),
-    readsLittle: true,
+    ...READS_LITTLE,
   });
-  expect([sent.code, sent.err]).toEqual([0, ""]);
+  expect([sent.code, sent.stderr]).toEqual([0, ""]);
   expect((await bodies("log")).slice(-lines.length)).toEqual(lines);
-  const following = run(["subscribe", "--after", "0"], { readsLittle: true });
+  const following = run(["subscribe", "--after", "0"], READS_LITTLE);
   let isOver = false;
   void following.then(() => {
     isOver = true;
   });
   while (!isOver) await run(["send", "lobby", "news"]);
-  expect(await following).toMatchObject({ code: 0, err: "" });
+  expect(await following).toMatchObject({ code: 0, stderr: "" });
 });
 
 test("a backup goes through a pipe, and says on standard error that it is whole", async () => {
   const port = await freePort();
   const node = `{id: 1, host: 127.0.0.1, port: ${port}, db_path: restored/parley.db}`;
   writeFileSync(join(folder, "new.yaml"), `nodes: [${node}]`);
-  const parley = `"${process.execPath}" "${PARLEY}"`;
+  const command = `"${process.execPath}" "${PARLEY}"`;
   const env = { ...process.env, ...environment() };
-  const line = `${parley} backup - | ${parley} restore - --config new.yaml`;
+  const line = `${command} backup - | ${command} restore - --config new.yaml`;
   const { stdout, stderr } = await promisify(execFile)("sh", ["-c", line], { cwd: folder, env });
   expect(stdout).toMatch(/^restored n1 to revision \d+\n/);
   expect(stderr).toMatch(/^standard output: everything up to revision/);
@@ -118,11 +114,11 @@ test("`-` takes each secret from a line of standard input, and leaves the rest",
   const changed = await run(["passwd", ...secretly, "--new-password", "-"], {
     input: `${PASSWORD}\r\nbattery staple\n`,
   });
-  expect([changed.code, changed.err]).toEqual([0, ""]);
+  expect([changed.code, changed.stderr]).toEqual([0, ""]);
   const sent = await run(["send", "secrets", "-", "--json", ...secretly], {
     input: "battery staple\nthe\ntext",
   });
-  expect(JSON.parse(sent.out).message.body).toBe("the\ntext");
+  expect(JSON.parse(sent.stdout).message.body).toBe("the\ntext");
   const none = await run(["register", "--username", "bob"]);
-  expect([none.code, none.err]).toEqual([2, expect.stringContaining("with --password -")]);
+  expect([none.code, none.stderr]).toEqual([2, expect.stringContaining("with --password -")]);
 });

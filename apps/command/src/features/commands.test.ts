@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Result, runCommand } from "../../../../tests/harness/command-line.ts";
+import { parley, type Ran } from "../../../../tests/harness/command.ts";
 import {
   freePort,
   type RunningServer,
@@ -32,7 +32,7 @@ interface RunOptions {
   readonly node?: string;
 }
 
-function run(args: readonly string[], options: RunOptions = {}): Promise<Result> {
+function run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const { as = "ann", input, node } = options;
   const env = {
     XDG_STATE_HOME: join(folder, as),
@@ -40,14 +40,14 @@ function run(args: readonly string[], options: RunOptions = {}): Promise<Result>
     NO_COLOR: "1",
     ...options.env,
   };
-  return runCommand(args, { cwd: folder, env, input, node });
+  return parley(args, { cwd: folder, env, input, node: node === undefined ? undefined : [node] });
 }
 
 async function json(args: readonly string[], options: RunOptions = {}) {
   const result = await run([...args, "--json"], options);
-  expect(result.err, args.join(" ")).toBe("");
+  expect(result.stderr, args.join(" ")).toBe("");
   expect(result.code).toBe(0);
-  return JSON.parse(result.out);
+  return JSON.parse(result.stdout);
 }
 
 const SLOW = { timeout: 240_000 };
@@ -68,8 +68,8 @@ it.each([{ args: ["--version"] }, { args: ["dev", "--help"] }])(
   async ({ args }) => {
     // From the sources: a bundle hides how many modules it holds.
     const env = { NODE_OPTIONS: `--import=${MODULE_SPY}`, PARLEY_SOURCES: "1" };
-    const { err } = await run(args, { env });
-    const loaded = err.split("\n").filter((line) => line.startsWith("loaded "));
+    const { stderr } = await run(args, { env });
+    const loaded = stderr.split("\n").filter((line) => line.startsWith("loaded "));
     expect(loaded.join()).toContain("commander");
     // All of them together are some hundreds.
     expect(loaded.length).toBeLessThan(50);
@@ -83,7 +83,7 @@ describe("commands for scripts", () => {
     expect(ann.token).toMatch(/^\S{20,}$/);
     const { room } = await json(["create-room", "lobby", "--topic", "all and sundry"]);
     expect(room).toMatchObject({ name: "lobby", visibility: "ROOM_VISIBILITY_PUBLIC" });
-    expect((await run(["send", "lobby", "hello", "world"])).out).toMatch(/^#1 in lobby/);
+    expect((await run(["send", "lobby", "hello", "world"])).stdout).toMatch(/^#1 in lobby/);
 
     const bob = { as: "bob", env: { PARLEY_PASSWORD: "battery staple" } };
     await json(["register", "--username", "bob"], bob);
@@ -93,11 +93,11 @@ describe("commands for scripts", () => {
     await json(["dm", "ann", "psst"], bob);
     expect(await json(["unread"])).toMatchObject({ unread_count: 1 });
     const nobody = await run(["dm", "anne", "psst"], bob);
-    expect([nobody.code, nobody.err]).toEqual([
+    expect([nobody.code, nobody.stderr]).toEqual([
       1,
       expect.stringMatching(/no user "anne"\. `accounts` lists/),
     ]);
-    expect((await run(["history", "@bob"])).out).toMatch(/#1 bob: psst/);
+    expect((await run(["history", "@bob"])).stdout).toMatch(/#1 bob: psst/);
 
     const once = ["send", "lobby", "exactly once", "--id", "my-id"];
     const [first, again] = [await json(once), await json(once)];
@@ -105,11 +105,11 @@ describe("commands for scripts", () => {
 
     const found = await json(["search", "hell*", "from:@ann"], bob);
     expect(found.hits).toMatchObject([{ message: { body: "hello world" }, ranges: [{ end: 5 }] }]);
-    expect((await run(["search", '"hello world"'], bob)).out).toMatch(
+    expect((await run(["search", '"hello world"'], bob)).stdout).toMatch(
       /\[lobby\] #1 ann: hello world/,
     );
     const refused = await run(["search", "has:cake"], bob);
-    expect([refused.code, refused.err]).toEqual([1, expect.stringContaining("link, file")]);
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("link, file")]);
 
     const accounts = await json(["accounts", "b*"]);
     expect(accounts.accounts).toMatchObject([{ username: "bob" }]);
@@ -132,11 +132,11 @@ describe("commands for scripts", () => {
     const plain = await json(["update-room", "hall", "--topic", ""], bob);
     expect(plain.room).toMatchObject({ name: "hall", topic: "" });
     const none = await run(["update-room", "hall"], bob);
-    expect([none.code, none.err]).toEqual([
+    expect([none.code, none.stderr]).toEqual([
       2,
       expect.stringContaining("--name, --topic, --visibility or --history"),
     ]);
-    expect((await run(["role", "hall", "ann", "member"], bob)).err).toMatch(/Only room owners/);
+    expect((await run(["role", "hall", "ann", "member"], bob)).stderr).toMatch(/Only room owners/);
     await json(["create-room", "cabinet", "--private"]);
     await run(["send", "cabinet", "between us"]);
     await json(["invite", "cabinet", "bob"]);
@@ -149,21 +149,21 @@ describe("commands for scripts", () => {
     const turned = await json(["update-room", "cabinet", "--visibility", "public"]);
     expect(turned.room).toMatchObject({ visibility: "ROOM_VISIBILITY_PUBLIC" });
     expect((await json(["display-name", "Robert"], bob)).account.display_name).toBe("Robert");
-    expect((await run(["who", "hall"])).out).toMatch(/Robert.*admin/);
+    expect((await run(["who", "hall"])).stdout).toMatch(/Robert.*admin/);
     await json(["kick", "hall", "bob", "--ban"]);
     expect((await json(["who", "hall", "--banned"])).members).toMatchObject([
       { account: { username: "bob" } },
     ]);
     const unsure = await run(["delete-room", "hall"]);
-    expect([unsure.code, unsure.err]).toEqual([2, expect.stringContaining("--yes")]);
-    expect((await run(["delete-room", "hall", "--yes"])).out).toMatch(/Deleted hall/);
+    expect([unsure.code, unsure.stderr]).toEqual([2, expect.stringContaining("--yes")]);
+    expect((await run(["delete-room", "hall", "--yes"])).stdout).toMatch(/Deleted hall/);
   });
 
   it("P3: lines of standard input become messages in their order", SLOW, async () => {
     const lines = Array.from({ length: 300 }, (_, at) => `line ${at}`);
     await json(["create-room", "log"]);
     const sent = await run(["send", "log", "--stdin"], { input: lines.join("\n") });
-    expect(sent.err).toBe("");
+    expect(sent.stderr).toBe("");
     const first = await json(["history", "log", "--after", "1", "--limit", "200"]);
     const bodies = first.messages.map((message: { body: string }) => message.body);
     expect(bodies).toEqual(lines.slice(1, 201));
@@ -177,17 +177,17 @@ describe("commands for scripts", () => {
     const edit = ["edit", "lobby", String(message.seq), "-"];
     expect((await json(edit, { input: "one" })).message.body).toBe("one");
     const long = await run(["send", "lobby", "-"], { input: "x".repeat(100_000) });
-    expect([long.code, long.err]).toEqual([1, expect.stringContaining("Use --file")]);
+    expect([long.code, long.stderr]).toEqual([1, expect.stringContaining("Use --file")]);
     const empty = await run(["send", "lobby", "-"], { input: "\n" });
-    expect([empty.code, empty.err]).toEqual([2, expect.stringContaining("input is empty")]);
+    expect([empty.code, empty.stderr]).toEqual([2, expect.stringContaining("input is empty")]);
   });
 
   it("a reaction is an emoji or its name", SLOW, async () => {
     const { message } = await json(["send", "lobby", "cake"]);
     const react = ["react", "lobby", String(message.seq)];
-    expect((await run([...react, "tada"])).out).toMatch(/has 🎉 1\./);
+    expect((await run([...react, "tada"])).stdout).toMatch(/has 🎉 1\./);
     const refused = await run([...react, "nonsense"]);
-    expect([refused.code, refused.err]).toEqual([1, expect.stringContaining("no such emoji")]);
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("no such emoji")]);
   });
 
   it("threads are written, read and followed", SLOW, async () => {
@@ -202,15 +202,15 @@ describe("commands for scripts", () => {
       messages: [{ body: "at one" }],
       followed: { unread_count: 1 },
     });
-    expect((await run(["thread", "lobby", `#${seq}`])).out).toMatch(
+    expect((await run(["thread", "lobby", `#${seq}`])).stdout).toMatch(
       /ann: lunch\? {2}1 reply, .*\n.*bob \(thread #\d+\): at one\n$/,
     );
-    expect((await run(["read", "lobby", "--thread", seq])).out).toMatch(
+    expect((await run(["read", "lobby", "--thread", seq])).stdout).toMatch(
       /^Marked thread #\d+ as read/,
     );
     expect((await json(["thread", "lobby", seq])).followed).toMatchObject({ unread_count: 0 });
-    expect((await run(["follow", "lobby", seq, "--remove"], bob)).out).toMatch(/not following/);
-    expect((await run(["read", "lobby", "--thread", seq], bob)).out).toMatch(/not following/);
+    expect((await run(["follow", "lobby", seq, "--remove"], bob)).stdout).toMatch(/not following/);
+    expect((await run(["read", "lobby", "--thread", seq], bob)).stdout).toMatch(/not following/);
   });
 
   it("files go with messages, and are saved from them", SLOW, async () => {
@@ -223,7 +223,7 @@ describe("commands for scripts", () => {
       body: "look",
       attachments: [{ name: "a picture.bin", size: bytes.length }, { name: "a picture.bin" }],
     });
-    expect((await run(["history", "lobby"], bob)).out).toContain("📎 a picture.bin (196 KiB)");
+    expect((await run(["history", "lobby"], bob)).stdout).toContain("📎 a picture.bin (196 KiB)");
     const saved = await json(["save", "lobby", `${message.seq}`, "--to", join(folder, "in")], bob);
     expect(saved.paths.map((one: string) => basename(one))).toEqual([
       "a picture.bin",
@@ -231,12 +231,12 @@ describe("commands for scripts", () => {
     ]);
     for (const one of saved.paths) expect(readFileSync(one).equals(bytes)).toBe(true);
     const none = await run(["save", "lobby", "1"], bob);
-    expect([none.code, none.err]).toEqual([1, expect.stringContaining("no files")]);
+    expect([none.code, none.stderr]).toEqual([1, expect.stringContaining("no files")]);
     const missing = await run(["send", "lobby", "--file", join(folder, "missing")]);
-    expect([missing.code, missing.err]).toEqual([1, expect.stringContaining("can't be read")]);
+    expect([missing.code, missing.stderr]).toEqual([1, expect.stringContaining("can't be read")]);
     truncateSync(path, 9 * 1024 * 1024);
     const large = await run(["send", "lobby", "--file", path]);
-    expect([large.code, large.err]).toEqual([1, expect.stringContaining("larger than 8 MiB")]);
+    expect([large.code, large.stderr]).toEqual([1, expect.stringContaining("larger than 8 MiB")]);
   });
 
   it("a photo is sent byte for byte, or on request without its camera data", SLOW, async () => {
@@ -249,7 +249,7 @@ describe("commands for scripts", () => {
 
   it("subscribe prints events as they were", SLOW, async () => {
     const result = await run(["subscribe", "--after", "0", "--count", "3", "--json"]);
-    const events = result.out
+    const events = result.stdout
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line));
@@ -266,7 +266,7 @@ describe("commands for scripts", () => {
       state: "MEMBER_STATE_LEADER",
       healthy: true,
     });
-    const text = (await run(["status"], nobody)).out;
+    const text = (await run(["status"], nobody)).stdout;
     for (const title of ["role", "term", "commit", "applied", "lag", "address", "health"]) {
       expect(text).toContain(title);
     }
@@ -295,7 +295,7 @@ describe("commands for scripts", () => {
     const doomed = ["delete-account", "--yes"];
     const password = { PARLEY_PASSWORD: "forgotten again" };
     expect((await run(["delete-account"], { ...carl, env: password })).code).toBe(2);
-    expect((await run(doomed, { ...carl, env: password })).out).toMatch(/Deleted carl/);
+    expect((await run(doomed, { ...carl, env: password })).stdout).toMatch(/Deleted carl/);
     expect((await json(["accounts", "carl"])).accounts).toEqual([]);
   });
 
@@ -313,10 +313,10 @@ describe("commands for scripts", () => {
     const nobody = { as: "nobody" };
     const unsigned = await run(["rooms"], nobody);
     expect(unsigned.code).toBe(5);
-    expect(unsigned.err).toMatch(/^parley: You're not signed in\. Run `parley login`[^\n]*\n$/);
+    expect(unsigned.stderr).toMatch(/^parley: You're not signed in\. Run `parley login`[^\n]*\n$/);
     const nowhere = await run(["send", "nowhere", "x", "--json"]);
     expect(nowhere.code).toBe(1);
-    expect(JSON.parse(nowhere.err).error.reason).toBe("ROOM_NOT_FOUND");
+    expect(JSON.parse(nowhere.stderr).error.reason).toBe("ROOM_NOT_FOUND");
     const wrong = await run(["login", "--username", "ann", "--password", "not this one"], nobody);
     expect(wrong.code).toBe(5);
     expect((await run(["send"])).code).toBe(2);
@@ -326,20 +326,26 @@ describe("commands for scripts", () => {
       const flags = command === "status" ? started.slice(0, 4) : [...started, "--password", "x"];
       const unreachable = await run([command, ...flags]);
       expect(unreachable.code, command).toBe(4);
-      expect(unreachable.err).toMatch(/Can't reach a server at/);
+      expect(unreachable.stderr).toMatch(/Can't reach a server at/);
     }
     const transfer = await run(["transfer-leader", "--server", closed]);
-    expect([transfer.code, transfer.err]).toEqual([4, expect.stringContaining("can't reach")]);
+    expect([transfer.code, transfer.stderr]).toEqual([4, expect.stringContaining("can't reach")]);
   });
 
   it("a server that is there and too busy to answer is not taken for none", SLOW, async () => {
     const busy = createServer();
     await new Promise<void>((resolve) => busy.listen(0, "127.0.0.1", resolve));
     const { port } = busy.address() as AddressInfo;
-    const { code, err } = await run(["status", "--server", `127.0.0.1:${port}`, "--timeout", "1"]);
+    const { code, stderr } = await run([
+      "status",
+      "--server",
+      `127.0.0.1:${port}`,
+      "--timeout",
+      "1",
+    ]);
     busy.close();
     expect(code).toBe(4);
-    expect(err).toMatch(/No server responded within 1 s/);
+    expect(stderr).toMatch(/No server responded within 1 s/);
   });
 
   it("add-server asks again while a server is too busy to answer", {
@@ -350,10 +356,10 @@ describe("commands for scripts", () => {
     await new Promise<void>((resolve) => busy.listen(0, "127.0.0.1", resolve));
     const { port } = busy.address() as AddressInfo;
     const address = `127.0.0.1:${port}`;
-    const { code, out } = await run(["add-server", address, "2", "127.0.0.1:1", "--wait", "6"]);
+    const { code, stdout } = await run(["add-server", address, "2", "127.0.0.1:1", "--wait", "6"]);
     busy.close();
     // It says what it waits for, and goes on.
-    expect([code, out]).toEqual([4, expect.stringContaining("didn't respond in time")]);
+    expect([code, stdout]).toEqual([4, expect.stringContaining("didn't respond in time")]);
   });
 });
 
@@ -362,22 +368,22 @@ describe("a piped chat", () => {
     const input =
       "/create piped\nfirst\nsecond\n/reply 1 an answer\n/delete 2\n/history\n/nonsense\n/quit\n";
     const flags = ["--username", "eve", "--password", "correct horse", "--register"];
-    const { out, code } = await run(["chat", ...flags], { as: "eve", input });
+    const { stdout, code } = await run(["chat", ...flags], { as: "eve", input });
     expect(code).toBe(0);
-    expect(out).toMatch(/Signed in as eve/);
-    expect(out).toMatch(
+    expect(stdout).toMatch(/Signed in as eve/);
+    expect(stdout).toMatch(
       /#1 eve: first\n[\s\S]*#2 eve: second\n[\s\S]*#3 eve \(to #1 eve: first\): an answer/,
     );
-    expect(out).toMatch(/There is no \/nonsense/);
-    expect([...out.matchAll(/#1 eve: first\n/g)]).toHaveLength(1);
+    expect(stdout).toMatch(/There is no \/nonsense/);
+    expect([...stdout.matchAll(/#1 eve: first\n/g)]).toHaveLength(1);
   });
 });
 
 describe("bin/parley.mjs", () => {
   it("works from any folder", SLOW, async () => {
-    expect((await run(["--version"])).out).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect((await run(["--version"])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
     const login = await run(["login", "--username", "nobody", "--password", "-Very secret"]);
-    expect(login).toMatchObject({ code: 5, out: "" });
+    expect(login).toMatchObject({ code: 5, stdout: "" });
   });
 
   it(
@@ -388,8 +394,8 @@ describe("bin/parley.mjs", () => {
       if (older === undefined)
         return context.skip("no older Node is installed beside the pinned one");
       const result = await run(["status", "--json"], { as: "nobody", node: older });
-      expect(result.err).toBe("");
-      expect(JSON.parse(result.out)).toMatchObject({ leader_id: 1 });
+      expect(result.stderr).toBe("");
+      expect(JSON.parse(result.stdout)).toMatchObject({ leader_id: 1 });
       expect((await run(["nothing"], { node: older })).code).toBe(2);
     },
   );
@@ -430,9 +436,9 @@ it("search uses local days on a terminal, and UTC days if piped or with --json",
   const hit = "[dateline] #1 traveller: jetlag";
   const NODE_OPTIONS = "--import=data:text/javascript,process.stdout.isTTY=true";
   const onTerminal = { as, env: { TZ, NODE_OPTIONS } };
-  expect((await run(["search", query], onTerminal)).out).toContain("traveller: jetlag");
-  expect((await run(["search", "jetlag"], abroad)).out).toContain(hit);
-  expect((await run(["search", query], abroad)).out).not.toContain(hit);
-  expect((await run(["chat"], { ...abroad, input: `/search ${query}\n` })).out).toContain(hit);
+  expect((await run(["search", query], onTerminal)).stdout).toContain("traveller: jetlag");
+  expect((await run(["search", "jetlag"], abroad)).stdout).toContain(hit);
+  expect((await run(["search", query], abroad)).stdout).not.toContain(hit);
+  expect((await run(["chat"], { ...abroad, input: `/search ${query}\n` })).stdout).toContain(hit);
   expect((await json(["search", query], onTerminal)).hits).toEqual([]);
 });

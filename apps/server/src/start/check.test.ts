@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { runCommand } from "../../../../tests/harness/command-line.ts";
+import { parley } from "../../../../tests/harness/command.ts";
 import { startServer } from "../../../../tests/harness/running-server.ts";
 import { check } from "./check.ts";
 
@@ -62,10 +62,14 @@ test("the command works beside the running node, and answers by its exit code", 
     const text = `nodes: [{id: 1, host: ${server.address}, db_path: ${dbPath}}]`;
     const run = (more: string) => {
       writeFileSync(join(folder, "c.yaml"), text + more);
-      return runCommand(["server", "--check", "--config", "c.yaml"], { cwd: folder, env: {} });
+      return parley(["server", "--check", "--config", "c.yaml"], { cwd: folder, env: {} });
     };
-    expect(await run("")).toEqual({ code: 0, out: expect.stringContaining("node 1"), err: "" });
-    expect(await run("\ntls: {dir: none}")).toMatchObject({ code: 2, out: "" });
+    expect(await run("")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("node 1"),
+      stderr: "",
+    });
+    expect(await run("\ntls: {dir: none}")).toMatchObject({ code: 2, stdout: "" });
   } finally {
     await server.stop();
   }
