@@ -4,8 +4,7 @@ import { LIMITS, type ParleyError } from "@parley/protocol";
 import type { Actor } from "./actor.ts";
 import { sessionEnded } from "./checks.ts";
 import { RoomMap, SetMap } from "./collections.ts";
-import type { FileUse } from "./features/file-store.ts";
-import type { AccessChange, AccessSnapshot } from "./state/changes.ts";
+import type { AccessChange, AccessSnapshot, FileUse } from "./state/changes.ts";
 import { type ChatTime, timeOf } from "./state/time.ts";
 import { STATE_VERSION_FIRST } from "./state-version.ts";
 

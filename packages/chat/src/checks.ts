@@ -67,3 +67,8 @@ export function checkRoomAndSeq(command: { readonly roomId: number; readonly seq
 export function checkSecretHash(hash: Uint8Array): void {
   ensure(hash.length === 32, "A secret's hash must be 32 bytes.");
 }
+
+/** `action` completes "Only the instance owner can …". */
+export function checkOwner({ owner }: { readonly owner: boolean }, action: string): void {
+  if (!owner) throw denied(`Only the instance owner can ${action}.`, "instance");
+}

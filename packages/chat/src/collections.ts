@@ -80,3 +80,14 @@ export class SortedList<Value> {
     return low;
   }
 }
+
+/** Makes one value for each owner, on first use. It lives as long as its owner. */
+export function onePer<Owner extends object, Value>(
+  create: (owner: Owner) => Value,
+): (owner: Owner) => Value {
+  const values = new WeakMap<Owner, Value>();
+  return (owner) => {
+    if (!values.has(owner)) values.set(owner, create(owner));
+    return values.get(owner) as Value;
+  };
+}

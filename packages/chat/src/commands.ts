@@ -3,7 +3,7 @@ import { type Codec, Command, joinBytes, LIMITS, ParleyError } from "@parley/pro
 import { type Actor, NOBODY } from "./actor.ts";
 import { NO_BYTES } from "./bytes.ts";
 import { ensure, isId, isWhole } from "./checks.ts";
-import * as features from "./features/index.ts";
+import { FEATURES } from "./features/index.ts";
 import type {
   AnyCommandRules,
   CommandName,
@@ -22,9 +22,7 @@ const STAMP_MS_MAX = 2 ** 43;
 export const COMMAND_BYTES_MAX: number = LIMITS.fileChunkBytesMax + 32 * 1024;
 
 export const ENTRIES: ReadonlyMap<string, Entry> = new Map(
-  Object.values<unknown>(features)
-    .filter((value): value is Entry => Object.hasOwn(Object(value), "entryName"))
-    .map((entry) => [entry.entryName, entry]),
+  FEATURES.flatMap(({ operations }) => operations.map((entry) => [entry.entryName, entry])),
 );
 
 export type CheckedCommand = Command & { readonly op: Op };

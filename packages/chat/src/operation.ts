@@ -33,6 +33,9 @@ export type RetryKey = readonly (number | string | boolean | Uint8Array | undefi
 /** Fields of the response, or all of it encoded. `revision` is filled in. */
 export type Result<R> = Partial<R> | Uint8Array | undefined;
 
+/** Who may give a command. `action` completes the refusal "Only the instance owner can …". */
+type Permission = { readonly by?: undefined } | { readonly by: "owner"; readonly action: string };
+
 type CommandRules<C, R> = {
   /** The state version that the command needs. Logs hold it, so it never changes. */
   readonly since: number | ((command: C) => number);
@@ -51,10 +54,10 @@ type CommandRules<C, R> = {
   /** The fields in which a retry's answer differs from the kept one. */
   repeat?(context: ApplyContext, command: C, kept: R): Partial<R>;
 } & (
-  | {
+  | (Permission & {
       /** Checks permissions, then changes the state. A refusal rolls nothing back. */
       apply(context: ApplyContext, account: AccountRow, command: C): Result<R>;
-    }
+    })
   | { applyAnonymous(context: ApplyContext, command: C): Result<R> }
 );
 

@@ -4,6 +4,9 @@
 
 /** The newest state version that this program knows. */
 export const STATE_VERSION = 22;
+/** The state versions of the releases. */
+export const STATE_VERSION_0_2_0 = 21;
+export const STATE_VERSION_0_3_0 = 22;
 /** The version of a new state, and of a program that reports none. */
 export const STATE_VERSION_FIRST = 1;
 
@@ -31,9 +34,6 @@ export const ABSENCE_SINCE = 22;
 
 /** Remembered answers leave out names and statuses, which may be deleted long before them. */
 export const NAMES_FORGOTTEN_SINCE = 22;
-
-/** A full list of saved messages keeps those of public rooms that the account has left. */
-export const SAVED_OUTSIDE_SINCE = 22;
 
 /** Use prolongs a sign-in. */
 export const RENEWALS_SINCE = 22;

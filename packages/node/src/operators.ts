@@ -2,10 +2,10 @@
 // the node's data directory, shown from its own machine. Every attempt is logged.
 
 import type { AccessCache } from "@parley/chat";
+import { equalBytes } from "@parley/chat/bytes";
 import { denied } from "@parley/chat/checks";
 import { type Authentication, unauthenticated } from "@parley/chat/service/authentication";
 import type { CallContext } from "@parley/chat/service/context";
-import { equalBytes } from "@parley/chat/service/encoding";
 import type { CallerCertificate, Logger } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import { ParleyError } from "@parley/protocol";

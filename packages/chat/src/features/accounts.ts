@@ -1,25 +1,25 @@
 // Profiles, the directory of accounts, and deleting one's account.
 import { LIMITS, ParleyError, RoomRemovalReason } from "@parley/protocol";
 import { ensure, isId } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { membershipOf } from "../state/access.ts";
-import { FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
+import type { Source } from "../state/catch-up.ts";
+import { chunked, LAST_ID, pending } from "../state/catch-up.ts";
+import type { Rows } from "../state/context.ts";
 import { fitsPattern, foldPattern, pageSize, positionOf, scanPage } from "../state/paging.ts";
-import { ACCOUNTS, type AccountRow } from "../state/tables.ts";
-import { accountView } from "../state/views.ts";
+import { ACCOUNTS, type AccountRow, REQUESTS } from "../state/tables.ts";
+import { accountChangedEvent, accountView } from "../state/views.ts";
 import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
 import { checkLine, cleanUsername, LINES, validateDisplayName } from "../text.ts";
-import { dropAvatar } from "./avatars.ts";
-import { unsentFiles } from "./files.ts";
-import { dropInvitesBy } from "./invites.ts";
-import { exitRoom } from "./members.ts";
-import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
-import { dropSaved } from "./saved.ts";
-import { closeSessionsOf } from "./sign-ins.ts";
+import { FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
+import { exitRoom } from "./membership.ts";
+import { checkPasswordUnchanged, refuseOversizedPassword } from "./sign-ins.ts";
 
 const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
 
-export const updateProfile = write("updateProfile", {
+const updateProfile = write("updateProfile", {
   since: 1,
   prepare({ displayName }, dispatcher, { accountId }) {
     const username = dispatcher.accessCache.account(accountId)?.username ?? "";
@@ -36,7 +36,7 @@ export const updateProfile = write("updateProfile", {
 });
 
 /** Its messages stay. The instance's owner must go last, or nobody could reset passwords. */
-export const deleteAccount = write("deleteAccount", {
+const deleteAccount = write("deleteAccount", {
   since: 1,
   async serve(dispatcher, request, caller, actor) {
     const requestId = dispatcher.requestId(request.requestId);
@@ -58,11 +58,8 @@ export const deleteAccount = write("deleteAccount", {
         "The instance owner can't be deleted while other accounts exist. Transfer ownership first.";
       throw new ParleyError("LAST_OWNER", message, { subject: "instance" });
     }
-    closeSessionsOf(context, account.id);
-    dropInvitesBy(context, account.id);
-    state.files.drop(unsentFiles(context, account));
-    dropAvatar(context, account);
-    dropSaved(context, account);
+    context.tell("onAccessEnded", account);
+    context.tell("onAccountDeleted", account);
     if (state.stateVersion >= NAMES_FORGOTTEN_SINCE) state.requests.forgetAllOf(account.id);
     // Whatever is not named here is erased.
     const { id, createdAtMs, lastSeenMs, requestFloor, readsHidden } = account;
@@ -77,7 +74,7 @@ export const deleteAccount = write("deleteAccount", {
   },
 });
 
-export const listAccounts = read("listAccounts", {
+const listAccounts = read("listAccounts", {
   answer({ db }, _account, request) {
     const size = pageSize(request.pageSize, LIMITS.accountsPageDefault, LIMITS.accountsPageMax);
     const pattern = foldPattern(cleanUsername(request.pattern));
@@ -92,7 +89,7 @@ export const listAccounts = read("listAccounts", {
 });
 
 /** By id, by username, or oneself. An id also finds a deleted account. */
-export const getAccount = read("getAccount", {
+const getAccount = read("getAccount", {
   answer(context, own, { accountId, username }) {
     const isByName = accountId === 0 && username !== "";
     const row = isByName ? context.accountByName(username) : context.account(accountId || own.id);
@@ -107,3 +104,27 @@ export const getAccount = read("getAccount", {
     response.allFileBytesMax = dispatcher.accessCache.fileUse.quotaBytes;
   },
 });
+
+const CHANGED_ACCOUNTS = ACCOUNTS.where(
+  "changed_revision > 0 AND (changed_revision, id) > (?, ?) ORDER BY changed_revision, id LIMIT ?",
+);
+
+function* accountChanges(rows: Rows, base: number): Source {
+  let after = [base, LAST_ID];
+  for (const account of chunked(rows, CHANGED_ACCOUNTS, () => after)) {
+    after = [account.changedRevision, account.id];
+    yield pending(account.changedRevision, (at) => accountChangedEvent(at, account));
+  }
+}
+
+export const ACCOUNTS_FEATURE: Feature = {
+  operations: [updateProfile, deleteAccount, listAccounts, getAccount],
+  tables: [
+    keptAfterAccount(ACCOUNTS, "Messages refer to the row. Deleting blanks its names and secrets."),
+    keptAfterAccount(
+      REQUESTS,
+      "`deleteAccount` has `RememberedRequests` forget them, since it counts them.",
+    ),
+  ],
+  catchUp: ({ rows, after }) => [accountChanges(rows, after)],
+};

@@ -1,29 +1,23 @@
 // The instance's owner creates accounts, deactivates them, and hands the instance over.
 import { LIMITS } from "@parley/protocol";
-import {
-  accountDeactivated,
-  checkAccountId,
-  checkSecretHash,
-  denied,
-  ensure,
-  isId,
-} from "../checks.ts";
+import { accountDeactivated, checkAccountId, checkSecretHash, ensure, isId } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
 import { accountOf, isDirect, membershipOf } from "../state/access.ts";
 import { ACCOUNTS } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
+import { STATE_VERSION_0_2_0 } from "../state-version.ts";
 import { LINES, validateSecret } from "../text.ts";
-import { dropInvitesBy, dropInvitesTo } from "./invites.ts";
-import { passOwnership } from "./members.ts";
+import { dropInvitesTo } from "./invites.ts";
+import { passOwnership } from "./membership.ts";
 import { saveWithLink } from "./passwords.ts";
 import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
-import { closeSessionsOf } from "./sign-ins.ts";
 import { NO_STATUS } from "./status.ts";
 
 const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
 
-export const createAccount = write("createAccount", {
-  since: 21,
+const createAccount = write("createAccount", {
+  since: STATE_VERSION_0_2_0,
   // `Dispatcher.write` would look the username up.
   async serve(dispatcher, { secret, requestId, ...rest }, caller, actor) {
     const secretHash = dispatcher.authentication.hashOf(validateSecret(secret));
@@ -45,10 +39,11 @@ export const createAccount = write("createAccount", {
     ensure(isInRange, "A new account's link lasts at most 90 days.");
   },
   retryKey: (one) => [one.usernameKey, one.displayName, one.secretHash, one.ttlMs, one.renewLink],
-  apply(context, actor, command) {
+  by: "owner",
+  action: "create accounts",
+  apply(context, _owner, command) {
     const { state, revision, dateMs } = context;
     const { username, usernameKey, displayName } = command;
-    if (!actor.owner) throw denied("Only the instance owner can create accounts.", "instance");
     const existing = state.usernameKeys.get(usernameKey);
     if (existing !== undefined) {
       const hasPassword = existing.passwordHash !== "";
@@ -67,19 +62,18 @@ export const createAccount = write("createAccount", {
 });
 
 /** A room with an active member always has an active owner. */
-export const setAccountActive = write("setAccountActive", {
-  since: 21,
+const setAccountActive = write("setAccountActive", {
+  since: STATE_VERSION_0_2_0,
   check: checkAccountId,
   retryKey: ({ accountId, active }) => [accountId, active],
-  apply(context, actor, { accountId, active }) {
+  by: "owner",
+  action: "deactivate or reactivate accounts",
+  apply(context, _owner, { accountId, active }) {
     const { state } = context;
-    if (!actor.owner)
-      throw denied("Only the instance owner can deactivate or reactivate accounts.", "instance");
     const account = accountOf(context, accountId);
     if (account.deactivated !== active) return { account: accountView(account) };
     ensure(!account.owner, "The owner can't be deactivated. Transfer ownership first.");
-    closeSessionsOf(context, accountId);
-    dropInvitesBy(context, accountId);
+    context.tell("onAccessEnded", account);
     context.publishAccount(account, { ...NO_LINK, ...NO_STATUS, deactivated: !active });
     for (const roomId of [...state.roomIdsOf(accountId)].sort((x, y) => x - y)) {
       const { room } = membershipOf(context, roomId, account);
@@ -89,13 +83,14 @@ export const setAccountActive = write("setAccountActive", {
   },
 });
 
-export const transferOwnership = write("transferOwnership", {
-  since: 21,
+const transferOwnership = write("transferOwnership", {
+  since: STATE_VERSION_0_2_0,
   check: checkAccountId,
   retryKey: ({ accountId }) => [accountId],
+  by: "owner",
+  action: "transfer ownership",
   apply(context, actor, { accountId }) {
     const { state } = context;
-    if (!actor.owner) throw denied("Only the instance owner can transfer ownership.", "instance");
     const heir = accountOf(context, accountId);
     if (heir.deactivated) throw accountDeactivated(heir);
     ensure(!heir.owner, "You already own this instance.");
@@ -109,3 +104,7 @@ export const transferOwnership = write("transferOwnership", {
     return { account: accountView(heir) };
   },
 });
+
+export const ADMINISTRATION_FEATURE: Feature = {
+  operations: [createAccount, setAccountActive, transferOwnership],
+};

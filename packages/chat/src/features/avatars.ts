@@ -1,17 +1,20 @@
 // Pictures of people. An account carries only the version; clients fetch the bytes and cache them.
-import { LIMITS, PEOPLE_SINCE } from "@parley/protocol";
+import { LIMITS } from "@parley/protocol";
 import { withoutMetadata } from "@parley/protocol/picture-metadata";
 import { JPG } from "image-size/types/jpg";
 import { PNG } from "image-size/types/png";
 import { WEBP } from "image-size/types/webp";
-import { denied, ensure, invalid, isWhole, tooLarge } from "../checks.ts";
+import { checkOwner, denied, ensure, invalid, isWhole, tooLarge } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
-import { accountOf } from "../state/access.ts";
-import type { ApplyContext } from "../state/context.ts";
 import { contentHash } from "../sql/hash.ts";
 import { blob, int, rowId, Table, text } from "../sql/table.ts";
+import { accountOf } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
+import { STATE_VERSION_0_2_0 } from "../state-version.ts";
 
 export const AVATARS = new Table("avatars", {
   tag: 15,
@@ -22,8 +25,8 @@ export const AVATARS = new Table("avatars", {
 const FORMATS = { "image/png": PNG, "image/jpeg": JPG, "image/webp": WEBP };
 const NO_PICTURE = "A picture must be a PNG, JPEG or WebP file.";
 
-export const setAvatar = write("setAvatar", {
-  since: PEOPLE_SINCE,
+const setAvatar = write("setAvatar", {
+  since: STATE_VERSION_0_2_0,
   isRateLimited: true,
   // Not in `normalise`, or the leader would refuse the pictures that older nodes pass on.
   prepare({ data, accountId }) {
@@ -43,8 +46,7 @@ export const setAvatar = write("setAvatar", {
     const account = accountOf(context, accountId || actor.id);
     const version = data.length === 0 ? 0 : context.revision;
     if (account !== actor && version !== 0) throw denied("You can only set your own picture.");
-    if (account !== actor && !actor.owner)
-      throw denied("Only the instance owner can remove someone else's picture.", "instance");
+    if (account !== actor) checkOwner(actor, "remove someone else's picture");
     if (version === 0) dropAvatar(context, account);
     else context.db.put(AVATARS, { accountId: account.id, version, mediaType, data });
     if (version !== account.avatarVersion)
@@ -53,7 +55,7 @@ export const setAvatar = write("setAvatar", {
   },
 });
 
-export const getAvatar = read("getAvatar", {
+const getAvatar = read("getAvatar", {
   answer({ db }, _account, { accountId }) {
     const avatar = db.get(AVATARS.byKey, accountId);
     // Parley 0.2 stored pictures with their metadata.
@@ -61,7 +63,7 @@ export const getAvatar = read("getAvatar", {
   },
 });
 
-export function dropAvatar({ db }: ApplyContext, { id }: AccountRow): void {
+function dropAvatar({ db }: ApplyContext, { id }: AccountRow): void {
   db.delete(AVATARS, db.all(AVATARS.byKey, id));
 }
 
@@ -107,3 +109,8 @@ function* frameSides(data: Uint8Array): Generator<number> {
       yield* [view.getUint16(at + 5), view.getUint16(at + 7)];
   }
 }
+
+export const AVATARS_FEATURE: Feature = {
+  operations: [setAvatar, getAvatar],
+  tables: [erasedWithAccount(AVATARS)],
+};

@@ -1,13 +1,16 @@
 // An account's private list of the accounts that it has blocked.
-import { BlockList, LIMITS } from "@parley/protocol";
+import { BlockList, envelope, LIMITS } from "@parley/protocol";
+import { NO_BYTES } from "../bytes.ts";
 import { checkAccountId, ensure, limitReached } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { accountOf, blockedIds } from "../state/access.ts";
+import { pending, since } from "../state/catch-up.ts";
 import { blockedChange } from "../state/context.ts";
-import { accountView, blockedEvent } from "../state/views.ts";
+import { accountView } from "../state/views.ts";
 
 /** Deleted accounts leave the list with its next change. */
-export const block = write("block", {
+const block = write("block", {
   since: 10,
   check: checkAccountId,
   retryKey: ({ accountId, blocked }) => [accountId, blocked],
@@ -34,9 +37,22 @@ export const block = write("block", {
   },
 });
 
-export const listBlocked = read("listBlocked", {
+const listBlocked = read("listBlocked", {
   answer(context, account) {
     const accounts = blockedIds(account).flatMap((id) => context.account(id) ?? []);
     return { accounts: accounts.map(accountView) };
   },
 });
+
+function blockedEvent(revision: number, list: Uint8Array | null): Uint8Array {
+  return envelope(revision, 12, list ?? NO_BYTES);
+}
+
+export const BLOCKS_FEATURE: Feature = {
+  operations: [block, listBlocked],
+  catchUp: ({ account, after }) =>
+    since(
+      after,
+      pending(account.blockedRevision, (at) => blockedEvent(at, account.blocked)),
+    ),
+};

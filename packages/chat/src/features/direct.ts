@@ -4,12 +4,13 @@ import {
   LIMITS,
   type OpenGroupRequest,
   ParleyError,
-  PEOPLE_SINCE,
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
 import type { Actor } from "../actor.ts";
 import { accountDeactivated, checkAccountId, ensure, isId } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { erasedWithAccount } from "../feature.ts";
 import { write } from "../operation.ts";
 import type { Caller } from "../service/context.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
@@ -17,8 +18,9 @@ import { int, Table } from "../sql/table.ts";
 import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
-import { checkRoomLimits } from "./members.ts";
-import { foundRoom, ownRoomView } from "./rooms.ts";
+import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { checkRoomLimits, ownRoomView } from "./membership.ts";
+import { foundRoom } from "./rooms.ts";
 
 /** Nobody can leave a group, so one person gets only a share of another's limit. */
 export const GROUP_ADDS_MAX = LIMITS.groupsPerAccountMax / 5;
@@ -31,7 +33,7 @@ export const GROUP_ADDS = new Table("group_adds", {
 const ADDS = GROUP_ADDS.where("account_id = ? AND added_by = ?");
 
 /** An account can also have a room with itself. */
-export const openDirect = write("openDirect", {
+const openDirect = write("openDirect", {
   since: 1,
   // Older clients ask for a group by its stand-in's name. Both responses have the same fields.
   serve(dispatcher, request, caller, actor) {
@@ -54,8 +56,8 @@ export const openDirect = write("openDirect", {
 });
 
 /** Blocks between the others are ignored, since a refusal would reveal them. */
-export const openGroup = write("openGroup", {
-  since: PEOPLE_SINCE,
+const openGroup = write("openGroup", {
+  since: STATE_VERSION_0_2_0,
   isRateLimited: true,
   serve: serveGroup,
   check({ accountIds: ids }) {
@@ -117,3 +119,18 @@ function foundDirect(context: ApplyContext, ids: readonly number[]): RoomRow {
   const fields = { visibility: RoomVisibility.ROOM_VISIBILITY_DIRECT, ...peopleOf(ids) };
   return foundRoom(context, fields, ids, RoomRole.ROOM_ROLE_MEMBER);
 }
+
+export const DIRECT_FEATURE: Feature = {
+  operations: [openDirect, openGroup],
+  tables: [erasedWithAccount(GROUP_ADDS, STATE_VERSION_0_3_0)],
+  onAccountDeleted({ state, db }, { id: addedBy }) {
+    if (state.stateVersion < STATE_VERSION_0_3_0) return;
+    // Nobody leaves a group, so its members lead to the rows of those whom the account added.
+    for (const roomId of state.roomIdsOf(addedBy)) {
+      if (!state.room(roomId)?.groupKey) continue;
+      for (const { accountId } of state.membersOf(roomId)) {
+        db.delete(GROUP_ADDS, db.all(GROUP_ADDS.byKey, accountId, addedBy, roomId));
+      }
+    }
+  },
+};

@@ -1,6 +1,10 @@
 // Accounts for the space that files take, and sweeps deleted ones.
 import { LIMITS } from "@parley/protocol";
+import { onePer } from "../collections.ts";
 import { type HashedConnection, scalar } from "../sql/database.ts";
+import type { FileUse } from "../state/changes.ts";
+import type { ApplyContext } from "../state/context.ts";
+import type { ChatState } from "../state/state.ts";
 import { FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "../state/tables.ts";
 
 /** A file counts as at least one chunk, so the quotas also bound the number of files. */
@@ -15,12 +19,6 @@ const FIRST_DROPPED = FILES.where("dropped = 1 AND id > 0 ORDER BY id LIMIT 1");
 
 /** Per command, so that no command takes long, whatever was deleted. */
 const SWEPT_CHUNKS = 8;
-
-/** Of all files that are not deleted. */
-export interface FileUse {
-  readonly bytes: number;
-  readonly quotaBytes: number;
-}
 
 export class FileStore {
   /** Replaced on each change. */
@@ -39,22 +37,27 @@ export class FileStore {
     return this.#dropped > 0;
   }
 
-  setQuota(quotaBytes: number): void {
+  setQuota(context: ApplyContext, quotaBytes: number): void {
     this.#db.put(FILE_QUOTA, { id: 1, bytes: quotaBytes });
-    this.use = { ...this.use, quotaBytes };
+    this.#publish(context, { ...this.use, quotaBytes });
   }
 
-  add(file: FileRow): void {
+  add(context: ApplyContext, file: FileRow): void {
     this.#db.insert(FILES, file);
-    this.use = { ...this.use, bytes: this.use.bytes + chargeOf(file.size) };
+    this.#publish(context, { ...this.use, bytes: this.use.bytes + chargeOf(file.size) });
   }
 
-  drop(files: readonly FileRow[]): void {
+  drop(context: ApplyContext, files: readonly FileRow[]): void {
     for (const file of files.filter(({ dropped }) => !dropped)) {
       this.#db.update(FILES, file, { dropped: true });
-      this.use = { ...this.use, bytes: this.use.bytes - chargeOf(file.size) };
+      this.#publish(context, { ...this.use, bytes: this.use.bytes - chargeOf(file.size) });
       this.#dropped += 1;
     }
+  }
+
+  #publish({ changes }: ApplyContext, use: FileUse): void {
+    this.use = use;
+    changes.push({ kind: "files", ...use });
   }
 
   /** Deletes a few dropped chunks, the same ones on every node. */
@@ -68,3 +71,5 @@ export class FileStore {
     this.#dropped -= 1;
   }
 }
+
+export const fileStoreOf = onePer(({ db }: ChatState) => new FileStore(db));

@@ -9,21 +9,16 @@ import {
   type UploadCommand,
 } from "@parley/protocol";
 import { equalBytes, NO_BYTES } from "../bytes.ts";
-import { denied, ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
+import { ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { impersonal, keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { query, scalar } from "../sql/database.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import {
-  type AccountRow,
-  FILE_CHUNKS,
-  FILES,
-  type FileRow,
-  type MessageRow,
-  type RoomRow,
-} from "../state/tables.ts";
+import { type AccountRow, FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
-import { chargeOf, FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
+import { chargeOf, FILE_BYTES_OF_ACCOUNT, fileStoreOf } from "./file-store.ts";
 
 /** Chunks in flight on one node: 4 MiB. An uploader only sees a slower upload (P11). */
 const UPLOADS_PENDING_MAX = 64;
@@ -47,7 +42,7 @@ const CHUNKS_FROM = FILE_CHUNKS.where(
 );
 
 /** A chunk that is not the next one changes nothing. The answer says where to go on. */
-export const upload = write("upload", {
+const upload = write("upload", {
   since: ({ preview }) => (preview.length > 0 ? 15 : 14),
   isRateLimited: true,
   serve(dispatcher, request, caller, actor) {
@@ -99,12 +94,12 @@ export const upload = write("upload", {
 
 function begin(context: ApplyContext, account: AccountRow, command: UploadCommand): FileRow {
   const { state, db, revision, ageMs } = context;
-  const { files } = state;
+  const files = fileStoreOf(state);
   if (command.offset > 0)
     throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
   const charge = chargeOf(command.size);
   for (const old of unsentFiles(context, account)) {
-    if (old.createdAtMs + LIMITS.unsentFileTtlMs < ageMs) files.drop([old]);
+    if (old.createdAtMs + LIMITS.unsentFileTtlMs < ageMs) files.drop(context, [old]);
   }
   if (unsentFiles(context, account).length >= LIMITS.unsentFilesPerAccountMax) {
     throw limitReached(
@@ -140,29 +135,29 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
     sha256: command.sha256,
     createdAtMs: ageMs,
   };
-  files.add(file);
+  files.add(context, file);
   return file;
 }
 
 /** Files that exist stay, even above the new quota. */
-export const setFileQuota = write("setFileQuota", {
+const setFileQuota = write("setFileQuota", {
   since: 20,
   check({ bytes }) {
     const { fileQuotaBytesMin: min, fileQuotaBytesMax: max } = LIMITS;
     ensure(isWhole(bytes, max) && bytes >= min, `The file quota must be ${min}–${max} bytes.`);
   },
   retryKey: ({ bytes }) => [bytes],
-  apply({ state }, account, { bytes }) {
-    if (!account.owner) {
-      throw denied("Only the instance owner can set the file quota.", "instance");
-    }
-    state.files.setQuota(bytes);
-    return { bytes, usedBytes: state.files.use.bytes };
+  by: "owner",
+  action: "set the file quota",
+  apply(context, _owner, { bytes }) {
+    const files = fileStoreOf(context.state);
+    files.setQuota(context, bytes);
+    return { bytes, usedBytes: files.use.bytes };
   },
 });
 
 /** Returns whole chunks, so a file uploaded in small ones is read in small ones. */
-export const download = read("download", {
+const download = read("download", {
   answer(context, account, { fileId, offset, preview }) {
     const { db } = context;
     const [roomId, size, seq] = db.get(ATTACHED, fileId) ?? [0, 0, 0];
@@ -207,14 +202,30 @@ export function attachFiles(
   return AttachmentList.encode({ attachments }).finish();
 }
 
-export function unsentFiles({ db }: ApplyContext, account: AccountRow): FileRow[] {
+function unsentFiles({ db }: ApplyContext, account: AccountRow): FileRow[] {
   return db.all(UNSENT, account.id);
 }
 
-export function dropFilesOfMessage({ state, db }: ApplyContext, row: MessageRow): void {
-  if (row.attachments !== null) state.files.drop(db.all(OF_MESSAGE, row.roomId, row.id));
+function dropFiles(context: ApplyContext, files: readonly FileRow[]): void {
+  fileStoreOf(context.state).drop(context, files);
 }
 
-export function dropFilesOfRoom({ state, db }: ApplyContext, room: RoomRow): void {
-  state.files.drop(db.all(OF_ROOM, room.id));
-}
+export const FILES_FEATURE: Feature = {
+  operations: [upload, setFileQuota, download],
+  tables: [
+    keptAfterAccount(FILES, "Attached files stay with their messages. Unsent ones are dropped."),
+    keptAfterAccount(FILE_CHUNKS, "They share the fate of their file."),
+    impersonal(FILE_QUOTA),
+  ],
+  cached: (state) => [{ kind: "files", ...fileStoreOf(state).use }],
+  timer(state) {
+    const files = fileStoreOf(state);
+    return () => files.sweep();
+  },
+  onAccountDeleted: (context, account) => dropFiles(context, unsentFiles(context, account)),
+  // Nobody could delete a deleted room's files, and they would count against their senders.
+  onRoomDeleted: (context, { id }) => dropFiles(context, context.db.all(OF_ROOM, id)),
+  onMessageDeleted(context, { attachments, roomId, id }) {
+    if (attachments !== null) dropFiles(context, context.db.all(OF_MESSAGE, roomId, id));
+  },
+};

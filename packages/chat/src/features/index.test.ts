@@ -1,7 +1,10 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { OPERATIONS } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { ENTRIES } from "../commands.ts";
+import { World } from "../../test/world.ts";
+import { commandOf, ENTRIES } from "../commands.ts";
 import { REPLICATED_TABLES } from "../machine/schema.ts";
+import { FEATURES } from "./index.ts";
 
 test("every operation of the contract has an entry of its kind", () => {
   for (const [name, { kind }] of Object.entries(OPERATIONS)) {
@@ -18,4 +21,39 @@ test("only four operations need no token", () => {
   const open = Object.values(OPERATIONS).filter(({ auth }) => auth === "none");
   const names = open.map(({ rpc }) => rpc).sort();
   expect(names).toEqual(["GetRegistration", "Login", "Register", "UsePasswordLink"]);
+});
+
+test("every table is declared, and one that names an account says what deleting it does", () => {
+  const declared = FEATURES.flatMap(({ tables = [] }) => tables);
+  const folders = ["../features/", "../state/"].map((path) => new URL(path, import.meta.url));
+  const sources = folders.flatMap((folder) =>
+    readdirSync(folder).map((file) => readFileSync(new URL(file, folder), "utf8")),
+  );
+  const names = [...sources.join().matchAll(/new Table\("(\w+)"/g)].map(([, name]) => name);
+  expect(["meta", ...declared.map(({ table }) => table.name)].sort()).toEqual(names.sort());
+  const isPersonal = (column: string) => /(account|author|session)_id$|_by$/.test(column);
+  const undeclared = declared.filter(
+    ({ kind, table }) => kind === "impersonal" && table.columns.some(isPersonal),
+  );
+  expect(undeclared.map(({ table }) => table.name)).toEqual([]);
+});
+
+test("a deleted account leaves no follows, additions to groups or preferences", () => {
+  const world = new World();
+  world.upgrade();
+  const [ann, bob, cy] = [world.register("ann"), world.register("bob"), world.register("cy")];
+  const roomId = world.room(bob, "hall");
+  world.send(bob, roomId, "hello");
+  const place = { roomId, seq: 1, requestId: "" };
+  world.ok(commandOf("followThread", { ...place, follow: true }, bob, world.id()));
+  world.ok(commandOf("setRoomPreference", { ...place, starred: true }, bob, world.id()));
+  const accountIds = [ann, bob, cy].map(({ accountId }) => accountId);
+  world.ok(commandOf("openGroup", { accountIds }, bob, world.id()));
+  const rows = () =>
+    ["follows", "group_adds", "members WHERE starred"].map(
+      (from) => world.db.prepare(`SELECT 1 FROM ${from}`).all().length,
+    );
+  expect(rows()).toEqual([1, 2, 1]);
+  world.ok(commandOf("deleteAccount", bob, bob, world.id()));
+  expect(rows()).toEqual([0, 0, 0]);
 });

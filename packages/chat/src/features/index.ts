@@ -1,27 +1,60 @@
-// Every entry and every table that these files export is found by itself.
-export * from "./accounts.ts";
-export * from "./administration.ts";
-export * from "./avatars.ts";
-export * from "./blocks.ts";
-export * from "./direct.ts";
-export * from "./files.ts";
-export * from "./invites.ts";
-export * from "./members.ts";
-export * from "./mentions.ts";
-export * from "./messages.ts";
-export * from "./muting.ts";
-export * from "./passwords.ts";
-export * from "./pins.ts";
-export * from "./preferences.ts";
-export * from "./push.ts";
-export * from "./push-due.ts";
-export * from "./reactions.ts";
-export * from "./registration.ts";
-export * from "./rooms.ts";
-export * from "./saved.ts";
-export * from "./search.ts";
-export * from "./sign-ins.ts";
-export * from "./status.ts";
-export * from "./threads.ts";
-export * from "./unread.ts";
-export * from "./upgrades.ts";
+import type { Feature } from "../feature.ts";
+import { ACCOUNTS_FEATURE } from "./accounts.ts";
+import { ADMINISTRATION_FEATURE } from "./administration.ts";
+import { AVATARS_FEATURE } from "./avatars.ts";
+import { BLOCKS_FEATURE } from "./blocks.ts";
+import { DIRECT_FEATURE } from "./direct.ts";
+import { FILES_FEATURE } from "./files.ts";
+import { INVITES_FEATURE } from "./invites.ts";
+import { MEMBERS_FEATURE } from "./members.ts";
+import { MENTIONS_FEATURE } from "./mentions.ts";
+import { MESSAGES_FEATURE } from "./messages.ts";
+import { MUTING_FEATURE } from "./muting.ts";
+import { PASSWORDS_FEATURE } from "./passwords.ts";
+import { PINS_FEATURE } from "./pins.ts";
+import { PREFERENCES_FEATURE } from "./preferences.ts";
+import { PUSH_FEATURE } from "./push.ts";
+import { PUSH_DUE_FEATURE } from "./push-due.ts";
+import { REACTIONS_FEATURE } from "./reactions.ts";
+import { REGISTRATION_FEATURE } from "./registration.ts";
+import { ROOMS_FEATURE } from "./rooms.ts";
+import { SAVED_FEATURE } from "./saved.ts";
+import { SEARCH_FEATURE } from "./search.ts";
+import { SIGN_INS_FEATURE } from "./sign-ins.ts";
+import { STATUS_FEATURE } from "./status.ts";
+import { THREADS_FEATURE } from "./threads.ts";
+import { UNREAD_FEATURE } from "./unread.ts";
+import { UPGRADES_FEATURE } from "./upgrades.ts";
+
+/**
+ * Hooks and timers run in this order on every node, and catch-up gives the events of one revision
+ * in it. So it is part of the replicated behaviour: add a new feature at the end.
+ */
+export const FEATURES: readonly Feature[] = [
+  ACCOUNTS_FEATURE,
+  BLOCKS_FEATURE,
+  SAVED_FEATURE,
+  ROOMS_FEATURE,
+  MEMBERS_FEATURE,
+  MESSAGES_FEATURE,
+  UNREAD_FEATURE,
+  THREADS_FEATURE,
+  PREFERENCES_FEATURE,
+  MUTING_FEATURE,
+  SIGN_INS_FEATURE,
+  PASSWORDS_FEATURE,
+  REGISTRATION_FEATURE,
+  ADMINISTRATION_FEATURE,
+  PUSH_FEATURE,
+  PUSH_DUE_FEATURE,
+  INVITES_FEATURE,
+  REACTIONS_FEATURE,
+  FILES_FEATURE,
+  AVATARS_FEATURE,
+  STATUS_FEATURE,
+  DIRECT_FEATURE,
+  MENTIONS_FEATURE,
+  PINS_FEATURE,
+  SEARCH_FEATURE,
+  UPGRADES_FEATURE,
+];

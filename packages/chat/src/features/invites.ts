@@ -3,6 +3,8 @@
 import { type Invite, LIMITS, ParleyError } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
 import { checkSecretHash, denied, ensure, isId, isWhole, limitReached } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { int, rowId, Table, text } from "../sql/table.ts";
 import {
@@ -47,7 +49,7 @@ const OF_ROOM = INVITES.where("room_id = ? ORDER BY id");
 const OF_MAKER = INVITES.where("account_id = ?1 AND ?2 IN (0, +room_id) ORDER BY id");
 const ANY_ROOM = 0;
 
-export const createInvite = write("createInvite", {
+const createInvite = write("createInvite", {
   since: 8,
   prepare: ({ secret, ...rest }, dispatcher) => ({
     ...rest,
@@ -93,7 +95,7 @@ export const createInvite = write("createInvite", {
   },
 });
 
-export const revokeInvite = write("revokeInvite", {
+const revokeInvite = write("revokeInvite", {
   since: 8,
   check: ({ inviteId }) => ensure(isId(inviteId), "An invite id must be a positive number."),
   retryKey: ({ inviteId }) => [inviteId],
@@ -108,7 +110,7 @@ export const revokeInvite = write("revokeInvite", {
 });
 
 /** A room's admins see all of its invites. Others see their own. */
-export const listInvites = read("listInvites", {
+const listInvites = read("listInvites", {
   answer(context, account, { roomId }) {
     const { db } = context;
     const seesAll = roomId !== 0 && isAdmin(readableRoom(context, roomId, account));
@@ -134,7 +136,7 @@ export function spendInvite({ db }: ApplyContext, invite: InviteRow): void {
   db.update(INVITES, invite, { useCount: invite.useCount + 1 });
 }
 
-export function dropInvitesBy({ db }: ApplyContext, accountId: number, roomId = ANY_ROOM): void {
+function dropInvitesBy({ db }: ApplyContext, accountId: number, roomId = ANY_ROOM): void {
   db.delete(INVITES, db.all(OF_MAKER, accountId, roomId));
 }
 
@@ -176,3 +178,11 @@ function checkCount(holder: string, count: number, max: number): void {
   if (count < max) return;
   throw limitReached(`${holder} is limited to ${max} invites. Revoke one.`, "invites", max);
 }
+
+export const INVITES_FEATURE: Feature = {
+  operations: [createInvite, revokeInvite, listInvites],
+  tables: [erasedWithAccount(INVITES)],
+  onAccessEnded: (context, { id }) => dropInvitesBy(context, id),
+  onMemberLeft: (context, { accountId, roomId }) => dropInvitesBy(context, accountId, roomId),
+  onRoomDeleted: (context, { id }) => dropInvitesTo(context, id),
+};

@@ -6,7 +6,6 @@ import {
   type RoomMember,
   RoomRemovalReason,
   RoomRole,
-  RoomVisibility,
 } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
 import {
@@ -16,26 +15,27 @@ import {
   denied,
   ensure,
   isWhole,
-  limitReached,
 } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import {
   accountOf,
   bannedFromRoom,
   blockedIds,
   checkNotDeactivated,
-  historyFloor,
   isAdmin,
   isDirect,
   isOwner,
-  isPublic,
   type Membership,
   membersAreFixed,
   membershipOf,
   noRoom,
   readableRoom,
 } from "../state/access.ts";
-import { type ApplyContext, memberChange } from "../state/context.ts";
+import type { Source } from "../state/catch-up.ts";
+import { chunked, LAST_ID, pending, since } from "../state/catch-up.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
 import {
   ACCOUNTS,
@@ -48,13 +48,18 @@ import {
   accountView,
   membershipChangedEvent,
   roomRemovedEvent,
-  roomResetEvent,
   writingView,
 } from "../state/views.ts";
-import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
-import { dropInvitesBy, findInvite, isInviteValid, noInvite, spendInvite } from "./invites.ts";
-import { forbidWriting } from "./muting.ts";
-import { closeRoom, ownRoomView } from "./rooms.ts";
+import { DISCRETION_SINCE, STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { findInvite, isInviteValid, noInvite, spendInvite } from "./invites.ts";
+import {
+  admitMember,
+  checkRoomLimits,
+  exitRoom,
+  memberOrBlank,
+  ownRoomView,
+  setRoleOf,
+} from "./membership.ts";
 
 const { ROOM_ROLE_MEMBER, ROOM_ROLE_OWNER } = RoomRole;
 const {
@@ -74,7 +79,7 @@ const CURRENT_MEMBERS = peopleWho("m.role <> 0");
 const BANNED_PEOPLE = peopleWho("m.banned = 1 AND a.deleted = 0");
 
 /** For a member, joining again succeeds and uses no invite, even a spent one (P2). */
-export const joinRoom = write("joinRoom", {
+const joinRoom = write("joinRoom", {
   since: ({ inviteHash }) => (inviteHash.length > 0 ? 8 : 1),
   prepare: ({ roomId, inviteSecret }, dispatcher) => ({
     roomId,
@@ -105,7 +110,7 @@ export const joinRoom = write("joinRoom", {
   },
 });
 
-export const leaveRoom = write("leaveRoom", {
+const leaveRoom = write("leaveRoom", {
   since: 1,
   check: checkRoomId,
   retryKey: ({ roomId }) => [roomId],
@@ -115,7 +120,7 @@ export const leaveRoom = write("leaveRoom", {
 });
 
 /** Any member may add somebody. Only an admin may bring back a banned account. */
-export const inviteMember = write("inviteMember", {
+const inviteMember = write("inviteMember", {
   since: 1,
   check: checkMemberIds,
   retryKey: ({ roomId, accountId }) => [roomId, accountId],
@@ -143,7 +148,7 @@ export const inviteMember = write("inviteMember", {
   },
 });
 
-export const removeMember = write("removeMember", {
+const removeMember = write("removeMember", {
   since: 1,
   check: checkMemberIds,
   retryKey: ({ roomId, accountId, ban }) => [roomId, accountId, ban],
@@ -162,7 +167,7 @@ export const removeMember = write("removeMember", {
   },
 });
 
-export const setRole = write("setRole", {
+const setRole = write("setRole", {
   since: 1,
   check(command) {
     checkMemberIds(command);
@@ -199,7 +204,7 @@ export const setRole = write("setRole", {
   },
 });
 
-export const listMembers = read("listMembers", {
+const listMembers = read("listMembers", {
   answer(context, asker, request) {
     const { roomId, banned } = request;
     const size = pageSize(request.pageSize, LIMITS.membersPageDefault, LIMITS.membersPageMax);
@@ -248,129 +253,6 @@ export function namedRoomMembership(
   return membership;
 }
 
-export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {
-  if (state.roomIdsOf(accountId).size >= LIMITS.roomsPerAccountMax) {
-    const { roomsPerAccountMax: limit } = LIMITS;
-    const message = `No one can be in more than ${limit} rooms. Leave one first.`;
-    throw limitReached(message, "rooms", limit);
-  }
-  if (room !== undefined && room.memberCount >= LIMITS.membersPerRoomMax) {
-    const { membersPerRoomMax: limit } = LIMITS;
-    const message = `A room can have at most ${limit} members.`;
-    throw limitReached(message, "members", limit);
-  }
-}
-
-function memberOrBlank({ state }: ApplyContext, roomId: number, accountId: number): MemberRow {
-  return state.memberRow(roomId, accountId) ?? { ...MEMBERS.blank, roomId, accountId };
-}
-
-/** Everything so far counts as read. Of an earlier stay, only a mute is kept. */
-export function enterRoom(
-  context: ApplyContext,
-  room: RoomRow,
-  accountId: number,
-  role: number,
-): MemberRow {
-  const { state, revision, dateMs } = context;
-  const member = memberOrBlank(context, room.id, accountId);
-  const isPrivate = room.visibility === RoomVisibility.ROOM_VISIBILITY_PRIVATE;
-  const hasFloor = isPrivate && !room.historyOpen && state.stateVersion >= FULL_CHAT_SINCE;
-  state.saveMember(member, {
-    ...MEMBERS.blank,
-    roomId: room.id,
-    accountId,
-    role,
-    joinedRevision: revision,
-    joinedAtMs: dateMs,
-    changedRevision: revision,
-    readSeq: room.lastSeq,
-    hiddenUpToSeq: hasFloor ? room.lastSeq : 0,
-    writeForbiddenUntilMs: isAdmin({ role }) ? 0 : member.writeForbiddenUntilMs,
-    writeForbiddenRevision: member.writeForbiddenRevision,
-  });
-  room.memberCount += 1;
-  context.roomActivity(room);
-  context.changes.push(memberChange(member));
-  return member;
-}
-
-/** Enters the room, and tells both the newcomer and the others. */
-export function admitMember(
-  context: ApplyContext,
-  room: RoomRow,
-  account: AccountRow,
-  role: number,
-): MemberRow {
-  const { revision } = context;
-  const member = enterRoom(context, room, account.id, role);
-  context.toMember(member, roomResetEvent(revision, room, member, undefined));
-  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role), account.id);
-  return member;
-}
-
-/** Turns the row into a tombstone. */
-export function endMembership(
-  context: ApplyContext,
-  { room, member }: Membership,
-  removalReason: number,
-  removedBy: number,
-): void {
-  const { state, revision: changedRevision } = context;
-  const banned = removalReason === BANNED;
-  state.saveMember(member, { role: 0, changedRevision, removalReason, removedBy, banned });
-  room.memberCount -= 1;
-  context.roomActivity(room);
-  context.changes.push({ kind: "member-removed", roomId: room.id, accountId: member.accountId });
-}
-
-/** Takes a member out and tells everybody. A room that is not public ends with its last member. */
-export function exitRoom(
-  context: ApplyContext,
-  { room, member }: Membership,
-  account: AccountRow,
-  reason: number,
-  byId: number,
-): void {
-  const { revision } = context;
-  const wasOwner = isOwner(member);
-  endMembership(context, { room, member }, reason, byId);
-  dropInvitesBy(context, account.id, room.id);
-  if (room.memberCount === 0 && !isPublic(room)) closeRoom(context, room);
-  else if (wasOwner) passOwnership(context, room);
-  if (!account.deleted)
-    context.toAccount(account.id, roomRemovedEvent(revision, room.id, reason, byId));
-  if (!room.deleted) context.toRoom(room.id, membershipChangedEvent(revision, room, account, 0));
-}
-
-/** A room without an active owner goes to its longest-standing active admin, or else member. */
-export function passOwnership(context: ApplyContext, room: RoomRow): void {
-  const { state } = context;
-  const order = (x: MemberRow, y: MemberRow) =>
-    y.role - x.role || x.joinedRevision - y.joinedRevision || x.accountId - y.accountId;
-  let heir: MemberRow | undefined;
-  for (const member of state.membersOf(room.id)) {
-    if ((heir === undefined || order(member, heir) < 0) && state.isActive(member)) heir = member;
-  }
-  if (heir === undefined || isOwner(heir)) return;
-  // Nobody has trusted the heir with what was said before they came.
-  if (historyFloor(room, heir) > 0 && state.stateVersion >= DISCRETION_SINCE)
-    state.saveRoom(room, { historySealed: true });
-  setRoleOf(context, room, heir, ROOM_ROLE_OWNER);
-}
-
-function setRoleOf(context: ApplyContext, room: RoomRow, member: MemberRow, role: number): void {
-  const { state, revision } = context;
-  state.saveMember(member, { role, changedRevision: revision });
-  // A mute makes no sense for an admin, since admins lift mutes.
-  if (isAdmin(member)) forbidWriting(context, member, 0);
-  context.roomActivity(room);
-  context.changes.push(memberChange(member));
-  const account = state.account(member.accountId);
-  if (account === undefined) return;
-  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role));
-}
-
 export function notAMember({ username: named }: AccountRow): ParleyError {
   return new ParleyError("NOT_A_MEMBER", `${named} is not a member.`, {
     subject: "account",
@@ -387,3 +269,42 @@ export function memberView(account: AccountRow, member: MemberRow): RoomMember {
     ...writingView(member),
   };
 }
+
+const CHANGED_MEMBERS = MEMBERS.join(
+  ACCOUNTS,
+  `ON a.id = m.account_id WHERE m.room_id = ? AND (m.changed_revision, m.account_id) > (?, ?)
+   ORDER BY m.changed_revision, m.account_id LIMIT ?`,
+);
+
+function* memberChanges(rows: Rows, room: RoomRow, base: number): Source {
+  let after = [base, LAST_ID];
+  for (const [member, account] of chunked(rows, CHANGED_MEMBERS, () => [room.id, ...after])) {
+    after = [member.changedRevision, account.id];
+    yield pending(member.changedRevision, (at) =>
+      membershipChangedEvent(at, room, account, member.role),
+    );
+  }
+}
+
+export const MEMBERS_FEATURE: Feature = {
+  operations: [joinRoom, leaveRoom, inviteMember, removeMember, setRole, listMembers],
+  tables: [
+    keptAfterAccount(MEMBERS, "Catch-up tells the others of a departure from its tombstone."),
+  ],
+  onAccountDeleted({ state }, { id }) {
+    if (state.stateVersion < STATE_VERSION_0_3_0) return;
+    // The tombstones stay, but not what the account had read, starred or muted.
+    const forgotten = { readSeq: 0, readRevision: 0, starred: false, muted: false, markedSeq: 0 };
+    for (const member of state.memberRowsOf(id)) state.saveMember(member, forgotten);
+  },
+  *catchUp({ rows, after, rooms, formerRooms }) {
+    for (const { room, base } of rooms) {
+      if (room.activityRevision > base) yield memberChanges(rows, room, base);
+    }
+    for (const { room, member } of formerRooms) {
+      const removed = (at: number) =>
+        roomRemovedEvent(at, room.id, member.removalReason, member.removedBy);
+      yield* since(after, pending(member.changedRevision, removed));
+    }
+  },
+};

@@ -3,15 +3,17 @@
 // mentions whether or not somebody has blocked its author, so nobody can tell.
 import { LIMITS, MentionList, type SendCommand } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
+import { int, Table } from "../sql/table.ts";
 import { isAdmin, type Membership } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { int, Table } from "../sql/table.ts";
 import type { MessageRow, RoomRow } from "../state/tables.ts";
 import { readMarkerEvent } from "../state/views.ts";
 import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
 import { foldName } from "../text.ts";
 import { activeFollow, changeFollow } from "./threads.ts";
-import { unreadInRoom } from "./unread.ts";
+import { unreadInRoom } from "./unread-counts.ts";
 
 /** For unread counts. Rows are only added. Account 0 stands for everybody. */
 export const MENTIONS = new Table("mentions", {
@@ -121,3 +123,8 @@ export function correctCounts(context: ApplyContext, room: RoomRow, message: Mes
     }
   }
 }
+
+export const MENTIONS_FEATURE: Feature = {
+  operations: [],
+  tables: [keptAfterAccount(MENTIONS, "It only repeats what messages show, which stay.")],
+};

@@ -11,6 +11,8 @@ import {
   type SendRequest,
 } from "@parley/protocol";
 import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { contentHash } from "../sql/hash.ts";
 import {
@@ -24,26 +26,28 @@ import {
   readableRoom,
   visibleMessage,
 } from "../state/access.ts";
-import type { ApplyContext } from "../state/context.ts";
+import type { Source } from "../state/catch-up.ts";
+import { chunked, LAST_ID, lastSeqAt, pending } from "../state/catch-up.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
-import { messageEvent, messageView } from "../state/messages.ts";
+import { messageChangedEvent, messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
-import { type MessageRow, SENDERS } from "../state/tables.ts";
+import type { MemberRow } from "../state/tables.ts";
+import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { EDITS_FORGOTTEN_SINCE, SPELLINGS_SINCE } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
-import { attachFiles, checkFileIds, dropFilesOfMessage } from "./files.ts";
+import { attachFiles, checkFileIds } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf } from "./mentions.ts";
-import { dropReactions } from "./reactions.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
-import { repliesUpTo } from "./unread.ts";
+import { readMarker, repliesUpTo } from "./unread-counts.ts";
 
 const BETWEEN = "m.room_id = ? AND m.seq > ? AND m.seq < ? ORDER BY m.seq";
 const ASCENDING = messagesWhere(`${BETWEEN} LIMIT ?`);
 const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
 
 /** Stores the message once (P2), with the room's next number and after its predecessor (P3). */
-export const send = write("send", {
+const send = write("send", {
   since(command) {
     if (hasFiles(command)) return 14;
     if (command.threadRootSeq > 0) return 7;
@@ -169,7 +173,7 @@ function append(
   return row;
 }
 
-export const edit = write("edit", {
+const edit = write("edit", {
   since: 2,
   normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
   check(command) {
@@ -219,7 +223,7 @@ const TOMBSTONE = {
  * Deletes all of the messages or none. Admins may delete any that they see. Authors may also delete
  * their own below the history floor: people must be able to take back what they wrote.
  */
-export const deleteMessages = write("delete", {
+const deleteMessages = write("delete", {
   since: 1,
   check(command) {
     const { deleteSeqsMax: max } = LIMITS;
@@ -247,8 +251,7 @@ export const deleteMessages = write("delete", {
     const changed = new Map<number, MessageRow>();
     for (const row of rows) {
       changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, changedRevision: revision }));
-      dropReactions(context, row);
-      dropFilesOfMessage(context, row);
+      context.tell("onMessageDeleted", row);
     }
     const replies = Map.groupBy(rows, (row) => row.threadRootSeq);
     for (const rootSeq of replies.keys()) {
@@ -267,7 +270,7 @@ export const deleteMessages = write("delete", {
 });
 
 /** In ascending order: the first ones with `afterSeq` or `fromStart`, otherwise the last ones. */
-export const history = read("history", {
+const history = read("history", {
   answer(context, account, request) {
     const limit = pageSize(request.limit, LIMITS.historyPageDefault, LIMITS.historyPageMax);
     const { room, floor } = readableRoom(context, request.roomId, account);
@@ -331,3 +334,57 @@ function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
   const author = authorName(state.account(row.authorId));
   return messageView(isSeen ? row : { ...row, ...untouched }, author);
 }
+
+const NEW_MESSAGES = messagesWhere("m.room_id = ? AND m.seq > ? ORDER BY m.seq LIMIT ?");
+
+const CHANGED_MESSAGES = messagesWhere(
+  `m.room_id = ? AND m.changed_revision > 0 AND (m.changed_revision, m.id) > (?, ?)
+   AND (m.id <= ? OR m.deleted = 1) AND m.seq > ? ORDER BY m.changed_revision, m.id LIMIT ?`,
+);
+
+function* newMessages(rows: Rows, membership: Membership, base: number): Source {
+  const { room, member } = membership;
+  let seq = lastSeqAt(rows, room, base);
+  for (const { row, message } of chunked(rows, NEW_MESSAGES, () => [room.id, seq])) {
+    seq = row.seq;
+    yield pending(row.id, (at) => messageEvent(at, encode(Message, message)));
+    if (isSilentFor(member, row)) yield readMarker(rows, membership, row.id);
+  }
+}
+
+/** Older messages that changed after `base`, and all that were deleted after it. */
+function* messageChanges(rows: Rows, membership: Membership, base: number): Source {
+  const { room, member } = membership;
+  let after = [base, LAST_ID];
+  let correctedAt = 0;
+  const values = () => [room.id, ...after, base, historyFloor(room, member)];
+  for (const { row, message } of chunked(rows, CHANGED_MESSAGES, values)) {
+    const { revision } = message;
+    after = [revision, row.id];
+    yield pending(revision, (at) => messageChangedEvent(at, encode(Message, message)));
+    if (row.deleted && isSilentFor(member, row)) correctedAt = revision;
+    // Repeated after each deletion of this revision, since clients subtract those from the marker.
+    if (revision === correctedAt) yield readMarker(rows, membership, revision);
+  }
+}
+
+/** Such a mention needs a marker to correct the count. In threads the follow row does that. */
+function isSilentFor(member: MemberRow, { mentions, threadRootSeq }: MessageRow): boolean {
+  if (mentions === null || threadRootSeq > 0) return false;
+  return MentionList.decode(mentions).silentIds.includes(member.accountId);
+}
+
+export const MESSAGES_FEATURE: Feature = {
+  operations: [send, edit, deleteMessages, history],
+  tables: [
+    keptAfterAccount(MESSAGES, "What somebody wrote stays part of the conversation."),
+    keptAfterAccount(SENDERS, "It only counts messages, which stay."),
+  ],
+  *catchUp({ rows, rooms }) {
+    for (const { room, member, base } of rooms) {
+      if (room.activityRevision <= base) continue;
+      yield newMessages(rows, { room, member }, base);
+      yield messageChanges(rows, { room, member }, base);
+    }
+  },
+};

@@ -1,15 +1,17 @@
 // Admins can forbid a member to write, for a time or until they lift it.
 import { LIMITS } from "@parley/protocol";
 import { denied, ensure, isWhole } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
 import { accountOf, isAdmin, UNTIL_LIFTED } from "../state/access.ts";
+import { pending, since } from "../state/catch-up.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
 import type { MemberRow } from "../state/tables.ts";
 import { roomWritingEvent } from "../state/views.ts";
 import { checkMemberIds, memberView, namedRoomMembership, notAMember } from "./members.ts";
 
 /** A former member's mute can be lifted, but not set. */
-export const muteMember = write("muteMember", {
+const muteMember = write("muteMember", {
   since: 13,
   check(command) {
     checkMemberIds(command);
@@ -38,7 +40,7 @@ export const muteMember = write("muteMember", {
 });
 
 /** 0 lifts the mute. Only the member is told; others see it in the list of members. */
-export function forbidWriting(context: ApplyContext, member: MemberRow, untilMs: number): void {
+function forbidWriting(context: ApplyContext, member: MemberRow, untilMs: number): void {
   if (member.writeForbiddenUntilMs === untilMs) return;
   const { state, revision } = context;
   state.saveMember(member, { writeForbiddenUntilMs: untilMs, writeForbiddenRevision: revision });
@@ -48,7 +50,7 @@ export function forbidWriting(context: ApplyContext, member: MemberRow, untilMs:
 }
 
 /** The clocks were set. Timed mutes keep their remaining length. */
-export function moveMutes(context: ApplyContext, byMs: number): void {
+function moveMutes(context: ApplyContext, byMs: number): void {
   for (const member of context.state.memberRows()) {
     const { writeForbiddenUntilMs: untilMs } = member;
     if (untilMs === 0 || untilMs === UNTIL_LIFTED) continue;
@@ -56,3 +58,19 @@ export function moveMutes(context: ApplyContext, byMs: number): void {
     forbidWriting(context, member, Math.max(1, untilMs + byMs));
   }
 }
+
+export const MUTING_FEATURE: Feature = {
+  operations: [muteMember],
+  onClocksSet: moveMutes,
+  onRoleChanged(context, member) {
+    // A mute makes no sense for an admin, since admins lift mutes.
+    if (isAdmin(member)) forbidWriting(context, member, 0);
+  },
+  catchUp: ({ rooms }) =>
+    rooms.flatMap(({ member, base }) =>
+      since(
+        base,
+        pending(member.writeForbiddenRevision, (at) => roomWritingEvent(at, member)),
+      ),
+    ),
+};

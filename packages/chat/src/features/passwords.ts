@@ -11,13 +11,14 @@ import { hexOf } from "../bytes.ts";
 import {
   accountDeactivated,
   checkAccountId,
+  checkOwner,
   checkSecretHash,
   denied,
   ensure,
   isId,
   isWhole,
-  tooLarge,
 } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { logged, served, write } from "../operation.ts";
 import { accountOf, isDirect } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
@@ -25,30 +26,27 @@ import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
-import { passOwnership } from "./members.ts";
-import { closeSession } from "./sign-ins.ts";
+import { passOwnership } from "./membership.ts";
+import { checkPasswordUnchanged, closeSession, refuseOversizedPassword } from "./sign-ins.ts";
 
-export const changePassword = served(
-  "changePassword",
-  async (dispatcher, request, caller, actor) => {
-    const { password, newPassword } = request;
-    const requestId = dispatcher.requestId(request.requestId);
-    refuseOversizedPassword(password);
-    validatePassword(newPassword);
-    // If the new password matches already, this is the retry of a change that was made.
-    const verified = await dispatcher.credentials.verifyOwn([password, newPassword], caller);
-    const draft = {
-      passwordHash: await dispatcher.credentials.hash(newPassword, caller),
-      credentialsRevision: verified.credentialsRevision,
-      targetAccountId: 0,
-      keepSessionId: actor.sessionId,
-    };
-    const command = dispatcher.command("setPassword", draft, actor, requestId);
-    return (await dispatcher.submit(command, caller)).response;
-  },
-);
+const changePassword = served("changePassword", async (dispatcher, request, caller, actor) => {
+  const { password, newPassword } = request;
+  const requestId = dispatcher.requestId(request.requestId);
+  refuseOversizedPassword(password);
+  validatePassword(newPassword);
+  // If the new password matches already, this is the retry of a change that was made.
+  const verified = await dispatcher.credentials.verifyOwn([password, newPassword], caller);
+  const draft = {
+    passwordHash: await dispatcher.credentials.hash(newPassword, caller),
+    credentialsRevision: verified.credentialsRevision,
+    targetAccountId: 0,
+    keepSessionId: actor.sessionId,
+  };
+  const command = dispatcher.command("setPassword", draft, actor, requestId);
+  return (await dispatcher.submit(command, caller)).response;
+});
 
-export const resetPassword = served("resetPassword", async (dispatcher, request, caller, actor) => {
+const resetPassword = served("resetPassword", async (dispatcher, request, caller, actor) => {
   const requestId = dispatcher.requestId(request.requestId);
   validatePassword(request.newPassword);
   // Refused before the costly hash. Apply checks it again.
@@ -62,7 +60,7 @@ export const resetPassword = served("resetPassword", async (dispatcher, request,
 });
 
 /** Both operations have the same response on the wire. */
-export const setPassword = logged("setPassword", ResetPasswordResponse, {
+const setPassword = logged("setPassword", ResetPasswordResponse, {
   since: 1,
   check({ passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
     checkLine(LINES.passwordHash, passwordHash);
@@ -73,14 +71,14 @@ export const setPassword = logged("setPassword", ResetPasswordResponse, {
   retryKey: ({ targetAccountId }) => [targetAccountId],
   apply(context, actor, { passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
     if (targetAccountId === 0) checkPasswordUnchanged(actor, credentialsRevision);
-    else if (!actor.owner) throw denied("Only the instance owner can reset passwords.", "instance");
+    else checkOwner(actor, "reset passwords");
     const target = accountOf(context, targetAccountId || actor.id);
     replacePassword(context, target, passwordHash, keepSessionId);
   },
 });
 
 /** Replaces the account's previous link. */
-export const createPasswordLink = write("createPasswordLink", {
+const createPasswordLink = write("createPasswordLink", {
   since: 9,
   serve(dispatcher, request, caller) {
     // Before the username is looked up, which may have to wait.
@@ -100,9 +98,9 @@ export const createPasswordLink = write("createPasswordLink", {
   },
   normalise: (draft) => ({ ...draft, ttlMs: draft.ttlMs || LIMITS.passwordLinkTtlMsDefault }),
   retryKey: ({ accountId, ttlMs, secretHash }) => [accountId, ttlMs, secretHash],
-  apply(context, actor, command) {
-    if (!actor.owner)
-      throw denied("Only the instance owner can create password links.", "instance");
+  by: "owner",
+  action: "create password links",
+  apply(context, _owner, command) {
     return { expiresAtMs: saveWithLink(context, accountOf(context, command.accountId), command) };
   },
 });
@@ -121,7 +119,7 @@ export function saveWithLink(
   return dateAtAge(context, ageMs + ttlMs);
 }
 
-export const usePasswordLink = write("usePasswordLink", {
+const usePasswordLink = write("usePasswordLink", {
   since: 9,
   async serve(dispatcher, request, caller) {
     const { credentials, authentication } = dispatcher;
@@ -159,16 +157,6 @@ export const usePasswordLink = write("usePasswordLink", {
   },
 });
 
-/** The node verified the password as of `revision`. */
-export function checkPasswordUnchanged(
-  account: AccountRow,
-  revision: number,
-  advice = "try again",
-): void {
-  if (revision === account.credentialsRevision) return;
-  throw new ParleyError("CREDENTIALS_CHANGED", `The password has just changed; ${advice}.`);
-}
-
 /**
  * Also ends the account's password link, and every session but one. With its first password, an
  * account inherits the rooms where nobody could sign in.
@@ -184,7 +172,7 @@ function replacePassword(
   context.saveAccount(account, { ...change, linkHash: "", linkExpiresAtMs: 0 });
   for (const room of orphaned) passOwnership(context, room);
   for (const session of context.state.sessionsOf(account.id)) {
-    if (session.id !== keepSessionId) closeSession(context, session, "with a last push");
+    if (session.id !== keepSessionId) closeSession(context, session, "unasked");
   }
 }
 
@@ -195,10 +183,6 @@ function orphanedRooms({ state }: ApplyContext, { id }: AccountRow): RoomRow[] {
   return orphaned.sort((x, y) => x.id - y.id);
 }
 
-/** A password that is longer than any can be is not worth hashing. */
-export function refuseOversizedPassword(password: string): void {
-  if (password.length > LIMITS.passwordBytesMax) {
-    const { passwordBytesMax: limit } = LIMITS;
-    throw tooLarge(`a password can be at most ${limit} bytes`, "password", limit);
-  }
-}
+export const PASSWORDS_FEATURE: Feature = {
+  operations: [changePassword, resetPassword, setPassword, createPasswordLink, usePasswordLink],
+};

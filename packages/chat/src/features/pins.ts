@@ -1,6 +1,7 @@
 // Pins: the few messages that a room's admins want everybody to find.
 import { LIMITS } from "@parley/protocol";
 import { checkRoomAndSeq, denied, limitReached } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { scalar } from "../sql/database.ts";
 import {
@@ -25,7 +26,7 @@ const PINNED = messagesWhere(
    ORDER BY m.pinned_revision DESC LIMIT ?`,
 );
 
-export const pin = write("pin", {
+const pin = write("pin", {
   since: 4,
   check: checkRoomAndSeq,
   retryKey: ({ roomId, seq, pinned }) => [roomId, seq, pinned],
@@ -51,7 +52,7 @@ export const pin = write("pin", {
 });
 
 /** The latest pin first. */
-export const listPins = read("listPins", {
+const listPins = read("listPins", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.pinsPageDefault, LIMITS.pinsPageMax);
     const list = ["pins", request.roomId];
@@ -62,3 +63,7 @@ export const listPins = read("listPins", {
     return { messages: page.map(({ message }) => message), nextPageToken };
   },
 });
+
+export const PINS_FEATURE: Feature = {
+  operations: [pin, listPins],
+};

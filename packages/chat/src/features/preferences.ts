@@ -2,13 +2,14 @@
 
 import { ParleyError } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
 import { historyFloor, membershipOf } from "../state/access.ts";
+import { pending, since } from "../state/catch-up.ts";
 import { accountView, roomPreferenceEvent } from "../state/views.ts";
-import { noteUnmute } from "./push.ts";
 
 /** Nobody else learns of it. */
-export const setRoomPreference = write("setRoomPreference", {
+const setRoomPreference = write("setRoomPreference", {
   since: ({ markedSeq }) => (markedSeq === undefined ? 11 : 19),
   check(command) {
     checkRoomId(command);
@@ -33,7 +34,7 @@ export const setRoomPreference = write("setRoomPreference", {
     if (isMarked && (markedSeq <= historyFloor(room, member) || markedSeq > room.lastSeq)) {
       throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${markedSeq} in this room.`);
     }
-    if (member.muted && !muted) noteUnmute(context, account.id);
+    if (member.muted && !muted) context.tell("onRoomUnmuted", member);
     if (starred !== member.starred || muted !== member.muted || markedSeq !== member.markedSeq) {
       state.saveMember(member, { starred, muted, markedSeq, preferenceRevision: revision });
       context.toMember(member, roomPreferenceEvent(revision, room.id, member));
@@ -42,7 +43,7 @@ export const setRoomPreference = write("setRoomPreference", {
 });
 
 /** Others are told at once, so that nobody goes on showing receipts that are now hidden. */
-export const setReadReceipts = write("setReadReceipts", {
+const setReadReceipts = write("setReadReceipts", {
   since: 12,
   retryKey: ({ shown }) => [shown],
   apply(context, account, { shown }) {
@@ -50,3 +51,14 @@ export const setReadReceipts = write("setReadReceipts", {
     return { account: accountView(account) };
   },
 });
+
+export const PREFERENCES_FEATURE: Feature = {
+  operations: [setRoomPreference, setReadReceipts],
+  catchUp: ({ rooms }) =>
+    rooms.flatMap(({ member, base }) =>
+      since(
+        base,
+        pending(member.preferenceRevision, (at) => roomPreferenceEvent(at, member.roomId, member)),
+      ),
+    ),
+};

@@ -1,6 +1,7 @@
 // Finds the pushes that are due. It reads stored messages, so a send does no work for it.
 
 import type { Message } from "@parley/protocol";
+import type { Feature } from "../feature.ts";
 import { internalRead } from "../operation.ts";
 import { blockedIds, isDirect, isGroup } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
@@ -188,3 +189,7 @@ function payloadOf(context: ReadContext, { to, room }: Subscriber, message: Mess
     text: start === text ? text : `${start}…`,
   });
 }
+
+export const PUSH_DUE_FEATURE: Feature = {
+  operations: [duePushes],
+};

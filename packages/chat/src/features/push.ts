@@ -1,10 +1,12 @@
 // Web Push: the cluster's key, and at most one subscription per login session. A subscription may
 // outlive its session, until a last push has told the device.
 
-import { encode, LIMITS, PEOPLE_SINCE, type PushResult, PushSubscription } from "@parley/protocol";
+import { encode, LIMITS, type PushResult, PushSubscription } from "@parley/protocol";
 import { CachedMap } from "../access-cache.ts";
 import { NO_BYTES } from "../bytes.ts";
 import { denied, ensure, invalid, isId, isWhole, sessionEnded } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { erasedWithAccount, impersonal } from "../feature.ts";
 import { internalCommand, read, write } from "../operation.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
 import type { PushPort } from "../service/ports.ts";
@@ -13,7 +15,7 @@ import { blob, bool, int, onlyRow, rowId, Table, text } from "../sql/table.ts";
 import type { AccessChange } from "../state/changes.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
 import { SESSIONS } from "../state/tables.ts";
-import { PUSH_BOUND_SINCE } from "../state-version.ts";
+import { LAST_PUSH_SINCE, PUSH_BOUND_SINCE, STATE_VERSION_0_2_0 } from "../state-version.ts";
 
 const RESULTS_MAX = 1_000;
 const ID_LENGTH_MAX = 64;
@@ -65,13 +67,13 @@ const ALL = PUSH_SUBSCRIPTIONS.where("session_id > 0");
 /** The sign-ins that have a subscription, for the job that sends the pushes. */
 export const SUBSCRIBED = new CachedMap<true>("push");
 
-export const getPush = read("getPush", {
+const getPush = read("getPush", {
   answer(context, account, { siblingId }, sessionId) {
     const { db, meta } = context;
     const named = db.all(OF_ACCOUNT, account.id).filter(({ id }) => id && id === siblingId);
     const subscription = db.get(PUSH_SUBSCRIPTIONS.byKey, sessionId);
     return {
-      available: meta.stateVersion >= PEOPLE_SINCE,
+      available: meta.stateVersion >= STATE_VERSION_0_2_0,
       publicKey: db.get(PUSH_KEY.byKey, 1)?.publicKey ?? NO_BYTES,
       subscription,
       failing: subscription?.failing ?? false,
@@ -83,8 +85,8 @@ export const getPush = read("getPush", {
   },
 });
 
-export const createPushKey = write("createPushKey", {
-  since: PEOPLE_SINCE,
+const createPushKey = write("createPushKey", {
+  since: STATE_VERSION_0_2_0,
   isRateLimited: true,
   prepare: (_request, dispatcher) => portOf(dispatcher).newKeys(),
   check: ({ publicKey, privateKey }) =>
@@ -97,8 +99,8 @@ export const createPushKey = write("createPushKey", {
   },
 });
 
-export const setPush = write("setPush", {
-  since: PEOPLE_SINCE,
+const setPush = write("setPush", {
+  since: STATE_VERSION_0_2_0,
   isRateLimited: true,
   async serve(dispatcher, request, caller, { sessionId }) {
     if (request.subscription !== undefined) {
@@ -129,8 +131,8 @@ export const setPush = write("setPush", {
   },
 });
 
-export const recordPushes = internalCommand("recordPushes", {
-  since: PEOPLE_SINCE,
+const recordPushes = internalCommand("recordPushes", {
+  since: STATE_VERSION_0_2_0,
   check: ({ results }) =>
     ensure(
       results.length <= RESULTS_MAX &&
@@ -157,29 +159,29 @@ function counted({ state }: ApplyContext, row: PushRow, result: PushResult): Par
 }
 
 /** The account has read something, so its devices get pushes again. */
-export function noteRead({ db }: ApplyContext, accountId: number): void {
+function noteRead({ db }: ApplyContext, accountId: number): void {
   for (const row of db.all(WITH_UNREAD, accountId)) {
     db.update(PUSH_SUBSCRIPTIONS, row, { unreadPushes: 0, noticeAfterPushes: 0 });
   }
 }
 
 /** Whether a subscription of the account may wait for its last push (P11). */
-export function hasRoomForLastPush({ db }: ApplyContext, accountId: number): boolean {
+function hasRoomForLastPush({ db }: ApplyContext, accountId: number): boolean {
   return db.all(OF_ACCOUNT, accountId).length < SUBSCRIPTIONS_MAX;
 }
 
-export function dropPushesOf(context: ApplyContext, accountId: number): void {
+function dropPushesOf(context: ApplyContext, accountId: number): void {
   for (const { sessionId } of context.db.all(OF_ACCOUNT, accountId)) dropPush(context, sessionId);
 }
 
-export function dropPush({ db, changes }: ApplyContext, sessionId: number): void {
+function dropPush({ db, changes }: ApplyContext, sessionId: number): void {
   const row = db.get(PUSH_SUBSCRIPTIONS.byKey, sessionId);
   if (row === undefined) return;
   db.delete(PUSH_SUBSCRIPTIONS, [row]);
   changes.push(SUBSCRIBED.change(sessionId, undefined));
 }
 
-export function noteUnmute({ db, revision: unmutedRevision }: ApplyContext, id: number): void {
+function noteUnmute({ db, revision: unmutedRevision }: ApplyContext, id: number): void {
   for (const row of db.all(OF_ACCOUNT, id)) db.update(PUSH_SUBSCRIPTIONS, row, { unmutedRevision });
 }
 
@@ -188,7 +190,7 @@ export function isSignedIn({ db, time }: ReadContext, { sessionId }: PushRow): b
 }
 
 /** Tells an empty access cache which sessions are subscribed. */
-export function pushChanges(db: Connection): AccessChange[] {
+function pushChanges(db: Connection): AccessChange[] {
   return db.all(ALL).map(({ sessionId }) => SUBSCRIBED.change(sessionId, true));
 }
 
@@ -207,3 +209,20 @@ function checkSubscription({ id, endpoint, p256dh, auth, quietUntilMs }: PushSub
   ensure((id ?? "").length <= ID_LENGTH_MAX, "A subscription's id is too long.");
   ensure(isWhole(quietUntilMs), "The end of the quiet time is out of range.");
 }
+
+export const PUSH_FEATURE: Feature = {
+  operations: [getPush, createPushKey, setPush, recordPushes],
+  tables: [impersonal(PUSH_KEY), erasedWithAccount(PUSH_SUBSCRIPTIONS)],
+  cached: ({ db }) => pushChanges(db),
+  onSignInEnded(context, { signIn, isUnasked }) {
+    // The owner of a device that nobody meant to sign out relies on its pushes, and gets a last one.
+    const isTold =
+      isUnasked &&
+      context.state.stateVersion >= LAST_PUSH_SINCE &&
+      hasRoomForLastPush(context, signIn.accountId);
+    if (!isTold) dropPush(context, signIn.id);
+  },
+  onAccessEnded: (context, { id }) => dropPushesOf(context, id),
+  onRead: (context, { accountId }) => noteRead(context, accountId),
+  onRoomUnmuted: (context, { accountId }) => noteUnmute(context, accountId),
+};

@@ -1,11 +1,13 @@
 // Reactions change what a message shows, but neither its version nor what is unread.
 import { LIMITS, type Reaction, ReactionList } from "@parley/protocol";
 import { checkRoomAndSeq, limitReached } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
 import { write } from "../operation.ts";
+import { int, rowId, Table, text } from "../sql/table.ts";
 import { checkNotBlocked, checkNotMuted, membershipOf, visibleMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { reactionsOf } from "../state/messages.ts";
-import { int, rowId, Table, text } from "../sql/table.ts";
 import type { MessageRow } from "../state/tables.ts";
 import { SPELLINGS_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validateEmoji } from "../text.ts";
@@ -20,7 +22,7 @@ const OF_MESSAGE = REACTIONS.where("message_id = ?");
 const GIVEN = REACTIONS.where("message_id = ? AND emoji = ? AND account_id = ?");
 const NTH = REACTIONS.where("message_id = ? AND emoji = ? ORDER BY id LIMIT 1 OFFSET ?");
 
-export const react = write("react", {
+const react = write("react", {
   since: 3,
   // The whole room is told, as of a message.
   isRateLimited: true,
@@ -90,6 +92,12 @@ function checkLimits(reactions: readonly Reaction[]): void {
     throw limitReached(`A message can have at most ${max} reactions.`, "reactions", max);
 }
 
-export function dropReactions({ db }: ApplyContext, message: MessageRow): void {
+function dropReactions({ db }: ApplyContext, message: MessageRow): void {
   if (message.reactions !== null) db.delete(REACTIONS, db.all(OF_MESSAGE, message.id));
 }
+
+export const REACTIONS_FEATURE: Feature = {
+  operations: [react],
+  tables: [keptAfterAccount(REACTIONS, "Messages show them, so they stay as messages do.")],
+  onMessageDeleted: dropReactions,
+};

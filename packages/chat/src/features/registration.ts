@@ -11,7 +11,8 @@ import {
 } from "@parley/protocol";
 import { NOBODY } from "../actor.ts";
 import { equalBytes, hexOf } from "../bytes.ts";
-import { checkSecretHash, denied, ensure } from "../checks.ts";
+import { checkSecretHash, ensure } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { type Draft, internalRead, served, write } from "../operation.ts";
 import type { Dispatcher } from "../service/dispatcher.ts";
 import type { ApplyContext } from "../state/context.ts";
@@ -33,8 +34,7 @@ import {
   noInvite,
   spendInvite,
 } from "./invites.ts";
-import { admitMember, checkRoomLimits } from "./members.ts";
-import { ownRoomView } from "./rooms.ts";
+import { admitMember, checkRoomLimits, ownRoomView } from "./membership.ts";
 import {
   checkToken,
   handOverToken,
@@ -50,7 +50,7 @@ const {
   REGISTRATION_MODE_CLOSED: CLOSED,
 } = RegistrationMode;
 
-export const register = write("register", {
+const register = write("register", {
   since({ inviteHash, inviteOnlyByDefault }) {
     if (inviteHash.length > 0) return 8;
     return inviteOnlyByDefault ? 6 : 1;
@@ -176,20 +176,20 @@ function admit(context: ApplyContext, command: RegisterCommand): InviteRow | und
   return invite;
 }
 
-export const setRegistration = write("setRegistration", {
+const setRegistration = write("setRegistration", {
   since: 6,
   check: ({ mode }) =>
     ensure([1, 2, 3].includes(mode), "Registration must be open, invite-only or closed."),
   retryKey: ({ mode }) => [mode],
-  apply({ state }, account, { mode }) {
-    if (!account.owner)
-      throw denied("Only the instance owner can change who can sign up.", "instance");
+  by: "owner",
+  action: "change who can sign up",
+  apply({ state }, _owner, { mode }) {
     state.meta.registration = mode;
     return { mode };
   },
 });
 
-export const getRegistration = served("getRegistration", async (dispatcher, request, caller) => {
+const getRegistration = served("getRegistration", async (dispatcher, request, caller) => {
   const inviteHash = hexOf(dispatcher.authentication.hashOfSecret(request.inviteSecret));
   await dispatcher.reads.freshen(request, caller);
   const stored = await dispatcher.reads.ask(storedRegistration, { inviteHash }, caller);
@@ -226,3 +226,7 @@ function mayOwn({ parts, authentication }: Dispatcher, setupToken: string): bool
   if (!parts.setupTokenHash?.length) return true;
   return setupToken !== "" && equalBytes(authentication.hashOf(setupToken), parts.setupTokenHash);
 }
+
+export const REGISTRATION_FEATURE: Feature = {
+  operations: [register, setRegistration, getRegistration, storedRegistration],
+};

@@ -3,7 +3,6 @@ import {
   LIMITS,
   type ListRoomsRequest,
   ParleyError,
-  PEOPLE_SINCE,
   type Room,
   RoomHistory,
   RoomRemovalReason,
@@ -11,6 +10,8 @@ import {
   type UpdateRoomCommand,
 } from "@parley/protocol";
 import { checkRoomId, denied, ensure, invalid } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
 import { type Draft, read, write } from "../operation.ts";
 import {
   historyFloor,
@@ -22,6 +23,8 @@ import {
   membershipOf,
   othersIn,
 } from "../state/access.ts";
+import type { Pending } from "../state/catch-up.ts";
+import { lastSeqAt, pending, since } from "../state/catch-up.ts";
 import { type ApplyContext, type Rows, roomChange } from "../state/context.ts";
 import { formerNamesFor, isPastPublic, withNameRetired } from "../state/former-names.ts";
 import { OWN_ROOMS } from "../state/joins.ts";
@@ -33,9 +36,9 @@ import {
   positionOf,
   scanPage,
 } from "../state/paging.ts";
-import { type AccountRow, type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
+import { type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
 import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../state/views.ts";
-import { FULL_CHAT_SINCE } from "../state-version.ts";
+import { FULL_CHAT_SINCE, STATE_VERSION_0_2_0 } from "../state-version.ts";
 import {
   checkLine,
   cleanUsername,
@@ -44,16 +47,14 @@ import {
   validateRoomName,
   validateTopic,
 } from "../text.ts";
-import { dropFilesOfRoom } from "./files.ts";
-import { dropInvitesTo } from "./invites.ts";
-import { checkRoomLimits, endMembership, enterRoom } from "./members.ts";
+import { checkRoomLimits, closeRoom, endMembership, enterRoom, ownRoomView } from "./membership.ts";
 import { followedThreads } from "./threads.ts";
-import { unreadInRoom } from "./unread.ts";
+import { unreadInRoom } from "./unread-counts.ts";
 
 const { ROOM_HISTORY_OPEN } = RoomHistory;
 const DIRECTORY = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key > ? ORDER BY name_key");
 
-export const createRoom = write("createRoom", {
+const createRoom = write("createRoom", {
   since: 1,
   normalise: (draft) => normalTexts(draft, validateRoomName(draft.name)),
   normalised: LINES.roomName.what,
@@ -72,7 +73,7 @@ export const createRoom = write("createRoom", {
 });
 
 /** Empty fields stay as they are. */
-export const updateRoom = write("updateRoom", {
+const updateRoom = write("updateRoom", {
   since({ clearTopic, history }) {
     if (clearTopic) return 18;
     return history === 0 ? 1 : 17;
@@ -109,7 +110,7 @@ export const updateRoom = write("updateRoom", {
     };
     checkReaders(context, { room, member }, next.visibility, command);
     checkNameFree(context, next);
-    if (next.nameKey !== room.nameKey && state.stateVersion >= PEOPLE_SINCE)
+    if (next.nameKey !== room.nameKey && state.stateVersion >= STATE_VERSION_0_2_0)
       next.formerNames = withNameRetired(context, room);
     if (isPublic(next)) next.historyOpen = false;
     else if (command.history !== 0) next.historyOpen = command.history === ROOM_HISTORY_OPEN;
@@ -129,7 +130,7 @@ export const updateRoom = write("updateRoom", {
   },
 });
 
-export const deleteRoom = write("deleteRoom", {
+const deleteRoom = write("deleteRoom", {
   since: 1,
   check: checkRoomId,
   retryKey: ({ roomId }) => [roomId],
@@ -144,12 +145,11 @@ export const deleteRoom = write("deleteRoom", {
       endMembership(context, { room, member }, reason, account.id);
       context.toAccount(member.accountId, removed);
     }
-    dropInvitesTo(context, roomId);
     closeRoom(context, room);
   },
 });
 
-export const listRooms = read("listRooms", {
+const listRooms = read("listRooms", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.roomsPageDefault, LIMITS.roomsPageMax);
     const asked = { ...request, pageSize: size, pattern: foldPattern(request.pattern) };
@@ -272,17 +272,32 @@ export function foundRoom(
   return room;
 }
 
-/** Its files go too: nobody could delete them, and they would count against their senders. */
-export function closeRoom(context: ApplyContext, room: RoomRow): void {
-  context.state.saveRoom(room, { deleted: true });
-  context.changes.push(roomChange(room));
-  dropFilesOfRoom(context, room);
+/** The room as of joining. The messages and the read marker that follow count from there. */
+function reset(rows: Rows, { room, member }: Membership): Pending {
+  return pending(member.joinedRevision, (at) => {
+    const lastSeq = lastSeqAt(rows, room, at);
+    const viewer = { ...member, readSeq: Math.min(member.readSeq, lastSeq) };
+    const counts = unreadInRoom(rows, member, lastSeq, at);
+    return roomResetEvent(
+      at,
+      { ...room, lastSeq },
+      viewer,
+      othersIn(rows, room, member.accountId),
+      counts,
+    );
+  });
 }
 
-/** Answers are part of the state, so they have counts only once every program gives them. */
-export function ownRoomView({ state }: ApplyContext, room: RoomRow, { id }: AccountRow): Room {
-  const member = state.member(room.id, id);
-  const isCounted = member !== undefined && state.stateVersion >= FULL_CHAT_SINCE;
-  const counts = isCounted ? unreadInRoom(state, member, room.lastSeq) : undefined;
-  return roomView(room, member, othersIn(state, room, id), counts);
-}
+export const ROOMS_FEATURE: Feature = {
+  operations: [createRoom, updateRoom, deleteRoom, listRooms],
+  tables: [keptAfterAccount(ROOMS, "A direct room stays for its other members.")],
+  *catchUp({ rows, after, rooms }) {
+    for (const { room, member, base } of rooms) {
+      yield* since(after, reset(rows, { room, member }));
+      yield* since(
+        base,
+        pending(room.infoRevision, (at) => roomChangedEvent(at, room, member)),
+      );
+    }
+  },
+};

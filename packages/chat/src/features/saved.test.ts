@@ -5,7 +5,7 @@ import { team } from "../../test/support/team.ts";
 import { World } from "../../test/world.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
-import { SAVED_OUTSIDE_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 /** Bob is in Ann's room, which has three messages. */
 async function room(visibility: 1 | 2) {
@@ -110,8 +110,8 @@ test("P11: a full list drops only what is out of reach, and goes with the accoun
 });
 
 test.each([
-  [SAVED_OUTSIDE_SINCE - 1, "ok"],
-  [SAVED_OUTSIDE_SINCE, "LIMIT_REACHED"],
+  [STATE_VERSION_0_3_0 - 1, "ok"],
+  [STATE_VERSION_0_3_0, "LIMIT_REACHED"],
 ])(
   "in state version %i, a list filled in a public room that one has left gives %s",
   (version, reason) => {

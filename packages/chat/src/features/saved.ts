@@ -1,17 +1,18 @@
 // An account's private list of saved messages. Access is checked when the list is read, so deleting
 // a message or leaving a room need not touch it.
-import { LIMITS, PEOPLE_SINCE } from "@parley/protocol";
+import { envelope, LIMITS, SavedList } from "@parley/protocol";
 import { checkRoomAndSeq, limitReached } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { scalar } from "../sql/database.ts";
 import { int, rowId, Table } from "../sql/table.ts";
 import { canSeeMessage, membershipOf, visibleMessage } from "../state/access.ts";
+import { pending, since } from "../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
-import type { AccountRow } from "../state/tables.ts";
-import { savedEvent } from "../state/views.ts";
-import { SAVED_OUTSIDE_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 export const SAVED = new Table("saved", {
   tag: 16,
@@ -24,8 +25,8 @@ const OF_ACCOUNT = SAVED.where("account_id = ? ORDER BY id DESC");
 const IS_DELETED = scalar("SELECT deleted FROM messages WHERE id = ?");
 const MESSAGE = messagesWhere("m.id = ?");
 
-export const saveMessage = write("saveMessage", {
-  since: PEOPLE_SINCE,
+const saveMessage = write("saveMessage", {
+  since: STATE_VERSION_0_2_0,
   isRateLimited: true,
   check: checkRoomAndSeq,
   retryKey: ({ roomId, seq, saved }) => [roomId, seq, saved],
@@ -45,7 +46,7 @@ export const saveMessage = write("saveMessage", {
   },
 });
 
-export const listSaved = read("listSaved", {
+const listSaved = read("listSaved", {
   answer(context, account, request) {
     if (request.idsOnly) return { messageIds: savedIds(context, account.id) };
     const size = pageSize(request.pageSize, LIMITS.savedPageMax, LIMITS.savedPageMax);
@@ -60,12 +61,8 @@ export const listSaved = read("listSaved", {
 });
 
 /** The latest saved first, in reach or not. */
-export function savedIds({ db }: Rows, accountId: number): number[] {
+function savedIds({ db }: Rows, accountId: number): number[] {
   return db.all(OF_ACCOUNT, accountId).map(({ messageId }) => messageId);
-}
-
-export function dropSaved({ db }: ApplyContext, { id }: AccountRow): void {
-  db.delete(SAVED, db.all(OF_ACCOUNT, id));
 }
 
 function isInReach(rows: Rows, { accountId, roomId, seq, messageId }: SavedRow): boolean {
@@ -77,10 +74,25 @@ function isInReach(rows: Rows, { accountId, roomId, seq, messageId }: SavedRow):
 function makeSpace({ db, state }: ApplyContext, rows: readonly SavedRow[]): void {
   const { savedPerAccountMax: max } = LIMITS;
   if (rows.length < max) return;
+  // Up to 0.2.0, those of a public room that the account had left counted as out of reach.
   const hasLeft = ({ roomId, accountId }: SavedRow) =>
-    state.stateVersion < SAVED_OUTSIDE_SINCE && state.member(roomId, accountId) === undefined;
+    state.stateVersion < STATE_VERSION_0_3_0 && state.member(roomId, accountId) === undefined;
   const lost = rows.filter((row) => hasLeft(row) || !isInReach(state, row));
   if (lost.length === 0)
     throw limitReached(`You can save at most ${max} messages. Remove one first.`, "saved", max);
   db.delete(SAVED, lost);
 }
+
+function savedEvent(revision: number, messageIds: number[]): Uint8Array {
+  return envelope(revision, 14, SavedList.encode({ messageIds }).finish());
+}
+
+export const SAVED_FEATURE: Feature = {
+  operations: [saveMessage, listSaved],
+  tables: [erasedWithAccount(SAVED)],
+  catchUp: ({ rows, account, after }) =>
+    since(
+      after,
+      pending(account.savedRevision, (at) => savedEvent(at, savedIds(rows, account.id))),
+    ),
+};

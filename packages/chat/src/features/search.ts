@@ -2,6 +2,7 @@
 // is matched against the current message. A page ends early after too much work, with a token.
 // Only messages that the searcher can see count as work, or the token would give hidden words away.
 import { LIMITS, ParleyError, type SearchHit, type TextRange } from "@parley/protocol";
+import type { Feature } from "../feature.ts";
 import { read } from "../operation.ts";
 import { findPhrases, lookupsOf } from "../search/phrases.ts";
 import { type Lookup, lookupOf } from "../search/postings.ts";
@@ -72,7 +73,7 @@ interface Search {
   readonly beforeId: number;
 }
 
-export const search = read("search", {
+const search = read("search", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.searchPageDefault, LIMITS.searchPageMax);
     const query = parseSearch(request.query);
@@ -280,3 +281,7 @@ function matched(message: MessageRow, { query, tags, notBy }: Search): TextRange
   if (!tags.every(({ among }) => own.some((tag) => among?.has(tag)))) return undefined;
   return findPhrases(message.body, query.phrases);
 }
+
+export const SEARCH_FEATURE: Feature = {
+  operations: [search],
+};

@@ -10,7 +10,9 @@ import {
   ParleyError,
 } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
-import { ensure, isId } from "../checks.ts";
+import { ensure, isId, tooLarge } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { keptAfterAccount } from "../feature.ts";
 import { internalCommand, logged, read, served } from "../operation.ts";
 import { unauthenticated, usernameKeyOf } from "../service/authentication.ts";
 import type { Caller, Identity } from "../service/context.ts";
@@ -20,10 +22,8 @@ import { type ApplyContext, sessionChange } from "../state/context.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
-import { LAST_PUSH_SINCE, RENEWALS_SINCE } from "../state-version.ts";
+import { RENEWALS_SINCE } from "../state-version.ts";
 import { checkLine, LINES, validateShown } from "../text.ts";
-import { checkPasswordUnchanged, refuseOversizedPassword } from "./passwords.ts";
-import { dropPush, dropPushesOf, hasRoomForLastPush } from "./push.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
 const TOKEN_BYTES = 32;
@@ -40,7 +40,7 @@ interface SignedIn {
   readonly token: string;
 }
 
-export const login = served("login", async (dispatcher, request, caller) => {
+const login = served("login", async (dispatcher, request, caller) => {
   const requestId = dispatcher.requestId(request.requestId);
   refuseOversizedPassword(request.password);
   const signedIn = await signIn(dispatcher, request, requestId, caller);
@@ -54,7 +54,7 @@ export const login = served("login", async (dispatcher, request, caller) => {
   }).finish();
 });
 
-export const createSession = logged("createSession", LoginResponse, {
+const createSession = logged("createSession", LoginResponse, {
   since: 1,
   check(command) {
     checkToken(command);
@@ -69,7 +69,7 @@ export const createSession = logged("createSession", LoginResponse, {
   },
 });
 
-export const renewSessions = internalCommand("renewSessions", {
+const renewSessions = internalCommand("renewSessions", {
   since: RENEWALS_SINCE,
   check({ sessionIds, idleMs, lifeMsMax }) {
     ensure(sessionIds.length <= RENEWALS_MAX && sessionIds.every(isId), "Invalid session ids.");
@@ -90,16 +90,16 @@ export const renewSessions = internalCommand("renewSessions", {
   },
 });
 
-export const logout = served("logout", (dispatcher, request, caller, { sessionId }) =>
+const logout = served("logout", (dispatcher, request, caller, { sessionId }) =>
   dispatcher.write("endSession", { ...request, sessionId }, caller),
 );
 
-export const revokeSession = served("revokeSession", (dispatcher, request, caller) =>
+const revokeSession = served("revokeSession", (dispatcher, request, caller) =>
   dispatcher.write("endSession", request, caller),
 );
 
 /** Both operations have the same response on the wire. */
-export const endSession = logged("endSession", LogoutResponse, {
+const endSession = logged("endSession", LogoutResponse, {
   since: 1,
   check: ({ sessionId }) => ensure(isId(sessionId), "A session id must be a positive number."),
   retryKey: ({ sessionId }) => [sessionId],
@@ -112,7 +112,7 @@ export const endSession = logged("endSession", LogoutResponse, {
   },
 });
 
-export const listSessions = read("listSessions", {
+const listSessions = read("listSessions", {
   answer: ({ db, time }, account, _request, sessionId) => ({
     sessions: db.all(OF_ACCOUNT, account.id).map(({ id, device, createdAtMs, expiresAtMs }) => ({
       id,
@@ -197,14 +197,14 @@ export function openSession(
   ensure(state.sessionByToken(tokenHash) === undefined, "The token is in use.");
   context.saveAccount(account, { lastSeenMs: dateMs });
   for (const old of state.sessionsOf(account.id)) {
-    if (old.expiresAtMs <= ageMs) closeSession(context, old, "with a last push");
+    if (old.expiresAtMs <= ageMs) closeSession(context, old, "unasked");
   }
   const isRenewing = state.stateVersion >= RENEWALS_SINCE;
   const others = state.sessionsOf(account.id);
   // The oldest may be the one that is used every day.
   if (isRenewing) others.sort((x, y) => x.expiresAtMs - y.expiresAtMs);
   const surplus = others.slice(0, 1 - LIMITS.loginSessionsPerAccountMax);
-  for (const old of surplus) closeSession(context, old, "with a last push");
+  for (const old of surplus) closeSession(context, old, "unasked");
   const session = {
     id: revision,
     accountId: account.id,
@@ -222,23 +222,13 @@ export function openSession(
   };
 }
 
-/** Ends everything of an account that is deactivated or deleted. No device is told. */
-export function closeSessionsOf(context: ApplyContext, accountId: number): void {
-  for (const session of context.state.sessionsOf(accountId)) closeSession(context, session);
-  dropPushesOf(context, accountId);
-}
-
-/** A last push is for a device that nobody meant to sign out, whose owner relies on its pushes. */
+/** It ends unasked if nobody meant to sign that device out. */
 export function closeSession(
   context: ApplyContext,
   session: SessionRow,
-  how: "silently" | "with a last push" = "silently",
+  how: "asked" | "unasked" = "asked",
 ): void {
-  const isTold =
-    how === "with a last push" &&
-    context.state.stateVersion >= LAST_PUSH_SINCE &&
-    hasRoomForLastPush(context, session.accountId);
-  if (!isTold) dropPush(context, session.id);
+  context.tell("onSignInEnded", { signIn: session, isUnasked: how === "unasked" });
   context.state.removeSession(session);
   context.changes.push({ kind: "session-ended", sessionId: session.id });
 }
@@ -253,3 +243,39 @@ export function repeatSignIn(
   const isFirst = session?.id === first.revision;
   return { tokenExpiresAtMs: isFirst ? dateAtAge(state.time, session.expiresAtMs) : 0 };
 }
+
+/** The node verified the password as of `revision`. */
+export function checkPasswordUnchanged(
+  account: AccountRow,
+  revision: number,
+  advice = "try again",
+): void {
+  if (revision === account.credentialsRevision) return;
+  throw new ParleyError("CREDENTIALS_CHANGED", `The password has just changed; ${advice}.`);
+}
+
+/** A password that is longer than any can be is not worth hashing. */
+export function refuseOversizedPassword(password: string): void {
+  if (password.length > LIMITS.passwordBytesMax) {
+    const { passwordBytesMax: limit } = LIMITS;
+    throw tooLarge(`a password can be at most ${limit} bytes`, "password", limit);
+  }
+}
+
+export const SIGN_INS_FEATURE: Feature = {
+  operations: [
+    login,
+    createSession,
+    renewSessions,
+    logout,
+    revokeSession,
+    endSession,
+    listSessions,
+  ],
+  tables: [
+    keptAfterAccount(SESSIONS, "None is left: `onAccessEnded` ends each, and tells the nodes."),
+  ],
+  onAccessEnded(context, { id }) {
+    for (const session of context.state.sessionsOf(id)) closeSession(context, session);
+  },
+};

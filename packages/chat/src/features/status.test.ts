@@ -1,10 +1,11 @@
-import { Command, Event, LIMITS, PEOPLE_SINCE } from "@parley/protocol";
+import { Command, Event, LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { World as ServerWorld } from "../../test/support/server-world.ts";
 import { team } from "../../test/support/team.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
 import { expectAnswer } from "../queries.ts";
+import { STATE_VERSION_0_2_0 } from "../state-version.ts";
 
 const AWAY = { emoji: "🌴", text: "Away", durationMs: HOUR_MS, requestId: "" };
 
@@ -80,10 +81,10 @@ test("a status is refused until the upgrade, of which open sessions are told", a
   const client = world.connect();
   client.hello({ token: ann.token });
   expect(await ann.refusal("setStatus", AWAY)).toBe("NOT_YET_SUPPORTED");
-  world.log.append(Command.encode(raiseStateVersionCommand(PEOPLE_SINCE)).finish());
+  world.log.append(Command.encode(raiseStateVersionCommand(STATE_VERSION_0_2_0)).finish());
   await world.clock.advance(100);
   const views = client.frames.flatMap(({ welcome, cluster }) => welcome?.cluster ?? cluster ?? []);
-  expect(views.map(({ stateVersion }) => stateVersion)).toEqual([1, PEOPLE_SINCE]);
+  expect(views.map(({ stateVersion }) => stateVersion)).toEqual([1, STATE_VERSION_0_2_0]);
   await ann.call("setStatus", AWAY);
 });
 

@@ -1,9 +1,11 @@
 // A status: an emoji and a line of text beside a person's name, until a date.
-import { LIMITS, ParleyError, PEOPLE_SINCE } from "@parley/protocol";
+import { LIMITS, ParleyError } from "@parley/protocol";
 import { ensure, isId } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { accountView } from "../state/views.ts";
+import { STATE_VERSION_0_2_0 } from "../state-version.ts";
 import { checkLine, cleanLine, LINES, validateShown } from "../text.ts";
 
 export const NO_STATUS = { statusEmoji: "", statusText: "", statusUntilMs: 0 };
@@ -12,8 +14,8 @@ export const NO_STATUS = { statusEmoji: "", statusText: "", statusUntilMs: 0 };
 const PICTOGRAPH = String.raw`\p{ExtPict}[\p{EMod}\ufe0e\ufe0f\u{e0020}-\u{e007f}]*`;
 const ONE_EMOJI = String.raw`^(${PICTOGRAPH}(\u200d${PICTOGRAPH})*|\p{RI}{2}|[\d#*]\ufe0f?\u20e3)$`;
 
-export const setStatus = write("setStatus", {
-  since: PEOPLE_SINCE,
+const setStatus = write("setStatus", {
+  since: STATE_VERSION_0_2_0,
   isRateLimited: true,
   normalise(draft) {
     const oneEmoji = new RegExp(ONE_EMOJI, "u");
@@ -42,7 +44,7 @@ export const setStatus = write("setStatus", {
 });
 
 /** Removes the statuses that have ended. If the clocks were set, the others keep their length. */
-export function expireStatuses(context: ApplyContext, setByMs: number): void {
+function expireStatuses(context: ApplyContext, setByMs: number): void {
   const { state, dateMs } = context;
   const { values } = state.statuses;
   const kept = setByMs === 0 ? values.findIndex((one) => one.statusUntilMs > dateMs) : -1;
@@ -52,3 +54,11 @@ export function expireStatuses(context: ApplyContext, setByMs: number): void {
     context.publishAccount(account, statusUntilMs <= dateMs ? NO_STATUS : { statusUntilMs });
   }
 }
+
+export const STATUS_FEATURE: Feature = {
+  operations: [setStatus],
+  onClocksSet: expireStatuses,
+  timer: (state) => (context) => {
+    if (context.dateMs >= state.statusDueMs) expireStatuses(context, 0);
+  },
+};

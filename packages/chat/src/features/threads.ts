@@ -9,9 +9,13 @@ import {
 } from "@parley/protocol";
 import { NO_BYTES } from "../bytes.ts";
 import { checkRoomAndSeq, ensure } from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { scalar } from "../sql/database.ts";
 import { historyFloor, type Membership, membershipOf, readableRoom } from "../state/access.ts";
+import type { Source } from "../state/catch-up.ts";
+import { chunked, LAST_ID, lastSeqAt, pending } from "../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
 import { followsWhere, messagesWhere } from "../state/joins.ts";
 import { pageSize } from "../state/paging.ts";
@@ -25,7 +29,8 @@ import {
   type RoomRow,
 } from "../state/tables.ts";
 import { followedThread, threadMarkerEvent } from "../state/views.ts";
-import { unreadInThread } from "./unread.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { unreadInThread } from "./unread-counts.ts";
 
 const IN_THREAD = "room_id = ? AND thread_root_seq = ? AND thread_root_seq > 0";
 const NEWEST = "ORDER BY seq DESC LIMIT 1";
@@ -44,7 +49,7 @@ const OLDEST_FOLLOW = FOLLOWS.where(
 const ALL_FOLLOWED = followsWhere("f.following = 1 ORDER BY f.room_id, f.thread_root_seq");
 
 /** Existing replies count as read. */
-export const followThread = write("followThread", {
+const followThread = write("followThread", {
   since: 7,
   check: checkRoomAndSeq,
   retryKey: ({ roomId, seq, follow }) => [roomId, seq, follow],
@@ -69,7 +74,7 @@ export const followThread = write("followThread", {
   },
 });
 
-export const thread = read("thread", {
+const thread = read("thread", {
   answer(context, account, request) {
     const { db } = context;
     const { roomId, threadRootSeq: seq, beforeSeq, afterSeq } = request;
@@ -265,3 +270,24 @@ export function markThreadRead(
   }
   return readSeq;
 }
+
+const CHANGED_FOLLOWS = followsWhere(
+  `(f.changed_revision, f.room_id, f.thread_root_seq) > (?, ?, ?)
+   ORDER BY f.changed_revision, f.room_id, f.thread_root_seq LIMIT ?`,
+);
+
+function* followChanges(rows: Rows, accountId: number, base: number): Source {
+  let after = [base, LAST_ID, 0];
+  for (const [follow, room] of chunked(rows, CHANGED_FOLLOWS, () => [accountId, ...after])) {
+    after = [follow.changedRevision, room.id, follow.threadRootSeq];
+    yield pending(follow.changedRevision, (at) =>
+      threadMarkerEvent(at, follow, unreadInThread(rows, follow, lastSeqAt(rows, room, at), at)),
+    );
+  }
+}
+
+export const THREADS_FEATURE: Feature = {
+  operations: [followThread, thread],
+  tables: [erasedWithAccount(FOLLOWS, STATE_VERSION_0_3_0)],
+  catchUp: ({ rows, account, after }) => [followChanges(rows, account.id, after)],
+};

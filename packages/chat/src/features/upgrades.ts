@@ -1,7 +1,8 @@
 import { ensure, isId } from "../checks.ts";
+import type { Feature } from "../feature.ts";
 import { internalCommand } from "../operation.ts";
 
-export const raiseStateVersion = internalCommand("raiseStateVersion", {
+const raiseStateVersion = internalCommand("raiseStateVersion", {
   since: 1,
   check: ({ stateVersion }) => ensure(isId(stateVersion), "A version must be a positive number."),
   apply({ state, changes }, { stateVersion }) {
@@ -11,3 +12,7 @@ export const raiseStateVersion = internalCommand("raiseStateVersion", {
     }
   },
 });
+
+export const UPGRADES_FEATURE: Feature = {
+  operations: [raiseStateVersion],
+};

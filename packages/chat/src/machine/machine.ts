@@ -4,7 +4,7 @@
 
 import { ParleyError } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
-import { accountDeactivated, accountGone, sessionEnded } from "../checks.ts";
+import { accountDeactivated, accountGone, checkOwner, sessionEnded } from "../checks.ts";
 import {
   type CheckedCommand,
   checkBounds,
@@ -13,9 +13,8 @@ import {
   rulesOf,
 } from "../commands.ts";
 import type { AppliedBatch, AppliedEntry, CommittedEntry, Outcome } from "../entries.ts";
-import { moveMutes } from "../features/muting.ts";
-import { pushChanges } from "../features/push.ts";
-import { expireStatuses } from "../features/status.ts";
+import { fileStoreOf } from "../features/file-store.ts";
+import { FEATURES } from "../features/index.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
 import type { AnyCommandRules, RetryKey } from "../operation.ts";
 import { SearchIndex } from "../search/segments.ts";
@@ -23,8 +22,10 @@ import { type ChatDatabase, HashedConnection, scalar } from "../sql/database.ts"
 import { contentHash, type SqlValue } from "../sql/hash.ts";
 import type { AccessSnapshot } from "../state/changes.ts";
 import { ApplyContext } from "../state/context.ts";
+import type { Hooks } from "../state/hooks.ts";
 import { type MetaRow, metaChecksum, readMeta, stateHashOf, writeMeta } from "../state/meta.ts";
 import { ChatState } from "../state/state.ts";
+import type { AccountRow } from "../state/tables.ts";
 import { type ChatTime, dateShift, timeAfter } from "../state/time.ts";
 import { STATE_VERSION } from "../state-version.ts";
 import { withoutNames, withPresentNames } from "./kept-answers.ts";
@@ -37,6 +38,11 @@ const KEPT_HASH = scalar<string>("SELECT hash FROM state_hashes WHERE at_index =
 /** Activity moves "last seen" at most this often, so that a send seldom changes the account. */
 const LAST_SEEN_STEP_MS = 5 * 60 * 1000;
 
+/** The features' hooks, and then the erasure that their tables declare. */
+const HOOKS: readonly Hooks[] = [...FEATURES, { onAccountDeleted: eraseRowsOf }];
+
+type Timer = (context: ApplyContext) => void;
+
 export interface StateHash {
   readonly appliedIndex: number;
   /** 16 hexadecimal digits; equal on every node at an equal applied index. */
@@ -48,6 +54,7 @@ export class ChatMachine {
   readonly #meta: MetaRow;
   readonly #state: ChatState;
   readonly #search: SearchIndex;
+  readonly #timers: readonly Timer[];
   #isInTransaction = false;
   /** A transaction failed, so memory may be ahead of the file. */
   #isBroken = false;
@@ -60,7 +67,8 @@ export class ChatMachine {
     this.#db = db;
     this.#meta = meta;
     this.#search = new SearchIndex(db, meta);
-    this.#state = new ChatState(db, meta, this.#search);
+    this.#state = new ChatState(db, meta, this.#search, HOOKS);
+    this.#timers = FEATURES.flatMap((feature) => feature.timer?.(this.#state) ?? []);
   }
 
   /** Creates or loads the state. Throws a ProgramTooOldError or an InvariantViolation. */
@@ -112,7 +120,7 @@ export class ChatMachine {
 
   /** Whether deleted files are still being swept. */
   get hasDeletedFiles(): boolean {
-    return this.#state.files.isSweeping;
+    return fileStoreOf(this.#state).isSweeping;
   }
 
   /** Whether so much waits for the full-text index that a slice is worth its transaction. */
@@ -151,7 +159,8 @@ export class ChatMachine {
   accessSnapshot(): AccessSnapshot {
     this.#assertUsable();
     const { appliedIndex, appliedTerm } = this;
-    const changes = [...this.#state.accessChanges(), ...pushChanges(this.#db)];
+    const ofFeatures = FEATURES.flatMap((feature) => [...(feature.cached?.(this.#state) ?? [])]);
+    const changes = [...this.#state.accessChanges(), ...ofFeatures];
     return { appliedIndex, appliedTerm, changes };
   }
 
@@ -217,10 +226,7 @@ export class ChatMachine {
     this.#meta.appliedIndex = index;
     this.#meta.appliedTerm = term;
     const context = new ApplyContext(this.#state, index);
-    const { files } = this.#state;
-    const { use } = files;
-    const outcome = outcomeOf(context, command);
-    if (files.use !== use) context.changes.push({ kind: "files", ...files.use });
+    const outcome = outcomeOf(context, command, this.#timers);
     if (index % HASH_INTERVAL === 0) {
       const expired = index - HASHES_KEPT * HASH_INTERVAL;
       this.#db.run(
@@ -238,7 +244,7 @@ function tooOld(found: string): ProgramTooOldError {
   return new ProgramTooOldError(`${found}, and this program knows versions up to ${STATE_VERSION}`);
 }
 
-function outcomeOf(context: ApplyContext, bytes: Uint8Array): Outcome {
+function outcomeOf(context: ApplyContext, bytes: Uint8Array, timers: readonly Timer[]): Outcome {
   if (bytes.length === 0) return { kind: "empty" };
   try {
     const command = decodeCommand(bytes);
@@ -246,7 +252,7 @@ function outcomeOf(context: ApplyContext, bytes: Uint8Array): Outcome {
       throw tooOld(`entry ${context.revision} needs version ${command} of the state`);
     checkBounds(command);
     passTime(context, command.stampMs);
-    context.state.files.sweep();
+    for (const timer of timers) timer(context);
     return { kind: "ok", response: applyOnce(context, command) };
   } catch (cause) {
     if (!(cause instanceof ParleyError)) throw cause;
@@ -265,8 +271,7 @@ function passTime(context: ApplyContext, stampMs: number): void {
   const isNews = Math.floor(time.dateMs / 1000) !== Math.floor(before.dateMs / 1000);
   if (isNews) changes.push({ kind: "time", time });
   const setByMs = dateShift(time) - dateShift(before);
-  if (setByMs !== 0) moveMutes(context, setByMs);
-  if (setByMs !== 0 || time.dateMs >= state.statusDueMs) expireStatuses(context, setByMs);
+  if (setByMs !== 0) context.tell("onClocksSet", setByMs);
   state.requests.purge();
 }
 
@@ -333,6 +338,7 @@ function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRu
     if (session?.accountId !== accountId || session.expiresAtMs <= ageMs) throw sessionEnded();
   }
   if (account.deactivated) throw accountDeactivated(account);
+  if (rules.by === "owner") checkOwner(account, rules.action);
   const response = encodeResponse(
     rules.response,
     revision,
@@ -342,4 +348,10 @@ function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRu
     context.saveAccount(account, { lastSeenMs: dateMs });
   }
   return response;
+}
+
+function eraseRowsOf(context: ApplyContext, { id }: AccountRow): void {
+  for (const declared of FEATURES.flatMap(({ tables = [] }) => tables)) {
+    if (declared.kind === "erased") declared.erase(context, id);
+  }
 }

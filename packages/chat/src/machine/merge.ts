@@ -1,16 +1,6 @@
 // Merging many sorted sources by revision, with a binary heap: a subscriber may be in thousands of
 // rooms, and a page takes only the first few events of them all.
-
-/** One event to come, not yet encoded. */
-export interface Pending {
-  readonly revision: number;
-  /** Order within a revision. */
-  readonly rank: number;
-  encode(revision: number): Uint8Array;
-}
-
-/** Gives its events in ascending revision. */
-export type Source = Iterator<Pending, undefined>;
+import type { Pending, Source } from "../state/catch-up.ts";
 
 interface Head {
   readonly pending: Pending;
@@ -20,10 +10,10 @@ interface Head {
 
 function compare(x: Head, y: Head): number {
   const [a, b] = [x.pending, y.pending];
-  return a.revision - b.revision || a.rank - b.rank || x.order - y.order;
+  return a.revision - b.revision || x.order - y.order;
 }
 
-/** All events of all sources in ascending (revision, rank, order of sources). Lazy. */
+/** All events of all sources in ascending (revision, order of sources). Lazy. */
 export function* merge(sources: readonly Source[]): Generator<Pending, void, undefined> {
   const heap: Head[] = [];
   for (const [order, source] of sources.entries()) {

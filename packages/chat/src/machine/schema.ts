@@ -1,16 +1,15 @@
 // Creates and extends the chat file. An older program ignores added tables and columns, so a node
 // can go back to it until the state version rises.
-import * as features from "../features/index.ts";
+import { FEATURES } from "../features/index.ts";
 import { invariant, ProgramTooOldError } from "../invariant.ts";
 import { SEARCH_TABLES } from "../search/segments.ts";
 import { type ChatDatabase, Connection, scalar } from "../sql/database.ts";
 import { HashSum, hashValues, type SqlValue } from "../sql/hash.ts";
 import { META, readMeta, SCHEMA_VERSION, stateHashOf, writeMeta } from "../state/meta.ts";
-import { Table } from "../sql/table.ts";
-import * as shared from "../state/tables.ts";
+import { MESSAGES } from "../state/tables.ts";
 
-export const REPLICATED_TABLES = Object.values<unknown>({ ...shared, ...features })
-  .filter((value): value is Table<unknown> => value instanceof Table)
+export const REPLICATED_TABLES = FEATURES.flatMap(({ tables = [] }) => tables)
+  .map(({ table }) => table)
   .sort((x, y) => x.tag - y.tag);
 
 /** Every chat file has the tables up to this tag. If one is missing, the file is damaged. */
@@ -20,7 +19,7 @@ const STATE_HASHES =
 
 const FIRST_ID_FROM = scalar<number | null>("SELECT min(id) FROM messages WHERE id >= ?");
 const VISIT_RANGE = scalar(
-  `SELECT count(visit(${shared.MESSAGES.columns})) FROM messages WHERE id >= ? AND id < ?`,
+  `SELECT count(visit(${MESSAGES.columns})) FROM messages WHERE id >= ? AND id < ?`,
 );
 const IDS_PER_RANGE = 256;
 
@@ -67,7 +66,7 @@ export function recomputeStateHash(db: Connection): string {
   const sum = new HashSum();
   for (const table of REPLICATED_TABLES) {
     const add = (values: SqlValue[]) => sum.add(hashValues(table.tag, values, table.defaults));
-    if (table.name === shared.MESSAGES.name) visitMessages(db, add);
+    if (table.name === MESSAGES.name) visitMessages(db, add);
     else for (const values of db.iterate(table.scan())) add(values);
   }
   return stateHashOf(readMeta(db), sum);

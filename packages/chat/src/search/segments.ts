@@ -8,8 +8,6 @@ import { MentionList } from "@parley/protocol";
 import { CountMap } from "../collections.ts";
 import { type Connection, query, scalar } from "../sql/database.ts";
 import { contentHash } from "../sql/hash.ts";
-import type { MetaRow } from "../state/meta.ts";
-import type { MessageRow } from "../state/tables.ts";
 import { BUCKETS, find, invert, type Lookup, without } from "./postings.ts";
 import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
 import { indexedForm } from "./words.ts";
@@ -55,8 +53,21 @@ const PATCHED_BYTES_MAX = 6 * SEGMENT_BYTES;
 
 const LINK = /https?:\/\/\S/i;
 
-type Tagged = Pick<MessageRow, "roomId" | "authorId" | "body" | "mentions">;
-export type Text = Tagged & Pick<MessageRow, "id">;
+interface Tagged {
+  readonly roomId: number;
+  readonly authorId: number;
+  readonly body: string;
+  /** An encoded MentionList. */
+  readonly mentions: Uint8Array | null;
+}
+export type Text = Tagged & { readonly id: number };
+type StoredText = Text & { readonly deleted: boolean; readonly changedRevision: number };
+
+/** Where the index stands, as the chat file records it. */
+interface Position {
+  readonly searchIndexed: number;
+  readonly searchFollowed: number;
+}
 
 interface Messages {
   /** Those that are not deleted, in order. */
@@ -93,7 +104,7 @@ function readBucket(db: Connection, id: number, lastId: number): Uint8Array | un
 }
 
 /** What one message adds to each bucket of its segment. */
-function bucketsOf(number: number, message: MessageRow): Uint8Array[] {
+function bucketsOf(number: number, message: StoredText): Uint8Array[] {
   const text = message.deleted ? "" : `${indexedForm(message.body)} ${tagsOf(message)}`;
   return invert(new Map([[number, text]]), Buffer.byteLength(text));
 }
@@ -133,7 +144,10 @@ export class SearchIndex {
   /** What the newest changing entry has patched: buckets in all, and messages by segment. */
   #patched = { revision: 0, buckets: 0, messages: new CountMap<number>() };
 
-  constructor(db: Connection, { searchFollowed, appliedIndex }: MetaRow) {
+  constructor(
+    db: Connection,
+    { searchFollowed, appliedIndex }: Position & { appliedIndex: number },
+  ) {
     this.#db = db;
     const segments = db.all(SEGMENTS, Number.MAX_VALUE).reverse();
     this.#isStale =
@@ -148,7 +162,7 @@ export class SearchIndex {
   }
 
   /** To be stored with the state as of `appliedIndex`. */
-  position(appliedIndex: number): Pick<MetaRow, "searchIndexed" | "searchFollowed"> {
+  position(appliedIndex: number): Position {
     const searchFollowed = this.#isStale ? 0 : followedTo(appliedIndex);
     return { searchIndexed: this.#indexed, searchFollowed };
   }
@@ -174,7 +188,7 @@ export class SearchIndex {
     this.#lagCharacters += characters;
   }
 
-  replaced(before: MessageRow, after: MessageRow): void {
+  replaced(before: StoredText, after: StoredText): void {
     if (before.body === after.body && before.deleted === after.deleted) return;
     if (before.id > this.#indexed) {
       this.appended(after.body.length);
@@ -187,7 +201,7 @@ export class SearchIndex {
   }
 
   /** Rewrites the buckets in which the two differ. False if the segment has to go instead. */
-  #patch([firstId, lastId]: Range, before: MessageRow, after: MessageRow): boolean {
+  #patch([firstId, lastId]: Range, before: StoredText, after: StoredText): boolean {
     const revision = after.changedRevision;
     if (this.#patched.revision !== revision)
       this.#patched = { revision, buckets: 0, messages: new CountMap() };

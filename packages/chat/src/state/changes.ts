@@ -83,3 +83,9 @@ export interface AccessSnapshot {
   readonly appliedTerm: number;
   readonly changes: readonly AccessChange[];
 }
+
+/** Of all files that are not deleted. */
+export interface FileUse {
+  readonly bytes: number;
+  readonly quotaBytes: number;
+}

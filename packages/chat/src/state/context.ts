@@ -5,6 +5,7 @@ import type { Connection, HashedConnection } from "../sql/database.ts";
 import { cleanUsername, foldName } from "../text.ts";
 import { blockedIds } from "./access.ts";
 import type { AccessChange, Delivery } from "./changes.ts";
+import type { HookSubjects } from "./hooks.ts";
 import { messageChangedEvent, messageView } from "./messages.ts";
 import { type MetaRow, readMeta } from "./meta.ts";
 import type { ChatState } from "./state.ts";
@@ -55,6 +56,11 @@ export class ApplyContext implements ChatTime {
 
   get ageMs(): number {
     return this.state.time.ageMs;
+  }
+
+  /** Runs a hook of every feature that has it, in the order of their list. */
+  tell<Name extends keyof HookSubjects>(name: Name, subject: HookSubjects[Name]): void {
+    for (const hooks of this.state.hooks) hooks[name]?.(this, subject);
   }
 
   toRoom(roomId: number, event: Uint8Array, exceptAccountId = 0): void {

@@ -4,7 +4,6 @@
 import { hexOf } from "../bytes.ts";
 import { CountMap, RoomMap, SetMap, SortedList } from "../collections.ts";
 import { skeletonOf } from "../confusables.ts";
-import { FileStore } from "../features/file-store.ts";
 import type { SearchIndex } from "../search/segments.ts";
 import { CachedTable, type HashedConnection } from "../sql/database.ts";
 import { ABSENCE_SINCE, STATE_VERSION_FIRST } from "../state-version.ts";
@@ -18,6 +17,7 @@ import {
   roomChange,
   sessionChange,
 } from "./context.ts";
+import type { Hooks } from "./hooks.ts";
 import { MessageStore } from "./messages.ts";
 import type { MetaRow } from "./meta.ts";
 import { RememberedRequests } from "./requests.ts";
@@ -42,7 +42,7 @@ export class ChatState implements Rows {
   /** Its time and hash are current after `fold` only. */
   readonly meta: MetaRow;
   readonly messages: MessageStore;
-  readonly files: FileStore;
+  readonly hooks: readonly Hooks[];
   readonly requests: RememberedRequests;
   time: ChatTime;
   /** 0 = the instance has no owner. */
@@ -69,13 +69,13 @@ export class ChatState implements Rows {
   readonly #senders = new RoomMap<SenderRow>();
   readonly #roomIdsByAccount = new SetMap<number>();
 
-  constructor(db: HashedConnection, meta: MetaRow, search: SearchIndex) {
+  constructor(db: HashedConnection, meta: MetaRow, search: SearchIndex, hooks: readonly Hooks[]) {
     this.db = db;
     this.meta = meta;
     this.time = timeOf(meta.stampMs, meta.dateShiftMs);
     db.sum.add({ a: meta.hashA, b: meta.hashB });
     this.messages = new MessageStore(db, search, meta.appliedIndex);
-    this.files = new FileStore(db);
+    this.hooks = hooks;
     this.requests = new RememberedRequests(this);
     this.#tables = {
       accounts: new CachedTable(db, ACCOUNTS, (row) => this.#indexAccount(row)),
@@ -111,7 +111,6 @@ export class ChatState implements Rows {
   *accessChanges(): Generator<AccessChange> {
     const { stateVersion } = this;
     yield { kind: "time", time: this.time };
-    yield { kind: "files", ...this.files.use };
     if (stateVersion > STATE_VERSION_FIRST) yield { kind: "state-version", stateVersion };
     for (const account of this.#accounts.values()) {
       yield accountChange(account);
@@ -289,6 +288,11 @@ export class ChatState implements Rows {
   /** Of all rooms, including former members. */
   *memberRows(): Generator<MemberRow> {
     for (const rows of this.#members.values()) yield* rows.values();
+  }
+
+  /** Including former memberships. It looks at every room. */
+  memberRowsOf(accountId: number): MemberRow[] {
+    return [...this.#members.values()].flatMap((rows) => rows.get(accountId) ?? []);
   }
 
   /** Their order differs between nodes. */

@@ -12,14 +12,16 @@ import {
   RoomRemoved,
   RoomReset,
   RoomWriting,
-  SavedList,
   ThreadMarker,
 } from "@parley/protocol";
-import { NO_BYTES } from "../bytes.ts";
-import type { Counts } from "../features/unread.ts";
 import { historyFloor, type Others, UNTIL_LIFTED } from "./access.ts";
 import { formerNamesFor } from "./former-names.ts";
 import type { AccountRow, FollowRow, MemberRow, RoomRow } from "./tables.ts";
+
+export interface Counts {
+  readonly unreadCount: number;
+  readonly mentionCount: number;
+}
 
 export const NOTHING_UNREAD: Counts = { unreadCount: 0, mentionCount: 0 };
 
@@ -173,14 +175,6 @@ export function threadMarkerEvent(revision: number, row: FollowRow, counts: Coun
   const { roomId, following } = row;
   const thread = followedThread(row, following ? counts : NOTHING_UNREAD);
   return envelope(revision, 10, ThreadMarker.encode({ roomId, following, thread }).finish());
-}
-
-export function blockedEvent(revision: number, list: Uint8Array | null): Uint8Array {
-  return envelope(revision, 12, list ?? NO_BYTES);
-}
-
-export function savedEvent(revision: number, messageIds: number[]): Uint8Array {
-  return envelope(revision, 14, SavedList.encode({ messageIds }).finish());
 }
 
 export function accountChangedEvent(revision: number, account: AccountRow): Uint8Array {

@@ -1,0 +1,161 @@
+// How accounts enter and leave rooms, and how rooms end. Several features build on these steps.
+import { LIMITS, type Room, RoomRemovalReason, RoomRole, RoomVisibility } from "@parley/protocol";
+import { limitReached } from "../checks.ts";
+import type { Membership } from "../state/access.ts";
+import { historyFloor, isAdmin, isOwner, isPublic, othersIn } from "../state/access.ts";
+import { type ApplyContext, memberChange, roomChange } from "../state/context.ts";
+import type { AccountRow, MemberRow, RoomRow } from "../state/tables.ts";
+import { MEMBERS } from "../state/tables.ts";
+import {
+  membershipChangedEvent,
+  roomRemovedEvent,
+  roomResetEvent,
+  roomView,
+} from "../state/views.ts";
+import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
+import { unreadInRoom } from "./unread-counts.ts";
+
+export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {
+  if (state.roomIdsOf(accountId).size >= LIMITS.roomsPerAccountMax) {
+    const { roomsPerAccountMax: limit } = LIMITS;
+    const message = `No one can be in more than ${limit} rooms. Leave one first.`;
+    throw limitReached(message, "rooms", limit);
+  }
+  if (room !== undefined && room.memberCount >= LIMITS.membersPerRoomMax) {
+    const { membersPerRoomMax: limit } = LIMITS;
+    const message = `A room can have at most ${limit} members.`;
+    throw limitReached(message, "members", limit);
+  }
+}
+
+export function memberOrBlank(
+  { state }: ApplyContext,
+  roomId: number,
+  accountId: number,
+): MemberRow {
+  return state.memberRow(roomId, accountId) ?? { ...MEMBERS.blank, roomId, accountId };
+}
+
+/** Everything so far counts as read. Of an earlier stay, only a mute is kept. */
+export function enterRoom(
+  context: ApplyContext,
+  room: RoomRow,
+  accountId: number,
+  role: number,
+): MemberRow {
+  const { state, revision, dateMs } = context;
+  const member = memberOrBlank(context, room.id, accountId);
+  const isPrivate = room.visibility === RoomVisibility.ROOM_VISIBILITY_PRIVATE;
+  const hasFloor = isPrivate && !room.historyOpen && state.stateVersion >= FULL_CHAT_SINCE;
+  state.saveMember(member, {
+    ...MEMBERS.blank,
+    roomId: room.id,
+    accountId,
+    role,
+    joinedRevision: revision,
+    joinedAtMs: dateMs,
+    changedRevision: revision,
+    readSeq: room.lastSeq,
+    hiddenUpToSeq: hasFloor ? room.lastSeq : 0,
+    writeForbiddenUntilMs: isAdmin({ role }) ? 0 : member.writeForbiddenUntilMs,
+    writeForbiddenRevision: member.writeForbiddenRevision,
+  });
+  room.memberCount += 1;
+  context.roomActivity(room);
+  context.changes.push(memberChange(member));
+  return member;
+}
+
+/** Enters the room, and tells both the newcomer and the others. */
+export function admitMember(
+  context: ApplyContext,
+  room: RoomRow,
+  account: AccountRow,
+  role: number,
+): MemberRow {
+  const { revision } = context;
+  const member = enterRoom(context, room, account.id, role);
+  context.toMember(member, roomResetEvent(revision, room, member, undefined));
+  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role), account.id);
+  return member;
+}
+
+/** Turns the row into a tombstone. */
+export function endMembership(
+  context: ApplyContext,
+  { room, member }: Membership,
+  removalReason: number,
+  removedBy: number,
+): void {
+  const { state, revision: changedRevision } = context;
+  const banned = removalReason === RoomRemovalReason.ROOM_REMOVAL_REASON_BANNED;
+  state.saveMember(member, { role: 0, changedRevision, removalReason, removedBy, banned });
+  room.memberCount -= 1;
+  context.roomActivity(room);
+  context.changes.push({ kind: "member-removed", roomId: room.id, accountId: member.accountId });
+}
+
+/** Takes a member out and tells everybody. A room that is not public ends with its last member. */
+export function exitRoom(
+  context: ApplyContext,
+  { room, member }: Membership,
+  account: AccountRow,
+  reason: number,
+  byId: number,
+): void {
+  const { revision } = context;
+  const wasOwner = isOwner(member);
+  endMembership(context, { room, member }, reason, byId);
+  context.tell("onMemberLeft", member);
+  if (room.memberCount === 0 && !isPublic(room)) closeRoom(context, room);
+  else if (wasOwner) passOwnership(context, room);
+  if (!account.deleted)
+    context.toAccount(account.id, roomRemovedEvent(revision, room.id, reason, byId));
+  if (!room.deleted) context.toRoom(room.id, membershipChangedEvent(revision, room, account, 0));
+}
+
+/** A room without an active owner goes to its longest-standing active admin, or else member. */
+export function passOwnership(context: ApplyContext, room: RoomRow): void {
+  const { state } = context;
+  const order = (x: MemberRow, y: MemberRow) =>
+    y.role - x.role || x.joinedRevision - y.joinedRevision || x.accountId - y.accountId;
+  let heir: MemberRow | undefined;
+  for (const member of state.membersOf(room.id)) {
+    if ((heir === undefined || order(member, heir) < 0) && state.isActive(member)) heir = member;
+  }
+  if (heir === undefined || isOwner(heir)) return;
+  // Nobody has trusted the heir with what was said before they came.
+  if (historyFloor(room, heir) > 0 && state.stateVersion >= DISCRETION_SINCE)
+    state.saveRoom(room, { historySealed: true });
+  setRoleOf(context, room, heir, RoomRole.ROOM_ROLE_OWNER);
+}
+
+export function setRoleOf(
+  context: ApplyContext,
+  room: RoomRow,
+  member: MemberRow,
+  role: number,
+): void {
+  const { state, revision } = context;
+  state.saveMember(member, { role, changedRevision: revision });
+  context.tell("onRoleChanged", member);
+  context.roomActivity(room);
+  context.changes.push(memberChange(member));
+  const account = state.account(member.accountId);
+  if (account === undefined) return;
+  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role));
+}
+
+export function closeRoom(context: ApplyContext, room: RoomRow): void {
+  context.state.saveRoom(room, { deleted: true });
+  context.changes.push(roomChange(room));
+  context.tell("onRoomDeleted", room);
+}
+
+/** Answers are part of the state, so they have counts only once every program gives them. */
+export function ownRoomView({ state }: ApplyContext, room: RoomRow, { id }: AccountRow): Room {
+  const member = state.member(room.id, id);
+  const isCounted = member !== undefined && state.stateVersion >= FULL_CHAT_SINCE;
+  const counts = isCounted ? unreadInRoom(state, member, room.lastSeq) : undefined;
+  return roomView(room, member, othersIn(state, room, id), counts);
+}

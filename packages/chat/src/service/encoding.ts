@@ -1,1 +1,0 @@
-export { equalBytes } from "../bytes.ts";

@@ -1,0 +1,30 @@
+// The moments at which the core model tells the features. It knows none of them by name.
+import type { ApplyContext } from "./context.ts";
+import type { AccountRow, MemberRow, MessageRow, RoomRow, SessionRow } from "./tables.ts";
+
+/** What each hook is about. */
+export interface HookSubjects {
+  /** The account is being deactivated or deleted, so nothing may act for it any more. */
+  onAccessEnded: AccountRow;
+  /** Follows `onAccessEnded`. The account still has its names and its rooms. */
+  onAccountDeleted: AccountRow;
+  /** `isUnasked`: it expired or was displaced, so nobody meant to sign that device out. */
+  onSignInEnded: { readonly signIn: SessionRow; readonly isUnasked: boolean };
+  onRoomDeleted: RoomRow;
+  /** Not called for the members of a room that its owner deletes. */
+  onMemberLeft: MemberRow;
+  onRoleChanged: MemberRow;
+  /** The message as it was before. */
+  onMessageDeleted: MessageRow;
+  onRead: MemberRow;
+  onRoomUnmuted: MemberRow;
+  /** By how many milliseconds the date has moved against the age; see time.ts. */
+  onClocksSet: number;
+}
+
+export type Hooks = {
+  readonly [Name in keyof HookSubjects]?: (
+    context: ApplyContext,
+    subject: HookSubjects[Name],
+  ) => void;
+};
