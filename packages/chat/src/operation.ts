@@ -41,6 +41,8 @@ type CommandRules<C, R> = {
   readonly since: number | ((command: C) => number);
   /** Validates and normalises text by Unicode's tables. Runs before proposing, never in apply. */
   normalise?(draft: Draft<C>): C;
+  /** Roughly the most that applying it takes, in microseconds, if that is more than usual. */
+  readonly costUs?: number;
   /** What `normalise` may change, as the subject of an error's sentence. */
   readonly normalised?: string;
   /** Bounds every field (P11). Apply repeats it, so it must not depend on Unicode's version. */

@@ -1,6 +1,8 @@
 // Request ids: UUIDv7 (RFC 9562, section 5.7) in lower case. The first 48 bits are a time.
 import { invalid } from "./checks.ts";
-import type { Clock, Random } from "./service/ports.ts";
+
+type Clock = { wallMs(): number };
+type Random = { bytes(count: number): Uint8Array };
 
 const UUID_V7 = /^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/;
 

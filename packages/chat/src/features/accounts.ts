@@ -21,6 +21,7 @@ const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
 
 const updateProfile = write("updateProfile", {
   since: 1,
+  costUs: 2_000,
   prepare({ displayName }, dispatcher, { accountId }) {
     const username = dispatcher.accessCache.account(accountId)?.username ?? "";
     return { displayName: validateDisplayName(displayName, username) };

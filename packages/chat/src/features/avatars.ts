@@ -27,6 +27,7 @@ const NO_PICTURE = "A picture must be a PNG, JPEG or WebP file.";
 
 const setAvatar = write("setAvatar", {
   since: STATE_VERSION_0_2_0,
+  costUs: 2_000,
   isRateLimited: true,
   // Not in `normalise`, or the leader would refuse the pictures that older nodes pass on.
   prepare({ data, accountId }) {

@@ -58,6 +58,7 @@ const openDirect = write("openDirect", {
 /** Blocks between the others are ignored, since a refusal would reveal them. */
 const openGroup = write("openGroup", {
   since: STATE_VERSION_0_2_0,
+  costUs: 2_000,
   isRateLimited: true,
   serve: serveGroup,
   check({ accountIds: ids }) {

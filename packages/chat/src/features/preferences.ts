@@ -45,6 +45,7 @@ const setRoomPreference = write("setRoomPreference", {
 /** Others are told at once, so that nobody goes on showing receipts that are now hidden. */
 const setReadReceipts = write("setReadReceipts", {
   since: 12,
+  costUs: 2_000,
   retryKey: ({ shown }) => [shown],
   apply(context, account, { shown }) {
     if (account.readsHidden === shown) context.publishAccount(account, { readsHidden: !shown });

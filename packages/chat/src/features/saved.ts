@@ -27,6 +27,7 @@ const MESSAGE = messagesWhere("m.id = ?");
 
 const saveMessage = write("saveMessage", {
   since: STATE_VERSION_0_2_0,
+  costUs: 2_000,
   isRateLimited: true,
   check: checkRoomAndSeq,
   retryKey: ({ roomId, seq, saved }) => [roomId, seq, saved],

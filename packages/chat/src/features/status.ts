@@ -16,6 +16,7 @@ const ONE_EMOJI = String.raw`^(${PICTOGRAPH}(\u200d${PICTOGRAPH})*|\p{RI}{2}|[\d
 
 const setStatus = write("setStatus", {
   since: STATE_VERSION_0_2_0,
+  costUs: 2_000,
   isRateLimited: true,
   normalise(draft) {
     const oneEmoji = new RegExp(ONE_EMOJI, "u");

@@ -2,6 +2,7 @@
 // it can only be shared fairly here, before a command enters the log.
 import { type Command, joinBytes, LIMITS, ParleyError } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
+import { rulesOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
 import type { ServiceParts } from "./context.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
@@ -38,16 +39,8 @@ function costOf({ op }: Command, accessCache: AccessCache): number {
     case "leaveRoom":
     case "setRole":
       return 500 + accessCache.memberCount(op.value.roomId);
-    // These go through a long list of the account, or are told to everybody.
-    case "saveMessage":
-    case "openGroup":
-    case "setStatus":
-    case "setAvatar":
-    case "setReadReceipts":
-    case "updateProfile":
-      return 2_000;
     default:
-      return 400;
+      return rulesOf(op).costUs ?? 400;
   }
 }
 
