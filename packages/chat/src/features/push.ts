@@ -215,7 +215,7 @@ export const PUSH_FEATURE: Feature = {
   tables: [impersonal(PUSH_KEY), erasedWithAccount(PUSH_SUBSCRIPTIONS)],
   cached: ({ db }) => pushChanges(db),
   onSignInEnded(context, { signIn, isUnasked }) {
-    // The owner of a device that nobody meant to sign out relies on its pushes, and gets a last one.
+    // A device that nobody meant to sign out gets a last push, since its owner relies on them.
     const isTold =
       isUnasked &&
       context.state.stateVersion >= LAST_PUSH_SINCE &&

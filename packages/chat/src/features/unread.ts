@@ -1,4 +1,4 @@
-// Read positions, and what is unread in the rooms of an account. unread-counts.ts does the counting.
+// Read positions, and what is unread in the rooms of an account. unread-counts.ts counts it.
 import { LIMITS, type RoomUnread } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
 import type { Feature } from "../feature.ts";
