@@ -1,5 +1,12 @@
 // Builds, decodes and checks commands by the features' rules, and encodes their responses.
-import { type Codec, Command, joinBytes, LIMITS, ParleyError } from "@parley/protocol";
+import {
+  type Codec,
+  Command,
+  CommandFields,
+  joinBytes,
+  LIMITS,
+  ParleyError,
+} from "@parley/protocol";
 import { type Actor, NOBODY } from "./actor.ts";
 import { NO_BYTES } from "./bytes.ts";
 import { ensure, isId, isWhole } from "./checks.ts";
@@ -59,7 +66,7 @@ export function raiseStateVersionCommand(stateVersion: number): Command {
 
 /** Appends the leader's stamp without decoding: of a repeated field, the last one counts. */
 export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
-  return joinBytes([command], 2, stampMs);
+  return joinBytes([command], CommandFields.stampMs, stampMs);
 }
 
 /** The state version that an encoded command needs, without decoding it; 0 = it is no command. */

@@ -1,5 +1,5 @@
 // An account's private list of the accounts that it has blocked.
-import { BlockList, envelope, LIMITS } from "@parley/protocol";
+import { BlockList, EventFields, envelope, LIMITS } from "@parley/protocol";
 import { NO_BYTES } from "../bytes.ts";
 import { checkAccountId, ensure, limitReached } from "../checks.ts";
 import type { Feature } from "../feature.ts";
@@ -45,7 +45,7 @@ const listBlocked = read("listBlocked", {
 });
 
 function blockedEvent(revision: number, list: Uint8Array | null): Uint8Array {
-  return envelope(revision, 12, list ?? NO_BYTES);
+  return envelope(revision, EventFields.blocked, list ?? NO_BYTES);
 }
 
 export const BLOCKS_FEATURE: Feature = {

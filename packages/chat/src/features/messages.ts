@@ -9,6 +9,7 @@ import {
   ParleyError,
   type SendCommand,
   type SendRequest,
+  SendResponseFields,
 } from "@parley/protocol";
 import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
@@ -323,7 +324,7 @@ function sendContentHash(command: SendCommand): number {
 }
 
 function sendResponse(message: Uint8Array): Uint8Array {
-  return lengthDelimitedField(1, message);
+  return lengthDelimitedField(SendResponseFields.message, message);
 }
 
 /** What a retry shows. Others' changes are hidden if the author can no longer see it. */

@@ -1,6 +1,6 @@
 // An account's private list of saved messages. Access is checked when the list is read, so deleting
 // a message or leaving a room need not touch it.
-import { envelope, LIMITS, SavedList } from "@parley/protocol";
+import { EventFields, envelope, LIMITS, SavedList } from "@parley/protocol";
 import { checkRoomAndSeq, limitReached } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
@@ -85,7 +85,7 @@ function makeSpace({ db, state }: ApplyContext, rows: readonly SavedRow[]): void
 }
 
 function savedEvent(revision: number, messageIds: number[]): Uint8Array {
-  return envelope(revision, 14, SavedList.encode({ messageIds }).finish());
+  return envelope(revision, EventFields.saved, SavedList.encode({ messageIds }).finish());
 }
 
 export const SAVED_FEATURE: Feature = {

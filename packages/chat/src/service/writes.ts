@@ -1,6 +1,6 @@
 // Proposes commands, each account's in the order in which they came (P3). Apply follows the log, so
 // it can only be shared fairly here, before a command enters the log.
-import { type Command, joinBytes, LIMITS, ParleyError } from "@parley/protocol";
+import { type Command, joinBytes, LIMITS, ParleyError, SendResponseFields } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import { rulesOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
@@ -12,7 +12,6 @@ import type { ProposeOptions, Proposer } from "./replica.ts";
 export const SHARE_US = 25_000;
 /** A command that nobody waits for may still be applied, so it keeps its share a little longer. */
 const ABANDONED_MS = 500;
-const SEND_RESPONSE_REPLICAS = 2;
 
 /** Takes the outcome of a request, once. */
 export interface Answer {
@@ -134,7 +133,7 @@ class Write implements Job, Proposer {
       answer.reject(new ParleyError("INTERNAL", "a command was applied as an empty entry"));
     } else if (this.#isSend) {
       const replicas = this.#parts.replica.replicasAt(index);
-      answer.resolve(joinBytes([outcome.response], SEND_RESPONSE_REPLICAS, replicas), index);
+      answer.resolve(joinBytes([outcome.response], SendResponseFields.replicas, replicas), index);
     } else answer.resolve(outcome.response, index);
     this.#queue.finish(this);
   }

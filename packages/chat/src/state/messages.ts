@@ -1,6 +1,7 @@
 // Messages as they are stored, and as clients see them in events and answers alike (P5).
 import {
   AttachmentList,
+  EventFields,
   envelope,
   MentionList,
   type Message,
@@ -167,10 +168,10 @@ export function reactionsOf(row: MessageRow): Reaction[] {
 
 /** `message`: an encoded Message. */
 export function messageEvent(revision: number, message: Uint8Array): Uint8Array {
-  return envelope(revision, 2, message);
+  return envelope(revision, EventFields.message, message);
 }
 
 /** `message`: an encoded Message. */
 export function messageChangedEvent(revision: number, message: Uint8Array): Uint8Array {
-  return envelope(revision, 3, message);
+  return envelope(revision, EventFields.messageChanged, message);
 }

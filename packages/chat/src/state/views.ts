@@ -2,6 +2,7 @@
 // what a subscriber sees equals what a read shows (P5).
 import {
   Account,
+  EventFields,
   envelope,
   type FollowedThread,
   MembershipChanged,
@@ -120,7 +121,7 @@ export function authorName(account: AccountRow | undefined): string {
 /** Shared by many members. Of the personal fields it has only the former names. */
 export function roomChangedEvent(revision: number, room: RoomRow, viewer?: MemberRow): Uint8Array {
   const view = { ...roomView(room, undefined, undefined), former: formerNamesFor(room, viewer) };
-  return envelope(revision, 4, Room.encode(view).finish());
+  return envelope(revision, EventFields.roomChanged, Room.encode(view).finish());
 }
 
 export function roomResetEvent(
@@ -131,7 +132,7 @@ export function roomResetEvent(
   counts?: Counts,
 ): Uint8Array {
   const view = roomView(room, viewer, others, counts);
-  return envelope(revision, 5, RoomReset.encode({ room: view }).finish());
+  return envelope(revision, EventFields.roomReset, RoomReset.encode({ room: view }).finish());
 }
 
 export function roomRemovedEvent(
@@ -141,7 +142,7 @@ export function roomRemovedEvent(
   byAccountId: number,
 ): Uint8Array {
   const removed = { roomId, reason: reason as RoomRemoved["reason"], byAccountId };
-  return envelope(revision, 6, RoomRemoved.encode(removed).finish());
+  return envelope(revision, EventFields.roomRemoved, RoomRemoved.encode(removed).finish());
 }
 
 /** `role` 0 = no longer a member. */
@@ -157,7 +158,11 @@ export function membershipChangedEvent(
     role: role as MembershipChanged["role"],
     memberCount: room.memberCount,
   };
-  return envelope(revision, 7, MembershipChanged.encode(changed).finish());
+  return envelope(
+    revision,
+    EventFields.membershipChanged,
+    MembershipChanged.encode(changed).finish(),
+  );
 }
 
 /** `counts`: what is unread of the room itself after `seq`, as of the revision. */
@@ -167,18 +172,30 @@ export function readMarkerEvent(
   seq: number,
   counts: Counts,
 ): Uint8Array {
-  return envelope(revision, 8, ReadMarker.encode({ roomId, seq, ...counts }).finish());
+  return envelope(
+    revision,
+    EventFields.readMarker,
+    ReadMarker.encode({ roomId, seq, ...counts }).finish(),
+  );
 }
 
 /** `counts`: what is unread of the thread, as of the revision. */
 export function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Uint8Array {
   const { roomId, following } = row;
   const thread = followedThread(row, following ? counts : NOTHING_UNREAD);
-  return envelope(revision, 10, ThreadMarker.encode({ roomId, following, thread }).finish());
+  return envelope(
+    revision,
+    EventFields.threadMarker,
+    ThreadMarker.encode({ roomId, following, thread }).finish(),
+  );
 }
 
 export function accountChangedEvent(revision: number, account: AccountRow): Uint8Array {
-  return envelope(revision, 9, Account.encode(accountView(account)).finish());
+  return envelope(
+    revision,
+    EventFields.accountChanged,
+    Account.encode(accountView(account)).finish(),
+  );
 }
 
 export function roomPreferenceEvent(
@@ -188,7 +205,7 @@ export function roomPreferenceEvent(
 ): Uint8Array {
   return envelope(
     revision,
-    11,
+    EventFields.roomPreference,
     RoomPreference.encode({ roomId, starred, muted, markedSeq }).finish(),
   );
 }
@@ -197,7 +214,7 @@ export function roomWritingEvent(revision: number, row: MemberRow): Uint8Array {
   const { writeForbidden: forbidden, writeForbiddenUntilMs: untilMs } = writingView(row);
   return envelope(
     revision,
-    13,
+    EventFields.roomWriting,
     RoomWriting.encode({ roomId: row.roomId, forbidden, untilMs }).finish(),
   );
 }
