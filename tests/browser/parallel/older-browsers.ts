@@ -18,13 +18,13 @@ const NEWER = `
 
 describe.skipIf(CHROMIUM === undefined)("older browsers", { timeout: 300_000 }, () => {
   test("sign up, write and read", { concurrent: true }, async ({ expect }) => {
-    const odile = await stage.arrive("odile");
-    const { page, context, complaints } = odile;
+    const oriane = await stage.arrive("oriane");
+    const { page, context, complaints } = oriane;
     await context.addInitScript(NEWER.replace(/\S+/g, "delete $&;"));
     await page.reload();
     expect(await page.evaluate(() => "Segmenter" in Intl)).toBe(false);
-    await odile.signUp();
-    await odile.createRoom("antiques");
+    await oriane.signUp();
+    await oriane.createRoom("antiques");
     await say(page, "**still** `works`");
     await delivered(page, "still works");
     await say(page, "/my-status 👩🏽‍💻 mending clocks");

@@ -37,6 +37,8 @@ export async function workerReplaced(
   // The page may not have changed since that release.
   if (built("sw.js", release) === built("sw.js")) return;
   await expect.poll(() => pageCaches(page)).not.toEqual([oldCache]);
+  // Stopping a worker breaks the requests in it, and 0.1.0 does not load a failed part again.
+  await page.waitForLoadState("networkidle");
   const devTools = await page.context().newCDPSession(page);
   await devTools.send("ServiceWorker.enable");
   const newest = async () => {
