@@ -27,7 +27,8 @@ export class Prometheus {
     const config = deployed("prometheus.yml")
       .replace(/targets: .*/, `targets: ${JSON.stringify(targets)}`)
       .replace(/evaluation_interval: \w+/, "evaluation_interval: 250ms")
-      .replace(/scrape_interval: \w+/, "scrape_interval: 500ms");
+      // Also a scrape's timeout. On a busy machine, a new node's first one takes most of a second.
+      .replace(/scrape_interval: \w+/, "scrape_interval: 2s");
     writeFileSync(join(dir, "prometheus.yml"), config);
     writeFileSync(join(dir, "alerts.yml"), deployed("alerts.yml").replace(/for: \w+/g, "for: 1s"));
     this.#address = `127.0.0.1:${await freePort()}`;
