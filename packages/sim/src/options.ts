@@ -10,12 +10,16 @@ import {
   OPERATOR_GAP_US,
   sparser,
 } from "./density.ts";
-import { OLDER_STATE_VERSIONS } from "./workload/upgrade.ts";
 import type { ChatDiskOptions } from "./world/chat-disk.ts";
 import type { ClockOptions } from "./world/clock.ts";
 import type { DiskOptions } from "./world/log-disk.ts";
 import type { NetworkOptions } from "./world/network.ts";
 import { Prng } from "./world/prng.ts";
+
+/** The state version of 0.2.0. */
+export const LAST_RELEASE = 21;
+/** The first version, and those of 0.1.0 and 0.2.0. Half of all upgrades are rolling ones. */
+const OLDER_STATE_VERSIONS = [1, 19, LAST_RELEASE, LAST_RELEASE];
 
 export const FAULT_KINDS = [
   "kill",

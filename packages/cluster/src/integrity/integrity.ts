@@ -8,6 +8,8 @@
 //   sightings.ts  A disk that holds less than its peers have seen on it counts as wiped.
 //   history.ts    A node with committed entries that the leader lacks has diverged.
 //   forks.ts      Nodes whose histories differ refuse each other's links.
+//
+// This file is long because it shows in one place in which order those rules meet a message.
 import {
   encode,
   LogNotes,

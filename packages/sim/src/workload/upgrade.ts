@@ -2,14 +2,11 @@
 // server at a time. From anything older, all servers are stopped at once.
 import { STATE_VERSION } from "@parley/chat";
 import type { Coverage } from "../coverage.ts";
+import { LAST_RELEASE } from "../options.ts";
 import type { Server } from "../server.ts";
 import type { Prng } from "../world/prng.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import type { Trace } from "../world/trace.ts";
-
-const LAST_RELEASE = 21;
-/** The first version, and those of 0.1.0 and 0.2.0. Half of all upgrades are rolling ones. */
-export const OLDER_STATE_VERSIONS = [1, 19, LAST_RELEASE, LAST_RELEASE];
 
 export class Upgrade {
   readonly #servers: readonly Server[];

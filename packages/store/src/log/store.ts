@@ -1,7 +1,6 @@
-/**
- * The Raft log behind its port: the rules that hold for both formats. Every rejection is a
- * StorageError, and all but `invalid` reads, compactions and installs are final.
- */
+// The Raft log behind its port: the rules that hold for both formats. Every rejection is a
+// StorageError, and all but `invalid` reads, compactions and installs are final.
+// This file is long because all calls of the port share one state of failure.
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import type {

@@ -13,7 +13,7 @@ export interface RepairsPartialContents<Contents> {
   complete?(listed: Contents): Promise<void>;
 }
 
-/** The key of a copy of the cursor. 0.1.0 does not move it, so the two differ once it has written. */
+/** The key of a second cursor. 0.1.0 does not move it, so the two differ once it has written. */
 export const COMPLETE = "complete";
 
 /** The row, with the fields that 0.1.0 leaves out taken from the listed room. */
