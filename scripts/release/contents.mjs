@@ -19,12 +19,13 @@ export function copyCommandFiles(folder) {
   writePages(folder, inPlace(globSync("**/*.md", { cwd: folder })));
 }
 
+/** Only the pages that its users need: the whole manual would be a third of the package. */
 export function copySdkPages(folder) {
   cpSync(join(ROOT, "LICENSE"), join(folder, "LICENSE"));
   writePages(folder, {
     "packages/client/README.md": "README.md",
     "packages/client/DESIGN.md": "DESIGN.md",
-    ...inPlace(globSync(["CHANGELOG.md", "docs/**/*.md"], { cwd: ROOT })),
+    ...inPlace(["docs/ARCHITECTURE.md", "docs/reference/errors.md"]),
   });
 }
 

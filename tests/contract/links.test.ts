@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
+const MANUAL = globSync("docs/{reference/**/*,using/*}.md", { cwd: ROOT });
 const NOT_OURS = ["**/node_modules", "**/dist", "**/*.tmp"];
 
 function withoutBlocksOfCode(path: string): string {
@@ -62,13 +63,12 @@ test("the repository's links work", () => {
 
 // The tarball, the Debian package and the container image hold the command's npm package.
 test.for([
-  ["the command", "copyCommandFiles", "apps/command/DESIGN.md"],
-  ["the SDK", "copySdkPages", "DESIGN.md"],
-] as const)("the package of %s has the manual, with links that work", async ([, copy, design]) => {
+  ["the command", "copyCommandFiles", ["apps/command/DESIGN.md", ...MANUAL]],
+  ["the SDK", "copySdkPages", ["DESIGN.md", "docs/reference/errors.md"]],
+] as const)("the package of %s has its pages, with links that work", async ([, copy, pages]) => {
   const folder = temporaryFolder();
   (await import(join(ROOT, "scripts/release/contents.mjs")))[copy](folder);
-  const manual = globSync("docs/{reference/**/*,using/*}.md", { cwd: ROOT });
-  const wanted = ["README.md", design, ...manual];
+  const wanted = ["README.md", ...pages];
   expect(wanted.filter((page) => !existsSync(join(folder, page)))).toEqual([]);
   expect(brokenLinksIn(folder)).toEqual([]);
 });
