@@ -57,7 +57,9 @@ async function register(server: LoneServer, username: string): Promise<ParleyCli
 /** Ada has #lobby open in the page that `server` serves. Ben has written there, and to her. */
 async function smallTeam(server: LoneServer) {
   const ada = await register(server, "ada");
-  const [ben, cleo] = await Promise.all([register(server, "ben"), register(server, "cleo")]);
+  // In this order, because 0.1.0 lists a group's people by their ids.
+  const ben = await register(server, "ben");
+  const cleo = await register(server, "cleo");
   const [roomId = 0] = await createRooms(ada, ["lobby"]);
   await ben.call("joinRoom", { roomId });
   const { room: direct } = await ben.call("openDirect", { username: "ada" });

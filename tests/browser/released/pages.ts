@@ -37,8 +37,6 @@ export async function workerReplaced(
   // The page may not have changed since that release.
   if (built("sw.js", release) === built("sw.js")) return;
   await expect.poll(() => pageCaches(page)).not.toEqual([oldCache]);
-  // Stopping a worker breaks the requests in it, and 0.1.0 does not load a failed part again.
-  await page.waitForLoadState("networkidle");
   const devTools = await page.context().newCDPSession(page);
   await devTools.send("ServiceWorker.enable");
   const newest = async () => {
@@ -51,6 +49,10 @@ export async function workerReplaced(
     return state;
   };
   await expect.poll(newest).toBe("activated");
+  // That stop may also hit the new worker, and requests then go past it. Only it has this file.
+  const script = await page.locator("script[type=module]").first().getAttribute("src");
+  const status = (path: string) => fetch(path, { cache: "no-store" }).then(({ status }) => status);
+  await expect.poll(() => page.evaluate(status, script ?? "")).toBe(200);
 }
 
 export function pageCaches(page: Page): Promise<string[]> {
