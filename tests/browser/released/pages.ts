@@ -49,7 +49,13 @@ export async function workerReplaced(
     return state;
   };
   await expect.poll(newest).toBe("activated");
-  // That stop may also hit the new worker, and requests then go past it. Only it has this file.
+}
+
+/**
+ * Waits until the worker gives the open page's script, which the server no longer has. The stop in
+ * `workerReplaced` may also hit the new worker, and requests go past it meanwhile.
+ */
+export async function workerAnswers(page: Page): Promise<void> {
   const script = await page.locator("script[type=module]").first().getAttribute("src");
   const status = (path: string) => fetch(path, { cache: "no-store" }).then(({ status }) => status);
   await expect.poll(() => page.evaluate(status, script ?? "")).toBe(200);
