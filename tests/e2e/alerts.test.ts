@@ -17,9 +17,12 @@ const SETTINGS = {
   tls: { dir: "certs-{id}" },
   limits: { sends_per_second: 10_000, sends_burst: 10_000 },
   // A member that was away needs a snapshot of the chat, and gets it slowly.
-  compaction: { log_entries_max: 200, log_tail_entries: 20, copy_bytes_per_second: 256 * 1024 },
+  // A snapshot must last several scrapes, for the member to be seen lagging.
+  compaction: { log_entries_max: 200, log_tail_entries: 20, copy_bytes_per_second: 96 * 1024 },
 };
 const PATIENTLY = { timeout: 60_000, interval: 200 };
+/** A case waits patiently up to five times. */
+const LONG = { timeout: 300_000 };
 const ELECTIONS = "ParleyFrequentElections";
 
 const fakeTime = spawnSync("faketime", ["-m", "now", "printenv", "LD_PRELOAD"]);
@@ -313,16 +316,20 @@ describe.runIf(canRun)("alerts (need root, prometheus and faketime)", { tags: ["
     }, ELECTIONS);
   });
 
-  test.for(CASES)("the right ones fire when $when, and end once it is mended", async (one) => {
-    const parts = Object.entries(one.fires);
-    const expected = parts.map(([name, part]) => [name, expect.stringContaining(part)]);
-    await becomesQuiet();
-    await one.cause();
-    try {
-      await expect.poll(() => alerts(), PATIENTLY).toEqual(Object.fromEntries(expected));
-    } finally {
-      await one.mend();
-    }
-    await becomesQuiet();
-  });
+  test.for(CASES)(
+    "the right ones fire when $when, and end once it is mended",
+    LONG,
+    async (one) => {
+      const parts = Object.entries(one.fires);
+      const expected = parts.map(([name, part]) => [name, expect.stringContaining(part)]);
+      await becomesQuiet();
+      await one.cause();
+      try {
+        await expect.poll(() => alerts(), PATIENTLY).toEqual(Object.fromEntries(expected));
+      } finally {
+        await one.mend();
+      }
+      await becomesQuiet();
+    },
+  );
 });
