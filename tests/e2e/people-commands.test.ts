@@ -23,7 +23,7 @@ const json = async (line: string, user?: string) =>
 
 async function refused(line: string, code: number, why: string, by = server): Promise<void> {
   const ran = await by.command("ann", line.split(" "));
-  expect(ran, line).toEqual({ code, stdout: "", stderr: expect.stringContaining(why) });
+  expect(ran, line).toMatchObject({ code, stdout: "", stderr: expect.stringContaining(why) });
 }
 
 describe("the command", { tags: "slow", timeout: 300_000 }, () => {

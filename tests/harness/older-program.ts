@@ -13,7 +13,10 @@ const EDITS: Readonly<
   "chat/src/state-version.ts": [
     [/export const STATE_VERSION = \d+;/, "export const STATE_VERSION = 1;"],
   ],
-  "chat/src/features/messages.ts": [["[send, edit, ", "[send, "]],
+  "chat/src/features/messages.ts": [
+    ['write("edit", ', "Array.of("],
+    ["[send, edit, ", "[send, "],
+  ],
   "protocol/src/generated/parley/v1/command.ts": [
     [
       'message.op = { $case: "edit", value: EditCommand.decode(reader, reader.uint32()) };',
