@@ -219,7 +219,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     what: "replies in threads are unread for those who do not follow them, too",
     edits: [
       {
-        file: "packages/chat/src/features/unread.ts",
+        file: "packages/chat/src/features/unread-counts.ts",
         search: "lastSeq - readSeq - replies - own",
         replacement: "lastSeq - readSeq - own",
       },
