@@ -527,7 +527,9 @@ describe("P8: leaving", () => {
       return PeerFrame.encode({ ...frame, messages }).finish();
     };
     const request = ReplaceServerRequest.encode({ oldId: gone, newId: 4, force: false }).finish();
-    await cluster.services(leader).cluster.replaceServer(request, asOperator());
+    // It is refused until the leader has heard how far server 4 is.
+    const replace = () => cluster.services(leader).cluster.replaceServer(request, asOperator());
+    await expect.poll(replace).toBeDefined();
     await until(async () => (await statusOf(gone)).removed, "the replaced one to know");
     expect(await votersSeenBy(other)).toEqual([1, 2, 3, 4]);
     await cluster.kill(leader);
