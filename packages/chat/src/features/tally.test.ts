@@ -3,8 +3,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { blockCommand, markReadCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import { deleteCommand, joinRoomCommand } from "../builders.ts";
-import { ReadContext } from "../state/context.ts";
 import { Connection } from "../sql/database.ts";
+import { ReadContext } from "../state/context.ts";
 import { REMEMBERED_STEPS_MIN, tallyOf } from "./tally.ts";
 
 const MESSAGES = 8 * REMEMBERED_STEPS_MIN;

@@ -1,8 +1,9 @@
 // Counts the deleted messages and the mentions in a range of a room or thread. That takes a step
 // for each of them, so a large tally is remembered, and the next one only counts the difference.
 // This is exact, because mentions are only added, with their message, and tombstones never change.
-import type { Rows } from "../state/context.ts";
+
 import { type Connection, query } from "../sql/database.ts";
+import type { Rows } from "../state/context.ts";
 import type { FollowRow } from "../state/tables.ts";
 
 /** A tally is remembered from this many steps on. */

@@ -2,9 +2,9 @@
 // deletes must not live on there. So an answer is kept without names and statuses, and a retry
 // gets the present ones.
 import type { Account, Codec, Invite, Room, RoomMember } from "@parley/protocol";
-import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
 import type { ChatState } from "../state/state.ts";
 import { accountView } from "../state/views.ts";
+import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
 
 /** The fields through which the answer of a write can show people. */
 interface Answer {

@@ -5,8 +5,8 @@ import { LIMITS, ParleyError } from "@parley/protocol";
 import { invalid } from "../checks.ts";
 import { CountMap } from "../collections.ts";
 import { uuidV7TimeMs } from "../request-id.ts";
-import { DATES_SINCE } from "../state-version.ts";
 import { query } from "../sql/database.ts";
+import { DATES_SINCE } from "../state-version.ts";
 import type { ChatState } from "./state.ts";
 import { REQUESTS, type RequestRow } from "./tables.ts";
 

@@ -1,5 +1,15 @@
 // The replicated tables that several features share. An id is the revision that created its row.
-import { blob, blobOrNull, bool, int, onlyRow, rowId, Table, text, textOrNull } from "../sql/table.ts";
+import {
+  blob,
+  blobOrNull,
+  bool,
+  int,
+  onlyRow,
+  rowId,
+  Table,
+  text,
+  textOrNull,
+} from "../sql/table.ts";
 
 export const ACCOUNTS = new Table("accounts", {
   tag: 1,
