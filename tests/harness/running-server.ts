@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseConfig } from "../../apps/server/src/config/load.ts";
-import { ParleyServer } from "../../apps/server/src/start/server.ts";
+import { ParleyServer } from "../../apps/server/src/server.ts";
 import { createLogger } from "../../packages/platform/src/logger.ts";
 
 export interface RunningServer {

@@ -5,7 +5,6 @@ import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/config";
 import { type ConfiguredNode, electionMsOf } from "@parley/cluster/config";
 import { reasonOf } from "@parley/platform/errors";
 import * as v from "valibot";
-import type { TlsFiles } from "../tls/reading.ts";
 import { formatAddress } from "./addresses.ts";
 import { checkNodes, checkReach } from "./checks.ts";
 import { ConfigError } from "./config-error.ts";
@@ -41,6 +40,15 @@ export interface ServerNode extends ConfiguredNode {
   readonly priority: number;
   /** Absolute. */
   readonly dbPath: string;
+}
+
+/** Absolute paths. */
+export interface TlsFiles {
+  /** The authority of the cluster; several certificates while one replaces another. */
+  readonly ca: string;
+  /** This node's certificate, followed by any intermediates. */
+  readonly cert: string;
+  readonly key: string;
 }
 
 export interface PushConfig {

@@ -8,14 +8,13 @@ import {
 } from "node:tls";
 import type { CallerCertificate } from "@parley/chat/service";
 import { type Logger, RareWarnings } from "@parley/cluster";
-import { systemClock } from "@parley/platform/clock";
 import { codeOf } from "@parley/platform/errors";
 import { listenOn } from "@parley/platform/listen";
 import { isLoopback } from "../config/addresses.ts";
-import { PEER_PREFACE } from "../peers/socket-link.ts";
-import { isOwnSocket } from "../peers/socket-owner.ts";
+import { systemClock } from "../system/clock.ts";
 import { callerCertificate } from "../tls/caller.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
+import { isOwnSocket } from "./socket-owner.ts";
 
 export interface GateOptions {
   /** Beyond this, only peers, operators and health checks are served. */
@@ -32,6 +31,8 @@ export interface GateOptions {
 const PREFACE_TIMEOUT_MS = 10_000;
 /** RFC 9113, section 3.4. */
 export const HTTP2_PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
+/** Begins a peer's plain socket. It is as long as HTTP/2's, so that no proxy waits for more. */
+export const PEER_PREFACE = Buffer.from("PARLEY PEER FRAMES 1\r\n\r\n", "latin1");
 /** The first byte of a TLS handshake (RFC 8446, 5.1). */
 const TLS_HANDSHAKE = 0x16;
 const HTTP1_START = /^(GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|TRACE|CONNECT) /;

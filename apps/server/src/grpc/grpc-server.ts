@@ -1,7 +1,7 @@
 // The gRPC server: one port for clients, operators and peers.
+import type { Socket } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { ChatService, ClusterService, RaftService } from "@parley/protocol/services";
-import type { PeerNetwork } from "../peers/transport.ts";
 import { type DuplexCall, MESSAGE_LIMITS, rawService } from "./calls.ts";
 import { widenWindows } from "./flow-control.ts";
 import { Gate, type GateOptions } from "./gate.ts";
@@ -9,8 +9,14 @@ import { Health } from "./health.ts";
 import { addReflection } from "./reflection.ts";
 import { chatImplementation, clusterImplementation, type ServiceParts } from "./services.ts";
 
+/** Takes the connections and calls of other nodes, and decides whether to admit them. */
+interface Peers {
+  onSocket(socket: Socket, gate: Gate): Promise<void>;
+  onCall(call: DuplexCall, stream: "peer" | "installCopy", gate: Gate): Promise<void>;
+}
+
 type GrpcServerParts = Omit<ServiceParts & GateOptions, "gate" | "accept"> & {
-  readonly transport: PeerNetwork;
+  readonly peers: Peers;
 };
 
 const ENGINE_OPTIONS = {
@@ -39,15 +45,15 @@ export class GrpcServer {
       // The gate has terminated TLS, so the engine speaks plain HTTP/2.
       accept: (socket, speaks) => {
         if (speaks === "http2") injector.injectConnection(socket);
-        else void parts.transport.onSocket(socket, this.#gate);
+        else void parts.peers.onSocket(socket, this.#gate);
       },
     });
     const adapterParts = { ...parts, gate: this.#gate };
     this.#engine.addService(rawService(ChatService), chatImplementation(adapterParts));
     this.#engine.addService(rawService(ClusterService), clusterImplementation(adapterParts));
     this.#engine.addService(rawService(RaftService), {
-      peer: (call: DuplexCall) => parts.transport.onCall(call, "peer", this.#gate),
-      installCopy: (call: DuplexCall) => parts.transport.onCall(call, "installCopy", this.#gate),
+      peer: (call: DuplexCall) => parts.peers.onCall(call, "peer", this.#gate),
+      installCopy: (call: DuplexCall) => parts.peers.onCall(call, "installCopy", this.#gate),
     });
     addReflection(this.#engine);
     this.health.addTo(this.#engine);

@@ -1,7 +1,7 @@
 import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
-import { systemClock } from "@parley/platform/clock";
 import { expect, test } from "vitest";
 import { LOOPBACK, Networks } from "../config/networks.ts";
+import { systemClock } from "../system/clock.ts";
 import { contextOf, type ServiceParts } from "./services.ts";
 
 test("who calls through a proxy has to pause alone, as over HTTP", () => {

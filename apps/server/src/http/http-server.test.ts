@@ -3,14 +3,16 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
+import { RareWarnings } from "@parley/cluster";
 import type { NodeServices } from "@parley/node";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { freePort } from "../../../../tests/harness/running-server.ts";
 import { LOOPBACK, Networks } from "../config/networks.ts";
+import { systemClock } from "../system/clock.ts";
 import { type HttpParts, HttpServer } from "./http-server.ts";
 import { MemberOrigins } from "./member-origins.ts";
-import { SessionSockets } from "./session-socket.ts";
+import { ROUTES, type RouteParts } from "./routes.ts";
 import type { WebApp } from "./web-app.ts";
 
 const PROBES = ["/livez", "/readyz", "/metrics"];
@@ -22,10 +24,10 @@ interface Running {
   readonly log: readonly string[];
   /** Whom sessions were opened for. */
   readonly callers: readonly string[];
-  readonly server: HttpServer;
+  readonly server: HttpServer<RouteParts>;
 }
 
-async function serve(parts: Partial<HttpParts> = {}): Promise<Running> {
+async function serve(parts: Partial<HttpParts & RouteParts> = {}): Promise<Running> {
   const callers: string[] = [];
   const openSession = (_: unknown, caller: string) => {
     callers.push(caller);
@@ -37,7 +39,7 @@ async function serve(parts: Partial<HttpParts> = {}): Promise<Running> {
   };
   const log: string[] = [];
   const tell = (_: object, message: string) => void log.push(message);
-  const server = new HttpServer({
+  const server = new HttpServer<RouteParts>(ROUTES, {
     readiness: () => ({ ready: true, detail: { revision: 7 } }),
     metrics: { contentType: "text/plain", text: async () => "parley_up 1\n" },
     origins: new MemberOrigins({
@@ -46,9 +48,10 @@ async function serve(parts: Partial<HttpParts> = {}): Promise<Running> {
       isSecure: false,
     }),
     proxies: new Networks(LOOPBACK),
-    sessions: new SessionSockets(() => ({ chat: { openSession } }) as unknown as NodeServices),
+    services: () => ({ chat: { openSession } }) as unknown as NodeServices,
+    metricsFor: undefined,
     connectionsMax: 100,
-    logger: { debug: tell, info: tell, warn: tell, error: tell },
+    warnings: new RareWarnings({ warn: tell }, systemClock),
     webApp: webApp as unknown as WebApp,
     ...parts,
   });
@@ -93,6 +96,25 @@ test.each(PROBES)("%s answers whoever looks after the node, whatever they send",
   ];
   for (const headers of all) expect(await ask(running, path, headers)).toEqual(reply(200, /./));
   expect(await ask(running, `http://alias:8401${path}?verbose`)).toEqual(reply(200, /./));
+});
+
+test("a path is matched exactly, HEAD is GET without the body, and other methods get 405", async () => {
+  const running = await serve();
+  for (const path of ["/livez/", "/livez/x", "/LIVEZ", "/nothing"]) {
+    expect(await ask(running, path)).toEqual(reply(404, /try \/livez/));
+  }
+  const origin = `http://127.0.0.1:${running.port}`;
+  const head = await fetch(`${origin}/livez`, { method: "HEAD" });
+  expect([head.status, head.headers.get("content-length"), await head.text()]).toEqual([
+    200,
+    "14",
+    "",
+  ]);
+  for (const path of ["/livez", "/session", "/", "/nothing"]) {
+    const refused = await fetch(origin + path, { method: "POST" });
+    expect([refused.status, refused.headers.get("allow")]).toEqual([405, "GET, HEAD"]);
+    expect(await refused.json()).toEqual({ error: "only GET is supported" });
+  }
 });
 
 test("the page is for whoever asks by a member's name, and others are told what to do", async () => {

@@ -1,33 +1,27 @@
-// HTTP: `/livez`, `/readyz` and `/metrics` for probes; the page and `/session` for browsers.
+// The HTTP port: it bounds connections and headers, and hands each request to its route.
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer as createHttpsServer, type Server as HttpsServer } from "node:https";
 import type { Socket } from "node:net";
-import { type Logger, RareWarnings } from "@parley/cluster";
-import { systemClock } from "@parley/platform/clock";
+import type { Duplex } from "node:stream";
+import type { RareWarnings } from "@parley/cluster";
+import { reasonOf } from "@parley/platform/errors";
 import { listenOn } from "@parley/platform/listen";
 import { callerOf, type Networks } from "../config/networks.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import type { MemberOrigins } from "./member-origins.ts";
-import { SESSION_PATH, type SessionSockets } from "./session-socket.ts";
-import type { WebApp } from "./web-app.ts";
+import { Exchange, HttpError } from "./exchange.ts";
+import { type Route, TIMEOUT_MS_DEFAULT, type WebSocketRoute } from "./route.ts";
+import { RouteTable } from "./route-table.ts";
+import { WebSockets } from "./web-sockets.ts";
 
-// Importing node:http would also load fetch and WebSocket, which slows a node's start.
+// Importing node:http would also load fetch and WebSocket, which slows a server's start.
 const { createServer } = process.getBuiltinModule("node:http");
 
 export interface HttpParts {
-  readonly readiness: () => { readonly ready: boolean; readonly detail: object };
-  readonly metrics: { readonly contentType: string; text(): Promise<string> };
-  /** Who gets metrics and readiness details. Default: everyone. */
-  readonly metricsFor?: Networks | undefined;
-  readonly origins: MemberOrigins;
   /** Trusted to say whom they call for. */
   readonly proxies: Networks;
-  readonly sessions: SessionSockets;
   /** Beyond this, only probes are answered. */
   readonly connectionsMax: number;
-  readonly logger: Logger;
-  /** Left out: it was not built, or this node serves no clients. */
-  readonly webApp?: WebApp | undefined;
+  readonly warnings: RareWarnings;
   /** Left out: plain HTTP. */
   readonly tls?: NodeTls | undefined;
 }
@@ -39,70 +33,56 @@ const HEADERS_TIMEOUT_MS = 5_000;
 const SERVER_OPTIONS = {
   maxHeaderSize: 16 * 1024,
   headersTimeout: HEADERS_TIMEOUT_MS,
-  requestTimeout: 10_000,
+  // After the headers, each route has a time of its own, which `Exchange` enforces.
+  requestTimeout: 0,
   // Longer than load balancers' 60 s, or they would sometimes reuse a closing connection.
   keepAliveTimeout: 72_000,
   connectionsCheckingInterval: 1_000,
 } as const;
 
-const NO_WEB_SOCKET =
-  "not a WebSocket request; a proxy must forward the upgrade headers (nginx: proxy_http_version 1.1; " +
-  "proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;)";
-
-function answer(response: ServerResponse, code: number, body: object): void {
-  answerText(response, code, "application/json; charset=utf-8", `${JSON.stringify(body)}\n`);
-}
-
-function answerText(response: ServerResponse, code: number, type: string, text: string): void {
-  response.writeHead(code, {
-    "content-type": type,
-    "content-length": Buffer.byteLength(text),
-    "cache-control": "no-store",
-    "x-content-type-options": "nosniff",
-  });
-  response.end(text);
-}
-
 /** Clients of a proxy send a whole URL. */
 function pathOf({ url = "/" }: IncomingMessage): string {
-  return URL.parse(url, "http://node")?.pathname ?? "/";
+  const path = URL.parse(url, "http://node")?.pathname ?? "/";
+  return path.startsWith("/") ? path : `/${path}`;
 }
 
-export class HttpServer {
-  readonly #parts: HttpParts;
+/** `Parts` are what the routes need. */
+export class HttpServer<Parts> {
+  readonly #parts: HttpParts & Parts;
+  readonly #routes: RouteTable<Parts>;
   readonly #server: Server | HttpsServer;
-  readonly #warnings: RareWarnings;
+  readonly #webSockets = new Map<WebSocketRoute<Parts>, WebSockets>();
   #connections = 0;
-  /** Came when there were `connectionsMax` already. */
+  /** These came when there were `connectionsMax` already. */
   readonly #surplus = new WeakSet<Socket>();
 
-  constructor(parts: HttpParts) {
+  constructor(routes: readonly Route<Parts>[], parts: HttpParts & Parts) {
     this.#parts = parts;
-    this.#warnings = new RareWarnings(parts.logger, systemClock);
-    const { origins, sessions, tls } = parts;
+    this.#routes = new RouteTable(routes);
+    for (const { webSocket } of routes) {
+      if (webSocket) this.#webSockets.set(webSocket, new WebSockets(webSocket.messageBytesMax));
+    }
+    const { tls } = parts;
     const options = {
       ...SERVER_OPTIONS,
       // Other upgrade requests get an ordinary answer, which can explain the refusal.
       shouldUpgradeCallback: (request: IncomingMessage) =>
-        pathOf(request) === SESSION_PATH &&
         !this.#surplus.has(request.socket) &&
-        origins.sessionProblem(request.headers) === undefined,
+        this.#webSocketRouteOf(request)?.accepts(request, parts) === true,
     };
-    const onRequest = this.#answer.bind(this);
     if (tls === undefined) {
-      this.#server = createServer(options, onRequest);
+      this.#server = createServer(options);
     } else {
       // No client certificate is requested: a browser would prompt its user.
       const secure = { ...options, handshakeTimeout: HEADERS_TIMEOUT_MS, ...tls.contextOptions };
-      const server = createHttpsServer(secure, onRequest);
+      const server = createHttpsServer(secure);
       tls.onChange((changed) => server.setSecureContext(changed));
       this.#server = server;
     }
-    this.#server.on("upgrade", (request, socket, head) =>
-      sessions.upgrade(request, socket, head, this.#callerOf(request)),
-    );
     const opened = tls === undefined ? "connection" : "secureConnection";
     this.#server.on(opened, (socket: Socket) => this.#onConnection(socket));
+    this.#server.on("request", (request, response) => void this.#onRequest(request, response));
+    this.#server.on("upgrade", (request, socket, head) => this.#onUpgrade(request, socket, head));
     this.#server.on("drop", () => this.#warnOfLimit());
     this.#server.maxConnections = parts.connectionsMax + PROBE_CONNECTIONS;
     this.#server.maxRequestsPerSocket = 1_000;
@@ -116,12 +96,12 @@ export class HttpServer {
   async listen(host: string, port: number): Promise<void> {
     await listenOn(this.#server, { host, port });
     this.#server.on("error", ({ message }) =>
-      this.#warnings.warn("accept", { error: message }, "cannot accept HTTP connections"),
+      this.#parts.warnings.warn("accept", { error: message }, "cannot accept HTTP connections"),
     );
   }
 
   close(): void {
-    this.#parts.sessions.close();
+    for (const sockets of this.#webSockets.values()) sockets.close();
     this.#server.close();
     this.#server.closeAllConnections();
   }
@@ -137,74 +117,70 @@ export class HttpServer {
     });
   }
 
+  #warnOfLimit(): void {
+    const { connectionsMax, warnings } = this.#parts;
+    const message =
+      "too many HTTP connections (limits.connections_max, or the open file limit): browsers are sent to other nodes";
+    warnings.warn("full", { connectionsMax }, message);
+  }
+
+  async #onRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const path = pathOf(request);
+    const { routes, params } = this.#routes.find(path);
+    const method = request.method === "HEAD" ? "GET" : request.method;
+    const route = routes.find((one) => one.method === method);
+    const { bodyBytesMax = 0, timeoutMs = TIMEOUT_MS_DEFAULT } = route ?? {};
+    const routed = { path, params, caller: this.#callerOf(request), bodyBytesMax, timeoutMs };
+    const exchange = new Exchange(request, response, routed);
+    if (route === undefined) return refuseMethod(exchange, routes);
+    // Idle connections must not keep people out.
+    const isBusy = this.#connections > this.#parts.connectionsMax / 2;
+    if (isBusy) response.setHeader("connection", "close");
+    if (this.#surplus.has(request.socket) && !route.isProbe) {
+      response.setHeader("retry-after", "5");
+      return exchange.json(503, { error: "this node is full; try again soon or use another node" });
+    }
+    try {
+      await route.answer(exchange, this.#parts);
+    } catch (cause) {
+      this.#onFailure(exchange, route, cause);
+    }
+  }
+
+  #onFailure(exchange: Exchange, { method, path }: Route<Parts>, cause: unknown): void {
+    if (exchange.isOver) return;
+    if (!(cause instanceof HttpError)) {
+      // The route's path is logged instead of the request's, which may hold a secret.
+      this.#parts.warnings.warn(path, { error: reasonOf(cause) }, `${method} ${path} failed`);
+    }
+    if (exchange.response.headersSent) exchange.response.destroy();
+    else if (cause instanceof HttpError) exchange.json(cause.status, { error: cause.message });
+    else exchange.json(500, { error: "internal error; see the server's log" });
+  }
+
+  #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const route = this.#webSocketRouteOf(request);
+    if (route === undefined) return void socket.destroy();
+    const caller = this.#callerOf(request);
+    this.#webSockets
+      .get(route)
+      ?.upgrade(request, socket, head, (opened) => route.serve(opened, caller, this.#parts));
+  }
+
+  #webSocketRouteOf(request: IncomingMessage): WebSocketRoute<Parts> | undefined {
+    return this.#routes.find(pathOf(request)).routes.find((one) => one.webSocket)?.webSocket;
+  }
+
   #callerOf({ socket, headers }: IncomingMessage): string {
     const forwardedFor = String(headers["x-forwarded-for"] ?? "");
     return callerOf(socket.remoteAddress ?? "", forwardedFor, this.#parts.proxies);
   }
+}
 
-  #warnOfLimit(): void {
-    const { connectionsMax } = this.#parts;
-    const message =
-      "too many HTTP connections (limits.connections_max, or the open file limit): browsers are sent to other nodes";
-    this.#warnings.warn("full", { connectionsMax }, message);
-  }
-
-  #answer(request: IncomingMessage, response: ServerResponse): void {
-    // Nothing here takes a body; what comes is thrown away, and a long one ends the connection.
-    request.resume();
-    if (request.method !== "GET" && request.method !== "HEAD") {
-      response.setHeader("allow", "GET, HEAD");
-      response.setHeader("connection", "close");
-      answer(response, 405, { error: "only GET is supported" });
-      return;
-    }
-    // Idle connections must not keep people out.
-    const isBusy = this.#connections > this.#parts.connectionsMax / 2;
-    if (isBusy) response.setHeader("connection", "close");
-    const path = pathOf(request);
-    const { readiness, metricsFor } = this.#parts;
-    const seesDetails = () => metricsFor?.has(this.#callerOf(request)) !== false;
-    // Probes are answered under any host name, and even when the node is full.
-    if (path === "/livez") answer(response, 200, { live: true });
-    else if (path === "/readyz") {
-      const { ready, detail } = readiness();
-      answer(response, ready ? 200 : 503, seesDetails() ? { ready, ...detail } : { ready });
-    } else if (path === "/metrics") {
-      if (seesDetails()) void this.#answerMetrics(response);
-      else answer(response, 403, { error: "your address is not in http.metrics_for" });
-    } else if (this.#surplus.has(request.socket)) {
-      response.setHeader("retry-after", "5");
-      answer(response, 503, { error: "this node is full; try again soon or use another node" });
-    } else this.#answerBrowser(request, response, path);
-  }
-
-  async #answerMetrics(response: ServerResponse): Promise<void> {
-    const { metrics } = this.#parts;
-    try {
-      answerText(response, 200, metrics.contentType, await metrics.text());
-    } catch (cause) {
-      answer(response, 500, { error: String(cause) });
-    }
-  }
-
-  #answerBrowser(request: IncomingMessage, response: ServerResponse, path: string): void {
-    const { origins, webApp } = this.#parts;
-    if (path === SESSION_PATH) {
-      const error = origins.sessionProblem(request.headers) ?? NO_WEB_SOCKET;
-      // Browsers tell neither people nor pages why a WebSocket was refused.
-      this.#warnings.warn("session", {}, `refused a session: ${error}`);
-      response.setHeader("upgrade", "websocket");
-      answer(response, error === NO_WEB_SOCKET ? 426 : 403, { error });
-    } else if (webApp?.has(path) === true) {
-      const error = origins.hostProblem(request.headers.host);
-      if (error === undefined) webApp.answer(request, response, path, origins.connectSources());
-      else answer(response, 421, { error });
-    } else if (webApp === undefined && path === "/") {
-      const error = "the web app isn't built on this machine: run `npm start` to build it";
-      answer(response, 404, { error });
-    } else {
-      const error = "not found; try /livez, /readyz, /metrics or the WebSocket /session";
-      answer(response, 404, { error });
-    }
-  }
+function refuseMethod(exchange: Exchange, routes: readonly Route<never>[]): void {
+  const methods = routes.map(({ method }) => method);
+  exchange.response.setHeader("allow", methods.join(", ").replace("GET", "GET, HEAD"));
+  // Closing spares us whatever body follows.
+  exchange.response.setHeader("connection", "close");
+  exchange.json(405, { error: `only ${methods.join(" or ")} is supported` });
 }

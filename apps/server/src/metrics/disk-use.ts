@@ -2,7 +2,7 @@
 import { readdir, stat, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
-/** Of a file beside `db_path`, by what comes after its name. */
+/** The `file` label of a node's file. `suffix` is the part of its name that follows `db_path`. */
 function kindOf(suffix: string) {
   if (suffix === "" || suffix.startsWith("-log-")) return "raft";
   if (suffix === "-wal") return "raft_wal";

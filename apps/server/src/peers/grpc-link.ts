@@ -11,11 +11,11 @@ import { closeClient, DIRECT_CHANNEL } from "@parley/client/grpc";
 import type { LinkEnd, OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
 import { RaftService } from "@parley/protocol/services";
 import { asBuffer, MESSAGE_LIMITS, StreamOutbox } from "../grpc/calls.ts";
+import { isOwnSocket } from "../grpc/socket-owner.ts";
 import { expectNode, inspectNode } from "../tls/inspect.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import { probe } from "./probe.ts";
 import type { DialledPeer, PeerProblems } from "./problems.ts";
-import { isOwnSocket } from "./socket-owner.ts";
 
 /** Sends beyond this backlog are refused (P11). */
 export const LINK_BACKLOG_BYTES_MAX = 8 * 1024 * 1024;

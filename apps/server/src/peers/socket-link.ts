@@ -5,14 +5,13 @@ import { connect as connectTls } from "node:tls";
 import type { OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
 import { FrameReader, framed, LIMITS } from "@parley/protocol";
 import { type HostPort, parseAddress } from "../config/addresses.ts";
+import { PEER_PREFACE } from "../grpc/gate.ts";
+import { isOwnSocket } from "../grpc/socket-owner.ts";
 import { expectNode } from "../tls/inspect.ts";
 import { type DialTarget, GrpcLink, LINK_BACKLOG_BYTES_MAX, PEER_NAME } from "./grpc-link.ts";
 import { isRefusal } from "./probe.ts";
-import { isOwnSocket } from "./socket-owner.ts";
 
-/** As long as HTTP/2's preface, so that no proxy waits for more. */
-export const PEER_PREFACE = Buffer.from("PARLEY PEER FRAMES 1\r\n\r\n", "latin1");
-/** The answer to it: a byte that no answer in HTTP or TLS begins with. */
+/** The answer to the preface: a byte that no answer in HTTP or TLS begins with. */
 export const PEER_ACCEPTED = Buffer.from("P", "latin1");
 /** Both ends send an empty frame at this interval, and give up after a few silent ones. */
 export const KEEPALIVE_MS = 2_500;

@@ -7,12 +7,12 @@ import { channelSecurity } from "@parley/client/grpc";
 import type { IncomingLink, LinkEnd, Logger, OutgoingLink } from "@parley/cluster";
 import { writePair } from "@parley/command/operator/certs/folder";
 import type { Issued } from "@parley/command/operator/certs/issue";
-import { systemClock } from "@parley/platform/clock";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../../../../tests/harness/running-server.ts";
 import { EXPIRED, TestAuthority } from "../../../../tests/harness/test-authority.ts";
 import { Networks } from "../config/networks.ts";
 import { GrpcServer } from "../grpc/grpc-server.ts";
+import { systemClock } from "../system/clock.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import { PeerNetwork } from "./transport.ts";
 
@@ -66,7 +66,7 @@ class Peer {
     const clock = systemClock;
     const services = () => undefined;
     const limits = { connectionsMax: 64, proxies: new Networks([]) };
-    const server = new GrpcServer({ services, transport, clock, logger, ...limits, tls });
+    const server = new GrpcServer({ services, peers: transport, clock, logger, ...limits, tls });
     cleanUp.push(() => server.close());
     peer.address = `127.0.0.1:${await server.listen("127.0.0.1", 0)}`;
     return peer;

@@ -2,15 +2,16 @@ import { spawn } from "node:child_process";
 import { connect, createServer, type Server as TcpServer } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { IncomingLink, LinkEnd, OutgoingLink } from "@parley/cluster";
-import { systemClock } from "@parley/platform/clock";
 import { RaftService } from "@parley/protocol/services";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
 import { Networks } from "../config/networks.ts";
 import { type DuplexCall, rawService } from "../grpc/calls.ts";
+import { PEER_PREFACE } from "../grpc/gate.ts";
 import { GrpcServer } from "../grpc/grpc-server.ts";
+import { systemClock } from "../system/clock.ts";
 import { LINK_BACKLOG_BYTES_MAX } from "./grpc-link.ts";
-import { KEEPALIVE_MS, PEER_ACCEPTED, PEER_PREFACE, SILENT_TURNS_MAX } from "./socket-link.ts";
+import { KEEPALIVE_MS, PEER_ACCEPTED, SILENT_TURNS_MAX } from "./socket-link.ts";
 import { PeerNetwork } from "./transport.ts";
 
 /** A peer that takes links, keeps what it gets, and can be killed with all its connections. */
@@ -37,7 +38,7 @@ class Peer {
       this.transport.onCall = async () => {};
       const server = new GrpcServer({
         services: () => undefined,
-        transport: this.transport,
+        peers: this.transport,
         clock: systemClock,
         logger: { debug() {}, info() {}, warn() {}, error() {} },
         connectionsMax: 64,

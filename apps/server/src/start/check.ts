@@ -9,13 +9,18 @@ import { StorageError } from "@parley/store";
 import { remainsAt } from "../backup/unfinished-restore.ts";
 import { browserProblem } from "../config/browsers.ts";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
+import {
+  isThisMachine,
+  ListenError,
+  listedPeers,
+  listenAddress,
+} from "../listening/listen-address.ts";
+import { firstMissing, warnOfRisks } from "../log/warnings.ts";
+import { expectedExitCode } from "../process/shutdown.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import type { CheckFlags } from "./flags.ts";
 import { configOf, selfIn } from "./flags.ts";
-import { isThisMachine, ListenError, listedPeers, listenAddress } from "./listen-address.ts";
 import { OPERATOR_TOKEN_FILE, readSecret, setupTokenPath } from "./secrets.ts";
-import { expectedExitCode } from "./shutdown.ts";
-import { firstMissing, warnOfRisks } from "./warnings.ts";
 
 export interface Findings {
   /** The nodes whose certificates, data folder and address were looked at. */

@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sha256 } from "@parley/platform/random";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { sha256 } from "../system/random.ts";
 import {
   forgetSetupToken,
   operatorToken,

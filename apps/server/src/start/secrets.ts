@@ -5,10 +5,10 @@ import { linkSync, lstatSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { dirname, join } from "node:path";
 import { attempt, codeOf, reasonOf } from "@parley/platform/errors";
 import { replaceFile } from "@parley/platform/files";
-import { sha256 } from "@parley/platform/random";
 import { syncDirectoryOf } from "@parley/store/files";
 import { formatAddress, type HostPort, isLoopback, parseAddress } from "../config/addresses.ts";
 import type { ServerNode } from "../config/load.ts";
+import { sha256 } from "../system/random.ts";
 
 export const OPERATOR_TOKEN_FILE = "operator.token";
 const SECRET_MODE = 0o600;

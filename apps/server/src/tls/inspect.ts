@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { type ConnectionOptions, connect, type PeerCertificate } from "node:tls";
 import { codeOf } from "@parley/platform/errors";
 import { parseAddress } from "../config/addresses.ts";
-import type { DialledPeer } from "../peers/problems.ts";
 import { verdictText } from "./caller.ts";
 import { certifiedNameOf, describeName } from "./certified-name.ts";
 import type { NodeTls } from "./node-tls.ts";
@@ -59,7 +58,11 @@ export async function handshake(
 }
 
 /** Why TLS keeps this node from a peer; undefined if TLS is not the cause. */
-export async function inspectNode(peer: DialledPeer, tls: NodeTls | undefined, timeoutMs: number) {
+export async function inspectNode(
+  peer: { readonly address: string; readonly nodeId: number },
+  tls: NodeTls | undefined,
+  timeoutMs: number,
+) {
   const options = tls && { secureContext: tls.dialContext, checkServerIdentity: () => undefined };
   const outcome = await handshake(peer.address, options ?? {}, timeoutMs);
   if (outcome === "unreachable") return undefined;

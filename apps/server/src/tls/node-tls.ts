@@ -4,6 +4,7 @@ import { stat } from "node:fs/promises";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import type { Logger } from "@parley/cluster";
 import { reasonOf } from "@parley/platform/errors";
+import type { TlsFiles } from "../config/load.ts";
 import { day } from "./chain.ts";
 import {
   CertificateError,
@@ -11,7 +12,6 @@ import {
   type ExpectedOwner,
   lapseOf,
   readTlsMaterial,
-  type TlsFiles,
   type TlsMaterial,
 } from "./reading.ts";
 

@@ -6,8 +6,9 @@ import type { Logger } from "@parley/cluster";
 import { writePair } from "@parley/command/operator/certs/folder";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { EXPIRED, NOT_YET, TestAuthority } from "../../../../tests/harness/test-authority.ts";
+import type { TlsFiles } from "../config/load.ts";
 import { NodeTls } from "./node-tls.ts";
-import { readTlsMaterial, type TlsFiles } from "./reading.ts";
+import { readTlsMaterial } from "./reading.ts";
 
 const OWNER = { nodeId: 3, host: "127.0.0.1" };
 const DAY_MS = 24 * 60 * 60_000;

@@ -3,6 +3,7 @@ import { createPrivateKey, type X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { attempt, reasonOf } from "@parley/platform/errors";
+import type { TlsFiles } from "../config/load.ts";
 import { type CertifiedName, certifiedNameOf, describeName } from "./certified-name.ts";
 import { inOneLine, isEarly, issuersOf, parseCertificates, untimely } from "./chain.ts";
 
@@ -14,15 +15,6 @@ export class CertificateError extends Error {
 /** A certificate is not valid yet. That passes by itself, at the latest once the clock is set. */
 export class ClockError extends CertificateError {
   override readonly name = "ClockError";
-}
-
-/** Absolute paths. */
-export interface TlsFiles {
-  /** The authority of the cluster; several certificates while one replaces another. */
-  readonly ca: string;
-  /** This node's certificate, followed by any intermediates. */
-  readonly cert: string;
-  readonly key: string;
 }
 
 /** One certificate of a node's chain. */

@@ -1,6 +1,6 @@
 // The settings that should be the same on all servers, in words. The cluster adds its own.
-import type { ClusterConfig, ServerNode } from "../config/load.ts";
-import type { BackupConfig } from "../config/schema.ts";
+import type { ClusterConfig, ServerNode } from "./load.ts";
+import type { BackupConfig } from "./schema.ts";
 
 /** A folder's path may differ from one machine to the next. */
 function backupText({ to, every, keep, encrypt_to: keys }: BackupConfig): string {

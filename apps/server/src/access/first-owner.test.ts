@@ -11,8 +11,8 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { runCommand } from "../../../../tests/harness/command-line.ts";
 import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
 import { type ClusterConfig, parseConfig } from "../config/load.ts";
+import { ParleyServer } from "../server.ts";
 import { setupTokenFor } from "./first-owner.ts";
-import { ParleyServer } from "./server.ts";
 
 let folder = "";
 const ends: (() => Promise<void>)[] = [];

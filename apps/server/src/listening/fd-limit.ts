@@ -1,5 +1,6 @@
 // How many connections this process can really hold.
 import { readFileSync } from "node:fs";
+import type { Logger } from "@parley/cluster";
 import { attempt } from "@parley/platform/errors";
 
 /** Descriptors kept for SQLite files, logs, probes and the runtime itself. */
@@ -16,4 +17,12 @@ export function connectionsWithinLimit(wanted: number, openFiles = openFilesMax(
   if (openFiles === undefined) return wanted;
   const room = Math.floor((openFiles - RESERVED_DESCRIPTORS) / 2);
   return Math.min(wanted, Math.max(16, room));
+}
+
+/** The same, and tells the log if that is fewer than `wanted`. */
+export function connectionsPerPort(wanted: number, logger: Logger): number {
+  const connectionsMax = connectionsWithinLimit(wanted);
+  const message = `the open file limit allows ${connectionsMax} connections on each port`;
+  if (connectionsMax < wanted) logger.info({ connectionsMax }, message);
+  return connectionsMax;
 }

@@ -8,8 +8,8 @@ import { grpcTransport } from "@parley/client/grpc";
 import { createLogger } from "@parley/platform/logger";
 import { RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
-import { parseConfig } from "../config/load.ts";
+import { eventually, freePort } from "../../../tests/harness/running-server.ts";
+import { parseConfig } from "./config/load.ts";
 import { ParleyServer } from "./server.ts";
 
 const MESSAGES = 200;

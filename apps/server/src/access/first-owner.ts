@@ -1,12 +1,11 @@
 // The first account owns the instance. If other machines can reach it, that account needs a token
 // which the founding node prints (P10). Its hash is in the bootstrap record, so all nodes agree.
 
-import { founderOf } from "@parley/cluster";
+import { founderOf, type Logger } from "@parley/cluster";
 import type { ChatNode } from "@parley/node";
 import { isLoopback } from "../config/addresses.ts";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
-import { forgetSetupToken, type SetupToken, setupToken } from "./secrets.ts";
-import type { ServerOptions } from "./server.ts";
+import { forgetSetupToken, type SetupToken, setupToken } from "../start/secrets.ts";
 
 /** Whether its public URL names a proxy that other machines can reach. */
 export function isProxied({ httpAddress }: ServerNode): boolean {
@@ -30,8 +29,9 @@ export function setupTokenFor(config: ClusterConfig, self: ServerNode): SetupTok
 export function announceSetup(
   node: ChatNode,
   own: SetupToken | undefined,
-  { config: { nodes }, self: { dbPath }, logger }: ServerOptions,
+  { config, self, logger }: { config: ClusterConfig; self: ServerNode; logger: Logger },
 ): void {
+  const [{ nodes }, { dbPath }] = [config, self];
   const say = (message: string) => logger.info({ event: "setup" }, message);
   const awaited = node.awaitedSetupHash;
   if (awaited === undefined) {
@@ -64,6 +64,6 @@ export function announceSetup(
     isTold = true;
   };
   look();
-  // A copy of the chat file may bring the owner without an entry: then the next batch shows it.
+  // A snapshot may bring the owner without an entry: then the next batch shows it.
   replica?.onApplied({ onEntry: () => {}, onBatchEnd: look, onJump: () => {} });
 }

@@ -4,12 +4,11 @@ import { reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { onStopSignals } from "@parley/platform/hang-up";
 import type { ProcessLogger } from "@parley/platform/logger";
-import { stackInSources } from "@parley/platform/stack";
 import { StorageError } from "@parley/store";
+import { ListenError } from "../listening/listen-address.ts";
+import { SecretError } from "../start/secrets.ts";
 import { CertificateError, ClockError } from "../tls/reading.ts";
-import { ListenError } from "./listen-address.ts";
-import { SecretError } from "./secrets.ts";
-import type { ParleyServer } from "./server.ts";
+import { stackInSources } from "./stack.ts";
 
 /** How long a stop may take to hand over and drain. */
 const STOP_GRACE_MS = 3_000;
@@ -39,7 +38,9 @@ function exitWith(logger: ProcessLogger, error: unknown): never {
   process.exit(code ?? ExitCode.failure);
 }
 
-type Stoppable = Pick<ParleyServer, "stop">;
+interface Stoppable {
+  stop(graceMs: number): Promise<void>;
+}
 
 export function watchProcess(logger: ProcessLogger) {
   let isStopping = false;

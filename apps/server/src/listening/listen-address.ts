@@ -2,12 +2,10 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { attempt, codeOf, reasonOf } from "@parley/platform/errors";
-import { type HostPort, isLoopback, parseAddress } from "../config/addresses.ts";
+import { attempt } from "@parley/platform/errors";
+import { isLoopback, parseAddress } from "../config/addresses.ts";
 import type { ClusterConfig } from "../config/load.ts";
 import { LOOPBACK, Networks } from "../config/networks.ts";
-import type { GrpcServer } from "../grpc/grpc-server.ts";
-import type { HttpServer } from "../http/http-server.ts";
 
 type Lookup = (name: string) => Promise<readonly { readonly address: string }[]>;
 
@@ -70,15 +68,4 @@ export async function addressFromHere(host: string): Promise<string> {
 /** The address is taken or is not this machine's. */
 export class ListenError extends Error {
   override readonly name = "ListenError";
-}
-
-export async function listenFor(what: string, server: GrpcServer | HttpServer, at: HostPort) {
-  await server.listen(at.host, at.port).catch((cause: unknown) => {
-    const place = `${at.host}:${at.port}`;
-    const advice =
-      codeOf(cause) === "EADDRINUSE"
-        ? "stop the program using it, or choose another port"
-        : "check this node's host and ports";
-    throw new ListenError(`cannot listen for ${what} on ${place} (${reasonOf(cause)}); ${advice}`);
-  });
 }

@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
-import type { ServerFlags } from "./flags.ts";
+import type { ServerFlags } from "../start/flags.ts";
 
 const LOOK_MS = 500;
 

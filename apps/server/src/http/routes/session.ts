@@ -1,0 +1,80 @@
+// Sessions for browsers: the gRPC stream's frames, one in each binary WebSocket message.
+import type { FrameSink } from "@parley/chat/service";
+import type { RareWarnings } from "@parley/cluster";
+import type { NodeServices } from "@parley/node";
+import { LIMITS } from "@parley/protocol";
+import type { WebSocket } from "ws";
+import type { MemberOrigins } from "../member-origins.ts";
+import type { Route } from "../route.ts";
+
+interface SessionParts {
+  /** Undefined until the node belongs to a cluster. */
+  readonly services: () => NodeServices | undefined;
+  readonly origins: MemberOrigins;
+  readonly warnings: RareWarnings;
+}
+
+/** How long a socket that the node closed may take to deliver what was queued. */
+const END_GRACE_MS = 5_000;
+/** Close codes of RFC 6455, 7.4.1, and of its registry. */
+const UNACCEPTABLE_TYPE = 1003;
+const TRY_AGAIN_LATER = 1013;
+
+const NO_WEB_SOCKET =
+  "not a WebSocket request; a proxy must forward the upgrade headers (nginx: proxy_http_version 1.1; " +
+  "proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;)";
+
+export const session: Route<SessionParts> = {
+  method: "GET",
+  path: "/session",
+  summary:
+    "A WebSocket that carries a session, with one frame in each binary message. " +
+    "A `Host` or an `Origin` that is no member's gets 403, and a request without the upgrade 426.",
+  webSocket: {
+    messageBytesMax: LIMITS.clientFrameBytesMax,
+    accepts: ({ headers }, { origins }) => origins.sessionProblem(headers) === undefined,
+    serve,
+  },
+  answer(exchange, { origins, warnings }) {
+    const error = origins.sessionProblem(exchange.request.headers) ?? NO_WEB_SOCKET;
+    // Browsers tell neither people nor pages why a WebSocket was refused.
+    warnings.warn("session", {}, `refused a session: ${error}`);
+    exchange.response.setHeader("upgrade", "websocket");
+    exchange.json(error === NO_WEB_SOCKET ? 426 : 403, { error });
+  },
+};
+
+function serve(socket: WebSocket, caller: string, { services }: SessionParts): void {
+  const opened = services()?.chat.openSession(new SocketSink(socket), caller);
+  if (opened === undefined) {
+    socket.close(TRY_AGAIN_LATER, "this node has not joined its cluster yet");
+    return;
+  }
+  socket.on("message", (data: Buffer, isBinary: boolean) => {
+    if (isBinary) opened.onFrame(data);
+    else socket.close(UNACCEPTABLE_TYPE, "frames must be binary");
+  });
+  socket.once("close", () => opened.onEnd());
+}
+
+class SocketSink implements FrameSink {
+  readonly #socket: WebSocket;
+
+  constructor(socket: WebSocket) {
+    this.#socket = socket;
+  }
+
+  send(bytes: Uint8Array): void {
+    if (this.#socket.readyState === this.#socket.OPEN) this.#socket.send(bytes);
+  }
+
+  backlogBytes(): number {
+    return this.#socket.bufferedAmount;
+  }
+
+  end(): void {
+    const timer = setTimeout(() => this.#socket.terminate(), END_GRACE_MS);
+    this.#socket.once("close", () => clearTimeout(timer));
+    this.#socket.close();
+  }
+}

@@ -1,0 +1,231 @@
+// A server: one node with its real clock, disks and ports. This file says what it is made of, and
+// in which order it starts and stops.
+import { type PeerTransport, RareWarnings } from "@parley/cluster";
+import { ChatNode } from "@parley/node";
+import type { ProcessLogger } from "@parley/platform/logger";
+import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley/store";
+import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts";
+import type { BackupSchedule } from "./backup/schedule.ts";
+import { refuseUnfinishedRestore } from "./backup/unfinished-restore.ts";
+import { formatAddress } from "./config/addresses.ts";
+import type { ClusterConfig, ServerNode } from "./config/load.ts";
+import { sharedSettings } from "./config/shared-settings.ts";
+import { GrpcServer } from "./grpc/grpc-server.ts";
+import { HttpServer } from "./http/http-server.ts";
+import { MemberOrigins } from "./http/member-origins.ts";
+import { ROUTES, type RouteParts } from "./http/routes.ts";
+import { WebApp } from "./http/web-app.ts";
+import { connectionsPerPort } from "./listening/fd-limit.ts";
+import { Listeners } from "./listening/listeners.ts";
+import { warnOfRisks } from "./log/warnings.ts";
+import { Metrics } from "./metrics/metrics.ts";
+import { PeerNetwork } from "./peers/transport.ts";
+import { WebPush } from "./push/push.ts";
+import { Readiness } from "./readiness.ts";
+import { logRoleChanges } from "./start/role-log.ts";
+import { operatorTokenHash, type SetupToken } from "./start/secrets.ts";
+import { systemClock } from "./system/clock.ts";
+import { createPasswordHasher } from "./system/password.ts";
+import { sha256, systemRandom } from "./system/random.ts";
+import { NodeTls } from "./tls/node-tls.ts";
+
+export interface ServerOptions {
+  readonly config: ClusterConfig;
+  readonly self: ServerNode;
+  readonly logger: ProcessLogger;
+  /** The node cannot go on; called at most once. The process must end. */
+  readonly onFatal: (error: unknown) => void;
+  /** The node has stopped serving, and has closed its files. Its ports stay open. */
+  readonly onDiverged?: () => void;
+  /** Wraps the links to peers. */
+  readonly around?: ((own: PeerTransport) => PeerTransport) | undefined;
+  /** See NodeConfig. */
+  readonly isFirstStart?: boolean | undefined;
+}
+
+export class ParleyServer {
+  readonly #options: ServerOptions;
+  readonly #tls: NodeTls | undefined;
+  readonly #setupToken: SetupToken | undefined;
+  readonly #metrics: Metrics;
+  readonly #grpc: GrpcServer;
+  readonly #http: HttpServer<RouteParts>;
+  readonly #listeners: Listeners;
+  readonly #node: ChatNode;
+  readonly #readiness: Readiness;
+  #backups: BackupSchedule | undefined;
+  #push: WebPush | undefined;
+
+  /** Opens no port and no database yet. Throws for unusable certificates or an unusable folder. */
+  constructor(options: ServerOptions) {
+    const { config, self, logger } = options;
+    this.#options = options;
+    const owner = { nodeId: self.id, host: self.host };
+    const tls = config.tls && new NodeTls(config.tls.filesOf(self.id), owner, logger);
+    this.#tls = tls;
+    preparePlace(self.dbPath);
+    refuseUnfinishedRestore(self.dbPath);
+    this.#setupToken = setupTokenFor(config, self);
+    this.#metrics = this.#createMetrics();
+
+    const peers = new PeerNetwork(config.insecure ? undefined : { tls, logger });
+    const forBothPorts = {
+      tls,
+      proxies: config.proxies,
+      connectionsMax: connectionsPerPort(config.connectionsMax, logger),
+      services: () => this.#readiness.services,
+    };
+    this.#grpc = new GrpcServer({
+      ...forBothPorts,
+      whyAway: () => this.#readiness.whyAway,
+      peers,
+      clock: systemClock,
+      logger,
+    });
+    this.#http = new HttpServer<RouteParts>(ROUTES, {
+      ...forBothPorts,
+      readiness: () => this.#readiness.report(this.#grpc.connectionCount),
+      metrics: this.#metrics,
+      metricsFor: config.metricsFor,
+      origins: this.#createOrigins(),
+      webApp: self.isWitness ? undefined : WebApp.load(),
+      warnings: new RareWarnings(logger, systemClock),
+    });
+    this.#listeners = new Listeners({ config, self, logger, grpc: this.#grpc, http: this.#http });
+
+    this.#node = this.#createNode(options.around?.(peers) ?? peers);
+    this.#readiness = new Readiness({ self, node: this.#node, tls });
+  }
+
+  /** Resolves when the node belongs to its cluster and serves. */
+  async start(): Promise<void> {
+    const { config, self, logger, onFatal } = this.#options;
+    // The port comes first, so a second process stops here before it opens the files. A joining
+    // server learns its port later, and relies on the file lock.
+    await this.#listeners.listenAsConfigured();
+    warnOfRisks(config, self, logger);
+    this.#tls?.watch();
+    // Loaded first, so that the libraries don't hold up a running node.
+    const backups = config.backup && (await import("./backup/schedule.ts"));
+    await this.#node.start();
+    if (this.#readiness.phase === "stopping") return;
+    this.#readiness.phase = "serving";
+    const { replica } = this.#node;
+    if (replica !== undefined) {
+      logRoleChanges(replica, self.id, logger);
+      replica.onViewChanged(() => this.#updateHealth());
+      this.#updateHealth();
+      this.#listeners.openUpForPeers(replica, onFatal);
+    }
+    const source = this.#node.backupSource;
+    if (backups && config.backup && source) {
+      this.#backups = new backups.BackupSchedule(config.backup, source, logger, self);
+    }
+    this.#push?.start(this.#node);
+    announceSetup(this.#node, this.#setupToken, this.#options);
+    logger.info({ event: "serving", witness: self.isWitness }, "serving");
+  }
+
+  /** Hands leadership over, drains, flushes and closes, in at most a little more than `graceMs`. */
+  async stop(graceMs: number): Promise<void> {
+    if (this.#readiness.phase === "stopping") return;
+    this.#readiness.phase = "stopping";
+    this.#updateHealth();
+    this.#listeners.stopOpeningUp();
+    this.#push?.stop();
+    this.#options.logger.info({ event: "stopping" }, "stopping");
+    try {
+      await Promise.all([this.#backups?.stop(graceMs), this.#node.stop({ graceMs })]);
+    } finally {
+      this.#listeners.close();
+      this.#tls?.close();
+    }
+  }
+
+  #onDiverged(): void {
+    this.#updateHealth();
+    this.#push?.stop();
+    void this.#backups?.stop(0);
+    this.#backups = undefined;
+    this.#options.onDiverged?.();
+  }
+
+  #updateHealth(): void {
+    this.#grpc.health.set(this.#readiness.waitingFor === undefined, !this.#options.self.isWitness);
+  }
+
+  #createNode(transport: PeerTransport): ChatNode {
+    const { config, self, logger, isFirstStart, onFatal } = this.#options;
+    const logStore = logStoreAt(self.dbPath, this.#metrics.onSync);
+    const store = self.isWitness
+      ? new WitnessStore(logStore)
+      : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore });
+    if (config.push && !self.isWitness) {
+      this.#push = new WebPush({ config: config.push, nodeId: self.id, store, logger });
+    }
+    const isOpen = () => this.#listeners.reachesBeyondLoopback || isProxied(self);
+    return new ChatNode(
+      {
+        nodeId: self.id,
+        nodes: config.nodes,
+        join: config.join,
+        isFirstStart,
+        isWitness: self.isWitness,
+        priority: self.priority,
+        tuning: config.tuning,
+        settings: sharedSettings(config, self),
+        takesSettings: config.join.length > 0 && !config.hasClusterSettings,
+        // The node reads these two when it begins to serve: by then it knows where it listens.
+        get statusRequiresLogin() {
+          return isOpen();
+        },
+        get inviteOnlyByDefault() {
+          return isOpen();
+        },
+        setupTokenHash: this.#setupToken?.hash,
+        operatorTokenHash: operatorTokenHash(self.dbPath),
+      },
+      {
+        clock: systemClock,
+        random: systemRandom,
+        logStore,
+        chatStore: store,
+        push: this.#push,
+        transport,
+        hasher: createPasswordHasher(),
+        sha256,
+        logger,
+        listen: (address) => this.#listeners.listenWhereTold(address),
+        onDiverged: () => this.#onDiverged(),
+        onFatal,
+      },
+    );
+  }
+
+  #createMetrics(): Metrics {
+    return new Metrics({
+      dbPath: this.#options.self.dbPath,
+      node: () => this.#node.metrics(),
+      condition: () => this.#node.condition,
+      isReady: () => this.#readiness.waitingFor === undefined,
+      connections: () => this.#grpc.connectionCount,
+      httpConnections: () => this.#http.connectionCount,
+      backups: () => this.#backups,
+      pushes: () => this.#push?.counts,
+      certificateExpiresAtMs: () => this.#tls?.material.expiresAtMs,
+    });
+  }
+
+  #createOrigins(): MemberOrigins {
+    const { self } = this.#options;
+    const ownAddress = self.httpPort === 0 ? "" : formatAddress({ ...self, port: self.httpPort });
+    return new MemberOrigins({
+      httpAddresses: () => {
+        const members = this.#node.replica?.view().nodes ?? [];
+        return [self, ...members].map((node) => node.httpAddress).filter((one) => one !== "");
+      },
+      ownAddress: () => ownAddress,
+      isSecure: this.#tls !== undefined,
+    });
+  }
+}
