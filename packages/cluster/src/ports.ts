@@ -151,8 +151,6 @@ export interface LogStore {
   note(notes: () => Uint8Array, isUrgent: boolean): void;
   /** Stores why this disk may never take part again (P9). */
   condemn(verdict: Uint8Array): Promise<void>;
-  /** The log's format may change with the state's version, from the next start on. */
-  noteStateVersion(version: number): Promise<void>;
   /** Bytes that the log takes on disk, without what it has freed for reuse. */
   sizeBytes(): Promise<number>;
   freeBytes(): Promise<number>;

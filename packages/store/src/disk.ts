@@ -1,4 +1,4 @@
-/** The file operations that the log in segments needs. The simulator has a disk of its own. */
+/** The file operations that the log needs. The simulator has a disk of its own. */
 import {
   closeSync,
   constants as flags,

@@ -1,8 +1,8 @@
 /** Whether a `db_path` can be used, with errors that an operator understands. */
-import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs";
+import { accessSync, constants, statfsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { StorageError } from "./errors.ts";
-import { highWaterPath, makeFolder, mirrorPath, segmentNumbers, suffixesOf } from "./files.ts";
+import { makeFolder, suffixesOf } from "./files.ts";
 
 const USABLE = constants.R_OK | constants.W_OK;
 
@@ -36,7 +36,7 @@ export function mustBeEmpty(dbPath: string): void {
   throw StorageError.at("invalid", dbPath, what);
 }
 
-function unusable(dbPath: string, why: string): StorageError {
+export function unusable(dbPath: string, why: string): StorageError {
   return new StorageError("io", dbPath, `${dbPath} can't be used: ${why}.`);
 }
 
@@ -55,15 +55,6 @@ function reasonOf(cause: unknown): string | undefined {
     default:
       return undefined;
   }
-}
-
-/** An unreadable file without a high-water record, a mirror or a segment is no raft file. */
-export function foreignFile(cause: unknown, dbPath: string): StorageError | undefined {
-  const isOwn =
-    [highWaterPath(dbPath), mirrorPath(dbPath)].some(existsSync) ||
-    segmentNumbers(dbPath).length > 0;
-  if (isOwn || !(cause instanceof StorageError) || cause.kind !== "corrupt") return undefined;
-  return unusable(dbPath, "Parley didn't write the file there. Choose another db_path");
 }
 
 /** By `statfs` type. SQLite's WAL needs shared memory, which these can't give. */

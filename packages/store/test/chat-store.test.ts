@@ -1,4 +1,4 @@
-import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { chatStoreContract } from "./contract/chat-store-contract.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
 import { MemoryChatDisk, MemoryChatStore } from "./support/memory.ts";
@@ -15,7 +15,7 @@ chatStoreContract("memory", () => {
 chatStoreContract("SQLite", () => {
   const directory = scratchDirectory();
   const { dbPath } = directory;
-  const log = new SqliteLogStore(dbPath);
+  const log = logStoreAt(dbPath);
   return {
     prepare: async () => {
       await log.open();

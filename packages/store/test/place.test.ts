@@ -3,8 +3,8 @@ import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { LogEngine } from "../src/log/sqlite/engine.ts";
 import { networkFileSystemOf } from "../src/place.ts";
+import { systemHost } from "../src/system/log-host.ts";
 import { type ScratchDirectory, scratchDirectory } from "./scratch-directory.ts";
 
 let scratch: ScratchDirectory;
@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => scratch.remove());
 
-const opening = (dbPath: string) => () => LogEngine.open(dbPath).close();
+const opening = (dbPath: string) => () => systemHost.openRaftFile(dbPath).close();
 
 test("a folder, a path below a file, and somebody else's file are named", () => {
   const { dbPath, path } = scratch;

@@ -1,15 +1,15 @@
 // Looking at what may be the last disk changes no byte of it, not even a damaged one.
 import { createHash } from "node:crypto";
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { segmentPath } from "../src/files.ts";
-import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
-import { SegmentLogStore } from "../src/log/segments/store.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { surveyDisk } from "../src/offline/recover.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
+import { OldLog } from "./releases/old-log.ts";
 import { type ScratchDirectory, scratchDirectory } from "./scratch-directory.ts";
 
 const COUNT = 60;
@@ -26,9 +26,9 @@ afterEach(() => {
 });
 
 /** The files of a killed server that had applied half of its log. */
-async function leaveDisk(storeAt: (dbPath: string) => SegmentLogStore | SqliteLogStore) {
+async function leaveDisk() {
   const { dbPath } = running;
-  const log = storeAt(dbPath);
+  const log = logStoreAt(dbPath);
   await log.open();
   const chat = new SqliteChatStore({ dbPath, owner: log });
   await chat.open(THREE_VOTERS);
@@ -46,6 +46,7 @@ async function leaveDisk(storeAt: (dbPath: string) => SegmentLogStore | SqliteLo
   cpSync(running.path, killed.path, { recursive: true });
   await chat.close();
   await log.close();
+  return { hardState, entries: written };
 }
 
 function hashes(): Record<string, string> {
@@ -57,8 +58,16 @@ function hashes(): Record<string, string> {
 }
 
 test("after a kill, with a damaged WAL, and of an older program", async () => {
-  await leaveDisk((dbPath) => new SqliteLogStore(dbPath));
+  const { hardState, entries } = await leaveDisk();
   const { dbPath } = killed;
+  // The same log, as 0.1.0 left it.
+  for (const name of readdirSync(killed.path)) {
+    if (!name.includes("-chat-")) rmSync(join(killed.path, name));
+  }
+  const old = new OldLog(join(running.path, "old.db"));
+  old.save({ hardState }, entries);
+  for (const end of ["", "-wal", "-highwater"]) cpSync(old.file.path + end, dbPath + end);
+  old.close();
   const left = hashes();
   expect(Object.keys(left)).toContain("n1.db-wal");
   expect(surveyDisk(dbPath)).toMatchObject({ lastIndex: COUNT, appliedIndex: COUNT / 2 });
@@ -84,7 +93,7 @@ test("after a kill, with a damaged WAL, and of an older program", async () => {
 });
 
 test("with the log in segments: after a kill, and with damage in it", async () => {
-  await leaveDisk((dbPath) => new SegmentLogStore(dbPath));
+  await leaveDisk();
   const { dbPath } = killed;
   const left = hashes();
   expect(surveyDisk(dbPath)).toMatchObject({

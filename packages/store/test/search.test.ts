@@ -6,9 +6,9 @@ import { crc32 } from "node:zlib";
 import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
 import { SEGMENT_REVISIONS } from "../../chat/src/search/segments.ts";
+import { hashAndSync } from "../src/chat/snapshots/head.ts";
 import { chatPath } from "../src/files.ts";
-import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
-import { hashAndSync } from "../src/snapshots/head.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { type ScratchDirectory, scratchDirectory } from "./scratch-directory.ts";
@@ -29,7 +29,7 @@ function scratch(): ScratchDirectory {
 }
 
 async function openOn({ dbPath }: ScratchDirectory) {
-  const log = new SqliteLogStore(dbPath);
+  const log = logStoreAt(dbPath);
   const { compactedIndex } = await log.open();
   const chat = new SqliteChatStore({ dbPath, owner: log });
   closing.push(() => log.close());

@@ -6,7 +6,7 @@ import { type CommittedEntry, joinRoomCommand, stampCommand } from "@parley/chat
 import { Command, encode } from "@parley/protocol";
 import { random, textOfBytes } from "../../../bench/texts.ts";
 import { uuid, World } from "../../chat/test/world.ts";
-import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
 
 const [batch = 80, sends = 60_000, accounts = 3, roomsEach = 16, before = 10_000] = process.argv
@@ -53,7 +53,7 @@ async function settle(): Promise<void> {
 }
 
 const directory = scratchDirectory();
-const log = new SqliteLogStore(directory.dbPath);
+const log = logStoreAt(directory.dbPath);
 await log.open();
 const chat = new SqliteChatStore({ dbPath: directory.dbPath, owner: log });
 await chat.open(undefined);

@@ -3,7 +3,7 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { afterEach, expect, test } from "vitest";
-import { logStoreAt, SqliteChatStore, SqliteLogStore } from "../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { snapshotStoreContract } from "./contract/snapshot-store-contract.ts";
@@ -30,7 +30,6 @@ snapshotStoreContract("memory", () => {
 });
 
 const LOGS = {
-  "SQLite, with the log in it": (dbPath: string) => new SqliteLogStore(dbPath),
   "SQLite, with the log in segments": logStoreAt,
 };
 for (const [name, logAt] of Object.entries(LOGS)) {
@@ -57,7 +56,7 @@ afterEach(async () => {
 
 async function openOn(directory: ReturnType<typeof scratchDirectory>, snapshotPagesMax?: number) {
   const { dbPath } = directory;
-  const log = new SqliteLogStore(dbPath);
+  const log = logStoreAt(dbPath);
   await log.open();
   const options = { dbPath, owner: log };
   const chat = new SqliteChatStore(
@@ -144,7 +143,7 @@ test("a chat file that is damaged is named when no snapshot can be made of it; t
   await first.chat.close();
   await first.log.close();
 
-  const log = new SqliteLogStore(dbPath);
+  const log = logStoreAt(dbPath);
   await log.open();
   closing.push(() => log.close());
   const options = { dbPath, owner: log, verifyBytesMax: 0 };

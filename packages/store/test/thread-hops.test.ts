@@ -1,13 +1,13 @@
 // A guard that needs no clock: what a batch costs in messages between threads.
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { SqliteChatStore, SqliteLogStore } from "../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
 
 test("a batch is one bare buffer to the apply thread, and one back", async () => {
   const { dbPath, remove } = scratchDirectory();
-  const owner = new SqliteLogStore(dbPath);
+  const owner = logStoreAt(dbPath);
   await owner.open();
   const chat = new SqliteChatStore({ dbPath, owner });
   onTestFinished(async () => {

@@ -9,7 +9,7 @@ import { DatabaseSync } from "node:sqlite";
 import { Worker } from "node:worker_threads";
 import type { LogStore } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
-import { logStoreAt, SqliteChatStore, SqliteLogStore } from "../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 
 const ROUNDS = 400;
@@ -134,7 +134,6 @@ async function chat(): Promise<void> {
 try {
   await bare();
   await log("log in segments", logStoreAt);
-  await log("log in SQLite", (dbPath) => new SqliteLogStore(dbPath));
   await chat();
 } finally {
   rmSync(directory, { recursive: true, force: true });

@@ -1,8 +1,7 @@
 // A witness's saved state may lag behind its log, but never behind the log's start.
 import type { LogStore, SnapshotHead } from "@parley/cluster/ports";
 import { expect, test } from "vitest";
-import { SqliteLogStore, type WitnessFile, WitnessStore } from "../src/index.ts";
-import { SegmentLogStore } from "../src/log/segments/store.ts";
+import { logStoreAt, type WitnessFile, WitnessStore } from "../src/index.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { entriesOf, entryOf, hardStateOf } from "./contract/log-store-contract.ts";
 import { scratchDirectory } from "./scratch-directory.ts";
@@ -23,8 +22,7 @@ const STORES: Readonly<
   Record<string, (dbPath: string, disk: MemoryLogDisk) => LogStore & WitnessFile>
 > = {
   memory: (_, disk) => new MemoryLogStore(disk),
-  SQLite: (dbPath) => new SqliteLogStore(dbPath),
-  segments: (dbPath) => new SegmentLogStore(dbPath),
+  segments: (dbPath) => logStoreAt(dbPath),
 };
 
 for (const [kind, storeAt] of Object.entries(STORES)) {

@@ -3,7 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BootstrapRecord, MemberRole } from "@parley/protocol";
-import { SqliteChatStore, SqliteLogStore } from "@parley/store";
+import { logStoreAt, SqliteChatStore } from "@parley/store";
+import { segmentPath } from "@parley/store/files";
 import { Command } from "commander";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { addCommands } from "../framework/entry.ts";
@@ -67,7 +68,7 @@ async function makeDisk(folder: string): Promise<void> {
     setupTokenHash: new Uint8Array(0),
     settings: undefined,
   };
-  const log = new SqliteLogStore(dbPath);
+  const log = logStoreAt(dbPath);
   await log.open();
   const bootstrap = BootstrapRecord.encode(record).finish();
   await log.setIdentity({ serverUuid: "disk-2", bootstrap });
@@ -99,7 +100,7 @@ function recover(...more: string[]): Promise<void> {
 
 /** Entries for its log, of nobody. */
 async function append(dbPath: string, first: number, last: number): Promise<void> {
-  const log = new SqliteLogStore(dbPath);
+  const log = logStoreAt(dbPath);
   await log.open();
   const entries = Array.from({ length: last - first + 1 }, (_, at) => ({
     type: "EntryNormal" as const,
@@ -152,13 +153,16 @@ test("a disk that has lost the end of its log can be taken, which is said, and s
   const dbPath = join(dir, "torn/parley.db");
   await makeDisk(join(dir, "torn"));
   await append(dbPath, 1, 3);
-  const earlier = readFileSync(dbPath);
+  const earlier = readFileSync(segmentPath(dbPath, 2));
   await append(dbPath, 4, 6);
-  writeFileSync(dbPath, earlier);
+  rmSync(segmentPath(dbPath, 3));
+  writeFileSync(segmentPath(dbPath, 2), earlier);
   await recoverFrom(dbPath, "--yes");
   expect(written).toMatch(
-    /log up to index 3 .*HAS LOST SOME.*ends at index 3, but index 6 was acknowledged/s,
+    /log up to index 3 .*HAS LOST SOME.*from index 4 on are damaged or missing/s,
   );
   expect(isMade()).toBe(true);
-  await expect(new SqliteLogStore(dbPath).open()).rejects.toMatchObject({ kind: "wiped" });
+  const log = logStoreAt(dbPath);
+  expect(await log.open()).toMatchObject({ lastIndex: 3, doubt: { needed: 6 } });
+  await log.close();
 });

@@ -97,6 +97,5 @@ function doChores(node: RunningNode): void {
   node.stateCheck.look();
   node.status.measureStorage();
   node.status.warnOfDoubt();
-  node.versions.noteInLog();
   node.time.warnIfOff();
 }

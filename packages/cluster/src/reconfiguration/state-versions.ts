@@ -35,7 +35,6 @@ export class StateVersions {
   readonly #node: Needs;
   #proposed = { term: 0, version: 0 };
   #stampedMs = Number.NEGATIVE_INFINITY;
-  #notedInLog = 0;
 
   constructor(node: Needs) {
     this.#node = node;
@@ -68,20 +67,6 @@ export class StateVersions {
     const command = ports.machine.stamp(ports.machine.versionCommand(version), time.wallMs());
     const result = driver.run(() => raft.propose([command]));
     return result?.ok === true && result.kind === "appended";
-  }
-
-  /**
-   * Once the version has risen, no server can go back to an older program, so the log's format may
-   * change. A witness has no state, and goes by what the others know.
-   */
-  noteInLog(): void {
-    const { ports, logger } = this.#node;
-    const version = this.#node.isWitness ? this.#knownToAll() : ports.machine.version;
-    if (version === this.#notedInLog) return;
-    this.#notedInLog = version;
-    ports.logStore.noteStateVersion(version).catch((error: unknown) => {
-      logger.warn({ error: String(error) }, "can't upgrade the log's storage format");
-    });
   }
 
   /** Why a server's program is too old to join. A witness applies nothing, so any will do. */

@@ -13,7 +13,7 @@ const SLOW_SNAPSHOTS = {
 /** Nobody looks into a snapshot that came. */
 const UNVERIFIED: readonly Edit[] = [
   {
-    file: "packages/store/src/snapshots/head.ts",
+    file: "packages/store/src/chat/snapshots/head.ts",
     search: "openVerified(db, module)",
     replacement: "module.ChatMachine.open(db)",
   },
@@ -170,7 +170,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     what: "a snapshot is installed although its hashes do not fit",
     edits: [
       {
-        file: "packages/store/src/snapshots/head.ts",
+        file: "packages/store/src/chat/snapshots/head.ts",
         search: "a.bytes === b.bytes && sameBytes(a.sha256, b.sha256)",
         replacement: "a.bytes === b.bytes",
       },

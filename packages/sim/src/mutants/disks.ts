@@ -68,7 +68,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     what: "a log that ends at a damaged group is taken for all that the node ever had",
     edits: [
       {
-        file: "packages/store/src/log/segments/recovery.ts",
+        file: "packages/store/src/log/recovery.ts",
         search: "doubt: merged(saved.doubt, scan.doubt),",
         replacement: "doubt: merged(saved.doubt, scan.isCut ? undefined : scan.doubt),",
       },

@@ -1,18 +1,18 @@
 // The real log store of one process, on a virtual disk. It keeps the checkers' view up to date.
 import type { Doubt, LogPosition, LogState, LogWrite, NodeIdentity } from "@parley/cluster";
 import type { LogInstall } from "@parley/store";
-import { type LoopHost, SegmentLogStore } from "@parley/store/segments";
+import { DiskLogStore, type LoopHost } from "@parley/store/segments";
 import type { DiskObserver } from "./durable-log.ts";
 import type { LogDisk } from "./log-disk.ts";
 
-export class VirtualLogStore extends SegmentLogStore {
+export class VirtualLogStore extends DiskLogStore {
   /** Handed over, and not acknowledged yet. */
   readonly pending = new Set<LogWrite>();
   readonly #disk: LogDisk;
   readonly #observer: DiskObserver;
 
   constructor(disk: LogDisk, host: LoopHost, observer: DiskObserver) {
-    super(disk.name, undefined, host);
+    super(disk.name, host);
     this.#disk = disk;
     this.#observer = observer;
   }

@@ -22,12 +22,12 @@ import {
   syncDirectoryOf,
 } from "../files.ts";
 import type { DiskLogStore } from "../log/store.ts";
-import { SnapshotFiles } from "../snapshots/store.ts";
 import { type Health, Thread } from "../thread.ts";
 import type { ApplyApi } from "./apply-worker.ts";
 import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
 import type { OpenOptions } from "./file.ts";
 import type { ReadApi } from "./read-worker.ts";
+import { SnapshotFiles } from "./snapshots/store.ts";
 import { markSuspect, needsCheck } from "./verify.ts";
 
 const APPLY_WORKER = new URL("./apply-worker.ts", import.meta.url);

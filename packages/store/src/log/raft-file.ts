@@ -2,8 +2,7 @@
 import { existsSync } from "node:fs";
 import { DatabaseSync, type SQLOutputValue } from "node:sqlite";
 import { attempt, StorageError } from "../errors.ts";
-import { closeToOthers, syncDirectoryOf, syncFile } from "../files.ts";
-import { foreignFile, preparePlace } from "../place.ts";
+import { syncDirectoryOf, syncFile } from "../files.ts";
 import {
   type Changes,
   decodeRows,
@@ -14,10 +13,10 @@ import {
 
 /** "PlyR". Other programs' databases are refused. */
 const APPLICATION_ID = 0x506c_7952;
-/** The file's `user_version` says where the entries are. */
+/** The file's `user_version` says where the entries are. Only 0.1.0 kept them in the file itself. */
 export const LAYOUT = { empty: 0, sqlite: 1, segments: 2 } as const;
 
-/** Added to the layout in `user_version`, so that older programs take the file for a newer one. */
+/** Added to the layout in `user_version`, so that 0.2.0 takes the file for a newer program's. */
 const FENCE = 1 << 10;
 const SCHEMA = `
   CREATE TABLE state (
@@ -29,25 +28,22 @@ const SCHEMA = `
 `;
 const PUT_ROW = `INSERT INTO state (name, value, checksum) VALUES (?, ?, ?)
   ON CONFLICT (name) DO UPDATE SET value = excluded.value, checksum = excluded.checksum`;
-/** The WAL is checkpointed after this many transactions or bytes. */
+/** The WAL is checkpointed after this many transactions. */
 const CHECKPOINT_SAVES = 1_000;
-const CHECKPOINT_BYTES = 4 * 1024 * 1024;
 
 export class RaftFile {
   readonly path: string;
   readonly db: DatabaseSync;
-  /** Bytes of entries since the last checkpoint. */
-  walBytes = 0;
   private walSaves = 0;
 
   /** Opens or creates the file, and locks it until it is closed or the process dies. */
-  constructor(path: string, layoutMax: number) {
+  constructor(path: string) {
     this.path = path;
     this.db = attempt(path, "opening the raft log", () => new DatabaseSync(path));
     try {
       // Set before the first access, this also keeps the WAL index in memory.
       this.db.exec("PRAGMA locking_mode = EXCLUSIVE");
-      this.checkOwnership(layoutMax);
+      this.checkOwnership();
       this.db.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
       // On macOS, a plain sync leaves the bytes in the drive's cache.
       this.db.exec("PRAGMA fullfsync = ON");
@@ -69,8 +65,8 @@ export class RaftFile {
     return Object.values(this.db.prepare(`PRAGMA ${name}`).get() ?? {})[0];
   }
 
-  create(layout: number, rows: readonly StoredRow[], moreSchema = ""): void {
-    this.put(rows, () => this.db.exec(`${SCHEMA}${moreSchema}PRAGMA user_version = ${layout}`));
+  create(rows: readonly StoredRow[]): void {
+    this.put(rows, () => this.db.exec(`${SCHEMA}PRAGMA user_version = ${LAYOUT.segments}`));
     syncDirectoryOf(this.path);
   }
 
@@ -95,7 +91,7 @@ export class RaftFile {
 
   /** Commits `rows` durably, with whatever `work` writes. After a throw the file is unusable. */
   put(rows: readonly StoredRow[], work?: () => void): void {
-    if (this.walSaves >= CHECKPOINT_SAVES || this.walBytes >= CHECKPOINT_BYTES) this.checkpoint();
+    if (this.walSaves >= CHECKPOINT_SAVES) this.checkpoint();
     this.walSaves += 1;
     attempt(this.path, "writing the raft log", () => {
       this.db.exec("BEGIN IMMEDIATE");
@@ -107,7 +103,7 @@ export class RaftFile {
     });
   }
 
-  /** An older program would ignore a verdict or a doubt, and vote. So it must refuse the file. */
+  /** A rollback to 0.2.0 would ignore a verdict or a doubt, and vote. So it must refuse the file. */
   private fence(): void {
     const { verdict, doubt } = this.readState();
     const isFenced = verdict !== undefined || (doubt !== undefined && doubt.tail !== "unchecked");
@@ -120,7 +116,6 @@ export class RaftFile {
       if (this.pragma(`wal_checkpoint(${mode})`) !== 0) throw new Error("its WAL is busy");
     });
     this.walSaves = 0;
-    this.walBytes = 0;
   }
 
   /** A killed process leaves unsynced commits in the page cache. Raft is about to rely on them. */
@@ -134,7 +129,7 @@ export class RaftFile {
     attempt(this.path, "closing the raft log", () => this.db.close());
   }
 
-  private checkOwnership(layoutMax: number): void {
+  private checkOwnership(): void {
     const { db, path, layout } = this;
     const application = this.pragma("application_id");
     const isUnmarked = application === 0 && layout === LAYOUT.empty;
@@ -143,26 +138,12 @@ export class RaftFile {
       const message = `${path} is a database, but not a Parley raft log. Give the node its own db_path.`;
       throw new StorageError("corrupt", path, message);
     }
-    if (layout > layoutMax) {
+    if (layout > LAYOUT.segments) {
       const message =
-        `${path} has layout ${layout}, but this program only reads layouts up to ${layoutMax}: ` +
+        `${path} has layout ${layout}, but this program only reads layouts up to ${LAYOUT.segments}: ` +
         "run a newer Parley. Nothing was changed.";
       throw new StorageError("newer", path, message);
     }
-  }
-}
-
-/** Opens a raft file with entries and has `recover` read them. Any damage counts as `wiped`. */
-export function openRaftFile<Log>(path: string, recover: (file: RaftFile) => Log): Log {
-  preparePlace(path);
-  let file: RaftFile | undefined;
-  try {
-    file = new RaftFile(path, LAYOUT.sqlite);
-    closeToOthers(path);
-    return recover(file);
-  } catch (cause) {
-    file?.close();
-    throw (file === undefined && foreignFile(cause, path)) || asWiped(cause, path);
   }
 }
 

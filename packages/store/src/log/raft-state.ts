@@ -127,17 +127,17 @@ const ROWS = {
   salvage,
   notes: blob("notes"),
   verdict: blob("verdict"),
-  /** Segments only: the place of the first group that counts. */
+  /** The place of the first group that counts. */
   logBegin: counter("log-begin"),
-  /** Segments only: what remains of a group that compaction cut in two. */
+  /** What remains of a group that compaction cut in two. */
   logRest,
-  /** Segments only: a place that the log has reached, and its last entry there. */
+  /** A place that the log has reached, and its last entry there. */
   logEnd: record("log-end", "place", "index", "term"),
-  /** Segments only: the number of the newest one that was made; 0 while a start replaces it. */
+  /** The number of the newest one that was made; 0 while a start replaces it. */
   segment: counter("segment"),
-  /** Segments only: the id of the system's boot in which the log was opened; empty = unknown. */
+  /** The id of the system's boot in which the log was opened; empty = unknown. */
   boot,
-  /** Segments only: counts the changes that the mirror has too. */
+  /** Counts the changes that the mirror has too. */
   serial: counter("serial"),
 };
 

@@ -1,6 +1,8 @@
-// The Raft log behind its port: the rules that hold for both formats. Every rejection is a
-// StorageError, and all but `invalid` reads, compactions and installs are final.
-// This file is long because all calls of the port share one state of failure.
+/**
+ * The Raft log behind its port: the order of calls, and the rules that each must keep. `groups.ts`
+ * does the writing. Every rejection is a StorageError, and all but `invalid` reads, compactions
+ * and installs are final. This file is long because all these calls share one queue and one failure.
+ */
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import type {
@@ -11,11 +13,14 @@ import type {
   LogStore,
   LogWrite,
   NodeIdentity,
+  Timer,
 } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
 import { StorageError } from "../errors.ts";
-import type { ReadResult } from "./codec.ts";
-import type { Changes, LogContents, RaftState } from "./raft-state.ts";
+import { packedBytes, type ReadResult } from "./codec.ts";
+import { Groups } from "./groups.ts";
+import type { LoopHost } from "./host.ts";
+import { type Changes, type RaftState, STOPPED } from "./raft-state.ts";
 
 /** A snapshot that is about to become the current chat file. */
 export interface LogInstall {
@@ -30,10 +35,11 @@ export interface LogInstall {
 
 /** Told how long each group took to reach the disk. */
 export type OnSync = (syncMs: number) => void;
-export type LoadedLog = LogContents & Pick<LogState, "repairs">;
 
 /** Bounds how long a group's first write waits for the others. */
 const GROUP_BYTES_MAX = 8 * 1024 * 1024;
+/** How long the raft file may lag behind the log's end. */
+const SAVE_LAG_MS = 1_000;
 
 /** Calls take turns in their order. Writes that wait together share one (group commit). */
 interface Turn {
@@ -42,48 +48,34 @@ interface Turn {
   readonly done: PromiseWithResolvers<unknown>;
 }
 
-export abstract class DiskLogStore implements LogStore {
+export class DiskLogStore implements LogStore {
   readonly path: string;
-  protected last: LogPosition = { index: 0, term: 0 };
+  private readonly host: LoopHost;
+  private readonly groups: Groups;
   private readonly onSync: OnSync | undefined;
   private readonly waiting: Turn[] = [];
   private isBusy = false;
   /** The first failure answers everything after it (P1). */
   private failure: StorageError | undefined;
   private loaded: RaftState | undefined;
+  /** The newest index that the chat file has reported as durable. */
   private chatHas = 0;
   private unsavedNotes: (() => Uint8Array) | undefined;
   private saving: Promise<void> = Promise.resolve();
+  private saveTimer: Timer | undefined;
   private closing: Promise<void> | undefined;
 
-  constructor(path: string, onSync: OnSync | undefined) {
+  constructor(path: string, host: LoopHost, onSync?: OnSync) {
     this.path = path;
+    this.host = host;
+    this.groups = new Groups(path, host);
     this.onSync = onSync;
   }
 
-  abstract sizeBytes(): Promise<number>;
-  protected abstract load(): Promise<LoadedLog>;
-  /** Durably replaces the log from the first entry's index on, and moves `last`. */
-  protected abstract writeGroup(hardState: HardState, entries: readonly Entry[]): Promise<void>;
-  protected abstract readEntries(lo: number, hi: number, bytesMax: number): Promise<ReadResult>;
-  /** One transaction of the raft file. The entries follow a change of the log's start. */
-  protected abstract commit(changes: Changes, entries: readonly Entry[]): Promise<void>;
-  /** One step towards a log that starts after `index`. Undefined = damage prevents it. */
-  protected abstract planCompaction(index: number): Promise<Changes | undefined>;
-  protected abstract planInstall(position: LogPosition, continues: boolean): Promise<Changes>;
-  /** Leaves nothing on disk of compacted entries. */
-  protected abstract sweep(): Promise<void>;
-  protected abstract release(): Promise<void>;
-  /** Something has changed that the raft file should learn of before long. */
-  protected saveSoon(): void {}
-  /** What the last transaction before a clean stop adds. */
-  protected readonly lastChanges: Changes = {};
-
   async open(): Promise<LogState> {
     try {
-      const { state, last, repairs = [] } = await this.load();
+      const { state, repairs } = await this.groups.open();
       this.loaded = state;
-      this.last = last;
       return { ...this.logState, repairs };
     } catch (cause) {
       await this.release().catch(() => {});
@@ -114,10 +106,7 @@ export abstract class DiskLogStore implements LogStore {
     return newest.done.promise as Promise<void>;
   }
 
-  protected enqueue<Result>(
-    work: LogWrite[] | (() => Promise<Result>),
-    bytes = 0,
-  ): Promise<Result> {
+  private enqueue<Result>(work: LogWrite[] | (() => Promise<Result>), bytes = 0): Promise<Result> {
     if (!this.isOpen) return Promise.reject(this.failure ?? StorageError.closed(this.path));
     const done = Promise.withResolvers<unknown>();
     this.waiting.push({ work, bytes, done });
@@ -143,7 +132,7 @@ export abstract class DiskLogStore implements LogStore {
   };
 
   /** Whether term or vote changed. Neither may ever be lost. */
-  protected isNewVote({ term, vote }: HardState): boolean {
+  private isNewVote({ term, vote }: HardState): boolean {
     const known = this.loaded?.hardState;
     return term !== known?.term || vote !== known.vote;
   }
@@ -159,11 +148,21 @@ export abstract class DiskLogStore implements LogStore {
     }
     if (entries.length > 0 || this.isNewVote(hardState)) {
       const begunMs = this.onSync ? performance.now() : 0;
-      await this.writeGroup(hardState, entries);
+      const written = this.groups.write(this.state, hardState, entries);
+      await (this.isNewVote(hardState) ? this.keepVote(hardState, written) : written);
       this.onSync?.(performance.now() - begunMs);
     }
     this.state.hardState = hardState;
     this.saveSoon();
+  }
+
+  /** A term or vote must outlive the newest group, a segment, and the raft file. */
+  private async keepVote(hardState: HardState, written: Promise<void>): Promise<void> {
+    const { commit } = this.state.hardState;
+    await Promise.all([
+      written.then(() => this.groups.write(this.state, hardState, [])),
+      this.save({ hardState: { ...hardState, commit } }),
+    ]);
   }
 
   /** Adds `entries` to a group, replacing what it has from their first index on. */
@@ -171,7 +170,7 @@ export abstract class DiskLogStore implements LogStore {
     let next = entries[0]?.index;
     if (next === undefined) return;
     const start = this.state.compacted.index;
-    const end = (group.at(-1) ?? this.last).index;
+    const end = (group.at(-1) ?? this.groups.last).index;
     if (next <= start) this.refuse(`entry ${next} is compacted: the log begins after ${start}`);
     if (next > end + 1) this.refuse(`entry ${next} does not continue a log that ends at ${end}`);
     group.length = Math.max(0, next - (group[0]?.index ?? next));
@@ -185,11 +184,11 @@ export abstract class DiskLogStore implements LogStore {
   async read(lo: number, hi: number, bytesMax: number): Promise<ReadResult> {
     // It starts in its turn, so it sees earlier writes. Later ones don't wait for its end.
     const { reading } = await this.enqueue(async () => {
-      const [first, last] = [this.state.compacted.index + 1, this.last.index];
+      const [first, last] = [this.state.compacted.index + 1, this.groups.last.index];
       if (lo < first || hi <= lo || hi > last + 1) {
         this.refuse(`entries ${lo} … ${hi - 1} were requested, but the log has ${first} … ${last}`);
       }
-      return { reading: this.readEntries(lo, hi, bytesMax) };
+      return { reading: this.groups.read(this.state, lo, hi, bytesMax) };
     });
     const found = await reading;
     if (!("damagedIndex" in found) || found.damagedIndex <= this.state.durableApplied) return found;
@@ -204,7 +203,8 @@ export abstract class DiskLogStore implements LogStore {
       if (index > applied) {
         this.refuse(`can't compact up to ${index}: only ${applied} is durably applied`);
       }
-      const cut = index > state.compacted.index ? await this.planCompaction(index) : undefined;
+      if (index <= state.compacted.index) return false;
+      const cut = await this.groups.planCut(state, index, applied);
       if (cut === undefined) return false;
       await this.save({ ...cut, dataFloor: Math.max(state.dataFloor, dataFloor) });
       return state.compacted.index < index;
@@ -229,8 +229,11 @@ export abstract class DiskLogStore implements LogStore {
         this.refuse(`a snapshot at ${index} has term ${term}, but ${start.term} is compacted`);
       }
       const known = hardState ?? this.state.hardState;
+      const restart =
+        index > start.index &&
+        (await this.groups.planRestart(this.state, position, await this.has(position)));
       await this.save({
-        ...(index > start.index && (await this.planInstall(position, await this.has(position)))),
+        ...restart,
         ...(witness && { witness }),
         hardState: { ...known, commit: Math.max(known.commit, index) },
         chatGeneration: generation,
@@ -241,8 +244,8 @@ export abstract class DiskLogStore implements LogStore {
   }
 
   private async has({ index, term }: LogPosition): Promise<boolean> {
-    if (index > this.last.index) return false;
-    const found = await this.readEntries(index, index + 1, 0);
+    if (index > this.groups.last.index) return false;
+    const found = await this.groups.read(this.state, index, index + 1, 0);
     if (!("damagedIndex" in found)) return found[0]?.term === term;
     throw new StorageError("corrupt", this.path, found.found, found.damagedIndex);
   }
@@ -250,7 +253,7 @@ export abstract class DiskLogStore implements LogStore {
   skipTo(position: LogPosition): Promise<LogState> {
     return this.enqueue(async () => {
       await this.save({
-        ...(await this.planInstall(position, false)),
+        ...(await this.groups.planRestart(this.state, position, false)),
         hardState: { ...this.state.hardState, commit: position.index },
         durableApplied: position.index,
       });
@@ -259,7 +262,11 @@ export abstract class DiskLogStore implements LogStore {
   }
 
   setIdentity(identity: NodeIdentity): Promise<void> {
-    return this.enqueue(() => this.save({ identity }));
+    return this.enqueue(async () => {
+      await this.save({ identity });
+      // A group records it too, so a raft file that has lost it does not pass for a new one.
+      await this.groups.write(this.state, this.state.hardState, []);
+    });
   }
 
   get chatGeneration(): number {
@@ -290,7 +297,8 @@ export abstract class DiskLogStore implements LogStore {
 
   /** A damaged log may end before the chat file does, until it is repaired. */
   private raiseDurableApplied(): void {
-    const { state, last, chatHas } = this;
+    const { state, chatHas } = this;
+    const { last } = this.groups;
     if (chatHas > state.durableApplied && chatHas <= last.index) state.durableApplied = chatHas;
   }
 
@@ -306,7 +314,8 @@ export abstract class DiskLogStore implements LogStore {
 
   async noteAge(age: LogAge): Promise<void> {
     await this.save({ age });
-    await this.sweep();
+    // Nothing of compacted entries may stay on the disk.
+    await this.host.thread.call("sweep");
   }
 
   /** In its turn: a doubt may end only after the entries that ended it are written. */
@@ -332,7 +341,9 @@ export abstract class DiskLogStore implements LogStore {
     return this.enqueue(() => this.save({ verdict }));
   }
 
-  async noteStateVersion(_version: number): Promise<void> {}
+  async sizeBytes(): Promise<number> {
+    return this.groups.sizeBytes + packedBytes(this.state.logRest);
+  }
 
   async freeBytes(): Promise<number> {
     const { bavail, bsize } = await statfs(dirname(this.path)).catch((cause: unknown) => {
@@ -343,13 +354,18 @@ export abstract class DiskLogStore implements LogStore {
 
   /** Waits for earlier calls. Safe to call again, and after a failure. */
   close(): Promise<void> {
-    const saveLast = async () => this.loaded && (await this.save(this.lastChanges));
+    const saveLast = async () => this.loaded && (await this.save({ boot: STOPPED }));
     const saved = this.isOpen ? this.enqueue(saveLast) : Promise.resolve();
     this.closing ??= saved.finally(() => this.release());
     return this.closing;
   }
 
-  protected get isOpen(): boolean {
+  private release(): Promise<void> {
+    this.saveTimer?.cancel();
+    return this.groups.close();
+  }
+
+  private get isOpen(): boolean {
     return this.failure === undefined && this.closing === undefined;
   }
 
@@ -359,31 +375,40 @@ export abstract class DiskLogStore implements LogStore {
   }
 
   /** As in the raft file, except that `hardState` and `durableApplied` may be newer. */
-  protected get state(): RaftState {
+  private get state(): RaftState {
     if (this.loaded === undefined) throw StorageError.closed(this.path);
     return this.loaded;
   }
 
   /** Saves run one after the other, so none overwrites a newer state with an older one. */
-  protected save(changes: Changes, entries: readonly Entry[] = []): Promise<void> {
+  private save(changes: Changes): Promise<void> {
     const { state } = this;
     this.saving = this.saving.then(async () => {
       const { hardState, durableApplied } = state;
       const notes = this.unsavedNotes && { notes: this.unsavedNotes() };
       this.unsavedNotes = undefined;
-      await this.commit({ hardState, durableApplied, ...notes, ...changes }, entries).catch(
-        (error: StorageError) => Promise.reject(this.fail(error)),
-      );
+      await this.groups
+        .commit({ hardState, durableApplied, ...notes, ...changes })
+        .catch((error: StorageError) => Promise.reject(this.fail(error)));
       Object.assign(state, changes);
     });
     return this.saving;
+  }
+
+  /** Tells the raft file how far the log has come. One that later ends sooner has a gap (P9). */
+  private saveSoon(): void {
+    this.saveTimer ??= this.host.after(SAVE_LAG_MS, () => {
+      this.saveTimer = undefined;
+      // A failure is kept for the next caller.
+      if (this.isOpen) this.save({}).catch(() => {});
+    });
   }
 
   private get logState(): LogState {
     const { identity, hardState, compacted, dataFloor, age } = this.state;
     const { doubt, salvage, notes, verdict } = this.state;
     const { index: compactedIndex, term: compactedTerm } = compacted;
-    const { index: lastIndex, term: lastTerm } = this.last;
+    const { index: lastIndex, term: lastTerm } = this.groups.last;
     return {
       identity,
       hardState,

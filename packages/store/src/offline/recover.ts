@@ -7,7 +7,7 @@ import type { Membership, NodeIdentity } from "@parley/cluster/ports";
 import { Command } from "@parley/protocol";
 import type { Entry, HardState } from "@parley/raft";
 import { decodeConfState } from "../conf-state-codec.ts";
-import type { SurvivingLog } from "../log/segments/survey.ts";
+import type { SurvivingLog } from "../log/survey.ts";
 import { mustBeEmpty } from "../place.ts";
 import { createChatFile, createLog } from "./restore.ts";
 import { applyAll, type SurvivingChat, withStoppedDisk } from "./stopped-disk.ts";

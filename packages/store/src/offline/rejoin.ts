@@ -6,7 +6,7 @@ import type { NodeIdentity } from "@parley/cluster/ports";
 import { Command, Verdict } from "@parley/protocol";
 import { attempt, StorageError } from "../errors.ts";
 import { ownSuffixes, syncDirectoryOf } from "../files.ts";
-import type { SurvivingLog } from "../log/segments/survey.ts";
+import type { SurvivingLog } from "../log/survey.ts";
 import { applyAll, checkUnlocked, entriesBetween, withStoppedDisk } from "./stopped-disk.ts";
 
 export interface LostMessage {

@@ -8,9 +8,9 @@ import type { LogPosition, NodeIdentity } from "@parley/cluster/ports";
 import { openVerified, withDatabase } from "../chat/verify.ts";
 import { StorageError } from "../errors.ts";
 import { chatPath, removeWithSidecars, syncDirectoryOf, syncFile } from "../files.ts";
-import { createRaftFile } from "../log/segments/recovery.ts";
-import { systemHost } from "../log/segments/system-host.ts";
+import { createRaftFile } from "../log/recovery.ts";
 import { mustBeEmpty } from "../place.ts";
+import { systemHost } from "../system/log-host.ts";
 
 export interface BackupState {
   readonly revision: number;

@@ -13,8 +13,8 @@ import { StorageError } from "../errors.ts";
 import { chatGenerations, chatPath, highWaterPath, segmentNumbers, suffixesOf } from "../files.ts";
 import { LAYOUT, RaftFile } from "../log/raft-file.ts";
 import type { RaftState } from "../log/raft-state.ts";
-import { SLICE_BYTES, type SurvivingLog, surveySegments } from "../log/segments/survey.ts";
-import { EntryTable } from "../log/sqlite/entry-table.ts";
+import { type SurvivingLog, surveySegments } from "../log/survey.ts";
+import { surveyOldLog } from "../releases/0.1.0/survey.ts";
 import { removeAfterDeath } from "./janitor.ts";
 
 export interface SurvivingChat {
@@ -48,7 +48,7 @@ export function withStoppedDisk<Result>(dbPath: string, work: (disk: StoppedDisk
     // Segments are only read, so they need no copy.
     const log =
       file?.layout === LAYOUT.sqlite
-        ? inSqlite(file)
+        ? surveyOldLog(file)
         : surveySegments(systemDisk, dbPath, stateOf(file));
     return work({ log, withChat: (use) => withChat(dbPath, folder, log, use) });
   } catch (cause) {
@@ -70,7 +70,7 @@ export function applyAll(machine: ChatMachine, entries: Iterable<Entry>): void {
 /** Undefined if it is damaged, and the segments have to do without it. */
 function openCopy(path: string, hasSegments: boolean): RaftFile | undefined {
   try {
-    return new RaftFile(path, LAYOUT.segments);
+    return new RaftFile(path);
   } catch (cause) {
     if (hasSegments && isDamage(cause)) return undefined;
     throw cause;
@@ -137,12 +137,6 @@ function copyInto(folder: string, path: string): string {
     throw StorageError.at("io", path, what);
   }
   return copy;
-}
-
-function inSqlite(file: RaftFile): SurvivingLog {
-  const table = new EntryTable(file);
-  const log = table.inspect();
-  return { ...log, readFrom: (lo) => table.tryRead(lo, log.last.index + 1, SLICE_BYTES) };
 }
 
 function stateOf(file: RaftFile | undefined): RaftState | undefined {

@@ -19,7 +19,7 @@ import { ChatFile } from "../../src/chat/file.ts";
 import { ChatFileDamage } from "../../src/chat/verify.ts";
 import { StorageError } from "../../src/errors.ts";
 import { chatPath } from "../../src/files.ts";
-import { SqliteChatStore, SqliteLogStore } from "../../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../../src/index.ts";
 import { bodyOf, chatEntries, ROOM } from "../contract/chat-script.ts";
 import { fakeChat } from "../fake-chat-store.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
@@ -156,7 +156,7 @@ describe("a damaged chat file", () => {
 
   test("is put aside and made again from the log, and says so", async () => {
     const { dbPath } = directory;
-    const owner = new SqliteLogStore(dbPath);
+    const owner = logStoreAt(dbPath);
     await owner.open();
     closing.push(() => owner.close());
     const hashes = referenceHashes();
@@ -178,12 +178,12 @@ describe("a damaged chat file", () => {
 
   test("the switch to another generation survives a restart", async () => {
     const { dbPath } = directory;
-    const first = new SqliteLogStore(dbPath);
+    const first = logStoreAt(dbPath);
     await first.open();
     await first.setChatGeneration(2);
     await expect(first.setChatGeneration(2)).rejects.toMatchObject({ kind: "invalid" });
     await first.close();
-    const second = new SqliteLogStore(dbPath);
+    const second = logStoreAt(dbPath);
     closing.push(() => second.close());
     await second.open();
     expect(second.chatGeneration).toBe(2);
@@ -192,7 +192,7 @@ describe("a damaged chat file", () => {
   test("one that is no database at all is put aside as well", async () => {
     const { dbPath } = directory;
     writeFileSync(chatPath(dbPath, 1), "This is a letter, not a database. ".repeat(300));
-    const owner = new SqliteLogStore(dbPath);
+    const owner = logStoreAt(dbPath);
     await owner.open();
     const store = new SqliteChatStore({ dbPath, owner });
     closing.push(
@@ -207,7 +207,7 @@ describe("a damaged chat file", () => {
 test("a chat file that a newer program has written is not damaged: an older one leaves it alone, and says so", async () => {
   const { dbPath } = directory;
   const path = chatPath(dbPath, 1);
-  const owner = new SqliteLogStore(dbPath);
+  const owner = logStoreAt(dbPath);
   await owner.open();
   closing.push(() => owner.close());
   const store = () => new SqliteChatStore({ dbPath, owner });
@@ -235,7 +235,7 @@ test("a chat file that a newer program has written is not damaged: an older one 
 
 async function filledStore() {
   const { dbPath } = directory;
-  const owner = new SqliteLogStore(dbPath);
+  const owner = logStoreAt(dbPath);
   await owner.open();
   const store = new SqliteChatStore({ dbPath, owner });
   closing.push(
@@ -312,7 +312,7 @@ describe("durable_applied", () => {
 
   test("P1: is in the main file alone after checkpoints beside the applying", async () => {
     const { dbPath } = directory;
-    const owner = new SqliteLogStore(dbPath);
+    const owner = logStoreAt(dbPath);
     await owner.open();
     const store = new SqliteChatStore({ dbPath, owner });
     closing.push(
@@ -335,7 +335,7 @@ describe("durable_applied", () => {
 
   test("moves by itself, and the WAL stays bounded (P11)", async () => {
     const { dbPath } = directory;
-    const owner = new SqliteLogStore(dbPath);
+    const owner = logStoreAt(dbPath);
     await owner.open();
     const store = new SqliteChatStore({ dbPath, owner, module: fakeChat });
     closing.push(
@@ -395,7 +395,7 @@ test("deleted bodies leave the chat file", () => {
 describe("failures of the chat", () => {
   async function openFake(): Promise<SqliteChatStore> {
     const { dbPath } = directory;
-    const owner = new SqliteLogStore(dbPath);
+    const owner = logStoreAt(dbPath);
     await owner.open();
     const store = new SqliteChatStore({ dbPath, owner, module: fakeChat });
     closing.push(

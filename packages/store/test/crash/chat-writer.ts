@@ -2,13 +2,13 @@
 // applied, what a reader has seen, and what is durable.
 // Arguments: db_path, batch.
 import { writeSync } from "node:fs";
-import { SqliteChatStore, SqliteLogStore } from "../../src/index.ts";
+import { logStoreAt, SqliteChatStore } from "../../src/index.ts";
 import { chatEntries } from "../contract/chat-script.ts";
 
 const [dbPath = "", batch = "10"] = process.argv.slice(2);
 const ENTRIES = chatEntries(4_000);
 
-const owner = new SqliteLogStore(dbPath);
+const owner = logStoreAt(dbPath);
 await owner.open();
 const store = new SqliteChatStore({ dbPath, owner });
 let { appliedIndex } = (await store.open(undefined)).accessCache;

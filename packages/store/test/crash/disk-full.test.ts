@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { ChatStore } from "@parley/chat/service";
 import type { LogStore } from "@parley/cluster/ports";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { logStoreAt, SqliteChatStore, SqliteLogStore, type StorageError } from "../../src/index.ts";
+import { logStoreAt, SqliteChatStore, type StorageError } from "../../src/index.ts";
 import { surveyDisk } from "../../src/offline/recover.ts";
 import { chatEntries } from "../contract/chat-script.ts";
 import { THREE_VOTERS } from "../contract/chat-store-contract.ts";
@@ -68,17 +68,6 @@ function opened<Store extends LogStore | ChatStore>(store: Store): Store {
   return store;
 }
 
-test("P1: a bound on the file's size stops the node, and loses nothing acknowledged", async () => {
-  const store = opened(new SqliteLogStore(directory.dbPath, { pagesMax: 64 }));
-  const { acknowledged, error } = await fill(store);
-  expect(error).toMatchObject({ name: "StorageError", kind: "disk-full", file: directory.dbPath });
-  expect(error.message).toMatch(/n1\.db.*full.*Free up space/);
-  expect(acknowledged).toBeGreaterThan(100);
-  await expectBroken(store, acknowledged);
-  await store.close();
-  await expectAll(opened(new SqliteLogStore(directory.dbPath)), acknowledged);
-});
-
 /** A real file system of that size, where this process may mount one. */
 function mountSmallDisk(path: string, size: string): boolean {
   mkdirSync(path);
@@ -103,40 +92,36 @@ describe("a disk that is really full", () => {
     if (isMounted) run("umount", disk);
   });
 
-  test.for([
-    ["in SQLite", (dbPath: string) => new SqliteLogStore(dbPath)],
-    ["in segments", logStoreAt],
-  ] as const)(
-    "P1: the log %s stops, loses nothing acknowledged, and goes on when there is room",
-    async ([, storeAt], { skip }) => {
-      skip(!isMounted, "mounting a tmpfs needs root; the bound on the file's size is tested above");
-      const dbPath = join(disk, "n1.db");
-      const store = opened(storeAt(dbPath));
-      const { acknowledged, error } = await fill(store);
-      expect(error).toMatchObject({ kind: "disk-full" });
-      expect(acknowledged).toBeGreaterThan(100);
-      await expectBroken(store, acknowledged);
-      await store.close().catch(() => {});
+  test("P1: the log stops, loses nothing acknowledged, and goes on when there is room", async ({
+    skip,
+  }) => {
+    skip(!isMounted, "mounting a tmpfs needs root");
+    const dbPath = join(disk, "n1.db");
+    const store = opened(logStoreAt(dbPath));
+    const { acknowledged, error } = await fill(store);
+    expect(error).toMatchObject({ kind: "disk-full" });
+    expect(acknowledged).toBeGreaterThan(100);
+    await expectBroken(store, acknowledged);
+    await store.close().catch(() => {});
 
-      // While the disk is full a start either works or says why it does not; it never takes the
-      // node for wiped.
-      const early = opened(storeAt(dbPath));
-      const state = await early.open().catch((cause: StorageError) => cause.kind);
-      if (typeof state === "string") expect(state).toBe("disk-full");
-      else expect(state.lastIndex).toBeGreaterThanOrEqual(acknowledged);
-      await early.close().catch(() => {});
+    // While the disk is full a start either works or says why it does not; it never takes the
+    // node for wiped.
+    const early = opened(logStoreAt(dbPath));
+    const state = await early.open().catch((cause: StorageError) => cause.kind);
+    if (typeof state === "string") expect(state).toBe("disk-full");
+    else expect(state.lastIndex).toBeGreaterThanOrEqual(acknowledged);
+    await early.close().catch(() => {});
 
-      run("mount", "-o", "remount,size=64m", disk);
-      const later = opened(storeAt(dbPath));
-      await expectAll(later, acknowledged);
-      expect(await later.freeBytes()).toBeGreaterThan(32 * 1024 * 1024);
-    },
-  );
+    run("mount", "-o", "remount,size=64m", disk);
+    const later = opened(logStoreAt(dbPath));
+    await expectAll(later, acknowledged);
+    expect(await later.freeBytes()).toBeGreaterThan(32 * 1024 * 1024);
+  });
 
   test("a disk that can only be read can be looked at, to recover from it", async ({ skip }) => {
     skip(!isMounted, "mounting a tmpfs needs root");
     const dbPath = join(disk, "n1.db");
-    const log = opened(new SqliteLogStore(dbPath));
+    const log = opened(logStoreAt(dbPath));
     await log.open();
     const chat = new SqliteChatStore({ dbPath, owner: log });
     await chat.open(THREE_VOTERS);
@@ -149,7 +134,7 @@ describe("a disk that is really full", () => {
   test("applying stops, and goes on from what was applied when there is room", async ({ skip }) => {
     skip(!isMounted, "mounting a tmpfs needs root");
     const dbPath = join(directory.path, "n1.db");
-    const log = opened(new SqliteLogStore(dbPath));
+    const log = opened(logStoreAt(dbPath));
     await log.open();
     const options = { owner: log, module: fakeChat };
     const small = { ...options, dbPath: join(disk, "n1.db") };
@@ -190,7 +175,7 @@ describe("a disk that is really full", () => {
     skip(!isMounted, "mounting a tmpfs needs root");
     const entries = chatEntries(800);
     const openAt = async (dbPath: string) => {
-      const log = opened(new SqliteLogStore(dbPath));
+      const log = opened(logStoreAt(dbPath));
       await log.open();
       const chat = opened(new SqliteChatStore({ dbPath, owner: log }));
       await chat.open(THREE_VOTERS);

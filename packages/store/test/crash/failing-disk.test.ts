@@ -16,20 +16,11 @@ describe("a disk that fails", () => {
   const missing = whyNoTrace();
 
   test.for<readonly [name: string, file: string, inject: string]>([
-    ["every sync of the log from the 12th on", "n1.db-wal", "fsync,fdatasync:error=EIO:when=12+"],
-    ["one sync of the log, and none after it", "n1.db-wal", "fsync,fdatasync:error=EIO:when=12"],
-    ["one write to the log", "n1.db-wal", "pwrite64:error=EIO:when=60"],
-    ["one write of the record", "n1.db-highwater", "pwrite64:error=EIO:when=12"],
     ["one write of a segment", "n1.db-log-000001", "pwrite64:error=EIO:when=300"],
     [
       "one write of a segment, for lack of room",
       "n1.db-log-000001",
       "pwrite64:error=ENOSPC:when=300",
-    ],
-    [
-      "one write of the record, for lack of room",
-      "n1.db-highwater",
-      "pwrite64:error=ENOSPC:when=12",
     ],
   ])("P1: %s stops the store for good", async ([, file, inject], { skip }) => {
     skip(missing !== undefined, missing);
@@ -37,8 +28,7 @@ describe("a disk that fails", () => {
     // Calls are counted for each thread.
     strace.push("-E", "UV_THREADPOOL_SIZE=1");
     strace.push("-P", `${directory.path}/${file}`, "-e", `inject=${inject}`);
-    const kind = file.includes("-log-") ? "segments" : "FULL";
-    const args = [directory.dbPath, "1", "1", kind, "500"];
+    const args = [directory.dbPath, "1", "1", "500"];
     const child = startChild("log-writer.ts", args, strace);
     expect(await child.ended, child.stderr()).toBe(1);
 

@@ -17,8 +17,6 @@ import {
 
 const ROUNDS = IS_SOAK ? 20 : 4;
 const CONCURRENCY = 4;
-/** The log in SQLite, and the one in segments. */
-const KINDS = ["FULL", "segments"];
 
 let directory: ScratchDirectory;
 let child: Child | undefined;
@@ -31,51 +29,45 @@ afterEach(async () => {
   directory.remove();
 });
 
-test.each(KINDS)(
-  `P1: ${ROUNDS} rounds of kill -9 lose nothing acknowledged, and no vote is forgotten: %s`,
-  { timeout: ROUNDS * 30_000 },
-  async (kind) => {
-    const random = seededRandom(SEED);
-    let model = EMPTY_MODEL;
-    let acknowledged = 0;
-    for (let round = 0; round < ROUNDS; round++) {
-      const acks = 1 + random(60);
-      child = startChild("log-writer.ts", [
-        directory.dbPath,
-        String(SEED + round),
-        String(CONCURRENCY),
-        kind,
-      ]);
-      await child.waitFor((_, lines) => lines.filter(isAck).length >= acks);
-      child.kill();
-      expect(await child.ended, `seed ${SEED}`).toBe(null);
-
-      const found = await readLog(logStoreAt(directory.dbPath));
-      const candidates = possibleLogs(model, child.lines);
-      acknowledged += child.lines.filter(isAck).length;
-      expect(candidates, `seed ${SEED}, round ${round}`).toContainEqual(found);
-      model = found;
-    }
-    expect(acknowledged).toBeGreaterThanOrEqual(ROUNDS);
-  },
-);
-
-test.each(KINDS)(
-  "P9: a file that a live process holds can't be opened; kill -9 lets go of it at once: %s",
-  async (kind) => {
-    child = startChild("log-writer.ts", [directory.dbPath, "1", "1", kind]);
-    await child.waitFor(isAck);
-    const store = logStoreAt(directory.dbPath);
-    await expect(store.open()).rejects.toMatchObject({
-      kind: "locked",
-      message: expect.stringMatching(/n1\.db.*Stop the other process/),
-    });
+test(`P1: ${ROUNDS} rounds of kill -9 lose nothing acknowledged, and no vote is forgotten`, {
+  timeout: ROUNDS * 30_000,
+}, async () => {
+  const random = seededRandom(SEED);
+  let model = EMPTY_MODEL;
+  let acknowledged = 0;
+  for (let round = 0; round < ROUNDS; round++) {
+    const acks = 1 + random(60);
+    child = startChild("log-writer.ts", [
+      directory.dbPath,
+      String(SEED + round),
+      String(CONCURRENCY),
+    ]);
+    await child.waitFor((_, lines) => lines.filter(isAck).length >= acks);
     child.kill();
-    await child.ended;
-    const { lastIndex } = await readLogState(directory.dbPath);
-    expect(lastIndex).toBeGreaterThan(0);
-  },
-);
+    expect(await child.ended, `seed ${SEED}`).toBe(null);
+
+    const found = await readLog(logStoreAt(directory.dbPath));
+    const candidates = possibleLogs(model, child.lines);
+    acknowledged += child.lines.filter(isAck).length;
+    expect(candidates, `seed ${SEED}, round ${round}`).toContainEqual(found);
+    model = found;
+  }
+  expect(acknowledged).toBeGreaterThanOrEqual(ROUNDS);
+});
+
+test("P9: a file that a live process holds can't be opened; kill -9 lets go of it at once", async () => {
+  child = startChild("log-writer.ts", [directory.dbPath, "1", "1"]);
+  await child.waitFor(isAck);
+  const store = logStoreAt(directory.dbPath);
+  await expect(store.open()).rejects.toMatchObject({
+    kind: "locked",
+    message: expect.stringMatching(/n1\.db.*Stop the other process/),
+  });
+  child.kill();
+  await child.ended;
+  const { lastIndex } = await readLogState(directory.dbPath);
+  expect(lastIndex).toBeGreaterThan(0);
+});
 
 async function readLogState(dbPath: string): Promise<{ readonly lastIndex: number }> {
   const store = logStoreAt(dbPath);

@@ -1,19 +1,14 @@
 // A process that appends to a log until it is killed, and says what it does: `begin` before it asks
-// for a write, `ack` when the store has acknowledged it. Standard output is synchronous, so
+// for a write, `ack` when the store has acknowledged it. Standard output is so
 // a line is out before the next step is taken.
-// Arguments: db_path, seed, writes under way at once, synchronous, writes at the most.
+// Arguments: db_path, seed, writes under way at once, writes at the most.
 import { writeSync } from "node:fs";
-import { SqliteLogStore } from "../../src/index.ts";
-import { SegmentLogStore } from "../../src/log/segments/store.ts";
+import { logStoreAt } from "../../src/index.ts";
 import { type ModelWrite, plannedWrites, toLogWrite } from "./log-model.ts";
 
-const [dbPath = "", seed = "1", concurrency = "1", synchronous = "FULL", count = "1000000"] =
-  process.argv.slice(2);
+const [dbPath = "", seed = "1", concurrency = "1", count = "1000000"] = process.argv.slice(2);
 
-const store =
-  synchronous === "segments"
-    ? new SegmentLogStore(dbPath)
-    : new SqliteLogStore(dbPath, { synchronous: synchronous === "OFF" ? "OFF" : "FULL" });
+const store = logStoreAt(dbPath);
 const { lastIndex, hardState } = await store.open();
 say("open", [lastIndex, hardState.term]);
 

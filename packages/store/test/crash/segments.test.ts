@@ -17,30 +17,25 @@ import type { LogState } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { withDatabase } from "../../src/chat/verify.ts";
-import {
-  convertPath,
-  highWaterPath,
-  mirrorPath,
-  segmentNumbers,
-  segmentPath,
-} from "../../src/files.ts";
-import { logStoreAt, SqliteLogStore, type StorageError } from "../../src/index.ts";
+import { highWaterPath, mirrorPath, segmentNumbers, segmentPath } from "../../src/files.ts";
+import { logStoreAt } from "../../src/index.ts";
 import { SECTOR_BYTES } from "../../src/log/codec.ts";
-import { createSegment } from "../../src/log/segments/files.ts";
-import { SegmentLogStore } from "../../src/log/segments/store.ts";
-import { systemHost } from "../../src/log/segments/system-host.ts";
+import { createSegment } from "../../src/log/segment-files.ts";
+import type { DiskLogStore } from "../../src/log/store.ts";
+import { systemHost } from "../../src/system/log-host.ts";
 import { entriesOf, hardStateOf } from "../contract/log-store-contract.ts";
+import { OldLog } from "../releases/old-log.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
 import { startChild } from "./child.ts";
 import { seededRandom } from "./log-model.ts";
 
 let directory: ScratchDirectory;
-let store: SegmentLogStore;
+let store: DiskLogStore;
 let pictures = 0;
 
 beforeEach(async () => {
   directory = scratchDirectory();
-  store = new SegmentLogStore(directory.dbPath);
+  store = logStoreAt(directory.dbPath);
   await store.open();
 });
 afterEach(async () => {
@@ -134,7 +129,7 @@ describe("a crash", () => {
       vanish(path, endOf(path) - fromEnd);
       expect(await open(dbPath)).toMatchObject({ lastIndex: 9, doubt: { tail: "torn" } });
       expect(await open(dbPath)).toMatchObject({ lastIndex: 9, doubt: { tail: "torn" } });
-      const again = new SegmentLogStore(dbPath);
+      const again = logStoreAt(dbPath);
       await again.open();
       await again.noteDoubt(undefined);
       await again.append({ hardState: undefined, entries: [big(10, 7)] });
@@ -325,7 +320,7 @@ describe("P9: identity and vote", () => {
     for (const at of [bytes.indexOf("chat-generation"), bytes.lastIndexOf("chat-generation")]) {
       const dbPath = picture();
       flip(dbPath, at + 3);
-      const again = new SegmentLogStore(dbPath);
+      const again = logStoreAt(dbPath);
       expect(await again.open()).toMatchObject({ identity, repairs: [{ file: "raft" }] });
       expect(again.chatGeneration).toBe(2);
       await again.close();
@@ -360,91 +355,72 @@ test("P9: an older program refuses a disk in doubt, or with a verdict", async ()
   expect(layoutOf(dbPath)).toBeGreaterThan(2);
 });
 
-describe("a log in SQLite", () => {
+describe("a log of 0.1.0", () => {
   const IDENTITY = { serverUuid: "uuid", bootstrap: new Uint8Array([1]) };
-  let old: string;
-  beforeEach(async () => {
-    mkdirSync(join(directory.path, "old"));
-    old = join(directory.path, "old/n1.db");
-    const log = new SqliteLogStore(old);
-    await log.open();
-    await log.setIdentity(IDENTITY);
-    await log.append({ hardState: hardStateOf(3, 2, 900), entries: entriesOf(1, 3_001, 3) });
-    await log.noteDurableApplied(500);
-    await log.compact(500, 700);
-    await log.noteStateVersion(19);
-    await log.close();
-  });
+  const hardState = hardStateOf(3, 2, 900);
+  const markerPath = (dbPath: string) => `${dbPath}-convert`;
 
-  async function mark(): Promise<void> {
-    const log = logStoreAt(old);
-    expect(log).toBeInstanceOf(SqliteLogStore);
-    await log.open();
-    await log.noteStateVersion(20);
-    await log.close();
+  function writeOld(entries = entriesOf(501, 3_001, 3)): string {
+    pictures += 1;
+    const folder = join(directory.path, `picture-${pictures}`);
+    mkdirSync(folder);
+    const log = new OldLog(join(folder, "n1.db"));
+    const state = { compacted: { index: 500, term: 3 }, durableApplied: 600, dataFloor: 700 };
+    log.save({ identity: IDENTITY, hardState, ...state }, entries);
+    log.close();
+    return log.file.path;
   }
 
-  test("stays until the state's version has risen, and is whole in segments after the next start", async () => {
-    const before = await open(old);
-    await mark();
-    // What a conversion left that was killed.
+  test("is whole in segments after the first start, whatever a killed one left", async () => {
+    const old = writeOld();
     cpSync(segmentPath(directory.dbPath, 1), segmentPath(old, 1));
     const record = readFileSync(highWaterPath(old));
-    const after = await open(old);
-    expect(after).toMatchObject({ ...before });
-    expect(after).toMatchObject({ identity: IDENTITY, compactedIndex: 500, lastIndex: 3_000 });
-    expect(existsSync(highWaterPath(old)) || existsSync(convertPath(old))).toBe(false);
-    // Killed after the switch: the old record and the mark are still there.
+    const entries = entriesOf(501, 3_001, 3);
+    const whole = { identity: IDENTITY, hardState, compactedIndex: 500, dataFloor: 700, entries };
+    expect(await open(old)).toMatchObject({ ...whole, doubt: undefined });
+    // Killed after the switch: the old record and the marker are still there.
     writeFileSync(highWaterPath(old), record);
-    writeFileSync(convertPath(old), "");
-    expect(await open(old)).toMatchObject({ ...before });
-    await expect(new SqliteLogStore(old).open()).rejects.toMatchObject({
-      kind: "newer",
-      message: expect.stringContaining("run a newer Parley"),
-    });
+    writeFileSync(markerPath(old), "");
+    expect(await open(old)).toMatchObject(whole);
+    expect(existsSync(highWaterPath(old)) || existsSync(markerPath(old))).toBe(false);
+  });
+
+  test("does without damaged entries that are durably applied", async () => {
+    const old = writeOld();
+    withDatabase(old, {}, (db) => db.exec("UPDATE entry SET data = zeroblob(3) WHERE idx = 550"));
+    expect(await open(old)).toMatchObject({ compactedIndex: 551, lastIndex: 3_000 });
   });
 
   test("P1: is whole after kill -9 at any step of its conversion", { tags: "slow" }, async () => {
-    const log = new SqliteLogStore(old);
-    await log.open();
-    const entries = Array.from({ length: 3_000 }, (_, at) => big(3_001 + at, at % 251));
-    await log.append({ hardState: hardStateOf(3, 2, 900), entries });
-    await log.close();
-    await mark();
-    const { hardState, lastIndex } = await open(cloned());
+    const entries = Array.from({ length: 3_000 }, (_, at) => ({
+      ...big(501 + at, at % 251),
+      term: 3,
+    }));
     const steps = [
       (dbPath: string) => existsSync(segmentPath(dbPath, 1)),
       (dbPath: string) => existsSync(segmentPath(dbPath, 2)),
       (dbPath: string) => existsSync(segmentPath(dbPath, 3)),
+      (dbPath: string) => existsSync(markerPath(dbPath)) || !existsSync(highWaterPath(dbPath)),
       (dbPath: string) => !existsSync(highWaterPath(dbPath)),
-      (dbPath: string) => !existsSync(convertPath(dbPath)),
     ];
     for (const isReached of steps) {
-      const dbPath = cloned();
+      const dbPath = writeOld(entries);
       const child = startChild("log-opener.ts", [dbPath]);
       await expect.poll(() => isReached(dbPath), { interval: 1 }).toBe(true);
       child.kill();
       await child.ended;
-      expect(await open(dbPath)).toMatchObject({ hardState, compactedIndex: 500, lastIndex });
+      expect(await open(dbPath)).toMatchObject({
+        hardState,
+        compactedIndex: 500,
+        lastIndex: 3_500,
+      });
     }
   });
 
-  function cloned(): string {
-    pictures += 1;
-    const folder = join(directory.path, `picture-${pictures}`);
-    cpSync(join(directory.path, "old"), folder, { recursive: true });
-    return join(folder, "n1.db");
-  }
-
   test("P9: one that has lost something is not converted", async () => {
-    await mark();
-    const record = readFileSync(highWaterPath(old));
-    const log = new SqliteLogStore(old);
-    await log.open();
-    await log.append({ hardState: hardStateOf(4, 2), entries: entriesOf(100 + 500, 700, 4) });
-    await log.close();
-    writeFileSync(highWaterPath(old), record);
-    const found = await open(old).catch((cause: StorageError) => cause);
-    expect(found).toMatchObject({ kind: "wiped" });
+    const old = writeOld(entriesOf(501, 700, 3));
+    cpSync(highWaterPath(writeOld()), highWaterPath(old));
+    await expect(open(old)).rejects.toMatchObject({ kind: "wiped" });
+    expect(segmentNumbers(old)).toEqual([]);
   });
 });

@@ -1,6 +1,5 @@
 // Reads what strace saw of a process (`-f -y`, one file) and checks the order that makes an
-// acknowledgement true (P1): the WAL is synced, then the high-water record is written through,
-// and only then the acknowledgement.
+// acknowledgement true (P1): its group is written through first.
 
 export interface TracedCall {
   readonly call: string;
@@ -45,55 +44,7 @@ export function parseTrace(trace: string): TracedCall[] {
   return calls;
 }
 
-export interface TraceReport {
-  readonly acks: number;
-  readonly walSyncs: number;
-  readonly recordWrites: number;
-  /** One sentence for each acknowledgement, or record, that left too early. */
-  readonly violations: readonly string[];
-}
-
-/** Checks every `ack` that the process wrote to its standard output. */
-export function checkSyncBeforeAck(calls: readonly TracedCall[]): TraceReport {
-  const violations: string[] = [];
-  let acks = 0;
-  let walSyncs = 0;
-  let recordWrites = 0;
-  let walDirty = false;
-  let walWrittenSinceAck = false;
-  let recordSinceAck = false;
-  let recordIsWrittenThrough = false;
-  for (const traced of calls) {
-    if (traced.result < 0) continue;
-    const { call, args } = traced;
-    if (call.startsWith("open") && args.includes('-highwater"')) {
-      recordIsWrittenThrough = args.includes("O_DSYNC") || args.includes("O_SYNC");
-    } else if (isOn(args, "n1.db-wal")) {
-      if (call.startsWith("pwrite") || call === "write") {
-        walDirty = true;
-        walWrittenSinceAck = true;
-      } else if (call === "fsync" || call === "fdatasync") {
-        walDirty = false;
-        walSyncs += 1;
-      }
-    } else if (isOn(args, "n1.db-highwater") && (call.startsWith("pwrite") || call === "write")) {
-      recordWrites += 1;
-      recordSinceAck = true;
-      if (walDirty) violations.push("the record was written before the log was synced");
-      if (!recordIsWrittenThrough) violations.push("the record was not written through");
-    } else if (isAck(traced)) {
-      acks += 1;
-      if (!walWrittenSinceAck) violations.push(`ack ${acks} left before the log was written`);
-      if (walDirty) violations.push(`ack ${acks} left before the log was synced`);
-      if (!recordSinceAck) violations.push(`ack ${acks} left before the record was written`);
-      walWrittenSinceAck = false;
-      recordSinceAck = false;
-    }
-  }
-  return { acks, walSyncs, recordWrites, violations };
-}
-
-/** The same for a log in segments: one `O_DSYNC` write precedes each acknowledgement. */
+/** One `O_DSYNC` write must precede each `ack` that the process wrote to its standard output. */
 export function checkGroupBeforeAck(calls: readonly TracedCall[]): {
   readonly acks: number;
   readonly groups: number;
@@ -119,10 +70,6 @@ export function checkGroupBeforeAck(calls: readonly TracedCall[]): {
     }
   }
   return { acks, groups, violations };
-}
-
-function isOn(args: string, file: string): boolean {
-  return /^\d+<([^>]*)>/.exec(args)?.[1]?.endsWith(`/${file}`) ?? false;
 }
 
 function isAck({ call, args }: TracedCall): boolean {

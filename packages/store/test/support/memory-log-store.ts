@@ -136,7 +136,7 @@ export class MemoryLogStore implements LogStore {
     this.disk.age = age;
   }
 
-  /** As `SqliteLogStore.install`. */
+  /** As `DiskLogStore.install`. */
   async install({ generation, position, hardState, witness }: LogInstall): Promise<LogState> {
     this.assertUsable();
     const { compacted, entries } = this.disk;
@@ -188,8 +188,6 @@ export class MemoryLogStore implements LogStore {
   async condemn(verdict: Uint8Array): Promise<void> {
     this.disk.verdict = verdict;
   }
-
-  async noteStateVersion(_version: number): Promise<void> {}
 
   async sizeBytes(): Promise<number> {
     let bytes = 0;

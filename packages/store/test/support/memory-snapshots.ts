@@ -4,9 +4,9 @@ import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { ChatMachine } from "@parley/chat/machine";
 import type { SnapshotHead, SnapshotPiece, SnapshotStore } from "@parley/cluster/ports";
+import { isSameSnapshot, isSameState } from "../../src/chat/snapshots/head.ts";
 import { decodeConfState } from "../../src/conf-state-codec.ts";
 import { StorageError } from "../../src/errors.ts";
-import { isSameSnapshot, isSameState } from "../../src/snapshots/head.ts";
 
 const NAME = "memory";
 

@@ -1,7 +1,13 @@
-// P1, P9: torn and damaged files are detected and named. Only the original is ever served.
+// P1, P9: a torn or damaged log of 0.1.0 is detected and named. Only the original is converted.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { SEED } from "../../../../tests/harness/soak.ts";
-import { LogEngine } from "../../src/log/sqlite/engine.ts";
+import {
+  EMPTY_MODEL,
+  type ModelLog,
+  modelAfter,
+  seededRandom,
+  toLogWrite,
+} from "../crash/log-model.ts";
 import { type ScratchDirectory, scratchDirectory } from "../scratch-directory.ts";
 import {
   append as appendTo,
@@ -12,7 +18,7 @@ import {
   withFlippedByte,
   withLength,
 } from "./image.ts";
-import { EMPTY_MODEL, type ModelLog, modelAfter, seededRandom, toLogWrite } from "./log-model.ts";
+import { OldLog } from "./old-log.ts";
 
 const random = seededRandom(SEED);
 
@@ -26,7 +32,7 @@ let acknowledgedOfTail = 0;
 
 beforeAll(() => {
   directory = scratchDirectory();
-  const engine = LogEngine.open(directory.dbPath);
+  const engine = new OldLog(directory.dbPath);
   engine.save({ identity: { serverUuid: "uuid", bootstrap: new Uint8Array([1]) } });
   let lastIndex = 0;
   const append = (term: number, count: number): void => {
@@ -52,7 +58,6 @@ test("the pictures open whole when nothing is wrong with them", () => {
     expect(openImage(whole, directory.path)).toEqual({
       kind: "opened",
       log: model,
-      refusedReads: [],
     });
   }
 });
@@ -95,7 +100,6 @@ describe("a torn tail of the write-ahead log", () => {
         expect(opening, `seed ${SEED}`).toMatchObject({
           kind: "opened",
           log: { terms: model.terms.slice(0, survived) },
-          refusedReads: [],
         });
       }
     }
@@ -106,30 +110,22 @@ describe("a torn tail of the write-ahead log", () => {
 
 describe("a flipped byte", () => {
   test.each(["wal", "main"] as const)("in the %s file is detected, and never served", (file) => {
-    const counts = { refusedAtOpen: 0, refusedReads: 0, harmless: 0 };
+    let refused = 0;
     for (let round = 0; round < 120; round++) {
       const at = random(image[file].byteLength);
       const damaged = withFlippedByte(image, file, at, 1 << random(8));
       const opening = openImage(damaged, directory.path);
       const where = `seed ${SEED}, byte ${at} of the ${file} file`;
       if (opening.kind === "refused") {
-        counts.refusedAtOpen += 1;
+        refused += 1;
         // The layout's version alone looks like a newer program's file.
         expect(opening.error.kind, where).toMatch(/^(wiped|newer)$/);
         expect(opening.error.message, where).toContain("n1.db");
         continue;
       }
-      // What opens has everything that was acknowledged, and serves it or names what is damaged.
-      expect(opening.log, where).toMatchObject({ term: model.term, vote: model.vote });
-      expect(opening.log.terms.length, where).toBe(model.terms.length);
-      for (const [position, term] of opening.log.terms.entries()) {
-        if (opening.refusedReads.includes(position + 1)) continue;
-        expect(term, where).toBe(model.terms[position]);
-      }
-      if (opening.refusedReads.length > 0) counts.refusedReads += 1;
-      else counts.harmless += 1;
+      expect(opening.log, where).toEqual(model);
     }
-    expect(counts.refusedAtOpen + counts.refusedReads, JSON.stringify(counts)).toBeGreaterThan(50);
+    expect(refused).toBeGreaterThan(50);
   });
 
   test("in the high-water record costs nothing: the other slot speaks, and the log is whole", () => {

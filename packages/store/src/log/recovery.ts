@@ -1,9 +1,9 @@
-/** Opens a log in segments for writing, and repairs what the disk alone allows to repair. */
+/** Opens the log for writing, and repairs what the disk alone allows to repair. */
 
 import { type Doubt, type Repair, TAILS } from "@parley/cluster/ports";
 import { holds, isBefore } from "@parley/cluster/positions";
 import type { Entry } from "@parley/raft";
-import { chatGenerations, segmentNumbers } from "../../files.ts";
+import { chatGenerations, segmentNumbers } from "../files.ts";
 import {
   FIRST_PLACE,
   groupAt,
@@ -12,14 +12,21 @@ import {
   placeOf,
   sectorsFor,
   segmentOf,
-} from "../codec.ts";
-import { asWiped, wipedError } from "../raft-file.ts";
-import { type Changes, type LogContents, type RaftState, STOPPED } from "../raft-state.ts";
-import { createSegment, cutAt, eraseSome, readSegment, rewriteHead, writeGroup } from "./files.ts";
+} from "./codec.ts";
 import type { LogHost } from "./host.ts";
 import type { LogRuns } from "./log-index.ts";
 import { MirroredState } from "./mirror.ts";
+import { asWiped, wipedError } from "./raft-file.ts";
+import { type Changes, type LogContents, type RaftState, STOPPED } from "./raft-state.ts";
 import { LogScan } from "./scan.ts";
+import {
+  createSegment,
+  cutAt,
+  eraseSome,
+  readSegment,
+  rewriteHead,
+  writeGroup,
+} from "./segment-files.ts";
 
 interface OpenedLog extends LogContents {
   readonly index: LogRuns;

@@ -1,12 +1,12 @@
-/** What the thread of a log in segments does. Appends never come here. */
-import { opened } from "../../errors.ts";
-import { packRead } from "../codec.ts";
-import type { Changes } from "../raft-state.ts";
-import { createSegment, eraseSome, readEntries } from "./files.ts";
+/** What the log's thread does. Appends never come here. */
+import { opened } from "../errors.ts";
+import { packRead } from "./codec.ts";
 import type { LogHost } from "./host.ts";
 import type { LogRuns } from "./log-index.ts";
 import type { MirroredState } from "./mirror.ts";
+import type { Changes } from "./raft-state.ts";
 import { openLog } from "./recovery.ts";
+import { createSegment, eraseSome, readEntries } from "./segment-files.ts";
 
 export type SegmentLogApi = ReturnType<typeof logThread>;
 

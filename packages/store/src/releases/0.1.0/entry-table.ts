@@ -1,30 +1,14 @@
-/** The entries of a log in SQLite: one row each, verified on every read. */
+/** Reads the log of 0.1.0, which kept each entry as a row of the raft file, under a checksum. */
 import { crc32 } from "node:zlib";
 import type { LogPosition } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
 import { ByteWriter } from "../../bytes.ts";
 import { attempt, StorageError } from "../../errors.ts";
-import { highWaterPath } from "../../files.ts";
-import {
-  ENTRY_TYPES,
-  entryTypeCode,
-  identityStage,
-  limitBytes,
-  type ReadResult,
-} from "../codec.ts";
-import { asWiped, LAYOUT, type RaftFile, wipedError } from "../raft-file.ts";
-import type { LogContents } from "../raft-state.ts";
-import { type FoundRecord, findLoss, HighWaterFile } from "./high-water.ts";
+import { ENTRY_TYPES, identityStage, limitBytes, type ReadResult } from "../../log/codec.ts";
+import { asWiped, LAYOUT, type RaftFile, wipedError } from "../../log/raft-file.ts";
+import type { LogContents } from "../../log/raft-state.ts";
+import { findLoss, readHighWater } from "./high-water.ts";
 
-export const ENTRY_SCHEMA = `
-  CREATE TABLE entry (
-    idx INTEGER PRIMARY KEY,
-    term INTEGER NOT NULL,
-    type INTEGER NOT NULL,
-    data BLOB NOT NULL,
-    checksum INTEGER NOT NULL
-  ) STRICT;
-`;
 /** Up to this size a structural check takes tens of milliseconds. */
 const QUICK_CHECK_PAGES_MAX = 16_384;
 
@@ -42,64 +26,39 @@ export class EntryTable {
     this.file = file;
   }
 
-  get usedBytes(): number {
-    const count = (name: string) => Number(this.file.pragma(name));
-    return (count("page_count") - count("freelist_count")) * count("page_size");
-  }
-
-  insert(entries: readonly Entry[]): void {
-    const insert = this.file.db.prepare("INSERT INTO entry VALUES (?, ?, ?, ?, ?)");
-    for (const { index, term, type, data } of entries) {
-      const code = entryTypeCode(type);
-      insert.run(index, term, code, data, checksumOf(index, term, code, data));
-      this.file.walBytes += data.byteLength;
-    }
-  }
-
-  delete(first: number, last: number): void {
-    this.file.db.prepare("DELETE FROM entry WHERE idx BETWEEN ? AND ?").run(first, last);
-  }
-
-  /** Entries lo … hi - 1, ending early at `bytesMax`. Throws `corrupt` for damage or a gap. */
-  read(lo: number, hi: number, bytesMax: number): Entry[] {
+  /** Entries lo … hi - 1, ending early at `bytesMax`. A damaged or missing one is an answer. */
+  read(lo: number, hi: number, bytesMax: number): ReadResult {
     const doing = `reading the log from index ${lo}`;
-    return attempt(this.file.path, doing, () => limitBytes(this.entries(lo, hi), bytesMax));
-  }
-
-  /** Like {@link read}, but a damaged entry is an answer. */
-  tryRead(lo: number, hi: number, bytesMax: number): ReadResult {
     try {
-      return this.read(lo, hi, bytesMax);
+      return attempt(this.file.path, doing, () => limitBytes(this.entries(lo, hi), bytesMax));
     } catch (cause) {
       if (!(cause instanceof StorageError) || cause.entryIndex === undefined) throw cause;
       return { damagedIndex: cause.entryIndex, found: cause.message };
     }
   }
 
-  /** The first undamaged entry on the way from one index to the other, in either direction. */
+  /** The first undamaged entry from one index up to the other. */
   firstReadable(from: number, to: number): LogPosition | undefined {
-    const step = to < from ? -1 : 1;
-    for (let index = from; index !== to + step; index += step) {
-      const found = this.tryRead(index, index + 1, 0);
+    for (let index = from; index <= to; index++) {
+      const found = this.read(index, index + 1, 0);
       if (!("damagedIndex" in found) && found[0]) return { index, term: found[0].term };
     }
     return undefined;
   }
 
   /** Compares the log with its high-water record (P9). `loss` says what is missing, if anything. */
-  inspect(): LogContents & { readonly record: FoundRecord; readonly loss: string | undefined } {
+  inspect(): LogContents & { readonly loss: string | undefined } {
     try {
       const { state, last } = this.verifiedContents();
       const { hardState, compacted } = state;
-      const record = HighWaterFile.find(highWaterPath(this.file.path));
-      const loss = findLoss(record, {
+      const loss = findLoss(readHighWater(this.file.path), {
         ...hardState,
         compactedIndex: compacted.index,
         lastIndex: last.index,
         identity: identityStage(state.identity),
         termAt: (at) => (at === compacted.index ? compacted : this.firstReadable(at, at))?.term,
       });
-      return { state, last, record, loss };
+      return { state, last, loss };
     } catch (cause) {
       throw asWiped(cause, this.file.path);
     }

@@ -1,11 +1,11 @@
-/** Reads a log in segments without opening it for writing, however damaged it is. */
-import type { Disk } from "../../disk.ts";
-import { segmentNumbers } from "../../files.ts";
-import { placeOf, type ReadResult } from "../codec.ts";
-import { decodeRows, type LogContents, type RaftState } from "../raft-state.ts";
-import { readEntries } from "./files.ts";
+/** Reads the log without opening it for writing, however damaged it is. */
+import type { Disk } from "../disk.ts";
+import { segmentNumbers } from "../files.ts";
+import { placeOf, type ReadResult } from "./codec.ts";
 import { newerSnapshot, readMirror } from "./mirror.ts";
+import { decodeRows, type LogContents, type RaftState } from "./raft-state.ts";
 import { LogScan } from "./scan.ts";
+import { readEntries } from "./segment-files.ts";
 
 export interface SurvivingLog extends LogContents {
   /** What acknowledged data is missing, in words. */

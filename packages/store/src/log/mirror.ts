@@ -3,12 +3,12 @@
  * other. The mirror is written second, and only for changes that the segments can't stand in for.
  */
 import type { Repair } from "@parley/cluster/ports";
-import { ByteReader, ByteWriter } from "../../bytes.ts";
-import type { Disk } from "../../disk.ts";
-import { attempt, StorageError } from "../../errors.ts";
-import { mirrorPath } from "../../files.ts";
-import { type Changes, decodeRows, encodeRows, type RaftState } from "../raft-state.ts";
+import { ByteReader, ByteWriter } from "../bytes.ts";
+import type { Disk } from "../disk.ts";
+import { attempt, StorageError } from "../errors.ts";
+import { mirrorPath } from "../files.ts";
 import type { LogHost, RowFile } from "./host.ts";
+import { type Changes, decodeRows, encodeRows, type RaftState } from "./raft-state.ts";
 
 const MIRRORED: readonly (keyof RaftState)[] = [
   "identity",

@@ -1,17 +1,23 @@
 /** The real machine under the main loop's half of the log. */
 import { close, constants, fdatasync, open, write } from "node:fs";
 import { promisify } from "node:util";
-import { Thread } from "../../thread.ts";
-import type { LoopHost, SegmentWriter } from "./host.ts";
+import type { LoopHost, SegmentWriter } from "../log/host.ts";
+import { DiskLogStore, type OnSync } from "../log/store.ts";
+import { Thread } from "../thread.ts";
 
-const WORKER = new URL("./worker.ts", import.meta.url);
+const WORKER = new URL("./log-worker.ts", import.meta.url);
 /**
  * On macOS, O_DSYNC leaves the bytes in the drive's cache, which only libuv's own sync empties. On
  * Windows, Node may lack the flag.
  */
 const SYNCS_BY_FLAG = process.platform === "linux";
 
-export function systemLoop(dbPath: string): LoopHost {
+/** The log of the node at `dbPath`, on this machine's disk. */
+export function logStoreAt(dbPath: string, onSync?: OnSync): DiskLogStore {
+  return new DiskLogStore(dbPath, systemLoop(dbPath), onSync);
+}
+
+function systemLoop(dbPath: string): LoopHost {
   return {
     thread: new Thread(WORKER, dbPath, dbPath),
     openSegment,

@@ -4,8 +4,8 @@
  */
 import type { Doubt, LogPosition, Repair, Tail } from "@parley/cluster/ports";
 import type { Entry, HardState } from "@parley/raft";
-import type { Disk } from "../../disk.ts";
-import { segmentNumbers, segmentPath } from "../../files.ts";
+import type { Disk } from "../disk.ts";
+import { segmentNumbers, segmentPath } from "../files.ts";
 import {
   endOf,
   type Group,
@@ -17,10 +17,10 @@ import {
   sectorOf,
   segmentOf,
   writtenEnd,
-} from "../codec.ts";
-import { type RaftState, STOPPED } from "../raft-state.ts";
-import { NO_SALT, readSegment } from "./files.ts";
+} from "./codec.ts";
 import { LogIndex } from "./log-index.ts";
+import { type RaftState, STOPPED } from "./raft-state.ts";
+import { NO_SALT, readSegment } from "./segment-files.ts";
 
 const UNUSED_DAMAGED = "its unused space is damaged";
 

@@ -1,10 +1,10 @@
 /** Segment files. They are zero-filled before use, so that a write changes no metadata. */
 import type { DamagedEntry } from "@parley/cluster/ports";
 import type { Entry } from "@parley/raft";
-import { ByteReader, ByteWriter } from "../../bytes.ts";
-import type { Disk, DiskFile } from "../../disk.ts";
-import { attempt, StorageError } from "../../errors.ts";
-import { segmentNumbers, segmentPath } from "../../files.ts";
+import { ByteReader, ByteWriter } from "../bytes.ts";
+import type { Disk, DiskFile } from "../disk.ts";
+import { attempt, StorageError } from "../errors.ts";
+import { segmentNumbers, segmentPath } from "../files.ts";
 import {
   encodeGroup,
   endOf,
@@ -19,7 +19,7 @@ import {
   saltOfGroups,
   sectorOf,
   segmentOf,
-} from "../codec.ts";
+} from "./codec.ts";
 import type { LogHost } from "./host.ts";
 import type { LogRuns } from "./log-index.ts";
 

@@ -1,4 +1,4 @@
-// Pictures of a log's files while it is open: what a power cut at that moment would leave, and what
+// Pictures of a 0.1.0 log's files while it is open: what a power cut at that moment would leave, and what
 // can be torn and damaged without touching the original.
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,8 +6,11 @@ import { DatabaseSync } from "node:sqlite";
 import type { LogWrite } from "@parley/cluster/ports";
 import { StorageError } from "../../src/errors.ts";
 import { highWaterPath } from "../../src/files.ts";
-import { LogEngine } from "../../src/log/sqlite/engine.ts";
-import { type ModelLog, modelEntry } from "./log-model.ts";
+import { unpackRead } from "../../src/log/codec.ts";
+import { logThread } from "../../src/log/log-thread.ts";
+import { systemHost } from "../../src/system/log-host.ts";
+import { type ModelLog, modelEntry } from "../crash/log-model.ts";
+import type { OldLog } from "./old-log.ts";
 
 export type ImageFile = "main" | "wal" | "record";
 
@@ -17,7 +20,7 @@ export interface Image {
   readonly record: Uint8Array;
 }
 
-export function append(engine: LogEngine, { hardState, entries }: LogWrite): void {
+export function append(engine: OldLog, { hardState, entries }: LogWrite): void {
   engine.save(hardState === undefined ? {} : { hardState }, entries);
 }
 
@@ -61,43 +64,27 @@ export type Opening =
   | {
       readonly kind: "opened";
       readonly log: ModelLog;
-      /** Reads that were refused, by index. */
-      readonly refusedReads: readonly number[];
     };
 
-/** Opens the image and reads every entry by itself; any byte that is not the original's throws. */
+/** Converts the image as a start does, and reads it; any byte that is not the original's throws. */
 export function openImage(image: Image, into: string): Opening {
-  const dbPath = restoreImage(image, into);
-  let engine: LogEngine;
+  const thread = logThread({ ...systemHost, segmentSectors: 1_024 }, restoreImage(image, into));
   try {
-    engine = LogEngine.open(dbPath);
+    const { state, last, index } = thread.open();
+    const read = last.index === 0 ? [] : unpackRead(thread.read(index, 1, last.index + 1, 1e9));
+    if ("damagedIndex" in read) throw new Error(read.found);
+    for (const entry of read) {
+      if (sameEntry(entry, modelEntry(entry.index, entry.term))) continue;
+      throw new Error(`entry ${entry.index} was served, and it is not what was written`);
+    }
+    const { term, vote } = state.hardState;
+    return { kind: "opened", log: { terms: read.map((entry) => entry.term), term, vote } };
   } catch (cause) {
     if (cause instanceof StorageError) return { kind: "refused", error: cause };
     throw cause;
+  } finally {
+    thread.close();
   }
-  const { hardState } = engine.state;
-  const terms: number[] = [];
-  const refusedReads: number[] = [];
-  for (let index = 1; index <= engine.last.index; index++) {
-    try {
-      const [entry] = engine.table.read(index, index + 1, 0);
-      const original = modelEntry(index, entry?.term ?? 0);
-      if (entry === undefined || !sameEntry(entry, original)) {
-        throw new Error(`entry ${index} was served, and it is not what was written`);
-      }
-      terms.push(entry.term);
-    } catch (cause) {
-      if (!(cause instanceof StorageError) || cause.kind !== "corrupt") throw cause;
-      refusedReads.push(index);
-      terms.push(-1);
-    }
-  }
-  engine.close();
-  return {
-    kind: "opened",
-    log: { terms, term: hardState.term, vote: hardState.vote },
-    refusedReads,
-  };
 }
 
 function sameEntry(a: ReturnType<typeof modelEntry>, b: ReturnType<typeof modelEntry>): boolean {

@@ -1,10 +1,10 @@
 /** The snapshot thread: makes snapshots, hands out their bytes, and receives those of peers. */
 import { workerData } from "node:worker_threads";
 import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
-import { ChatFileDamage, loadChat, markSuspect, READ_ONLY, withDatabase } from "../chat/verify.ts";
-import { StorageError } from "../errors.ts";
-import { readAt, removeWithSidecars, snapshotPath, withFile } from "../files.ts";
-import { serve } from "../thread.ts";
+import { StorageError } from "../../errors.ts";
+import { readAt, removeWithSidecars, snapshotPath, withFile } from "../../files.ts";
+import { serve } from "../../thread.ts";
+import { ChatFileDamage, loadChat, markSuspect, READ_ONLY, withDatabase } from "../verify.ts";
 import { hashAndSync, verifyContent } from "./head.ts";
 import { IncomingSnapshot } from "./incoming.ts";
 

@@ -13,17 +13,17 @@ import {
 } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
-import { ByteReader, ByteWriter } from "../bytes.ts";
-import { type ChatModule, withDatabase } from "../chat/verify.ts";
-import { encodeConfiguration } from "../conf-state-codec.ts";
-import { StorageError } from "../errors.ts";
+import { ByteReader, ByteWriter } from "../../bytes.ts";
+import { encodeConfiguration } from "../../conf-state-codec.ts";
+import { StorageError } from "../../errors.ts";
 import {
   incomingPath,
   removeWithSidecars,
   replaceFile,
   syncDirectoryOf,
   writeAll,
-} from "../files.ts";
+} from "../../files.ts";
+import { type ChatModule, withDatabase } from "../verify.ts";
 import { hashAndSync, isSameSnapshot, isSameState, verifyContent } from "./head.ts";
 
 /** After a crash no more than this has to be sent again. */

@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { fstatSync, fsyncSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import type { SnapshotHead } from "@parley/cluster/ports";
-import { type ChatModule, openVerified } from "../chat/verify.ts";
-import { decodeConfState, encodeConfiguration } from "../conf-state-codec.ts";
-import { StorageError } from "../errors.ts";
-import { readAt, syncDirectoryOf, withFile } from "../files.ts";
+import { decodeConfState, encodeConfiguration } from "../../conf-state-codec.ts";
+import { StorageError } from "../../errors.ts";
+import { readAt, syncDirectoryOf, withFile } from "../../files.ts";
+import { type ChatModule, openVerified } from "../verify.ts";
 
 type SnapshotState = Pick<SnapshotHead, "index" | "term" | "confState" | "stateHash">;
 

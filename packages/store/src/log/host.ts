@@ -1,9 +1,9 @@
-/** What the log in segments needs of its machine. `system-host.ts` has the real one. */
+/** What the log needs of its machine. `system/` has the real one, and the simulator another. */
 import type { Timer } from "@parley/cluster/ports";
-import type { Disk } from "../../disk.ts";
-import type { Thread } from "../../thread.ts";
-import type { StoredRow } from "../raft-state.ts";
+import type { Disk } from "../disk.ts";
+import type { Thread } from "../thread.ts";
 import type { SegmentLogApi } from "./log-thread.ts";
+import type { StoredRow } from "./raft-state.ts";
 
 /** The raft file, which is locked while it is open. */
 export interface RowFile {

@@ -2,10 +2,10 @@
 import { statSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { SnapshotHead, SnapshotPiece, SnapshotStore } from "@parley/cluster/ports";
-import { wholeBuffer } from "../bytes.ts";
-import { StorageError } from "../errors.ts";
-import { incomingPath } from "../files.ts";
-import { Thread } from "../thread.ts";
+import { wholeBuffer } from "../../bytes.ts";
+import { StorageError } from "../../errors.ts";
+import { incomingPath } from "../../files.ts";
+import { Thread } from "../../thread.ts";
 import type { SnapshotApi, SnapshotOptions } from "./worker.ts";
 
 const WORKER = new URL("./worker.ts", import.meta.url);

@@ -1,0 +1,12 @@
+/** Starts the log's thread. */
+import { workerData } from "node:worker_threads";
+import { StorageError } from "../errors.ts";
+import { logThread } from "../log/log-thread.ts";
+import { serve } from "../thread.ts";
+import { systemHost } from "./log-host.ts";
+
+const dbPath: string = workerData;
+
+serve(logThread(systemHost, dbPath), (cause) =>
+  StorageError.from(cause, dbPath, "using the raft log"),
+);
