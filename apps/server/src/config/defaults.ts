@@ -11,5 +11,10 @@ export function defaultHttpPort(port: number): number {
 export const CERTS_FOLDER = "certs";
 export const CA_FILE = "ca.crt";
 
+/** Longer than a restart takes. */
+export const AUTOPILOT_DEAD_SECONDS = 60;
+export const PUSH_TIMEOUT_SECONDS = 10;
+export const CONNECTIONS_MAX_DEFAULT = 20_000;
+
 export const DEV_FOLDER = ".parley";
 export const DEV_NODES = 5;

@@ -8,7 +8,14 @@ import * as v from "valibot";
 import { formatAddress } from "./addresses.ts";
 import { checkNodes, checkReach } from "./checks.ts";
 import { ConfigError } from "./config-error.ts";
-import { CA_FILE, CERTS_FOLDER, defaultHttpPort } from "./defaults.ts";
+import {
+  AUTOPILOT_DEAD_SECONDS,
+  CA_FILE,
+  CERTS_FOLDER,
+  CONNECTIONS_MAX_DEFAULT,
+  defaultHttpPort,
+  PUSH_TIMEOUT_SECONDS,
+} from "./defaults.ts";
 import { LOOPBACK, Networks } from "./networks.ts";
 import { pathIn, strayWarning } from "./paths.ts";
 import {
@@ -22,11 +29,8 @@ import { decode, type Path, Source, withPlainSigns } from "./source.ts";
 
 /** A configuration larger than this is a mistake (P11). */
 const FILE_BYTES_MAX = 1024 * 1024;
-/** Longer than a restart takes. */
-const AUTOPILOT_DEAD_SECONDS = 60;
 /** With fewer ticks, nodes would often draw the same timeout and split the vote. */
 const ELECTION_TICKS_DEFAULT_MIN = 30;
-const PUSH_TIMEOUT_SECONDS = 10;
 
 export interface ServerNode extends ConfiguredNode {
   /** As others reach it. */
@@ -83,8 +87,6 @@ export interface ClusterConfig {
   readonly logLevel: LogLevel;
   readonly warnings: readonly string[];
 }
-
-const CONNECTIONS_MAX_DEFAULT = 20_000;
 
 function nameOf(path: Path): string {
   const parts = path.map((part) => (typeof part === "number" ? `[${part}]` : `.${String(part)}`));

@@ -1,10 +1,21 @@
 // The shape of the configuration file. `nodes` alone is enough; everything else has a default.
+// The reference of settings is made from this file.
 import { isIPv6 } from "node:net";
+import { DEFAULT_TUNING as TUNING } from "@parley/chat/config";
 import { attempt } from "@parley/platform/errors";
 import * as v from "valibot";
 import { parseAddress } from "./addresses.ts";
+import {
+  AUTOPILOT_DEAD_SECONDS,
+  CA_FILE,
+  CERTS_FOLDER,
+  CONNECTIONS_MAX_DEFAULT,
+  HTTP_PORT_OFFSET,
+  PUSH_TIMEOUT_SECONDS,
+} from "./defaults.ts";
 import { Networks } from "./networks.ts";
 import {
+  about,
   bytes,
   capped,
   milliseconds,
@@ -32,10 +43,11 @@ const isMap = (value: unknown) =>
 /** Reports every unknown key. `strictObject` would report only the first. */
 function section<const E extends v.ObjectEntries>(entries: E) {
   const map = written((value) => (isMap(value) ? value : undefined), "a section of settings");
-  return v.pipe(map, v.objectWithRest(entries, v.never())) as unknown as v.GenericSchema<
-    unknown,
-    v.InferOutput<v.ObjectSchema<E, undefined>>
-  >;
+  return v.pipe(
+    map,
+    v.objectWithRest(entries, v.never()),
+    v.metadata({ entries }),
+  ) as unknown as v.GenericSchema<unknown, v.InferOutput<v.ObjectSchema<E, undefined>>>;
 }
 
 /** A section that may be left out, as may each of its settings. */
@@ -46,7 +58,11 @@ function optionalSection<const E extends v.ObjectEntries>(entries: E) {
 function list<const T extends v.GenericSchema>(item: T, min: number, expected: string) {
   const isList = (value: unknown) =>
     Array.isArray(value) && value.length >= min && value.length <= LISTED_MAX ? value : undefined;
-  return v.pipe(written(isList, `a list of ${min}–${LISTED_MAX} ${expected}`), v.array(item));
+  return v.pipe(
+    written(isList, `a list of ${min}–${LISTED_MAX} ${expected}`),
+    v.array(item),
+    v.metadata({ item }),
+  );
 }
 
 function hostIn(value: unknown, name: RegExp): string | undefined {
@@ -81,22 +97,38 @@ const node = v.pipe(
   v.unknown(),
   v.transform(withPortOfHost),
   section({
-    id: whole(1, 1_000_000),
-    host,
-    port: whole(1, 65_535),
-    db_path: text("a path"),
-    /** Default: voter. A witness votes and keeps the log, has no chat and serves no clients. */
-    role: v.optional(oneOf("voter", "witness")),
-    /** Higher is preferred as leader. Default: 0. */
-    priority: v.optional(whole(0, 100)),
-    /** 0 = no HTTP. Default: port + 1000. */
-    http_port: v.optional(whole(0, 65_535)),
-    /** Where browsers reach the node behind a proxy. Default: `http(s)://host:http_port`. */
-    public_url: v.optional(
-      written(originIn, "an origin such as https://chat.example.org, without a path"),
+    id: about(whole(1, 1_000_000), "Names the node in its cluster."),
+    host: about(host, "Where other nodes and clients reach it. `host:port` gives the port too."),
+    port: about(whole(1, 65_535), "Its gRPC port."),
+    db_path: about(
+      text("a path"),
+      "Its raft file. Its other files lie beside that, and begin with the same name.",
     ),
-    /** The address to listen on, where that is not `host` (behind a NAT, or 0.0.0.0). */
-    listen_host: v.optional(listenHost),
+    role: v.optional(
+      about(
+        oneOf("voter", "witness"),
+        "A witness votes and keeps the log, but has no chat and serves no clients.",
+        "voter",
+      ),
+    ),
+    priority: v.optional(about(whole(0, 100), "A higher one is preferred as leader.", 0)),
+    http_port: v.optional(
+      about(
+        whole(0, 65_535),
+        "0 turns HTTP off. A port that browsers block, such as 6000, is logged.",
+        `port + ${HTTP_PORT_OFFSET}`,
+      ),
+    ),
+    public_url: v.optional(
+      about(
+        written(originIn, "an origin such as https://chat.example.org, without a path"),
+        "Where browsers reach it behind a proxy. Set it on all nodes or none.",
+        "host and http_port",
+      ),
+    ),
+    listen_host: v.optional(
+      about(listenHost, "The address to listen on, such as 0.0.0.0 behind a NAT.", "host"),
+    ),
   }),
 );
 
@@ -132,22 +164,49 @@ function endpointIn(value: unknown): string | undefined {
 }
 
 const backupSettings = section({
-  to: written(destinationIn, "a folder, or s3://bucket/prefix made of letters, digits and ._-"),
-  every: v.optional(seconds(1, 366 * 86_400), "1 day"),
-  keep: v.optional(whole(1, 10_000), 14),
-  /** How long the destination may stay silent. */
-  timeout: v.optional(seconds(1, 300), "2min"),
+  to: about(
+    written(destinationIn, "a folder, or s3://bucket/prefix made of letters, digits and ._-"),
+    "Where scheduled backups go.",
+  ),
+  every: v.optional(about(seconds(1, 366 * 86_400), "The time between backups."), "1 day"),
+  keep: v.optional(about(whole(1, 10_000), "How many backups are kept."), 14),
+  timeout: v.optional(about(seconds(1, 300), "How long the destination may stay silent."), "2min"),
   encrypt_to: v.optional(
-    v.pipe(
-      v.unknown(),
-      v.transform((value) => [value].flat()),
-      v.array(publicKey),
-      v.check((keys) => keys.length > 0 && keys.length <= LISTED_MAX, `list 1–${LISTED_MAX} keys`),
+    about(
+      v.pipe(
+        v.unknown(),
+        v.transform((value) => [value].flat()),
+        v.array(publicKey),
+        v.check(
+          (keys) => keys.length > 0 && keys.length <= LISTED_MAX,
+          `list 1–${LISTED_MAX} keys`,
+        ),
+      ),
+      "One public key from `parley backup-key`, or a list of up to 64.",
+      "no encryption",
     ),
   ),
-  endpoint: v.optional(written(endpointIn, "an address such as https://s3.example.org")),
-  region: v.optional(text("a region such as eu-west-1")),
-  credentials_file: v.optional(text("a path")),
+  endpoint: v.optional(
+    about(
+      written(endpointIn, "an address such as https://s3.example.org"),
+      "The S3 service.",
+      "from the environment, or AWS",
+    ),
+  ),
+  region: v.optional(
+    about(
+      text("a region such as eu-west-1"),
+      "The bucket's region.",
+      "from the environment, or us-east-1",
+    ),
+  ),
+  credentials_file: v.optional(
+    about(
+      text("a path"),
+      "A file with the bucket's keys.",
+      "the environment, or ~/.aws/credentials",
+    ),
+  ),
 });
 /** Once `to` is an absolute path, nobody could tell that it said `host:/folder`. */
 const backup = v.pipe(
@@ -163,67 +222,157 @@ const contact = written(
 );
 
 const entries = {
-  /** Members of the cluster that this server joins; then `nodes` lists itself or is left out. */
   join: v.optional(
-    v.pipe(
-      v.unknown(),
-      v.transform((value) => (typeof value === "string" ? value.split(",") : value)),
-      list(address, 1, "host:port"),
+    about(
+      v.pipe(
+        v.unknown(),
+        v.transform((value) => (typeof value === "string" ? value.split(",") : value)),
+        list(address, 1, "host:port"),
+      ),
+      "Members of the cluster to join. Then `nodes` lists only this server, or is left out.",
+      "none",
     ),
   ),
-  /** Folder that relative db_paths start from. Default: the folder of the file. */
-  data_dir: v.optional(text("a folder")),
-  /** Accepts that anyone who reaches the ports can read and write (P10). */
-  insecure: v.optional(yesOrNo),
-  /** `{id}` stands for the node's id. Default: `certs` beside the file, if it has `ca.crt`. */
+  data_dir: v.optional(
+    about(
+      text("a folder"),
+      "The folder that a relative `db_path` starts from.",
+      "the file's folder",
+    ),
+  ),
+  insecure: v.optional(
+    about(
+      yesOrNo,
+      "Allows plain text beyond loopback. Anyone who reaches the ports can then read and write.",
+      "false",
+    ),
+  ),
   tls: optionalSection({
-    dir: text("a folder"),
-    ca: text("a path"),
-    cert: text("a path"),
-    key: text("a path"),
+    dir: about(
+      text("a folder"),
+      "The folder with the certificates. Without a `tls` section, it is used if it has `ca.crt`.",
+      `${CERTS_FOLDER}/ beside the file`,
+    ),
+    ca: about(text("a path"), "The cluster's authority.", `${CA_FILE} in dir`),
+    cert: about(
+      text("a path"),
+      "The node's certificate. `{id}` stands for its id.",
+      "node-{id}.crt in dir",
+    ),
+    key: about(text("a path"), "The node's private key.", "node-{id}.key in dir"),
   }),
   http: optionalSection({
-    /** Proxies whose `X-Forwarded-For` is trusted, besides those on this machine. */
-    trusted_proxies: networks,
-    /** Who gets `/metrics` and the details of `/readyz`. Default: everybody. */
-    metrics_for: networks,
+    trusted_proxies: about(
+      networks,
+      "Proxies whose `X-Forwarded-For` is trusted, besides those on this machine.",
+      "none",
+    ),
+    metrics_for: about(networks, "Who gets `/metrics` and the details of `/readyz`.", "everybody"),
   }),
   limits: optionalSection({
-    connections_max: capped(whole(1), 1_000_000),
-    sessions_max: capped(whole(1), 1_000_000),
-    pending_writes_max: count,
-    pending_reads_max: count,
-    log_cache_bytes_max: size(1),
-    sends_per_second: count,
-    sends_burst: count,
-    login_failures_max: count,
-    login_pause_ms: time,
-    token_ttl_ms: time,
-    disk_reserve_bytes: size(0),
+    connections_max: about(
+      capped(whole(1), 1_000_000),
+      "Connections on each port, and at most half of the spare file descriptors.",
+      CONNECTIONS_MAX_DEFAULT,
+    ),
+    sessions_max: about(
+      capped(whole(1), 1_000_000),
+      "Open sessions on one node.",
+      TUNING.sessionsMax,
+    ),
+    pending_writes_max: about(count, "Writes that may wait on one node.", TUNING.pendingWritesMax),
+    pending_reads_max: about(count, "Reads that may wait on one node.", TUNING.pendingReadsMax),
+    log_cache_bytes_max: about(
+      size(1),
+      "How much of the log is kept in memory.",
+      TUNING.logCacheBytesMax,
+    ),
+    sends_per_second: about(count, "The steady rate for one account.", TUNING.sendsPerSecond),
+    sends_burst: about(count, "What one account may send at once.", TUNING.sendsBurst),
+    login_failures_max: about(
+      count,
+      "Failed logins of one account before a pause. An address gets ten times as many.",
+      TUNING.loginFailuresMax,
+    ),
+    login_pause_ms: about(time, "The length of that pause.", TUNING.loginPauseMs),
+    token_ttl_ms: about(
+      time,
+      "A fixed lifetime of sign-ins.",
+      "30 days from the last use, up to a year",
+    ),
+    disk_reserve_bytes: about(
+      size(0),
+      "With less free space, a leader refuses writes and hands over.",
+      TUNING.diskReserveBytes,
+    ),
   }),
   timing: optionalSection({
-    tick_ms: milliseconds(1, 1_000),
-    heartbeat_ms: milliseconds(1, 10_000),
-    election_ms: milliseconds(1, 60_000),
+    tick_ms: about(milliseconds(1, 1_000), "The step of Raft's timers.", TUNING.tickMs),
+    heartbeat_ms: about(
+      milliseconds(1, 10_000),
+      "The time between a leader's heartbeats.",
+      `${TUNING.heartbeatTicks} ticks`,
+    ),
+    election_ms: about(
+      milliseconds(1, 60_000),
+      "A silent leader is replaced after one to two of these. It must be at least three heartbeats.",
+      TUNING.electionTicks * TUNING.tickMs,
+    ),
   }),
   compaction: optionalSection({
-    log_entries_max: count,
-    log_bytes_max: size(1),
-    log_tail_entries: count,
-    witness_log_bytes_max: size(1),
-    copy_bytes_per_second: size(64 * 1024),
-    copy_idle_ms: time,
+    log_entries_max: about(
+      count,
+      "The log is compacted beyond so many entries.",
+      TUNING.logEntriesMax,
+    ),
+    log_bytes_max: about(size(1), "The log is compacted beyond this size.", TUNING.logBytesMax),
+    log_tail_entries: about(
+      count,
+      "Entries that are kept for lagging followers.",
+      TUNING.logTailEntries,
+    ),
+    witness_log_bytes_max: about(
+      size(1),
+      "How much log a witness keeps for a data node that is away.",
+      TUNING.witnessLogBytesMax,
+    ),
+    copy_bytes_per_second: about(
+      size(64 * 1024),
+      "The rate at which snapshots are sent.",
+      TUNING.copyBytesPerSecond,
+    ),
+    copy_idle_ms: about(time, "How long an unused snapshot is kept.", TUNING.copyIdleMs),
   }),
-  /** With this section, a spare learner takes the place of a voter that has been dead for long. */
-  autopilot: optionalSection({ dead_after_seconds: seconds(1, 86_400), min_voters: whole(1, 64) }),
+  autopilot: optionalSection({
+    dead_after_seconds: about(
+      seconds(1, 86_400),
+      "With an `autopilot` section, a spare learner replaces a voter that is dead for so long.",
+      AUTOPILOT_DEAD_SECONDS,
+    ),
+    min_voters: about(
+      whole(1, 64),
+      "The autopilot never leaves fewer voters.",
+      TUNING.autopilotVotersMin,
+    ),
+  }),
   backup: v.optional(backup),
   push: optionalSection({
-    enabled: yesOrNo,
-    contact,
-    allow_networks: networks,
-    timeout: seconds(1, 300),
+    enabled: about(yesOrNo, "Whether push notifications are sent.", "true"),
+    contact: about(
+      contact,
+      "Where push services can reach the operator.",
+      "https:// and the first node's host name",
+    ),
+    allow_networks: about(networks, "Private networks that push addresses may lead into.", "none"),
+    timeout: about(
+      seconds(1, 300),
+      "How long a push service may take to answer.",
+      PUSH_TIMEOUT_SECONDS,
+    ),
   }),
-  log: optionalSection({ level: oneOf(...LOG_LEVELS) }),
+  log: optionalSection({
+    level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),
+  }),
 };
 
 const nodes = list(node, 1, "nodes, each with {id, host, port, db_path}");

@@ -12,6 +12,7 @@ export function written<T>(read: (value: unknown) => T | undefined, expected: st
       addIssue({ message: `${shown(dataset.value)} is not ${expected}` });
       return NEVER;
     }),
+    v.metadata({ expected }),
   );
 }
 
@@ -75,7 +76,7 @@ export function seconds(min: number, max: number) {
 
 /** For limits, where a huge value means "none". The loader lowers it to `max`, and warns. */
 export function capped(schema: v.GenericSchema<unknown, number>, max: number) {
-  return v.pipe(schema, v.maxValue(max));
+  return v.pipe(schema, v.maxValue(max), v.metadata({ cap: max }));
 }
 
 export const yesOrNo = written((value) => {
@@ -86,4 +87,13 @@ export const yesOrNo = written((value) => {
 export function oneOf<const T extends string>(...names: readonly T[]) {
   const read = (value: unknown) => names.find((name) => name === textOf(value).toLowerCase());
   return written(read, `one of ${names.join(", ")}`);
+}
+
+/** Adds what the reference says of a setting. Without `byDefault`, it shows the schema's own. */
+export function about<const S extends v.GenericSchema>(
+  schema: S,
+  meaning: string,
+  byDefault?: string | number,
+) {
+  return v.pipe(schema, v.metadata({ meaning, byDefault }));
 }

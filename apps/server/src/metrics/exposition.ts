@@ -26,7 +26,7 @@ export interface MetricsSources {
 const LOOP_RESOLUTION_MS = 20;
 
 /** By name, without `parley_`. Names ending in `_total` are counters, and the rest are gauges. */
-const HELP = {
+export const HELP = {
   leader: "1 if this node is the leader",
   leader_id: "Id of the leader known to this node; 0 = none",
   term: "Current Raft term",
@@ -57,7 +57,7 @@ const HELP = {
   copies_sent_total: "Snapshots sent in full to other members",
   copies_installed_total: "Snapshots received from other members",
   log_compactions_total: "Log compactions",
-  member_lag_entries: "Entries behind the leader's commit index",
+  member_lag_entries: "Entries behind the leader's commit index; exact on the leader",
   member_last_contact_seconds: "Time since this node last heard from the member",
   member_healthy: "1 if the member is reachable and keeping up",
   member_diverged: "1 if the member has stopped serving, because its history differs",
@@ -79,14 +79,26 @@ const HELP = {
   pushes_total: "Attempts to send a push notification, by result",
   build_info: "Always 1; the labels give the versions",
 };
-const LABELS = [
-  ...["member", "queue", "reason", "result", "file", "version", "node"],
-  ...["setting", "first", "last"],
-] as const;
-const LABELLED_COUNTERS = ["refusals_total", "pushes_total", "repairs_total"];
-
 type Name = keyof typeof HELP;
-type Labels = Partial<Record<(typeof LABELS)[number], string>>;
+
+/** The library refuses a sample with any other label. */
+export const LABELS: { readonly [name in Name]?: readonly string[] } = {
+  diverged: ["first", "last"],
+  repairs_total: ["file"],
+  setting_differs: ["setting"],
+  member_lag_entries: ["member"],
+  member_last_contact_seconds: ["member"],
+  member_healthy: ["member"],
+  member_diverged: ["member"],
+  member_voter: ["member"],
+  queue_depth: ["queue"],
+  refusals_total: ["reason"],
+  file_bytes: ["file"],
+  pushes_total: ["result"],
+  build_info: ["version", "node"],
+};
+
+type Labels = Readonly<Record<string, string>>;
 type Sample = (name: Name, value: number | undefined, labels?: Labels) => void;
 
 const seconds = (ms: number) => ms / 1_000;
@@ -147,7 +159,8 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
   registry.registerMetric(syncTimes as Metric);
   const metrics = new Map<string, Gauge | Counter>();
   for (const [name, help] of Object.entries(HELP)) {
-    const options = { name: `parley_${name}`, help, labelNames: LABELS, registers: [registry] };
+    const labelNames = LABELS[name as Name] ?? [];
+    const options = { name: `parley_${name}`, help, labelNames, registers: [registry] };
     metrics.set(name, name.endsWith("_total") ? new Counter(options) : new Gauge(options));
   }
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_RESOLUTION_MS });
@@ -159,7 +172,7 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     // Members and reasons come and go. An unknown value is absent: no index or term was ever 0.
     for (const [name, metric] of metrics) {
       metric.reset();
-      if (name.endsWith("_total") && !LABELLED_COUNTERS.includes(name)) metric.inc(0);
+      if (name.endsWith("_total") && !(name in LABELS)) metric.inc(0);
     }
     const [node, expiresAtMs] = [sources.node(), sources.certificateExpiresAtMs()];
     if (node !== undefined) sampleNode(sample, node);

@@ -2,7 +2,8 @@
 // node's start. So the one histogram, which counts from the start, is kept by hand.
 import type { MetricsSources } from "./exposition.ts";
 
-const SYNC = "parley_log_sync_seconds";
+export const SYNC = "parley_log_sync_seconds";
+export const SYNC_HELP = "Time to write and sync a batch of log entries";
 /** From an SSD with a cache of its own to a disk that makes a leader give up. */
 const BUCKETS_SECONDS = [
   0.000_25, 0.000_5, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 4,
@@ -42,7 +43,6 @@ export class Metrics {
       { metricName: `${SYNC}_sum`, labels: {}, value: this.#syncSeconds },
       { metricName: `${SYNC}_count`, labels: {}, value: this.#syncs },
     ];
-    const help = "Time to write and sync a batch of log entries";
-    return { name: SYNC, help, type: "histogram", values };
+    return { name: SYNC, help: SYNC_HELP, type: "histogram", values };
   }
 }
