@@ -22,14 +22,7 @@ const LAYERS = {
   ],
   "packages/client": ["@parley/protocol"],
   "packages/sim": ["@parley/*", "node:*"],
-  "packages/platform": [
-    "@parley/store/files",
-    "node:*",
-    "picocolors",
-    "@parley/cluster",
-    "pino",
-    "valibot",
-  ],
+  "packages/platform": ["@parley/store/files", "node:*", "picocolors"],
   "apps/server": [
     "@parley/chat",
     "@parley/client",

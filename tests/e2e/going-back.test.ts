@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { STATE_VERSION } from "@parley/chat";
 import { MemberRole } from "@parley/protocol";
-import { convertPath, highWaterPath } from "@parley/store/files";
+import { highWaterPath } from "@parley/store/files";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { chatFileOf } from "../harness/chat-file.ts";
 import { parley } from "../harness/command.ts";
@@ -187,9 +187,7 @@ test(
     for (const server of servers) run(server, undefined);
     await untilVersionRises();
     await expectBack(first);
-    // Downgrades end here: the next start may convert the log.
-    await until(() => existsSync(convertPath(join(dir, "n1/parley.db"))), "the log to be marked");
-    await change(first, undefined);
+    // The first start has converted the log.
     expect(existsSync(highWaterPath(join(dir, "n1/parley.db")))).toBe(false);
     await verify(people, addresses());
   },

@@ -4,8 +4,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseConfig } from "../../apps/server/src/config/load.ts";
+import { createLogger } from "../../apps/server/src/log/logger.ts";
 import { ParleyServer } from "../../apps/server/src/server.ts";
-import { createLogger } from "../../packages/platform/src/logger.ts";
 
 export interface RunningServer {
   /** Of the configuration and the data. */

@@ -6,9 +6,9 @@ import { DEFAULT_BASE_PORT, HOST, readClusterFile } from "@parley/command/connec
 import { attempt } from "@parley/platform/errors";
 import { replaceDurably } from "@parley/platform/files";
 import { UsageError } from "@parley/platform/usage-error";
+import { OPERATOR_TOKEN_FILE, operatorToken } from "@parley/server/access/secrets";
 import { DEV_NODES, HTTP_PORT_OFFSET } from "@parley/server/config/defaults";
 import { type ClusterConfig, loadConfig } from "@parley/server/config/load";
-import { OPERATOR_TOKEN_FILE, operatorToken } from "@parley/server/start/secrets";
 import { claimFreePorts, claimPorts } from "./ports.ts";
 
 export function configPath(folder: string): string {

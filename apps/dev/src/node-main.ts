@@ -32,7 +32,7 @@ process.on("message", (message: { readonly cut?: unknown } | null) => {
   isIsolated = cut === "all";
   if (isIsolated) for (const socket of sockets) socket.destroy();
 });
-const { runServer } = await import("@parley/server/start/server");
+const { runServer } = await import("@parley/server/run");
 await runServer(
   { id: Number(values.id), config: values.config ?? "", insecure: false, witness: false },
   {

@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
 import { uploadFile } from "@parley/client/files";
 import { grpcTransport } from "@parley/client/grpc";
-import { createLogger } from "@parley/platform/logger";
 import { RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { eventually, freePort } from "../../../tests/harness/running-server.ts";
 import { parseConfig } from "./config/load.ts";
+import { createLogger } from "./log/logger.ts";
 import { ParleyServer } from "./server.ts";
 
 const MESSAGES = 200;

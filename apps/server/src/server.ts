@@ -2,9 +2,9 @@
 // in which order it starts and stops.
 import { type PeerTransport, RareWarnings } from "@parley/cluster";
 import { ChatNode } from "@parley/node";
-import type { ProcessLogger } from "@parley/platform/logger";
 import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley/store";
 import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts";
+import { operatorTokenHash, type SetupToken } from "./access/secrets.ts";
 import type { BackupSchedule } from "./backup/schedule.ts";
 import { refuseUnfinishedRestore } from "./backup/unfinished-restore.ts";
 import { formatAddress } from "./config/addresses.ts";
@@ -17,13 +17,13 @@ import { ROUTES, type RouteParts } from "./http/routes.ts";
 import { WebApp } from "./http/web-app.ts";
 import { connectionsPerPort } from "./listening/fd-limit.ts";
 import { Listeners } from "./listening/listeners.ts";
+import type { ProcessLogger } from "./log/logger.ts";
+import { logRoleChanges } from "./log/role-log.ts";
 import { warnOfRisks } from "./log/warnings.ts";
 import { Metrics } from "./metrics/metrics.ts";
 import { PeerNetwork } from "./peers/transport.ts";
 import { WebPush } from "./push/push.ts";
 import { Readiness } from "./readiness.ts";
-import { logRoleChanges } from "./start/role-log.ts";
-import { operatorTokenHash, type SetupToken } from "./start/secrets.ts";
 import { systemClock } from "./system/clock.ts";
 import { createPasswordHasher } from "./system/password.ts";
 import { sha256, systemRandom } from "./system/random.ts";

@@ -4,7 +4,7 @@ import type { ServiceError } from "@grpc/grpc-js";
 import type { TlsOptions } from "@parley/client/grpc";
 import { ParleyError, StatusCode, type StatusResponse, Error as WireError } from "@parley/protocol";
 import type { ClusterService } from "@parley/protocol/services";
-import type { OperatorAccess } from "@parley/server/start/secrets";
+import type { OperatorAccess } from "@parley/server/access/secrets";
 import { NoAnswerError } from "../framework/errors.ts";
 
 export interface AskOptions {

@@ -3,9 +3,9 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { attempt } from "@parley/platform/errors";
+import { type OperatorAccess, operatorAccess } from "@parley/server/access/secrets";
 import { isLoopback, isSameAddress } from "@parley/server/config/addresses";
 import type { ServerNode } from "@parley/server/config/load";
-import { type OperatorAccess, operatorAccess } from "@parley/server/start/secrets";
 
 export const LOCAL_FILE = "config.yaml";
 /** Ten times what the longest list of nodes takes. */

@@ -28,7 +28,7 @@ export const commands: Commands = {
     },
     async run(flags, print) {
       writePrivately();
-      const { configOf, selfIn } = await import("@parley/server/start/flags");
+      const { configOf, selfIn } = await import("@parley/server/config/flags");
       const disk = await import("@parley/store/rejoin");
       const config = configOf({ ...flags, witness: false });
       const self = selfIn(config, { ...flags, witness: false });

@@ -2,8 +2,8 @@
 import { isatty } from "node:tty";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { UsageError } from "@parley/platform/usage-error";
+import type { CheckFlags } from "@parley/server/config/flags";
 import { givenPath } from "@parley/server/config/paths";
-import type { CheckFlags } from "@parley/server/start/flags";
 import { addressList, nodeNumber } from "../framework/arguments.ts";
 import { type Commands, flag, option, plain } from "../framework/entry.ts";
 import { printLines } from "../text/lines.ts";
@@ -34,8 +34,8 @@ export const commands: Commands = {
       const { id, logFormat = defaultLogFormat() } = flags;
       if (check) return runCheck(flags);
       if (id === undefined) throw new UsageError("Say which node this is with --id N.");
-      if (logFormat === "text") await (await import("@parley/platform/logger")).logAsText();
-      await (await import("@parley/server/start/server")).runServer({ ...flags, id });
+      if (logFormat === "text") await (await import("@parley/server/log/logger")).logAsText();
+      await (await import("@parley/server/run")).runServer({ ...flags, id });
     },
   }),
 };
@@ -47,7 +47,7 @@ function defaultLogFormat(): "json" | "text" {
 }
 
 async function runCheck(flags: CheckFlags): Promise<void> {
-  const { check } = await import("@parley/server/start/check");
+  const { check } = await import("@parley/server/check");
   const { nodeIds, problems, warnings } = await check(flags);
   const errors = problems.map(({ message }) => `error: ${message}`);
   printLines([warnings.map((warning) => `warning: ${warning}`), errors], process.stderr);

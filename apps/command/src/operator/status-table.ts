@@ -2,7 +2,7 @@
 
 import { pc } from "@parley/platform/colours";
 import { type Member, MemberRole, type StatusResponse } from "@parley/protocol";
-import { roleName } from "@parley/server/start/role-log";
+import { roleName } from "@parley/server/log/role-log";
 import { formatAge, printable, size } from "../text/format.ts";
 import { type Column, formatTable } from "../text/table.ts";
 import { isUnready } from "./can-stop.ts";

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { askStatus } from "@parley/command/connect/cluster-client";
-import { createLogger } from "@parley/platform/logger";
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { runCommand } from "../../../../tests/harness/command-line.ts";
 import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
 import { type ClusterConfig, parseConfig } from "../config/load.ts";
+import { createLogger } from "../log/logger.ts";
 import { ParleyServer } from "../server.ts";
 import { setupTokenFor } from "./first-owner.ts";
 

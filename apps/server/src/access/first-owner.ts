@@ -5,7 +5,7 @@ import { founderOf, type Logger } from "@parley/cluster";
 import type { ChatNode } from "@parley/node";
 import { isLoopback } from "../config/addresses.ts";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
-import { forgetSetupToken, type SetupToken, setupToken } from "../start/secrets.ts";
+import { forgetSetupToken, type SetupToken, setupToken } from "./secrets.ts";
 
 /** Whether its public URL names a proxy that other machines can reach. */
 export function isProxied({ httpAddress }: ServerNode): boolean {

@@ -3,11 +3,11 @@
 import type { Replica } from "@parley/chat/service";
 import type { Logger } from "@parley/cluster";
 import { codeOf, reasonOf } from "@parley/platform/errors";
+import { noteOperatorAddress } from "../access/secrets.ts";
 import { formatAddress, type HostPort, isLoopback, parseAddress } from "../config/addresses.ts";
 import { browserProblem } from "../config/browsers.ts";
 import { CERTS_FOLDER, defaultHttpPort } from "../config/defaults.ts";
 import type { ClusterConfig, ServerNode } from "../config/load.ts";
-import { noteOperatorAddress } from "../start/secrets.ts";
 import { addressFromHere, ListenError, listedPeers, listenAddress } from "./listen-address.ts";
 
 interface Listener {

@@ -3,10 +3,10 @@ import { StartupError } from "@parley/cluster";
 import { reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { onStopSignals } from "@parley/platform/hang-up";
-import type { ProcessLogger } from "@parley/platform/logger";
 import { StorageError } from "@parley/store";
+import { SecretError } from "../access/secrets.ts";
 import { ListenError } from "../listening/listen-address.ts";
-import { SecretError } from "../start/secrets.ts";
+import type { ProcessLogger } from "../log/logger.ts";
 import { CertificateError, ClockError } from "../tls/reading.ts";
 import { stackInSources } from "./stack.ts";
 

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { parley } from "../../../../tests/harness/command.ts";
-import { startServer } from "../../../../tests/harness/running-server.ts";
+import { parley } from "../../../tests/harness/command.ts";
+import { startServer } from "../../../tests/harness/running-server.ts";
 import { check } from "./check.ts";
 
 const NODE = "{id: 1, host: 127.0.0.1, port: 7401, db_path: data/n1/node.db}";

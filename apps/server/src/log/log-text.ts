@@ -1,7 +1,8 @@
 // A JSON log line as people read it, for `parley server` at a terminal and for `parley dev`.
+
+import { pc } from "@parley/platform/colours";
+import { attempt } from "@parley/platform/errors";
 import * as v from "valibot";
-import { pc } from "./colours.ts";
-import { attempt } from "./errors.ts";
 
 const eventSchema = v.looseObject({ level: v.string(), msg: v.string() });
 export type LogEvent = v.InferOutput<typeof eventSchema>;

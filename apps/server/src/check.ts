@@ -6,21 +6,21 @@ import type { Logger } from "@parley/cluster";
 import { codeOf, reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { StorageError } from "@parley/store";
-import { remainsAt } from "../backup/unfinished-restore.ts";
-import { browserProblem } from "../config/browsers.ts";
-import type { ClusterConfig, ServerNode } from "../config/load.ts";
+import { OPERATOR_TOKEN_FILE, readSecret, setupTokenPath } from "./access/secrets.ts";
+import { remainsAt } from "./backup/unfinished-restore.ts";
+import { browserProblem } from "./config/browsers.ts";
+import type { CheckFlags } from "./config/flags.ts";
+import { configOf, selfIn } from "./config/flags.ts";
+import type { ClusterConfig, ServerNode } from "./config/load.ts";
 import {
   isThisMachine,
   ListenError,
   listedPeers,
   listenAddress,
-} from "../listening/listen-address.ts";
-import { firstMissing, warnOfRisks } from "../log/warnings.ts";
-import { expectedExitCode } from "../process/shutdown.ts";
-import { NodeTls } from "../tls/node-tls.ts";
-import type { CheckFlags } from "./flags.ts";
-import { configOf, selfIn } from "./flags.ts";
-import { OPERATOR_TOKEN_FILE, readSecret, setupTokenPath } from "./secrets.ts";
+} from "./listening/listen-address.ts";
+import { firstMissing, warnOfRisks } from "./log/warnings.ts";
+import { expectedExitCode } from "./process/shutdown.ts";
+import { NodeTls } from "./tls/node-tls.ts";
 
 export interface Findings {
   /** The nodes whose certificates, data folder and address were looked at. */
@@ -100,7 +100,7 @@ export async function check(flags: CheckFlags): Promise<Findings> {
   }
   // Witnesses take no backups.
   if (config.backup !== undefined && nodes.some(({ isWitness }) => !isWitness)) {
-    const found = await (await import("../backup/check.ts")).checkBackup(config.backup);
+    const found = await (await import("./backup/check.ts")).checkBackup(config.backup);
     const code = ExitCode.failure;
     problems.push(...found.problems.map((problem) => ({ message: `backup: ${problem}`, code })));
     warnings.push(...found.warnings.map((warning) => `backup: ${warning}`));

@@ -2,11 +2,11 @@
 import { flushCompileCache } from "node:module";
 import { setFlagsFromString } from "node:v8";
 import { writePrivately } from "@parley/platform/files";
-import { createLogger } from "@parley/platform/logger";
-import { watchProcess } from "../process/shutdown.ts";
-import { filesMoved, rejoinCommand, withAdvice } from "../process/way-back.ts";
-import { ParleyServer, type ServerOptions } from "../server.ts";
-import { configOf, type ServerFlags, selfIn } from "./flags.ts";
+import { configOf, type ServerFlags, selfIn } from "./config/flags.ts";
+import { createLogger } from "./log/logger.ts";
+import { watchProcess } from "./process/shutdown.ts";
+import { filesMoved, rejoinCommand, withAdvice } from "./process/way-back.ts";
+import { ParleyServer, type ServerOptions } from "./server.ts";
 
 /** Runs until a signal or a fatal error ends the process. Only `parley dev` passes `more`. */
 export async function runServer(flags: ServerFlags, more: Partial<ServerOptions> = {}) {

@@ -1,7 +1,7 @@
 // Logs on standard output, one event a line. Secrets and what people write never reach them.
 import type { Logger } from "@parley/cluster";
+import { attempt } from "@parley/platform/errors";
 import { type LevelWithSilent, pino } from "pino";
-import { attempt } from "./errors.ts";
 
 /** Redacted at the top level and one level down. */
 const SECRET_FIELDS = ["password", "newPassword", "token", "body", "authorization", "passwordHash"];
