@@ -67,6 +67,7 @@ export * from "./text/emoji-names.ts";
 export { fileNameOf } from "./text/file-name.ts";
 export * from "./text/lines.ts";
 export * from "./text/links.ts";
+export * from "./text/slash-commands.ts";
 export { QUORUM_PATIENCE_MS } from "./timing.ts";
 export { COMMITTED_KEPT_MAX, Deliveries, type Delivery } from "./views/deliveries.ts";
 export type { EventFeed } from "./views/event-feed.ts";

@@ -9,6 +9,7 @@ export * from "./generated/operations.ts";
 export * from "./generated/reasons.ts";
 export * from "./limits.ts";
 export * from "./message-of.ts";
+export * from "./notifications.ts";
 export type { Codec, Operation, OperationName, RequestOf, ResponseOf } from "./operation.ts";
 export * from "./renewed.ts";
 export * from "./unseen.ts";

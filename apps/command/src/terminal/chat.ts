@@ -24,7 +24,7 @@ import { OpenRoom } from "./open-room.ts";
 import { OutboxSlot } from "./outbox-slot.ts";
 import { Output } from "./output.ts";
 import type { ChatParts } from "./parts.ts";
-import { People } from "./people.ts";
+import { TerminalPeople } from "./people.ts";
 import { RoomBook } from "./room-book.ts";
 import type { ChatScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
@@ -57,7 +57,7 @@ export class Chat {
   readonly client: ParleyClient;
   readonly book = new RoomBook();
   readonly open: OpenRoom;
-  readonly people = new People();
+  readonly people: TerminalPeople;
   readonly names: TabNames;
   readonly #screen: ChatScreen;
   readonly #signIn: ChatSignIn;
@@ -95,6 +95,7 @@ export class Chat {
       outbox: this.#outbox,
       quorumPatienceMs: QUORUM_PATIENCE_MS,
     });
+    this.people = new TerminalPeople(this.client);
     this.#typists = new Typists(this.client);
     this.open = new OpenRoom({
       client: this.client,
@@ -188,7 +189,7 @@ export class Chat {
   }
 
   #named(message: Message): Message {
-    return this.#options.isPlain ? message : { ...message, author: this.people.authorOf(message) };
+    return this.#options.isPlain ? message : { ...message, author: this.people.bylineOf(message) };
   }
 
   /** Reports a message that the outbox refuses. `WaitingSends` reports later failures. */
@@ -220,7 +221,7 @@ export class Chat {
       this.client.subscribe({ maxCatchUpEvents: 10_000, onItem });
       await this.book.reload(this.client);
       await this.#incoming.loadBlocked().catch(() => {});
-      if (!this.#options.isPlain) await this.people.load(this.client);
+      if (!this.#options.isPlain) await this.people.loadAll(this.client);
       await greet(this.#parts);
     } catch (cause) {
       const { reason, message } = ParleyError.from(cause);

@@ -8,7 +8,7 @@ import { messageLine } from "../text/messages.ts";
 import { mutedText } from "../text/people.ts";
 import { changeLines } from "./changes.ts";
 import type { ChatParts } from "./parts.ts";
-import type { People } from "./people.ts";
+import type { TerminalPeople } from "./people.ts";
 import type { ChatScreen } from "./screen/screen.ts";
 import type { TabNames } from "./tab-names.ts";
 import type { WaitingSends } from "./waiting-sends.ts";
@@ -18,7 +18,7 @@ const FOR_ME = pc.yellow("  @you");
 interface Parts
   extends Pick<ChatParts, "client" | "book" | "open" | "out" | "bell" | "ownId" | "named"> {
   readonly screen: Pick<ChatScreen, "ring">;
-  readonly people: People;
+  readonly people: TerminalPeople;
   readonly names: Pick<TabNames, "see" | "people">;
   readonly waiting: Pick<WaitingSends, "arrived">;
   /** Whether a typed line is being handled. */
@@ -68,7 +68,7 @@ export class Incoming {
     const { client, book, open, out, people } = this.#parts;
     out.note("rooms reloaded");
     await book.reload(client);
-    await people.load(client);
+    await people.loadAll(client);
     const room = book.get(open.id);
     if (room !== undefined && room.unreadCount > 0) await open.open(room);
   }

@@ -1,5 +1,6 @@
 // What a typed line means.
-import { type SlashCommand, splitFirst } from "./slash.ts";
+import { typedCommand } from "@parley/client";
+import type { SlashCommand } from "./slash.ts";
 
 export type Input =
   | { readonly kind: "nothing" }
@@ -13,7 +14,7 @@ export function parseInput(line: string, commands: readonly SlashCommand[]): Inp
   if (trimmed === "") return { kind: "nothing" };
   if (trimmed.startsWith("//")) return { kind: "text", text: trimmed.slice(1) };
   if (!trimmed.startsWith("/")) return { kind: "text", text: line };
-  const [word, rest] = splitFirst(trimmed.slice(1));
-  const found = commands.find(({ name }) => name === word.toLowerCase());
+  const { word, name, rest } = typedCommand(trimmed);
+  const found = commands.find((one) => one.name === name);
   return found === undefined ? { kind: "unknown", word } : { kind: "command", ...found, rest };
 }

@@ -220,7 +220,7 @@ describe("the open room (P5)", () => {
     room.show({ ...message(11), replyToSeq: 3 }, "");
     room.show(message(12), "");
     expect(printed.at(-1)).toContain("text 10");
-    expect(asked.at(-1)).toMatchObject({ afterSeq: 2, beforeSeq: 4 });
+    await vi.waitFor(() => expect(asked.at(-1)).toMatchObject({ afterSeq: 2, beforeSeq: 4 }));
     replyWith({ ...message(3), deleted: true });
     await vi.waitFor(() => expect(printed.at(-1)).toContain("text 12"));
     expect(printed.at(-2)).toContain("#11 ann (to #3 ann: (deleted)): text 11");

@@ -16,7 +16,7 @@ import { clockTime, dayName, formatAge, printable } from "../text/format.ts";
 import { messageLine } from "../text/messages.ts";
 import { personStatus } from "../text/people.ts";
 import { roomTitle, roomTopic, threadNews } from "../text/rooms.ts";
-import { Quotes } from "./quotes.ts";
+import { OpenQuotes } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
 
 const HIDDEN = "messages from before you joined are hidden";
@@ -50,12 +50,12 @@ export class OpenRoom {
   #day = "";
   /** Shows the messages that are held back while history or a quote is loading. */
   #early: (() => void)[] | undefined;
-  readonly quotes: Quotes;
+  readonly quotes: OpenQuotes;
   #markTimer: NodeJS.Timeout | undefined;
 
   constructor(parts: OpenRoomParts) {
     this.#parts = parts;
-    this.quotes = new Quotes(parts.client);
+    this.quotes = new OpenQuotes(parts.client);
   }
 
   /** 0 = none is open. */

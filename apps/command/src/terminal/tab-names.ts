@@ -7,13 +7,13 @@ import { roomTitle } from "../text/rooms.ts";
 import { completions } from "./completion.ts";
 import { filesFrom } from "./file-names.ts";
 import type { ChatParts } from "./parts.ts";
-import type { People } from "./people.ts";
+import type { TerminalPeople } from "./people.ts";
 import type { SlashCommand } from "./slash.ts";
 
 const PEOPLE_MAX = 1_000;
 
 interface Parts extends Pick<ChatParts, "client" | "book" | "open" | "ownId"> {
-  readonly people: People;
+  readonly people: TerminalPeople;
   readonly commands: readonly SlashCommand[];
 }
 

@@ -13,6 +13,7 @@ import {
   outboxName,
   ParleyClient,
   type ParleyError,
+  People,
   Presences,
   probeOnWake,
   QUORUM_PATIENCE_MS,
@@ -35,7 +36,6 @@ import {
   scopeOf,
 } from "./local-storage.ts";
 import { NodesOfPage } from "./nodes-of-page.ts";
-import { People } from "./people.ts";
 import { ReadMarks } from "./read-marks.ts";
 import { Subjects } from "./subjects.ts";
 import { Timeline, type TimelineSource } from "./timeline.ts";
@@ -107,7 +107,7 @@ export class Chat {
       sync.onEvents((events) => {
         for (const event of events) {
           if (event.event?.$case === "roomRemoved") this.#purge(event.event.value.roomId);
-          if (event.event?.$case === "accountChanged") this.people.update(event.event.value);
+          this.people.apply(event);
           for (const list of this.#timelines.values())
             if (roomOf(event) === list.roomId) list.apply(event);
         }

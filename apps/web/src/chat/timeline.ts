@@ -1,7 +1,6 @@
 // A contiguous range of a room's messages that grows at both ends.
-import type { Event, HistoryResult, Message } from "@parley/client/browser";
+import { type Event, type HistoryResult, type Message, Quotes } from "@parley/client/browser";
 import { merged, PAGE, PagedMessages, type TimelineView } from "./paged-messages.ts";
-import { Quotes } from "./quotes.ts";
 
 export interface TimelineSource {
   /** Up to `limit` messages below `beforeSeq` (0 = the newest). */
@@ -51,7 +50,7 @@ export class Timeline extends PagedMessages {
   }
 
   override retry(): void {
-    this.quotes.retry();
+    void this.quotes.load();
     super.retry();
   }
 

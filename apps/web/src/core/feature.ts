@@ -1,7 +1,7 @@
 // What a feature can add to the page. Each list below is one place where the core shows or asks
 // whatever the features have put there. DESIGN.md walks through an example.
 
-import type { Attachment, Message, OutboxFile, Room } from "@parley/client/browser";
+import type { Attachment, COMMAND_SYNTAX, Message, OutboxFile, Room } from "@parley/client/browser";
 import type { FC } from "react";
 import type { Chat } from "../chat/chat.ts";
 import type { ProblemTexts } from "../text/problem-text.ts";
@@ -10,7 +10,6 @@ import type { IconName } from "../ui/icon.tsx";
 import type { RoomDialogProps } from "../ui/modal.tsx";
 import type { OpenDialog } from "../ui/open-dialog.ts";
 import type { Route } from "../ui/route.ts";
-import type { SYNTAX } from "./command-syntax.ts";
 
 export interface Feature extends Additions {
   /** Runs once, before anything is drawn. */
@@ -136,7 +135,7 @@ export interface MessageMenuProps {
 export interface Command extends Ranked {
   /** Without the slash, and the same as in the terminal chat. */
   readonly name: string;
-  readonly syntax: keyof typeof SYNTAX;
+  readonly syntax: keyof typeof COMMAND_SYNTAX;
   readonly about: string;
   /** A string that it returns is shown to the user. */
   readonly run: (context: CommandContext, ...args: string[]) => unknown;

@@ -3,6 +3,7 @@ import { LIMITS, type PresenceNews, type ReadReceipts, type ServerFrame } from "
 import type { Connection } from "../connection/connection.ts";
 import type { Link } from "../connection/link.ts";
 import type { Clock } from "../ports.ts";
+import { setNewest } from "../set-newest.ts";
 import { TIMING } from "../timing.ts";
 import { Listeners } from "../waiting.ts";
 
@@ -34,10 +35,7 @@ export class Signals {
     const sinceMs = nowMs - (this.typedAtMs.get(roomId) ?? Number.NEGATIVE_INFINITY);
     if (sinceMs < TIMING.typingRepeatMs || this.#link === undefined) return;
     this.#link.post({ typing: { roomId } });
-    this.typedAtMs.delete(roomId);
-    this.typedAtMs.set(roomId, nowMs);
-    const [oldest = 0] = this.typedAtMs.keys();
-    if (this.typedAtMs.size > TYPED_ROOMS_MAX) this.typedAtMs.delete(oldest);
+    setNewest(this.typedAtMs, roomId, nowMs, TYPED_ROOMS_MAX);
   }
 
   watch(accountIds: readonly number[]): void {

@@ -2,7 +2,9 @@
 export { BlockedAccounts } from "./blocking.ts";
 export { bannedFrom, mayNotWrite } from "./moderation.ts";
 export { isToldOf, type Noticed, type Notify } from "./notifications.ts";
+export { People } from "./people.ts";
 export { type Presence, Presences } from "./presence.ts";
+export { type QuoteSource, Quotes } from "./quotes.ts";
 export { type Reader, RoomReaders } from "./read-receipts.ts";
 export { SavedMessages } from "./saved.ts";
 export { type SnippetPart, snippetOf } from "./search.ts";

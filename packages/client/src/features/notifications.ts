@@ -1,7 +1,6 @@
 // Which messages cause a notification.
-import { type Message, type Room, RoomVisibility } from "@parley/protocol";
+import { isNotable, type Message, type Room, RoomVisibility } from "@parley/protocol";
 import { followedThread } from "./threads.ts";
-import { mentionsAccount } from "./unread.ts";
 
 /** `mentions` includes direct messages. */
 export type Notify = "none" | "mentions" | "all";
@@ -20,16 +19,13 @@ export interface Noticed {
 
 /** Whether to notify. A muted room needs a mention; a thread, following or a mention by name. */
 export function isToldOf(choice: Notify, { message, room, accountId, nowMs }: Noticed): boolean {
-  if (choice === "none" || room === undefined || message.authorId === accountId) return false;
+  if (choice === "none" || room === undefined) return false;
   if (nowMs - message.sentAtMs > AGE_MS_MAX) return false;
-  const isForMe = mentionsAccount(message, accountId);
-  if (room.muted && !isForMe) return false;
-  const isDirect = room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
-  if (choice === "mentions" && !isDirect && !isForMe) return false;
-  const { threadRootSeq, mentions } = message;
-  return (
-    threadRootSeq === 0 ||
-    mentions.includes(accountId) ||
-    followedThread(room, threadRootSeq) !== undefined
-  );
+  return isNotable(message, {
+    accountId,
+    wantsAll: choice === "all",
+    isDirect: room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT,
+    isMuted: room.muted,
+    followsThread: () => followedThread(room, message.threadRootSeq) !== undefined,
+  });
 }

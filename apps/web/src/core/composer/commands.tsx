@@ -1,8 +1,8 @@
 // Runs slash commands. All but /help come from the features.
 
+import { COMMAND_SYNTAX, typedCommand } from "@parley/client/browser";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { added, loadLaterAdditions, useAdded } from "../additions.tsx";
-import { SYNTAX } from "../command-syntax.ts";
 import type { Command, CommandContext } from "../feature.ts";
 import type { Note } from "./draft.ts";
 import { type PlainKey, t } from "./later-texts.ts";
@@ -37,13 +37,13 @@ export function usageOf({ name, syntax }: Command): string {
 /** Rejects if the servers refuse it. */
 export async function runCommand(line: string, context: CommandContext): Promise<Note> {
   await loadLaterAdditions();
-  const [, word = "", rest = ""] = /^(\S+)\s*(.*)$/s.exec(line.trim()) ?? [];
-  const found = [HELP, ...added("commands")].find(({ name }) => `/${name}` === word.toLowerCase());
-  const args = found && SYNTAX[found.syntax].exec(rest);
+  const { word, name, rest } = typedCommand(line);
+  const found = [HELP, ...added("commands")].find((one) => one.name === name);
+  const args = found && COMMAND_SYNTAX[found.syntax].exec(rest);
   if (!found || !args) {
     const text = found
       ? t("command.usage", { usage: usageOf(found) })
-      : t("command.unknown", { word: word.slice(0, ECHOED_MAX) });
+      : t("command.unknown", { word: `/${word}`.slice(0, ECHOED_MAX) });
     return { kind: "unknownCommand", text };
   }
   const result = await found.run(context, ...args.slice(1).map((arg = "") => arg));

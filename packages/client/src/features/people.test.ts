@@ -1,5 +1,6 @@
-import type { Account, Message, ParleyClient } from "@parley/client/browser";
+import type { Account, Message } from "@parley/protocol";
 import { expect, test } from "vitest";
+import type { ParleyClient } from "../client.ts";
 import { People } from "./people.ts";
 
 interface Asked {
@@ -55,19 +56,21 @@ test("an answer about a room that was left meanwhile is nothing any more", async
 
 test("a new name counts from when it is told, also for what was read or written before", async () => {
   const { people, asked } = peopleOf();
-  const account = (id: number, username: string, displayName: string) =>
-    ({ id, username, displayName }) as Account;
+  const changed = (id: number, username: string, displayName: string) => {
+    const value = { id, username, displayName } as Account;
+    return { revision: 1, event: { $case: "accountChanged", value } } as const;
+  };
   const message = { authorId: 1, author: "ada" } as Message;
   people.load(7);
   await asked[0]?.answer("Ada", "Ben");
   people.load();
-  people.update(account(1, "ada", "Ada L."));
+  people.apply(changed(1, "ada", "Ada L."));
   expect([people.nameOf(1), people.of(7)[0]?.displayName]).toEqual(["Ada L.", "Ada L."]);
   // This answer was under way.
   await asked[1]?.answer("Ada", "Ben");
   expect([people.nameOf(1), people.nameOf(2)]).toEqual(["Ada L.", "Ben"]);
   expect([people.authorOf(message), people.authorOf(undefined)]).toEqual(["ada", ""]);
-  people.update(account(1, "deleted account", "deleted account"));
+  people.apply(changed(1, "deleted account", "deleted account"));
   expect(people.authorOf(message)).toBe("deleted account");
   // What is loaded anew is newer.
   people.reset();

@@ -1,4 +1,4 @@
-import type { Message } from "@parley/client/browser";
+import type { Message } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { Quotes } from "./quotes.ts";
 
@@ -86,7 +86,15 @@ test("without a server it waits for one", async () => {
   await settled();
   expect(quotes.of(9)).toBeUndefined();
   room.isOffline = false;
-  quotes.retry();
-  await settled();
+  await quotes.load();
   expect(shown(9)).toEqual(["m9"]);
+});
+
+test("what is at hand is not asked for, and only the newest 500 are kept", async () => {
+  const { asked, quotes, shown } = world();
+  quotes.want(1);
+  for (let seq = 1; seq <= 501; seq += 1) quotes.keep(seq, message(seq));
+  quotes.keep(501, message(501, { revision: 1, body: "older" }));
+  await quotes.load();
+  expect([asked, shown(1, 2, 501)]).toEqual([[], [undefined, "m2", "m501"]]);
 });

@@ -1,0 +1,30 @@
+// How a slash command is written. Which commands there are, and what they do, is up to each client.
+
+/** What can follow the name. The groups of the pattern are the arguments. */
+export const COMMAND_SYNTAX = {
+  none: /^$/,
+  any: /^(.*)$/,
+  off: /^(?:on|(off))?$/i,
+  name: /^#?(.+)$/,
+  newRoom: /^#?(.+?)( private)?$/i,
+  text: /^(.*)$/,
+  person: /^@?(\S+)$/,
+  // "ann, bob is leaving" must not reach bob. Completion leaves a space before the comma.
+  // "@ann @bob hi" could be meant for one or for both.
+  peopleText: /^([^\s,]+(?: ?,(?: +@)?[^\s,]+)*)(?:\s+([^\s,@].*))?$/s,
+  status: /^(.*)$/,
+} as const;
+
+export interface TypedCommand {
+  /** As it was typed, without the slash. */
+  readonly word: string;
+  /** The word in lower case. */
+  readonly name: string;
+  readonly rest: string;
+}
+
+/** Splits a line that begins with a slash. */
+export function typedCommand(line: string): TypedCommand {
+  const [, word = "", rest = ""] = /^\/(\S*)\s*(.*)$/s.exec(line.trim()) ?? [];
+  return { word, name: word.toLowerCase(), rest };
+}
