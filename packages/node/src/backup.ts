@@ -2,14 +2,8 @@
 
 import type { Clock, FrameSink, SnapshotHead } from "@parley/chat/service/ports";
 import { type ReplicatedLog, sleep } from "@parley/cluster";
-import {
-  type BackupHead,
-  type BackupReport,
-  BackupResponse,
-  messageOf,
-  ParleyError,
-  type StatusResponse,
-} from "@parley/protocol";
+import type { Board } from "@parley/jobs/ports";
+import { type BackupHead, BackupResponse, messageOf, ParleyError } from "@parley/protocol";
 
 /** The layout of a backup and of the chat file in it. Older readers refuse a newer one. */
 const FORMAT_VERSION = 1;
@@ -28,8 +22,8 @@ function headOf(snapshot: SnapshotHead, clusterId: string, clock: Clock): Backup
 
 /** What a backup schedule needs of its node. */
 export interface BackupSource {
-  status(): StatusResponse;
-  announce(report: BackupReport): void;
+  readonly clusterId: string;
+  readonly board: Board;
   /** A revision that includes all that was acknowledged before. Needs a majority. */
   revision(): Promise<number>;
   /** Lends `save` a snapshot with all that was acknowledged before. Needs a majority. */
@@ -45,8 +39,16 @@ export function backupSourceOf(log: ReplicatedLog): BackupSource {
     }
   }
   return {
-    status: () => status.now(),
-    announce: (report) => status.setBackup(report),
+    get clusterId() {
+      return view.now().clusterId;
+    },
+    board: {
+      members: () =>
+        status
+          .now()
+          .members.map(({ id, healthy, storage }) => ({ id, healthy, report: storage?.backup })),
+      announce: (report) => status.setBackup(report),
+    },
     revision: () => reads.readIndex(time.monotonicMs() + STALL_MS_MAX),
     async snapshot(save) {
       const deadlineMs = time.monotonicMs() + STALL_MS_MAX;

@@ -23,7 +23,7 @@ import {
   type StoredState,
 } from "@parley/cluster";
 import { Command, encode } from "@parley/protocol";
-import { type BackupSource, backupSourceOf } from "./backup.ts";
+import { type ChatJobHost, jobHostOf } from "./job-host.ts";
 import { replicaOf } from "./replica.ts";
 import { type NodeServices, servicesOf } from "./services.ts";
 
@@ -39,7 +39,7 @@ interface Serving {
   readonly log: ReplicatedLog;
   readonly replica: Replica;
   readonly services: NodeServices;
-  readonly backupSource: BackupSource;
+  readonly jobHost: ChatJobHost;
 }
 
 /** All that it offers is undefined until `start` resolves. */
@@ -57,7 +57,12 @@ export class ChatNode {
       (log) => {
         const { replica, application } = replicaOf(log, accessCache, ports.logger);
         const services = servicesOf(replica, log, config, ports);
-        this.#serving = { log, replica, services, backupSource: backupSourceOf(log) };
+        this.#serving = {
+          log,
+          replica,
+          services,
+          jobHost: jobHostOf(config.nodeId, replica, log, ports),
+        };
         return { ...application, close: (graceMs) => services.chat.close(graceMs) };
       },
     );
@@ -80,8 +85,12 @@ export class ChatNode {
     return this.#serving?.replica;
   }
 
-  get backupSource(): BackupSource | undefined {
-    return this.#serving?.backupSource;
+  get jobHost(): ChatJobHost | undefined {
+    return this.#serving?.jobHost;
+  }
+
+  get backupSource(): ChatJobHost | undefined {
+    return this.jobHost;
   }
 
   get services(): NodeServices | undefined {

@@ -3,7 +3,7 @@ import { Resolver } from "node:dns/promises";
 import { expect, test, vi } from "vitest";
 import { Networks } from "../config/networks.ts";
 import { endpointRefusal } from "./guard.ts";
-import { PushService } from "./service.ts";
+import { WebPushServices } from "./services.ts";
 
 test.each(["127.0.0.1", "0x7f.1", "2130706433", "[::ffff:127.0.0.1]", "LOCALHOST.", "a.localhost"])(
   "%s is refused unless the operator allows it",
@@ -31,9 +31,11 @@ test("an address that can't exist is refused, without asking a name server", asy
   const [endpoint, allowed] = ["https://permanently-removed.invalid/fcm/1", new Networks([])];
   expect(await endpointRefusal(endpoint, allowed)).toContain("has no push service");
   // An older server may have stored it.
-  const service = new PushService({ contact: "", allowed, timeoutMs: 1 }, {} as never);
-  expect(await service.send({ to: { endpoint } } as never)).toEqual({ kind: "gone" });
-  expect(await service.probe(new URL(endpoint))).toBeUndefined();
+  const service = new WebPushServices({ contact: "", allowed, timeoutMs: 1 });
+  expect(await service.send({ to: { endpoint } } as never, {} as never)).toEqual({
+    result: "gone",
+  });
+  expect(await service.probe(endpoint)).toBeUndefined();
   for (const one of asked) expect(one).not.toHaveBeenCalled();
 });
 

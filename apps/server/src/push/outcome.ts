@@ -1,42 +1,36 @@
-// What a push service's answer means, for the sender and for the operator.
+// What a push service's answer means, for the job and for the operator. A problem names only the
+// host, since the rest of an address is a secret.
 import { codeOf } from "@parley/platform/errors";
 import { PrivateAddressError } from "../outgoing/addresses.ts";
 import { type Answer, isTimeout } from "../outgoing/client.ts";
 import { retryAfterMsOf } from "../outgoing/retry-after.ts";
+import type { Outcome } from "./job.ts";
 
 /** Microsoft's service says "too many requests" with 406. */
 const TEMPORARY = [406, 408, 429];
 const REASON_LENGTH_MAX = 200;
 
-export interface Outcome {
-  readonly kind: "sent" | "gone" | "refused" | "unreachable";
-  /** For the operator. It names only the host, since the rest of an address is a secret. */
-  readonly problem?: string;
-  /** Set if another attempt may help. */
-  readonly retryAfterMs?: number;
-}
-
 export function failureOf({ host }: URL, cause: unknown): Outcome {
   if (cause instanceof PrivateAddressError) {
-    return { kind: "refused", problem: `the push service ${cause.message}` };
+    return { result: "refused", problem: `the push service ${cause.message}` };
   }
   const why = isTimeout(cause) ? "timed out" : codeOf(cause);
   const problem = `can't reach the push service ${host} (${why}). Allow outgoing DNS and HTTPS from this node, or set push.enabled to false.`;
-  return { kind: "unreachable", problem, retryAfterMs: 0 };
+  return { result: "unreachable", problem, retryAfterMs: 0 };
 }
 
 export function outcomeOf(url: URL, answer: Answer): Outcome {
   const { status } = answer;
-  if (status >= 200 && status < 300) return { kind: "sent" };
-  if (status === 404 || status === 410) return { kind: "gone" };
+  if (status >= 200 && status < 300) return { result: "sent" };
+  if (status === 404 || status === 410) return { result: "gone" };
   const reason = reasonIn(url, answer);
   const problem = `the push service ${url.host} refused a notification (HTTP ${status}${reason && `: ${reason}`}).`;
   if (TEMPORARY.includes(status) || status >= 500) {
-    return { kind: "refused", problem, retryAfterMs: retryAfterMsOf(answer) };
+    return { result: "refused", problem, retryAfterMs: retryAfterMsOf(answer) };
   }
   const isToken = status === 401 || status === 403;
   const advice = isToken ? " Check push.contact and this machine's clock." : "";
-  return { kind: "refused", problem: problem + advice };
+  return { result: "refused", problem: problem + advice };
 }
 
 /**

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { usableContact } from "./contact.ts";
 import { outcomeOf } from "./outcome.ts";
-import { isFcm } from "./service.ts";
+import { isFcm } from "./services.ts";
 
 const ADDRESS = new URL("https://push.example/send/secret");
 const outcome = (status: number, headers: Record<string, string> = {}, body = "") =>

@@ -1,37 +1,43 @@
-// The client for one push service (RFC 8030). It follows no redirects.
+// The client for the browsers' push services (RFC 8030). It follows no redirects.
 import { createHmac } from "node:crypto";
 import { encryptNotification, vapidHeaders } from "@block65/webcrypto-web-push";
-import type { DuePush, DuePushes } from "@parley/chat";
-import pLimit from "p-limit";
+import type { DuePush, DuePushes } from "@parley/chat/features/push-due";
 import type { PushConfig } from "../config/load.ts";
 import { HttpClient } from "../outgoing/client.ts";
+import { usableContact } from "./contact.ts";
 import { allowanceOf, isPlaceholder } from "./guard.ts";
-import { failureOf, type Outcome, outcomeOf } from "./outcome.ts";
+import type { Outcome, PushServices } from "./job.ts";
+import { failureOf, outcomeOf } from "./outcome.ts";
 
-const REQUESTS_MAX = 16;
 /** How long the service keeps a push for a device that is offline. */
 const TTL_SECONDS = 24 * 60 * 60;
 /** A notice stays true for longer. This is the most that FCM allows. */
 const NOTICE_TTL_SECONDS = 28 * TTL_SECONDS;
 const BODY_BYTES_MAX = 2_048;
 /** Apple asks senders not to sign a new token more often. */
-export const SERVICE_LIFE_MS = 60 * 60 * 1_000;
+const TOKEN_USE_MS = 60 * 60_000;
+
+type Keys = DuePushes["keys"];
+type Subscription = Parameters<typeof vapidHeaders>[0];
+
+interface Token {
+  readonly signedAtMs: number;
+  readonly signed: ReturnType<typeof vapidHeaders>;
+}
 
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString("base64url");
 
-export class PushService {
-  /** Each service has its own slots, so a slow one delays no other. */
-  readonly limit = pLimit(REQUESTS_MAX);
-  readonly createdAtMs = performance.now();
-  loggedAtMs = Number.NEGATIVE_INFINITY;
+export class WebPushServices implements PushServices {
+  readonly warning: string | undefined;
+  readonly #contact: string;
   readonly #http: HttpClient;
-  readonly #config: PushConfig;
-  readonly #keys: DuePushes["keys"];
-  #token: ReturnType<typeof vapidHeaders> | undefined;
+  /** By the service's origin, oldest first. */
+  readonly #tokens = new Map<string, Token>();
 
-  constructor(config: PushConfig, keys: DuePushes["keys"]) {
-    this.#config = config;
-    this.#keys = keys;
+  constructor(config: PushConfig) {
+    const { contact, warning } = usableContact(config.contact);
+    this.warning = warning;
+    this.#contact = contact;
     this.#http = new HttpClient({
       chosenBy: allowanceOf(config.allowed),
       timeoutMs: config.timeoutMs,
@@ -41,13 +47,12 @@ export class PushService {
     });
   }
 
-  /** One attempt. Never rejects. */
-  async send(push: DuePush): Promise<Outcome> {
+  async send(push: DuePush, keys: Keys): Promise<Outcome> {
     const url = URL.parse(push.to.endpoint);
-    if (url === null || isPlaceholder(url)) return { kind: "gone" };
-    const sealed = await this.#seal(url, push).catch(() => undefined);
+    if (url === null || isPlaceholder(url)) return { result: "gone" };
+    const sealed = await this.#seal(url, push, keys).catch(() => undefined);
     if (sealed === undefined) {
-      return { kind: "gone", problem: "dropped a push subscription with invalid keys" };
+      return { result: "gone", problem: "dropped a push subscription with invalid keys" };
     }
     return await this.#http.request(url, { method: "POST", ...sealed }).then(
       (answer) => outcomeOf(url, answer),
@@ -55,27 +60,22 @@ export class PushService {
     );
   }
 
-  /** Undefined if the service answers at all. */
-  async probe(url: URL): Promise<Outcome | undefined> {
-    if (isPlaceholder(url)) return undefined;
+  async probe(origin: string): Promise<Outcome | undefined> {
+    const url = URL.parse(origin);
+    if (url === null || isPlaceholder(url)) return undefined;
     return await this.#http.request(url, { method: "HEAD" }).then(
       () => undefined,
       (cause) => failureOf(url, cause),
     );
   }
 
-  async #seal(url: URL, { to, notice, topic, payload }: DuePush) {
+  async #seal(url: URL, { to, notice, topic, payload }: DuePush, ownKeys: Keys) {
     const keys = { p256dh: base64(to.p256dh), auth: base64(to.auth) };
     const subscription = { endpoint: to.endpoint, expirationTime: null, keys };
     // Firefox on Android can't receive a push that is padded to 4 KiB.
     const body = await encryptNotification(subscription, Buffer.from(payload), { pad: false });
-    this.#token ??= vapidHeaders(subscription, {
-      subject: this.#config.contact,
-      publicKey: base64(this.#keys.publicKey),
-      privateKey: base64(this.#keys.privateKey),
-    });
     const headers: Record<string, string> = {
-      ...(await this.#token).headers,
+      ...(await this.#tokenFor(url, subscription, ownKeys).signed).headers,
       "content-encoding": "aes128gcm",
       "content-type": "application/octet-stream",
       ttl: String(notice === undefined ? TTL_SECONDS : NOTICE_TTL_SECONDS),
@@ -87,6 +87,25 @@ export class PushService {
       headers.topic = createHmac("sha256", to.auth).update(topic).digest("hex").slice(0, 32);
     }
     return { headers, body };
+  }
+
+  /** Proves to a service that the push comes from this cluster (RFC 8292). */
+  #tokenFor({ origin }: URL, subscription: Subscription, keys: Keys): Token {
+    const nowMs = performance.now();
+    for (const [oldest, { signedAtMs }] of this.#tokens) {
+      if (nowMs - signedAtMs <= TOKEN_USE_MS) break;
+      this.#tokens.delete(oldest);
+    }
+    const token = this.#tokens.get(origin) ?? {
+      signedAtMs: nowMs,
+      signed: vapidHeaders(subscription, {
+        subject: this.#contact,
+        publicKey: base64(keys.publicKey),
+        privateKey: base64(keys.privateKey),
+      }),
+    };
+    this.#tokens.set(origin, token);
+    return token;
   }
 }
 

@@ -1,0 +1,52 @@
+// What a node lends to its background jobs: the runner's needs, and ways to read and write the chat.
+import { type AccessCache, askStore, commandOf, NOBODY } from "@parley/chat";
+import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
+import type { NodePorts } from "@parley/chat/service/ports";
+import type { Replica } from "@parley/chat/service/replica";
+import type { ReplicatedLog } from "@parley/cluster";
+import type { JobHost } from "@parley/jobs/ports";
+import { type BackupSource, backupSourceOf } from "./backup.ts";
+
+/** How long a job waits for the majority. */
+const QUORUM_MS_MAX = 5_000;
+
+export interface ChatJobHost extends JobHost {
+  readonly accessCache: AccessCache;
+  readonly backups: BackupSource;
+  /** Runs a feature's internal read on this node's chat. */
+  ask<Q extends object, A>(read: InternalRead<Q, A>, question: NoInfer<Q>): Promise<A>;
+  /** Resolves when a feature's internal command is applied here. If it rejects, it still may be. */
+  propose<N extends CommandName>(name: N, fields: Draft<CommandOf<N>>): Promise<void>;
+}
+
+export function jobHostOf(
+  nodeId: number,
+  replica: Replica,
+  log: ReplicatedLog,
+  { logger, chatStore }: Pick<NodePorts, "logger" | "chatStore">,
+): ChatJobHost {
+  const clock = log.time;
+  const patience = () => ({ deadlineMs: clock.monotonicMs() + QUORUM_MS_MAX });
+  return {
+    clock,
+    logger,
+    nodeId,
+    isWitness: log.isWitness,
+    accessCache: replica.accessCache,
+    backups: backupSourceOf(log),
+    get appliedRevision() {
+      return replica.appliedRevision;
+    },
+    view: () => replica.view(),
+    async catchUp() {
+      const options = patience();
+      await replica.waitApplied(await replica.readIndex(options), options);
+    },
+    ask: (read, question) => askStore(chatStore, read, question),
+    propose: (name, fields) =>
+      new Promise((resolve, onFailed) => {
+        const proposer = { ...patience(), onApplied: () => resolve(), onFailed };
+        replica.propose(commandOf(name, fields, NOBODY), proposer);
+      }),
+  };
+}
