@@ -12,7 +12,8 @@ const LAYERS = {
   "packages/protocol": ["@bufbuild/protobuf", "@grpc/grpc-js"],
   "packages/chat": ["@parley/protocol", "node:sqlite"],
   "packages/cluster": ["@parley/raft", "@parley/protocol"],
-  "packages/node": ["@parley/chat", "@parley/cluster", "@parley/protocol"],
+  "packages/jobs": ["@parley/cluster", "p-limit"],
+  "packages/node": ["@parley/chat", "@parley/cluster", "@parley/jobs", "@parley/protocol"],
   "packages/store": [
     "@parley/raft",
     "@parley/chat",
@@ -39,7 +40,6 @@ const LAYERS = {
     "@grpc/reflection",
     "age-encryption",
     "ipaddr.js",
-    "p-limit",
     "pino",
     "prom-client",
     "rou3",
@@ -107,7 +107,13 @@ const EXTRA_IMPORTS = {
   "packages/client/src/platform": ["@noble/hashes/*"],
 };
 
-const DETERMINISTIC = ["packages/raft", "packages/chat", "packages/cluster", "packages/node"];
+const DETERMINISTIC = [
+  "packages/raft",
+  "packages/chat",
+  "packages/cluster",
+  "packages/jobs",
+  "packages/node",
+];
 const BANNED = [
   [/\bDate\b(?!\w)/, "Date"],
   [/\bMath\.random\b/, "Math.random"],

@@ -1,4 +1,4 @@
-// What a node lends to its background jobs: the runner's needs, and ways to read and write the chat.
+// What a node lends to its background jobs: what the runner needs, and access to the chat.
 import { type AccessCache, askStore, commandOf, NOBODY } from "@parley/chat";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
 import type { NodePorts } from "@parley/chat/service/ports";

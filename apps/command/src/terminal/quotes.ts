@@ -1,4 +1,4 @@
-// The quotes of the open room. A reply is held back until its quote has come, so the wait is bounded.
+// The quotes of the open room. A reply waits for its quote, so that wait has a bound.
 import { type ParleyClient, Quotes } from "@parley/client";
 import type { Message } from "@parley/protocol";
 

@@ -7,7 +7,7 @@ import { grpcTransport } from "@parley/client/grpc";
 import { askStatus } from "@parley/command/connect/cluster-client";
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { runCommand } from "../../../../tests/harness/command-line.ts";
+import { parley } from "../../../../tests/harness/command.ts";
 import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
 import { type ClusterConfig, parseConfig } from "../config/load.ts";
 import { createLogger } from "../log/logger.ts";
@@ -87,11 +87,11 @@ test("an instance that comes to stand behind a proxy takes invites from then on,
   const proxied = `, http_port: ${httpPort}, public_url: 'https://chat.example.org'`;
   await start(configOf([proxied], ports));
   await expect(askStatus(address, { timeoutMs: 10_000 })).rejects.toThrow(/operator/);
-  const leader = await runCommand(["leader", "--json", "--server", address], {
+  const leader = await parley(["leader", "--json", "--server", address], {
     cwd: folder,
     env: {},
   });
-  expect(JSON.parse(leader.out)).toMatchObject({ leader_id: 1, address });
+  expect(JSON.parse(leader.stdout)).toMatchObject({ leader_id: 1, address });
   let strangers = 0;
   await eventually("a stranger needs an invite", async () => {
     strangers += 1;

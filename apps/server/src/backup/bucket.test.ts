@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { S3mini } from "s3mini";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { runCommand } from "../../../../tests/harness/command-line.ts";
+import { parley } from "../../../../tests/harness/command.ts";
 import { eventually, startServer } from "../../../../tests/harness/running-server.ts";
 import { HAS_SWIFT, Swift } from "../../test/support/swift.ts";
 import type { Bucket } from "../bucket/bucket.ts";
@@ -28,7 +28,7 @@ const write = (bucket: Bucket, name: string, bytes: Uint8Array) =>
 const IMPATIENT = { patienceMs: 0 };
 const namesIn = async (bucket: Bucket) => (await bucket.list("")).map(({ name }) => name);
 const drafts = async () => JSON.stringify(await s3.listMultipartUploads());
-const parley = (...args: string[]) => runCommand(args, { cwd: dir, env: { HOME: dir } });
+const run = (...args: string[]) => parley(args, { cwd: dir, env: { HOME: dir } });
 
 describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "slow" }, () => {
   beforeAll(async () => {
@@ -80,13 +80,13 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "
 
   test("gets a server's backups after an outage, and both restore and age open them", async () => {
     const to = "s3://chat/nightly";
-    const key = (await parley("backup-key", "key")).out.trim();
+    const key = (await run("backup-key", "key")).stdout.trim();
     const section = `backup: ${JSON.stringify({ to, every: 2, keep: 2, encrypt_to: key, ...access() })}`;
     swift.fault = { kind: "vanish", afterBytes: 0 };
     const server = await startServer(section);
     onTestFinished(() => server.stop());
     const count = (text: string) => server.log.filter((line) => line.includes(text)).length;
-    const status = async () => (await parley("status", "--server", server.address)).out;
+    const status = async () => (await run("status", "--server", server.address)).stdout;
     await eventually("a failure", () => count("backup failed") > 0);
     expect(await status()).toMatch(/no backup yet.*\nn1: backup failed.*can't be reached/);
     swift.fault = undefined;
@@ -101,11 +101,11 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", { tags: "
     const restore = (into: string, ...args: string[]) => {
       const nodes = `nodes: [{id: 1, host: 127.0.0.1, port: 7401, db_path: ${into}/n.db}]`;
       writeFileSync(join(dir, "new.yaml"), `${nodes}\n${section}`);
-      return parley("restore", ...args, "--config", "new.yaml");
+      return run("restore", ...args, "--config", "new.yaml");
     };
-    expect((await restore("a", to)).err).toContain("--identity");
+    expect((await restore("a", to)).stderr).toContain("--identity");
     expect(readdirSync(join(dir, "a"))).toEqual([]);
-    expect((await restore("a", to, "--identity", "key")).out).toContain(newest);
+    expect((await restore("a", to, "--identity", "key")).stdout).toContain(newest);
     expect(await restore("b", `${to}/${older}`, "--identity", "key")).toMatchObject({ code: 0 });
     const input = await buffer(bucket.read(newest));
     execFileSync("age", ["-d", "-i", "key", "-o", "plain"], { cwd: dir, input });

@@ -1,10 +1,9 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { PARLEY, runCommand } from "../../../../tests/harness/command-line.ts";
+import { parley, spawnParley } from "../../../../tests/harness/command.ts";
 import { eventually, startServer } from "../../../../tests/harness/running-server.ts";
 import { restore } from "./restore.ts";
 import { refuseUnfinishedRestore, UnfinishedRestore } from "./unfinished-restore.ts";
@@ -42,7 +41,7 @@ test("a killed restore leaves no chat behind, lets no server start, and runs aga
     config,
     `nodes: [{id: 1, host: 127.0.0.1, port: 7401, db_path: ${place.dbPath}}]`,
   );
-  const child = spawn(process.execPath, [PARLEY, "restore", "-", "--config", config]);
+  const child = spawnParley(["restore", "-", "--config", config]);
   onTestFinished(() => void child.kill("SIGKILL"));
   child.stdin.on("error", () => {}).write(fs.readFileSync(wanted.from).subarray(0, -1));
   await eventually("a draft", () => bytesIn(place.folder) > 0);
@@ -103,11 +102,11 @@ test("`parley backups` says which cluster was restored from which, and finds dam
   });
   await untilBackup(trial.log).finally(() => trial.stop());
   fs.truncateSync(join(to, fs.readdirSync(kept)[0] ?? ""), 1_000);
-  const { code, out } = await runCommand(["backups", to, "--verify", "--json"], {
+  const { code, stdout } = await parley(["backups", to, "--verify", "--json"], {
     cwd: dir,
     env: {},
   });
-  const { backups } = JSON.parse(out);
+  const { backups } = JSON.parse(stdout);
   const [restored, original] = backups.sort((a: Row, b: Row) => b.revision - a.revision);
   expect(original).toMatchObject({ sound: false, problem: expect.stringContaining("damaged") });
   expect(restored).toMatchObject({ sound: true, restored_from: original.cluster_id });

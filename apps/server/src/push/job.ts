@@ -85,7 +85,7 @@ function rulesOf(host: ChatJobHost, services: PushServices): DeliveryRules<Task,
   };
 }
 
-/** The chat finds only pushes behind their subscriptions' cursors, so none that it finds is done. */
+/** The chat finds only pushes behind their subscriptions' cursors, so none of them is done. */
 function progressOf(host: ChatJobHost): Progress<Task, PushAttempt> {
   return {
     revision: 0,

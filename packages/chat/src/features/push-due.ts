@@ -1,6 +1,6 @@
 // Finds the pushes that are due. It reads stored messages, so a send does no work for it.
 
-import type { Message } from "@parley/protocol";
+import { isNotable, type Message } from "@parley/protocol";
 import type { Feature } from "../feature.ts";
 import { internalRead } from "../operation.ts";
 import { blockedIds, isDirect, isGroup } from "../state/access.ts";
@@ -128,20 +128,24 @@ function subscribersOf(context: ReadContext, roomId: number, sessionId: number) 
   });
 }
 
-/** The rules of the SDK's `isToldOf`. A message that was read on any device needs no push. */
+/** A message that was read on any device needs no push. */
 function wants(context: ReadContext, subscriber: Subscriber, message: Message): boolean {
   const { to, member, room, blocked } = subscriber;
   const { authorId, seq, threadRootSeq } = message;
-  if (authorId === to.accountId || blocked.includes(authorId)) return false;
+  if (blocked.includes(authorId)) return false;
   if (message.sentAtMs < to.quietUntilMs) return false;
-  const isNamed = message.mentions.includes(to.accountId);
   // Unmuting a room moves both revisions. Starring it moves only one.
   const wasMuted = message.id < Math.min(member.preferenceRevision, to.unmutedRevision);
-  const wantsAll = !member.muted && !wasMuted && (to.allMessages || isDirect(room));
-  if (!wantsAll && !isNamed && !message.mentionsRoom) return false;
-  if (threadRootSeq === 0) return seq > member.readSeq;
-  const follow = activeFollow(context, member, threadRootSeq);
-  return follow === undefined ? isNamed : seq > follow.readSeq;
+  const follow = () => activeFollow(context, member, threadRootSeq);
+  const recipient = {
+    accountId: to.accountId,
+    wantsAll: to.allMessages,
+    isDirect: isDirect(room),
+    isMuted: member.muted || wasMuted,
+    followsThread: () => follow() !== undefined,
+  };
+  if (!isNotable(message, recipient)) return false;
+  return seq > (threadRootSeq === 0 ? member.readSeq : (follow()?.readSeq ?? 0));
 }
 
 /** The first message beyond a bound is replaced by a notice, and the others by nothing. */

@@ -24,7 +24,7 @@ export class Quotes extends View {
     this.#source = source;
   }
 
-  /** Null if it can't be shown, as when it is hidden from the account. If undefined, call `want`. */
+  /** Null if it can't be shown, as when the account may not see it. Undefined: call `want`. */
   of(seq: number): Message | null | undefined {
     return this.#known.get(seq);
   }

@@ -13,7 +13,7 @@ import {
 
 /** "PlyR". Other programs' databases are refused. */
 const APPLICATION_ID = 0x506c_7952;
-/** The file's `user_version` says where the entries are. Only 0.1.0 kept them in the file itself. */
+/** The file's `user_version` says where the entries are. Only 0.1.0 kept them in this file. */
 export const LAYOUT = { empty: 0, sqlite: 1, segments: 2 } as const;
 
 /** Added to the layout in `user_version`, so that 0.2.0 takes the file for a newer program's. */
@@ -103,7 +103,7 @@ export class RaftFile {
     });
   }
 
-  /** A rollback to 0.2.0 would ignore a verdict or a doubt, and vote. So it must refuse the file. */
+  /** Release 0.2.0 would ignore a verdict or a doubt, and vote. So it must refuse the file. */
   private fence(): void {
     const { verdict, doubt } = this.readState();
     const isFenced = verdict !== undefined || (doubt !== undefined && doubt.tail !== "unchecked");

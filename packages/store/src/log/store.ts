@@ -1,8 +1,6 @@
-/**
- * The Raft log behind its port: the order of calls, and the rules that each must keep. `groups.ts`
- * does the writing. Every rejection is a StorageError, and all but `invalid` reads, compactions
- * and installs are final. This file is long because all these calls share one queue and one failure.
- */
+// The Raft log behind its port: the order of calls, and the rules that each must keep. `groups.ts`
+// does the writing. Every rejection is a StorageError, and all but `invalid` reads, compactions and
+// installs are final. This file is long because all these calls share one queue and one failure.
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import type {

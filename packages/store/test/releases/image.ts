@@ -1,5 +1,5 @@
-// Pictures of a 0.1.0 log's files while it is open: what a power cut at that moment would leave, and what
-// can be torn and damaged without touching the original.
+// Pictures of a 0.1.0 log's files while it is open: what a power cut at that moment would leave,
+// and what can be torn and damaged without touching the original.
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";

@@ -1,4 +1,5 @@
-// Writes a log as 0.1.0 did, in any state that a crash could leave. tests/e2e/released has a real one.
+// Writes a log as 0.1.0 did, in any state that a crash could leave.
+// tests/e2e/released has a real one.
 import { writeFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { Entry } from "@parley/raft";
