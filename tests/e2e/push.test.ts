@@ -152,6 +152,8 @@ test("a silent service delays no other, and its queue is bounded", SLOW, async (
   await service.arrival("1");
   expect([service.texts.length, other.texts.length]).toEqual([1, 30]);
   expect(await metrics()).toContain('parley_pushes_total{result="dropped"} 9\n');
+  expect(await metrics()).toContain('parley_job_attempts_total{name="push",result="dropped"} 9\n');
+  expect(await metrics()).toContain('parley_job_running{name="push"} 1\n');
 });
 
 test("a node that gets no answer says so, and does not retry a deleted message", SLOW, async () => {

@@ -5,7 +5,6 @@ import { ChatNode } from "@parley/node";
 import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley/store";
 import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts";
 import { operatorTokenHash, type SetupToken } from "./access/secrets.ts";
-import type { BackupSchedule } from "./backup/schedule.ts";
 import { refuseUnfinishedRestore } from "./backup/unfinished-restore.ts";
 import { formatAddress } from "./config/addresses.ts";
 import type { ClusterConfig, ServerNode } from "./config/load.ts";
@@ -15,6 +14,7 @@ import { HttpServer } from "./http/http-server.ts";
 import { MemberOrigins } from "./http/member-origins.ts";
 import { ROUTES, type RouteParts } from "./http/routes.ts";
 import { WebApp } from "./http/web-app.ts";
+import { loadJobs } from "./jobs.ts";
 import { connectionsPerPort } from "./listening/fd-limit.ts";
 import { Listeners } from "./listening/listeners.ts";
 import type { ProcessLogger } from "./log/logger.ts";
@@ -22,7 +22,7 @@ import { logRoleChanges } from "./log/role-log.ts";
 import { warnOfRisks } from "./log/warnings.ts";
 import { Metrics } from "./metrics/metrics.ts";
 import { PeerNetwork } from "./peers/transport.ts";
-import { WebPush } from "./push/push.ts";
+import { pushPort } from "./push/port.ts";
 import { Readiness } from "./readiness.ts";
 import { systemClock } from "./system/clock.ts";
 import { createPasswordHasher } from "./system/password.ts";
@@ -53,8 +53,6 @@ export class ParleyServer {
   readonly #listeners: Listeners;
   readonly #node: ChatNode;
   readonly #readiness: Readiness;
-  #backups: BackupSchedule | undefined;
-  #push: WebPush | undefined;
 
   /** Opens no port and no database yet. Throws for unusable certificates or an unusable folder. */
   constructor(options: ServerOptions) {
@@ -106,8 +104,8 @@ export class ParleyServer {
     warnOfRisks(config, self, logger);
     this.#tls?.watch();
     // Loaded first, so that the libraries don't hold up a running node.
-    const backups = config.backup && (await import("./backup/schedule.ts"));
-    await this.#node.start();
+    const jobs = await loadJobs(config, self);
+    await this.#node.start(jobs);
     if (this.#readiness.phase === "stopping") return;
     this.#readiness.phase = "serving";
     const { replica } = this.#node;
@@ -117,11 +115,6 @@ export class ParleyServer {
       this.#updateHealth();
       this.#listeners.openUpForPeers(replica, onFatal);
     }
-    const source = this.#node.backupSource;
-    if (backups && config.backup && source) {
-      this.#backups = new backups.BackupSchedule(config.backup, source, logger, self);
-    }
-    this.#push?.start(this.#node);
     announceSetup(this.#node, this.#setupToken, this.#options);
     logger.info({ event: "serving", witness: self.isWitness }, "serving");
   }
@@ -132,10 +125,9 @@ export class ParleyServer {
     this.#readiness.phase = "stopping";
     this.#updateHealth();
     this.#listeners.stopOpeningUp();
-    this.#push?.stop();
     this.#options.logger.info({ event: "stopping" }, "stopping");
     try {
-      await Promise.all([this.#backups?.stop(graceMs), this.#node.stop({ graceMs })]);
+      await this.#node.stop({ graceMs });
     } finally {
       this.#listeners.close();
       this.#tls?.close();
@@ -144,9 +136,6 @@ export class ParleyServer {
 
   #onDiverged(): void {
     this.#updateHealth();
-    this.#push?.stop();
-    void this.#backups?.stop(0);
-    this.#backups = undefined;
     this.#options.onDiverged?.();
   }
 
@@ -160,9 +149,6 @@ export class ParleyServer {
     const store = self.isWitness
       ? new WitnessStore(logStore)
       : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore });
-    if (config.push && !self.isWitness) {
-      this.#push = new WebPush({ config: config.push, nodeId: self.id, store, logger });
-    }
     const isOpen = () => this.#listeners.reachesBeyondLoopback || isProxied(self);
     return new ChatNode(
       {
@@ -190,7 +176,7 @@ export class ParleyServer {
         random: systemRandom,
         logStore,
         chatStore: store,
-        push: this.#push,
+        push: config.push && pushPort(config.push),
         transport,
         hasher: createPasswordHasher(),
         sha256,
@@ -210,8 +196,7 @@ export class ParleyServer {
       isReady: () => this.#readiness.waitingFor === undefined,
       connections: () => this.#grpc.connectionCount,
       httpConnections: () => this.#http.connectionCount,
-      backups: () => this.#backups,
-      pushes: () => this.#push?.counts,
+      jobs: () => this.#node.jobs,
       certificateExpiresAtMs: () => this.#tls?.material.expiresAtMs,
     });
   }

@@ -10,6 +10,8 @@ export interface LeaderJob {
   readonly name: string;
   /** What it produces, for a sentence such as "pushes are delayed". */
   readonly plural: string;
+  /** The results whose counts start at 0, so that the metrics show their first rise. */
+  readonly results?: readonly string[];
   /** Asked often, so it must answer from memory. Without work, nothing of the job runs. */
   hasWork(host: JobHost): boolean;
   /**

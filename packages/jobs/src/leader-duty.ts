@@ -8,7 +8,7 @@ export class LeaderDuty implements Reporter {
   readonly tickMs = 1_000;
   readonly #job: LeaderJob;
   readonly #host: JobHost;
-  readonly #attempts = new Map<string, number>();
+  readonly #attempts: Map<string, number>;
   #failures = 0;
   #turn: LeaderTurn | undefined;
   #nextCheckAtMs = Number.NEGATIVE_INFINITY;
@@ -16,6 +16,7 @@ export class LeaderDuty implements Reporter {
   constructor(job: LeaderJob, host: JobHost) {
     this.#job = job;
     this.#host = host;
+    this.#attempts = new Map(job.results?.map((result) => [result, 0]));
   }
 
   tick(): void {

@@ -22,8 +22,10 @@ import {
   type StateMachine,
   type StoredState,
 } from "@parley/cluster";
+import type { JobStatus } from "@parley/jobs/job";
+import { JobRunner } from "@parley/jobs/runner";
 import { Command, encode } from "@parley/protocol";
-import { type ChatJobHost, jobHostOf } from "./job-host.ts";
+import { type ChatJobHost, type JobFactory, jobHostOf } from "./job-host.ts";
 import { replicaOf } from "./replica.ts";
 import { type NodeServices, servicesOf } from "./services.ts";
 
@@ -47,13 +49,23 @@ export class ChatNode {
   readonly #node: ClusterNode<AppliedEntry>;
   readonly #accessCache = new AccessCache();
   #serving: Serving | undefined;
+  #runner: JobRunner | undefined;
+  #hasEnded = false;
 
   constructor(config: NodeConfig, ports: NodePorts) {
     const { stateVersion = STATE_VERSION, setupTokenHash = new Uint8Array() } = config;
     const accessCache = this.#accessCache;
     this.#node = new ClusterNode(
       { ...config, stateVersion, recordFields: { setupTokenHash } },
-      { ...ports, store: ports.chatStore, machine: stateMachine(ports.chatStore, accessCache) },
+      {
+        ...ports,
+        store: ports.chatStore,
+        machine: stateMachine(ports.chatStore, accessCache),
+        onDiverged: (verdict) => {
+          void this.#stopJobs(0);
+          ports.onDiverged?.(verdict);
+        },
+      },
       (log) => {
         const { replica, application } = replicaOf(log, accessCache, ports.logger);
         const services = servicesOf(replica, log, config, ports);
@@ -68,12 +80,17 @@ export class ChatNode {
     );
   }
 
-  start(): Promise<void> {
-    return this.#node.start();
+  /** The jobs run from when the node serves until it stops or diverges. */
+  async start(jobs: readonly JobFactory[] = []): Promise<void> {
+    await this.#node.start();
+    const host = this.#serving?.jobHost;
+    if (host === undefined || this.#hasEnded) return;
+    const created = jobs.map((create) => create(host));
+    this.#runner = new JobRunner(created, host);
   }
 
-  stop(options: { readonly graceMs: number }): Promise<void> {
-    return this.#node.stop(options);
+  async stop(options: { readonly graceMs: number }): Promise<void> {
+    await Promise.all([this.#stopJobs(options.graceMs), this.#node.stop(options)]);
   }
 
   /** Known at every stage of the start, unlike the rest. */
@@ -85,12 +102,8 @@ export class ChatNode {
     return this.#serving?.replica;
   }
 
-  get jobHost(): ChatJobHost | undefined {
-    return this.#serving?.jobHost;
-  }
-
-  get backupSource(): ChatJobHost | undefined {
-    return this.jobHost;
+  get jobs(): readonly JobStatus[] | undefined {
+    return this.#runner?.status();
   }
 
   get services(): NodeServices | undefined {
@@ -112,6 +125,12 @@ export class ChatNode {
     const { load } = this.#serving.services.chat;
     const { bytes, quotaBytes } = this.#accessCache.fileUse;
     return { ...load, ...cluster, sentFileBytes: bytes, sentFileBytesMax: quotaBytes };
+  }
+
+  async #stopJobs(graceMs: number): Promise<void> {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    await this.#runner?.stop(graceMs);
   }
 }
 

@@ -4,11 +4,15 @@ import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/o
 import type { NodePorts } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import type { ReplicatedLog } from "@parley/cluster";
+import type { Job } from "@parley/jobs/job";
 import type { JobHost } from "@parley/jobs/ports";
 import { type BackupSource, backupSourceOf } from "./backup.ts";
 
 /** How long a job waits for the majority. */
 const QUORUM_MS_MAX = 5_000;
+
+/** Called once, when the node has begun to serve. */
+export type JobFactory = (host: ChatJobHost) => Job;
 
 export interface ChatJobHost extends JobHost {
   readonly accessCache: AccessCache;

@@ -85,6 +85,7 @@ test("a server whose backups can't be stored serves, and says so until they can"
   await says(`${share} doesn't exist`);
   expect(await metrics()).toMatch(/^parley_backup_failing 1$/m);
   expect(await metrics()).toMatch(/^parley_backup_failures_total [1-9]/m);
+  expect(await metrics()).toMatch(/^parley_job_failures_total\{name="backup"\} [1-9]/m);
   expect(existsSync(share)).toBe(false);
   mkdirSync(share);
   await says("backed up to");

@@ -5,7 +5,7 @@ import type { Clock, Logger } from "@parley/cluster";
 import type { Run, ScheduledJob } from "@parley/jobs/job";
 import type { Board } from "@parley/jobs/ports";
 import type { BackupSource } from "@parley/node";
-import type { ChatJobHost } from "@parley/node/job-host";
+import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { reasonOf } from "@parley/platform/errors";
 import type { BackupHead } from "@parley/protocol";
 import { isBucket } from "../bucket/bucket.ts";
@@ -30,7 +30,11 @@ import { readOrigin } from "./origin.ts";
 /** A bucket's requests time out by themselves, well before this many timeouts. */
 const STUCK_TIMEOUTS = 5;
 
-export class BackupJob implements ScheduledJob {
+export function backupJob(config: BackupConfig, dbPath: string): JobFactory {
+  return (host) => new BackupJob(config, dbPath, host);
+}
+
+class BackupJob implements ScheduledJob {
   readonly kind = "scheduled";
   readonly name = "backup";
   readonly intervalMs: number;

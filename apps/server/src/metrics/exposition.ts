@@ -1,9 +1,9 @@
 // The node's numbers in Prometheus's format. No label names an account or a room (P11).
+
+import type { JobStatus } from "@parley/jobs/job";
 import type { ChatNode, NodeMetrics } from "@parley/node";
 import { VERSION } from "@parley/platform/version";
 import { Counter, collectDefaultMetrics, Gauge, type Metric, Registry } from "prom-client";
-import type { BackupSchedule } from "../backup/schedule.ts";
-import type { PushCounts } from "../push/push.ts";
 import { diskUse } from "./disk-use.ts";
 
 export interface MetricsSources {
@@ -17,9 +17,7 @@ export interface MetricsSources {
   readonly httpConnections: () => number;
   /** Undefined without TLS. */
   readonly certificateExpiresAtMs: () => number | undefined;
-  readonly pushes?: () => PushCounts | undefined;
-  /** Undefined without a schedule. */
-  readonly backups?: () => BackupSchedule | undefined;
+  readonly jobs?: () => ChatNode["jobs"];
 }
 
 /** How finely the stalls of the loop are measured; finer costs more timers. */
@@ -70,6 +68,10 @@ export const HELP = {
   file_bytes: "Size of the node's files, by kind",
   certificate_expiry_timestamp_seconds:
     "When the node's certificate or an authority above it expires, in Unix time; absent without TLS",
+  job_running: "1 if this node is in charge of the background job now; absent if the job is off",
+  job_waiting_tasks: "Tasks that the job has found on this node, and not yet settled",
+  job_attempts_total: "The job's attempts at tasks on this node, by result",
+  job_failures_total: "Failed steps or runs of the job on this node",
   backup_age_seconds:
     "Time since the cluster's last scheduled backup, or since startup if there is none",
   backup_interval_seconds: "Time between scheduled backups; absent without a schedule",
@@ -94,6 +96,11 @@ export const LABELS: { readonly [name in Name]?: readonly string[] } = {
   queue_depth: ["queue"],
   refusals_total: ["reason"],
   file_bytes: ["file"],
+  // Prometheus gives `job` to every target itself.
+  job_running: ["name"],
+  job_waiting_tasks: ["name"],
+  job_attempts_total: ["name", "result"],
+  job_failures_total: ["name"],
   pushes_total: ["result"],
   build_info: ["version", "node"],
 };
@@ -153,6 +160,25 @@ function sampleCondition(sample: Sample, { diverged, repairs }: ChatNode["condit
   }
 }
 
+function sampleJob(sample: Sample, { name, ...job }: JobStatus): void {
+  sample("job_running", Number(job.isRunning), { name });
+  sample("job_waiting_tasks", job.waiting, { name });
+  sample("job_failures_total", job.failures, { name });
+  for (const [result, count] of job.attempts) sample("job_attempts_total", count, { name, result });
+}
+
+/** Dashboards and alerts know push and backups by names of their own. A new job needs none. */
+function sampleNamedJob(sample: Sample, { name, attempts, failures, schedule }: JobStatus): void {
+  if (name === "push") {
+    for (const [result, count] of attempts) sample("pushes_total", count, { result });
+  } else if (name === "backup" && schedule !== undefined) {
+    sample("backup_age_seconds", seconds(schedule.ageMs));
+    sample("backup_interval_seconds", seconds(schedule.intervalMs));
+    if (schedule.isFailing !== undefined) sample("backup_failing", Number(schedule.isFailing));
+    sample("backup_failures_total", failures);
+  }
+}
+
 /** Created at the first scrape: measuring the loop's lag nearly doubles an idle node's work. */
 export function createExposition(sources: MetricsSources, syncTimes: object) {
   const registry = new Registry();
@@ -172,7 +198,8 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     // Members and reasons come and go. An unknown value is absent: no index or term was ever 0.
     for (const [name, metric] of metrics) {
       metric.reset();
-      if (name.endsWith("_total") && !(name in LABELS)) metric.inc(0);
+      // Without labels, the library resets to 0, which is right only for a counter.
+      if (metric instanceof Gauge && !(name in LABELS)) metric.remove({});
     }
     const [node, expiresAtMs] = [sources.node(), sources.certificateExpiresAtMs()];
     if (node !== undefined) sampleNode(sample, node);
@@ -183,13 +210,9 @@ export function createExposition(sources: MetricsSources, syncTimes: object) {
     sample("disk_free_bytes", freeBytes);
     for (const [file, bytes] of Object.entries(files)) sample("file_bytes", bytes, { file });
     sample("certificate_expiry_timestamp_seconds", expiresAtMs && seconds(expiresAtMs));
-    const backups = sources.backups?.();
-    sample("backup_age_seconds", backups && seconds(backups.ageMs));
-    sample("backup_interval_seconds", backups && seconds(backups.intervalMs));
-    sample("backup_failing", backups?.isFailing === undefined ? undefined : +backups.isFailing);
-    sample("backup_failures_total", backups?.failuresTotal);
-    for (const [result, count] of Object.entries(sources.pushes?.() ?? {})) {
-      sample("pushes_total", count, { result });
+    for (const job of sources.jobs?.() ?? []) {
+      sampleJob(sample, job);
+      sampleNamedJob(sample, job);
     }
     sample("build_info", 1, { version: VERSION, node: process.versions.node });
     return await registry.metrics();

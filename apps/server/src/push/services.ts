@@ -2,11 +2,11 @@
 import { createHmac } from "node:crypto";
 import { encryptNotification, vapidHeaders } from "@block65/webcrypto-web-push";
 import type { DuePush, DuePushes } from "@parley/chat/features/push-due";
+import type { Outcome, PushServices } from "@parley/node/push-job";
 import type { PushConfig } from "../config/load.ts";
 import { HttpClient } from "../outgoing/client.ts";
 import { usableContact } from "./contact.ts";
 import { allowanceOf, isPlaceholder } from "./guard.ts";
-import type { Outcome, PushServices } from "./job.ts";
 import { failureOf, outcomeOf } from "./outcome.ts";
 
 /** How long the service keeps a push for a device that is offline. */

@@ -1,0 +1,13 @@
+// The server's background jobs. To add one, see packages/jobs/DESIGN.md.
+import type { JobFactory } from "@parley/node/job-host";
+import type { ClusterConfig, ServerNode } from "./config/load.ts";
+
+/** The jobs that the configuration turns on. The others' files are not even loaded. */
+export async function loadJobs(config: ClusterConfig, self: ServerNode): Promise<JobFactory[]> {
+  const { push, backup } = config;
+  const jobs: (JobFactory | false | undefined)[] = [
+    push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),
+    backup && (await import("./backup/job.ts")).backupJob(backup, self.dbPath),
+  ];
+  return jobs.filter((job) => typeof job === "function");
+}
