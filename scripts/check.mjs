@@ -1,4 +1,4 @@
-// `npm run check`: format, lint, types, layers, sizes, texts and generated code, all at once.
+// `npm run check`: format, lint, types, imports, sizes, texts and generated code, all at once.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,6 +14,7 @@ const steps = [
   ["its oldest browsers", bin("tsc"), ["--noEmit", "-p", "apps/web/tsconfig.oldest.json"]],
   ["types of its worker", bin("tsc"), ["--noEmit", "-p", "apps/web/tsconfig.worker.json"]],
   ["layers", process.execPath, [join(root, "scripts/check-layers.mjs")]],
+  ["circles", process.execPath, [join(root, "scripts/check-circles.mjs")]],
   ["sizes", process.execPath, [join(root, "scripts/check-shape.mjs")]],
   ["texts of the web app", bin("vitest"), ["run", "apps/web/src/text/literals.test.ts"]],
   ["generated code", process.execPath, [join(root, "scripts/generate.mjs"), "--check"]],

@@ -72,3 +72,7 @@ export function checkSecretHash(hash: Uint8Array): void {
 export function checkOwner({ owner }: { readonly owner: boolean }, action: string): void {
   if (!owner) throw denied(`Only the instance owner can ${action}.`, "instance");
 }
+
+export function unauthenticated(): ParleyError {
+  return new ParleyError("UNAUTHENTICATED", "the token is missing, unknown or expired");
+}

@@ -1,4 +1,6 @@
 // What a feature declares. `features/index.ts` lists them all, and DESIGN.md shows how to add one.
+
+import type { AccessCache } from "./access-cache.ts";
 import type { Entry } from "./operation.ts";
 import type { Table } from "./sql/table.ts";
 import type { Gap, Source } from "./state/catch-up.ts";
@@ -19,6 +21,16 @@ export interface Feature extends Hooks {
   timer?(state: ChatState): (context: ApplyContext) => void;
   /** Brings an empty access cache up to what the feature's changes have told the others. */
   cached?(state: ChatState): Iterable<AccessChange>;
+  /** What ends with time and must be told even in an idle chat, where no command lets time pass. */
+  readonly endings?: Endings;
+}
+
+/** While one is due, the leader proposes a command that only lets time pass. */
+export interface Endings {
+  /** Whether anything will end. It is asked after each batch of entries, so it must be cheap. */
+  isAny(accessCache: AccessCache): boolean;
+  /** Whether something would end with a command that is stamped `wallMs`. */
+  isDue(accessCache: AccessCache, wallMs: number): boolean;
 }
 
 export type DeclaredTable = { readonly table: Table<unknown> } & (

@@ -11,11 +11,10 @@ import {
   type ResponseOf,
 } from "@parley/protocol";
 import type { Actor } from "./actor.ts";
+import type { AskedNode, Caller } from "./asked-node.ts";
 import { NO_BYTES } from "./bytes.ts";
 import type { ChatAnswer, ChatQuery } from "./queries.ts";
 import { expectAnswer } from "./queries.ts";
-import type { Caller } from "./service/context.ts";
-import type { Dispatcher } from "./service/dispatcher.ts";
 import type { ApplyContext, ReadContext } from "./state/context.ts";
 import type { AccountRow } from "./state/tables.ts";
 
@@ -65,7 +64,7 @@ type CommandRules<C, R> = {
 
 /** Runs on the asked node, and resolves with the encoded response. */
 type Serve<Request> = (
-  dispatcher: Dispatcher,
+  node: AskedNode,
   request: Request,
   caller: Caller,
   actor: Actor,
@@ -78,10 +77,10 @@ type Resolved<Request> = Request extends { username: string }
 
 interface WriteRules<Request, C> {
   /** Turns the request into the command. Not needed if the request has the command's fields. */
-  prepare?(request: Resolved<Request>, dispatcher: Dispatcher, actor: Actor): Draft<C>;
+  prepare?(request: Resolved<Request>, node: AskedNode, actor: Actor): Draft<C>;
   /** It counts against the account's rate of sends. */
   readonly isRateLimited?: boolean;
-  /** Replaces `Dispatcher.write`. */
+  /** Replaces `AskedNode.write`. */
   readonly serve?: Serve<Request>;
 }
 
@@ -98,7 +97,7 @@ interface ReadRules<Request, R> {
     sessionId: number,
   ): Partial<R>;
   /** Adds what only the node knows, such as who is online. */
-  complete?(response: R, dispatcher: Dispatcher, actor: Actor): void;
+  complete?(response: R, node: AskedNode, actor: Actor): void;
 }
 
 export type AnyCommandRules = CommandRules<object, object> & { readonly response: Codec<object> };

@@ -206,3 +206,13 @@ export function validateSecret(secret: string): string {
   if (secret.length >= min && secret.length <= max && SECRET.test(secret)) return secret;
   throw invalid(`A secret must be ${min}–${max} base64url characters.`);
 }
+
+/** The form under which a username is unique; INVALID_ARGUMENT for what can't be one. */
+export function usernameKeyOf(typed: string): string {
+  const username = cleanUsername(typed);
+  // A UTF-16 unit has at least one byte: this bounds the work of folding.
+  if (username === "" || username.length > LIMITS.usernameBytesMax) {
+    throw invalid("that isn't a valid username", "username");
+  }
+  return foldName(username);
+}

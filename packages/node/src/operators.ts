@@ -3,8 +3,8 @@
 
 import type { AccessCache } from "@parley/chat";
 import { equalBytes } from "@parley/chat/bytes";
-import { denied } from "@parley/chat/checks";
-import { type Authentication, unauthenticated } from "@parley/chat/service/authentication";
+import { denied, unauthenticated } from "@parley/chat/checks";
+import type { Authentication } from "@parley/chat/service/authentication";
 import type { CallContext } from "@parley/chat/service/context";
 import type { CallerCertificate, Logger } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";

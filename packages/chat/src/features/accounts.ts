@@ -22,8 +22,8 @@ const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
 const updateProfile = write("updateProfile", {
   since: 1,
   costUs: 2_000,
-  prepare({ displayName }, dispatcher, { accountId }) {
-    const username = dispatcher.accessCache.account(accountId)?.username ?? "";
+  prepare({ displayName }, node, { accountId }) {
+    const username = node.accessCache.account(accountId)?.username ?? "";
     return { displayName: validateDisplayName(displayName, username) };
   },
   normalise: ({ displayName }) => ({ displayName: validateDisplayName(displayName, "") }),
@@ -39,15 +39,12 @@ const updateProfile = write("updateProfile", {
 /** Its messages stay. The instance's owner must go last, or nobody could reset passwords. */
 const deleteAccount = write("deleteAccount", {
   since: 1,
-  async serve(dispatcher, request, caller, actor) {
-    const requestId = dispatcher.requestId(request.requestId);
+  async serve(node, request, caller, actor) {
+    const requestId = node.requestId(request.requestId);
     refuseOversizedPassword(request.password);
-    const { credentialsRevision } = await dispatcher.credentials.verifyOwn(
-      [request.password],
-      caller,
-    );
-    const command = dispatcher.command("deleteAccount", { credentialsRevision }, actor, requestId);
-    return (await dispatcher.submit(command, caller)).response;
+    const { credentialsRevision } = await node.credentials.verifyOwn([request.password], caller);
+    const command = node.command("deleteAccount", { credentialsRevision }, actor, requestId);
+    return (await node.submit(command, caller)).response;
   },
   check: ({ credentialsRevision }) => ensure(isId(credentialsRevision), "No credentials revision."),
   retryKey: () => [],
@@ -86,7 +83,7 @@ const listAccounts = read("listAccounts", {
     const [page, nextPageToken] = scanPage(list, rows, size, nameOf, isWanted);
     return { accounts: page.map(accountView), nextPageToken };
   },
-  complete: ({ accounts }, dispatcher) => dispatcher.markOnline(accounts),
+  complete: ({ accounts }, node) => node.markOnline(accounts),
 });
 
 /** By id, by username, or oneself. An id also finds a deleted account. */
@@ -98,11 +95,11 @@ const getAccount = read("getAccount", {
     const fileBytes = row.id === own.id ? context.db.number(FILE_BYTES_OF_ACCOUNT, own.id) : 0;
     return { account: accountView(row), fileBytes };
   },
-  complete(response, dispatcher, actor) {
-    dispatcher.markOnline([response.account]);
+  complete(response, node, actor) {
+    node.markOnline([response.account]);
     if (!response.account?.owner || response.account.id !== actor.accountId) return;
-    response.allFileBytes = dispatcher.accessCache.fileUse.bytes;
-    response.allFileBytesMax = dispatcher.accessCache.fileUse.quotaBytes;
+    response.allFileBytes = node.accessCache.fileUse.bytes;
+    response.allFileBytesMax = node.accessCache.fileUse.quotaBytes;
   },
 });
 

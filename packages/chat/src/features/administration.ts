@@ -18,17 +18,12 @@ const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
 
 const createAccount = write("createAccount", {
   since: STATE_VERSION_0_2_0,
-  // `Dispatcher.write` would look the username up.
-  async serve(dispatcher, { secret, requestId, ...rest }, caller, actor) {
-    const secretHash = dispatcher.authentication.hashOf(validateSecret(secret));
+  // `AskedNode.write` would look the username up.
+  async serve(node, { secret, requestId, ...rest }, caller, actor) {
+    const secretHash = node.authentication.hashOf(validateSecret(secret));
     const draft = { ...rest, secretHash, ttlMs: rest.ttlMs || LIMITS.firstLinkTtlMsDefault };
-    const command = dispatcher.command(
-      "createAccount",
-      draft,
-      actor,
-      dispatcher.requestId(requestId),
-    );
-    return (await dispatcher.submit(command, caller)).response;
+    const command = node.command("createAccount", draft, actor, node.requestId(requestId));
+    return (await node.submit(command, caller)).response;
   },
   normalise: normaliseNames,
   normalised: LINES.username.what,

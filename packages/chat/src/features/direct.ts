@@ -8,12 +8,11 @@ import {
   RoomVisibility,
 } from "@parley/protocol";
 import type { Actor } from "../actor.ts";
+import type { AskedNode, Caller } from "../asked-node.ts";
 import { accountDeactivated, checkAccountId, ensure, isId } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { write } from "../operation.ts";
-import type { Caller } from "../service/context.ts";
-import type { Dispatcher } from "../service/dispatcher.ts";
 import { int, Table } from "../sql/table.ts";
 import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
@@ -36,10 +35,10 @@ const ADDS = GROUP_ADDS.where("account_id = ? AND added_by = ?");
 const openDirect = write("openDirect", {
   since: 1,
   // Older clients ask for a group by its stand-in's name. Both responses have the same fields.
-  serve(dispatcher, request, caller, actor) {
+  serve(node, request, caller, actor) {
     const usernames = request.username.split(",", LIMITS.groupMembersMax + 1);
-    if (usernames.length === 1) return dispatcher.write("openDirect", request, caller);
-    return serveGroup(dispatcher, { ...request, usernames }, caller, actor);
+    if (usernames.length === 1) return node.write("openDirect", request, caller);
+    return serveGroup(node, { ...request, usernames }, caller, actor);
   },
   check: checkAccountId,
   retryKey: ({ accountId }) => [accountId],
@@ -82,7 +81,7 @@ const openGroup = write("openGroup", {
 });
 
 async function serveGroup(
-  dispatcher: Dispatcher,
+  node: AskedNode,
   { usernames, requestId }: OpenGroupRequest,
   caller: Caller,
   actor: Actor,
@@ -90,9 +89,9 @@ async function serveGroup(
   const names = new Set(usernames);
   if (names.size > LIMITS.groupMembersMax) throw wrongSize();
   const ids = new Set([actor.accountId]);
-  for (const name of names) ids.add(await dispatcher.accountIdOf(name, caller));
+  for (const name of names) ids.add(await node.accountIdOf(name, caller));
   const accountIds = [...ids].sort((x, y) => x - y);
-  return dispatcher.write("openGroup", { accountIds, requestId }, caller);
+  return node.write("openGroup", { accountIds, requestId }, caller);
 }
 
 function wrongSize(): ParleyError {

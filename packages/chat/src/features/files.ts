@@ -45,16 +45,16 @@ const CHUNKS_FROM = FILE_CHUNKS.where(
 const upload = write("upload", {
   since: ({ preview }) => (preview.length > 0 ? 15 : 14),
   isRateLimited: true,
-  serve(dispatcher, request, caller, actor) {
-    const command = dispatcher.command("upload", request, actor);
-    const { pendingUploads: pending } = dispatcher;
+  serve(node, request, caller, actor) {
+    const command = node.command("upload", request, actor);
+    const { pendingUploads: pending } = node;
     const hasSparePlace = !pending.has(actor.accountId) && pending.size < UPLOADERS_MAX;
     if (!hasSparePlace && [...pending.values()].reduce((x, y) => x + y, 0) >= UPLOADS_PENDING_MAX) {
       throw new ParleyError("RATE_LIMITED", "too many uploads in progress on this node", {
         retryAfterMs: UPLOAD_RETRY_MS,
       });
     }
-    const submitted = dispatcher.submit(command, caller).then(({ response }) => response);
+    const submitted = node.submit(command, caller).then(({ response }) => response);
     pending.add(actor.accountId, 1);
     return submitted.finally(() => pending.add(actor.accountId, -1));
   },

@@ -51,9 +51,9 @@ const ANY_ROOM = 0;
 
 const createInvite = write("createInvite", {
   since: 8,
-  prepare: ({ secret, ...rest }, dispatcher) => ({
+  prepare: ({ secret, ...rest }, node) => ({
     ...rest,
-    secretHash: dispatcher.authentication.hashOf(validateSecret(secret)),
+    secretHash: node.authentication.hashOf(validateSecret(secret)),
   }),
   check({ secretHash, roomId, ttlMs, usesMax }) {
     const { inviteTtlMsMax, inviteUsesMax } = LIMITS;

@@ -81,9 +81,9 @@ const BANNED_PEOPLE = peopleWho("m.banned = 1 AND a.deleted = 0");
 /** For a member, joining again succeeds and uses no invite, even a spent one (P2). */
 const joinRoom = write("joinRoom", {
   since: ({ inviteHash }) => (inviteHash.length > 0 ? 8 : 1),
-  prepare: ({ roomId, inviteSecret }, dispatcher) => ({
+  prepare: ({ roomId, inviteSecret }, node) => ({
     roomId,
-    inviteHash: dispatcher.authentication.hashOfSecret(inviteSecret),
+    inviteHash: node.authentication.hashOfSecret(inviteSecret),
   }),
   check(command) {
     if (command.inviteHash.length === 0) checkRoomId(command);
@@ -233,8 +233,7 @@ const listMembers = read("listMembers", {
     });
     return { members, nextPageToken };
   },
-  complete: ({ members }, dispatcher) =>
-    dispatcher.markOnline(members.map(({ account }) => account)),
+  complete: ({ members }, node) => node.markOnline(members.map(({ account }) => account)),
 });
 
 export function checkMemberIds(command: { roomId: number; accountId: number }): void {

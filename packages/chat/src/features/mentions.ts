@@ -48,7 +48,7 @@ function* readings(word: string): Generator<string> {
 
 /** Finds nobody until the state version has mentions. */
 export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
-  if (accessCache.stateVersion < FULL_CHAT_SINCE) return NO_MENTIONS;
+  if (!body.includes("@") || accessCache.stateVersion < FULL_CHAT_SINCE) return NO_MENTIONS;
   const mentionIds = new Set<number>();
   let mentionsRoom = false;
   let lookedUp = 0;

@@ -39,7 +39,7 @@ import { authorName } from "../state/views.ts";
 import { EDITS_FORGOTTEN_SINCE, SPELLINGS_SINCE } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, checkFileIds } from "./files.ts";
-import { addMentions, correctCounts, type Mentions, mentionsOf } from "./mentions.ts";
+import { addMentions, correctCounts, type Mentions, mentionsIn, mentionsOf } from "./mentions.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
 import { readMarker, repliesUpTo } from "./unread-counts.ts";
 
@@ -54,8 +54,8 @@ const send = write("send", {
     if (command.threadRootSeq > 0) return 7;
     return hasMentions(command) ? 5 : 1;
   },
-  serve: (dispatcher, request, caller) =>
-    new Promise((resolve, reject) => dispatcher.send(request, caller, { resolve, reject })),
+  isRateLimited: true,
+  prepare: (request, node) => sendDraft(request, mentionsIn(request.body, node.accessCache)),
   normalise(draft) {
     if (draft.body !== "" || !hasFiles(draft)) validateBody(draft.body);
     return draft;

@@ -29,34 +29,34 @@ import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
 import { passOwnership } from "./membership.ts";
 import { checkPasswordUnchanged, closeSession, refuseOversizedPassword } from "./sign-ins.ts";
 
-const changePassword = served("changePassword", async (dispatcher, request, caller, actor) => {
+const changePassword = served("changePassword", async (node, request, caller, actor) => {
   const { password, newPassword } = request;
-  const requestId = dispatcher.requestId(request.requestId);
+  const requestId = node.requestId(request.requestId);
   refuseOversizedPassword(password);
   validatePassword(newPassword);
   // If the new password matches already, this is the retry of a change that was made.
-  const verified = await dispatcher.credentials.verifyOwn([password, newPassword], caller);
+  const verified = await node.credentials.verifyOwn([password, newPassword], caller);
   const draft = {
-    passwordHash: await dispatcher.credentials.hash(newPassword, caller),
+    passwordHash: await node.credentials.hash(newPassword, caller),
     credentialsRevision: verified.credentialsRevision,
     targetAccountId: 0,
     keepSessionId: actor.sessionId,
   };
-  const command = dispatcher.command("setPassword", draft, actor, requestId);
-  return (await dispatcher.submit(command, caller)).response;
+  const command = node.command("setPassword", draft, actor, requestId);
+  return (await node.submit(command, caller)).response;
 });
 
-const resetPassword = served("resetPassword", async (dispatcher, request, caller, actor) => {
-  const requestId = dispatcher.requestId(request.requestId);
+const resetPassword = served("resetPassword", async (node, request, caller, actor) => {
+  const requestId = node.requestId(request.requestId);
   validatePassword(request.newPassword);
   // Refused before the costly hash. Apply checks it again.
-  if (!dispatcher.accessCache.account(actor.accountId)?.owner)
+  if (!node.accessCache.account(actor.accountId)?.owner)
     throw denied("only the instance owner can reset passwords");
-  const targetAccountId = await dispatcher.accountIdOf(request.username, caller);
-  const passwordHash = await dispatcher.credentials.hash(request.newPassword, caller);
+  const targetAccountId = await node.accountIdOf(request.username, caller);
+  const passwordHash = await node.credentials.hash(request.newPassword, caller);
   const draft = { passwordHash, credentialsRevision: 0, targetAccountId, keepSessionId: 0 };
-  const command = dispatcher.command("setPassword", draft, actor, requestId);
-  return (await dispatcher.submit(command, caller)).response;
+  const command = node.command("setPassword", draft, actor, requestId);
+  return (await node.submit(command, caller)).response;
 });
 
 /** Both operations have the same response on the wire. */
@@ -80,14 +80,14 @@ const setPassword = logged("setPassword", ResetPasswordResponse, {
 /** Replaces the account's previous link. */
 const createPasswordLink = write("createPasswordLink", {
   since: 9,
-  serve(dispatcher, request, caller) {
+  serve(node, request, caller) {
     // Before the username is looked up, which may have to wait.
     validateSecret(request.secret);
-    return dispatcher.write("createPasswordLink", request, caller);
+    return node.write("createPasswordLink", request, caller);
   },
-  prepare: ({ accountId, secret, ttlMs }, dispatcher) => ({
+  prepare: ({ accountId, secret, ttlMs }, node) => ({
     accountId,
-    secretHash: dispatcher.authentication.hashOf(secret),
+    secretHash: node.authentication.hashOf(secret),
     ttlMs,
   }),
   check(command) {
@@ -121,14 +121,14 @@ export function saveWithLink(
 
 const usePasswordLink = write("usePasswordLink", {
   since: 9,
-  async serve(dispatcher, request, caller) {
-    const { credentials, authentication } = dispatcher;
-    const requestId = dispatcher.requestId(request.requestId);
+  async serve(node, request, caller) {
+    const { credentials, authentication } = node;
+    const requestId = node.requestId(request.requestId);
     validatePassword(request.newPassword);
     const secretHash = authentication.hashOf(validateSecret(request.secret));
-    credentials.throttle.checkRemote(caller.remote);
+    credentials.checkStranger(caller);
     const draft = { secretHash, passwordHash: await credentials.hash(request.newPassword, caller) };
-    const command = dispatcher.command("usePasswordLink", draft, NOBODY, requestId);
+    const command = node.command("usePasswordLink", draft, NOBODY, requestId);
     return await credentials.submitAsStranger(command, caller);
   },
   check({ secretHash, passwordHash }) {

@@ -3,18 +3,18 @@
 
 import { encode, LIMITS, type PushResult, PushSubscription } from "@parley/protocol";
 import { CachedMap } from "../access-cache.ts";
+import type { AskedNode, PushPort } from "../asked-node.ts";
 import { NO_BYTES } from "../bytes.ts";
 import { denied, ensure, invalid, isId, isWhole, sessionEnded } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount, impersonal } from "../feature.ts";
 import { internalCommand, read, write } from "../operation.ts";
-import type { Dispatcher } from "../service/dispatcher.ts";
-import type { PushPort } from "../service/ports.ts";
 import type { Connection } from "../sql/database.ts";
 import { blob, bool, int, onlyRow, rowId, Table, text } from "../sql/table.ts";
 import type { AccessChange } from "../state/changes.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
 import { SESSIONS } from "../state/tables.ts";
+import { timeAfter } from "../state/time.ts";
 import { LAST_PUSH_SINCE, PUSH_BOUND_SINCE, STATE_VERSION_0_2_0 } from "../state-version.ts";
 
 const RESULTS_MAX = 1_000;
@@ -80,15 +80,15 @@ const getPush = read("getPush", {
       sibling: named.find((one) => one.sessionId !== sessionId && isSignedIn(context, one)),
     };
   },
-  complete(response, { parts }) {
-    response.available &&= parts.push !== undefined;
+  complete(response, { push }) {
+    response.available &&= push !== undefined;
   },
 });
 
 const createPushKey = write("createPushKey", {
   since: STATE_VERSION_0_2_0,
   isRateLimited: true,
-  prepare: (_request, dispatcher) => portOf(dispatcher).newKeys(),
+  prepare: (_request, node) => portOf(node).newKeys(),
   check: ({ publicKey, privateKey }) =>
     ensure(publicKey.length === 65 && privateKey.length === 32, "A push key is a P-256 key pair."),
   retryKey: "idempotent",
@@ -102,13 +102,13 @@ const createPushKey = write("createPushKey", {
 const setPush = write("setPush", {
   since: STATE_VERSION_0_2_0,
   isRateLimited: true,
-  async serve(dispatcher, request, caller, { sessionId }) {
+  async serve(node, request, caller, { sessionId }) {
     if (request.subscription !== undefined) {
       checkSubscription(request.subscription);
-      const refusal = await portOf(dispatcher).refusal(request.subscription.endpoint);
+      const refusal = await portOf(node).refusal(request.subscription.endpoint);
       if (refusal !== undefined) throw invalid(refusal);
     }
-    return await dispatcher.write("setPush", { ...request, sessionId }, caller);
+    return await node.write("setPush", { ...request, sessionId }, caller);
   },
   check({ sessionId, subscription, siblingId = "" }) {
     ensure(isId(sessionId), "A session id must be a positive number.");
@@ -194,8 +194,8 @@ function pushChanges(db: Connection): AccessChange[] {
   return db.all(ALL).map(({ sessionId }) => SUBSCRIBED.change(sessionId, true));
 }
 
-function portOf({ parts }: Dispatcher): PushPort {
-  if (parts.push !== undefined) return parts.push;
+function portOf({ push }: AskedNode): PushPort {
+  if (push !== undefined) return push;
   throw denied("Push notifications are turned off on this server.");
 }
 
@@ -214,6 +214,17 @@ export const PUSH_FEATURE: Feature = {
   operations: [getPush, createPushKey, setPush, recordPushes],
   tables: [impersonal(PUSH_KEY), erasedWithAccount(PUSH_SUBSCRIPTIONS)],
   cached: ({ db }) => pushChanges(db),
+  endings: {
+    isAny: (accessCache) => SUBSCRIBED.in(accessCache).size > 0,
+    isDue(accessCache, wallMs) {
+      const { time, stateVersion } = accessCache;
+      const { ageMs } = timeAfter(time, wallMs, stateVersion);
+      return [...SUBSCRIBED.in(accessCache).keys()].some((id) => {
+        const expiresAtMs = accessCache.session(id)?.expiresAtMs ?? 0;
+        return time.ageMs < expiresAtMs && expiresAtMs <= ageMs;
+      });
+    },
+  },
   onSignInEnded(context, { signIn, isUnasked }) {
     // A device that nobody meant to sign out gets a last push, since its owner relies on them.
     const isTold =

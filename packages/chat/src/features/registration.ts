@@ -10,11 +10,11 @@ import {
   RoomRole,
 } from "@parley/protocol";
 import { NOBODY } from "../actor.ts";
+import type { AskedNode } from "../asked-node.ts";
 import { equalBytes, hexOf } from "../bytes.ts";
 import { checkSecretHash, ensure } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { type Draft, internalRead, served, write } from "../operation.ts";
-import type { Dispatcher } from "../service/dispatcher.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { ACCOUNTS } from "../state/tables.ts";
 import { FULL_CHAT_SINCE } from "../state-version.ts";
@@ -55,42 +55,37 @@ const register = write("register", {
     if (inviteHash.length > 0) return 8;
     return inviteOnlyByDefault ? 6 : 1;
   },
-  async serve(dispatcher, request, caller) {
-    const { credentials, authentication } = dispatcher;
+  async serve(node, request, caller) {
+    const { credentials, authentication } = node;
     const { password, displayName } = request;
-    const requestId = dispatcher.requestId(request.requestId);
+    const requestId = node.requestId(request.requestId);
     const username = validateUsername(request.username);
     validatePassword(password);
-    credentials.throttle.checkRemote(caller.remote);
-    const { token, ...hashed } = newToken(dispatcher);
+    credentials.checkStranger(caller);
+    const { token, ...hashed } = newToken(node);
     const draft = {
       ...hashed,
       username,
       displayName,
       passwordHash: await credentials.hash(password, caller),
       device: "",
-      notOwner: !mayOwn(dispatcher, request.setupToken),
-      inviteOnlyByDefault: isInviteOnlyByDefault(dispatcher),
+      notOwner: !mayOwn(node, request.setupToken),
+      inviteOnlyByDefault: isInviteOnlyByDefault(node),
       inviteHash: authentication.hashOfSecret(request.inviteSecret),
     };
-    const command = dispatcher.command("register", draft, NOBODY, requestId);
+    const command = node.command("register", draft, NOBODY, requestId);
     const reply = RegisterResponse.decode(await credentials.submitAsStranger(command, caller));
     const identity = authentication.byHash(hashed.tokenHash);
     // No identity: an earlier try made the account, and its token is lost. Log in instead.
     const signedIn = identity
       ? { identity, token }
-      : await signIn(
-          dispatcher,
-          { username, password, device: "" },
-          dispatcher.requestId(""),
-          caller,
-        );
+      : await signIn(node, { username, password, device: "" }, node.requestId(""), caller);
     if (signedIn.identity.accountId !== reply.account?.id) {
       throw new ParleyError("ID_REUSED", "this request_id was used to register another account");
     }
     return RegisterResponse.encode({
       ...reply,
-      ...handOverToken(dispatcher, signedIn, caller),
+      ...handOverToken(node, signedIn, caller),
     }).finish();
   },
   normalise: normaliseNames,
@@ -189,17 +184,17 @@ const setRegistration = write("setRegistration", {
   },
 });
 
-const getRegistration = served("getRegistration", async (dispatcher, request, caller) => {
-  const inviteHash = hexOf(dispatcher.authentication.hashOfSecret(request.inviteSecret));
-  await dispatcher.reads.freshen(request, caller);
-  const stored = await dispatcher.reads.ask(storedRegistration, { inviteHash }, caller);
-  const { hasOwner } = dispatcher.accessCache;
-  const preset = isInviteOnlyByDefault(dispatcher) ? INVITE_ONLY : OPEN;
+const getRegistration = served("getRegistration", async (node, request, caller) => {
+  const inviteHash = hexOf(node.authentication.hashOfSecret(request.inviteSecret));
+  await node.reads.freshen(request, caller);
+  const stored = await node.reads.ask(storedRegistration, { inviteHash }, caller);
+  const { hasOwner } = node.accessCache;
+  const preset = isInviteOnlyByDefault(node) ? INVITE_ONLY : OPEN;
   return GetRegistrationResponse.encode({
     ...stored,
     mode: hasOwner ? stored.mode || preset : OPEN,
-    setupTokenNeeded: !hasOwner && !mayOwn(dispatcher, ""),
-    staleMs: Math.ceil(dispatcher.parts.replica.staleMs()),
+    setupTokenNeeded: !hasOwner && !mayOwn(node, ""),
+    staleMs: node.staleMs(),
   }).finish();
 });
 
@@ -217,14 +212,16 @@ export const storedRegistration = internalRead(
 );
 
 /** Until every server knows registration modes, the chat stays open. */
-function isInviteOnlyByDefault({ parts, accessCache }: Dispatcher): boolean {
-  return parts.inviteOnlyByDefault === true && accessCache.stateVersion >= FULL_CHAT_SINCE;
+function isInviteOnlyByDefault({ settings, accessCache }: AskedNode): boolean {
+  return settings.inviteOnlyByDefault === true && accessCache.stateVersion >= FULL_CHAT_SINCE;
 }
 
 /** Whether the setup token is right, or none is needed. */
-function mayOwn({ parts, authentication }: Dispatcher, setupToken: string): boolean {
-  if (!parts.setupTokenHash?.length) return true;
-  return setupToken !== "" && equalBytes(authentication.hashOf(setupToken), parts.setupTokenHash);
+function mayOwn({ settings, authentication }: AskedNode, setupToken: string): boolean {
+  if (!settings.setupTokenHash?.length) return true;
+  return (
+    setupToken !== "" && equalBytes(authentication.hashOf(setupToken), settings.setupTokenHash)
+  );
 }
 
 export const REGISTRATION_FEATURE: Feature = {

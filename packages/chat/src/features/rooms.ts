@@ -160,8 +160,8 @@ const listRooms = read("listRooms", {
     );
     return { rooms, nextPageToken };
   },
-  complete: ({ rooms }, dispatcher) =>
-    dispatcher.markOnline(rooms.flatMap(({ peer, group }) => group?.others ?? [peer])),
+  complete: ({ rooms }, node) =>
+    node.markOnline(rooms.flatMap(({ peer, group }) => group?.others ?? [peer])),
 });
 
 /** In id order. A direct room goes by its other members' names. */

@@ -1,5 +1,5 @@
 // Login sessions. Only a token's hash is replicated; the token exists in the reply alone. Use
-// prolongs a session up to a cap; see server/renewals.ts.
+// prolongs a session up to a cap; see service/renewals.ts.
 import {
   type CreateSessionCommand,
   LIMITS,
@@ -9,21 +9,18 @@ import {
   messageOf,
   ParleyError,
 } from "@parley/protocol";
+import type { AskedNode, Caller, Identity } from "../asked-node.ts";
 import { hexOf } from "../bytes.ts";
-import { ensure, isId, tooLarge } from "../checks.ts";
+import { ensure, isId, tooLarge, unauthenticated } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { internalCommand, logged, read, served } from "../operation.ts";
-import { unauthenticated, usernameKeyOf } from "../service/authentication.ts";
-import type { Caller, Identity } from "../service/context.ts";
-import type { Dispatcher } from "../service/dispatcher.ts";
-import { becomeCurrent } from "../service/freshness.ts";
 import { type ApplyContext, sessionChange } from "../state/context.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
 import { RENEWALS_SINCE } from "../state-version.ts";
-import { checkLine, LINES, validateShown } from "../text.ts";
+import { checkLine, LINES, usernameKeyOf, validateShown } from "../text.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
 const TOKEN_BYTES = 32;
@@ -40,15 +37,15 @@ interface SignedIn {
   readonly token: string;
 }
 
-const login = served("login", async (dispatcher, request, caller) => {
-  const requestId = dispatcher.requestId(request.requestId);
+const login = served("login", async (node, request, caller) => {
+  const requestId = node.requestId(request.requestId);
   refuseOversizedPassword(request.password);
-  const signedIn = await signIn(dispatcher, request, requestId, caller);
+  const signedIn = await signIn(node, request, requestId, caller);
   const { accountId } = signedIn.identity;
-  const unread = await dispatcher.reads.ask(unreadAtSignIn, { accountId }, caller);
+  const unread = await node.reads.ask(unreadAtSignIn, { accountId }, caller);
   return LoginResponse.encode({
     ...messageOf(LoginResponse, unread),
-    ...handOverToken(dispatcher, signedIn, caller),
+    ...handOverToken(node, signedIn, caller),
     unread: unread.rooms,
     revision: signedIn.revision,
   }).finish();
@@ -90,12 +87,12 @@ const renewSessions = internalCommand("renewSessions", {
   },
 });
 
-const logout = served("logout", (dispatcher, request, caller, { sessionId }) =>
-  dispatcher.write("endSession", { ...request, sessionId }, caller),
+const logout = served("logout", (node, request, caller, { sessionId }) =>
+  node.write("endSession", { ...request, sessionId }, caller),
 );
 
-const revokeSession = served("revokeSession", (dispatcher, request, caller) =>
-  dispatcher.write("endSession", request, caller),
+const revokeSession = served("revokeSession", (node, request, caller) =>
+  node.write("endSession", request, caller),
 );
 
 /** Both operations have the same response on the wire. */
@@ -126,58 +123,53 @@ const listSessions = read("listSessions", {
 
 // ---- On the asked node
 
-export function newToken({ parts, authentication }: Dispatcher): HashedToken & { token: string } {
-  const token = Buffer.from(parts.random.bytes(TOKEN_BYTES)).toString("base64url");
-  const { tokenTtlMs, signInIdleMs } = parts.tuning;
+export function newToken(node: AskedNode): HashedToken & { token: string } {
+  const token = Buffer.from(node.randomBytes(TOKEN_BYTES)).toString("base64url");
+  const { tokenTtlMs, signInIdleMs } = node.settings;
   const life = tokenTtlMs === 0 ? { tokenTtlMs: signInIdleMs } : { tokenTtlMs, isAbsolute: true };
-  return { token, tokenHash: authentication.hashOf(token), ...life };
+  return { token, tokenHash: node.authentication.hashOf(token), ...life };
 }
 
 /** Verifies the password and creates a session. Each attempt reads the stored password again. */
 export async function signIn(
-  dispatcher: Dispatcher,
+  node: AskedNode,
   request: Omit<LoginRequest, "requestId">,
   firstRequestId: string,
   caller: Caller,
 ): Promise<SignedIn & { revision: number }> {
   const device = validateShown(LINES.device, request.device);
   const usernameKey = usernameKeyOf(request.username);
-  const { token, ...hashed } = newToken(dispatcher);
+  const { token, ...hashed } = newToken(node);
   let requestId = firstRequestId;
   for (let attempt = 1; ; attempt += 1) {
-    const verified = await dispatcher.credentials.verify(usernameKey, [request.password], caller);
+    const verified = await node.credentials.verify(usernameKey, [request.password], caller);
     const { accountId, credentialsRevision } = verified;
     const draft = { ...hashed, device, credentialsRevision };
-    const command = dispatcher.command(
-      "createSession",
-      draft,
-      { accountId, sessionId: 0 },
-      requestId,
-    );
+    const command = node.command("createSession", draft, { accountId, sessionId: 0 }, requestId);
     try {
-      const { revision } = await dispatcher.submit(command, caller);
-      const identity = dispatcher.authentication.byHash(hashed.tokenHash);
+      const { revision } = await node.submit(command, caller);
+      const identity = node.authentication.byHash(hashed.tokenHash);
       if (identity !== undefined) return { identity, token, revision };
       // The result of an earlier try, whose token is lost.
       if (attempt >= SIGN_IN_ATTEMPTS_MAX) throw unauthenticated();
-      requestId = dispatcher.requestId("");
+      requestId = node.requestId("");
     } catch (cause) {
       const error = ParleyError.from(cause);
       if (error.reason !== "CREDENTIALS_CHANGED" || attempt >= SIGN_IN_ATTEMPTS_MAX) throw error;
-      await becomeCurrent(dispatcher.parts.replica, dispatcher.parts.clock, caller);
+      await node.becomeCurrent(caller);
     }
   }
 }
 
 /** Signs the caller's connection in, and returns what the response says about that. */
 export function handOverToken(
-  dispatcher: Dispatcher,
+  node: AskedNode,
   { identity, token }: SignedIn,
   caller: Caller,
 ): Pick<LoginResponse, "account" | "token" | "tokenExpiresAtMs"> {
   caller.onSignIn?.(identity);
-  const tokenExpiresAtMs = dateAtAge(dispatcher.accessCache.time, identity.expiresAtMs);
-  return { account: dispatcher.ownAccount(identity), token, tokenExpiresAtMs };
+  const tokenExpiresAtMs = dateAtAge(node.accessCache.time, identity.expiresAtMs);
+  return { account: node.ownAccount(identity), token, tokenExpiresAtMs };
 }
 
 // ---- In apply

@@ -62,4 +62,8 @@ export const STATUS_FEATURE: Feature = {
   timer: (state) => (context) => {
     if (context.dateMs >= state.statusDueMs) expireStatuses(context, 0);
   },
+  endings: {
+    isAny: ({ statusEnds }) => statusEnds.size > 0,
+    isDue: ({ statusEnds }, wallMs) => [...statusEnds.values()].some((endMs) => endMs <= wallMs),
+  },
 };

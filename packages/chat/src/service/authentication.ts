@@ -1,11 +1,8 @@
-// From a bearer token to an identity, out of memory. Only an unknown token costs a wait: the node
-// may be behind the one that gave the token out (P4).
-import { LIMITS, ParleyError } from "@parley/protocol";
+import type { Identity, Patience, Tokens } from "../asked-node.ts";
 import { hexOf, NO_BYTES } from "../bytes.ts";
-import { invalid } from "../checks.ts";
-import { cleanUsername, foldName, validateSecret } from "../text.ts";
-import type { Identity } from "./context.ts";
-import { becomeCurrent, type Patience, type Progress } from "./freshness.ts";
+import { unauthenticated } from "../checks.ts";
+import { validateSecret } from "../text.ts";
+import { becomeCurrent, type Progress } from "./freshness.ts";
 import type { Clock, Sha256 } from "./ports.ts";
 import type { Renewals } from "./renewals.ts";
 import type { Replica } from "./replica.ts";
@@ -14,7 +11,7 @@ import type { Replica } from "./replica.ts";
 const TOKEN_LENGTH_MAX = 256;
 const utf8 = new TextEncoder();
 
-export class Authentication {
+export class Authentication implements Tokens {
   readonly #replica: Progress & Pick<Replica, "accessCache">;
   readonly #clock: Clock;
   readonly #sha256: Sha256;
@@ -36,7 +33,6 @@ export class Authentication {
     return this.#sha256(utf8.encode(token));
   }
 
-  /** An empty secret has an empty hash. Throws INVALID_ARGUMENT for a malformed one. */
   hashOfSecret(secret: string): Uint8Array {
     return secret === "" ? NO_BYTES : this.hashOf(validateSecret(secret));
   }
@@ -80,18 +76,4 @@ export class Authentication {
     this.#renewals.noteUse(identity.sessionId);
     return !this.isExpired(identity);
   }
-}
-
-export function unauthenticated(): ParleyError {
-  return new ParleyError("UNAUTHENTICATED", "the token is missing, unknown or expired");
-}
-
-/** The form under which a username is unique; INVALID_ARGUMENT for what can't be one. */
-export function usernameKeyOf(typed: string): string {
-  const username = cleanUsername(typed);
-  // A UTF-16 unit has at least one byte: this bounds the work of folding.
-  if (username === "" || username.length > LIMITS.usernameBytesMax) {
-    throw invalid("that isn't a valid username", "username");
-  }
-  return foldName(username);
 }

@@ -11,20 +11,26 @@ import {
   type Reason,
   SubscribeRequest,
 } from "@parley/protocol";
-import { type Authentication, unauthenticated } from "./authentication.ts";
-import type { CallContext, Identity, ServiceParts } from "./context.ts";
+import type { Identity } from "../asked-node.ts";
+import { unauthenticated } from "../checks.ts";
+import { Authentication } from "./authentication.ts";
+import type { CallContext, ServiceParts } from "./context.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { EventStream } from "./event-stream.ts";
 import { Expiries } from "./expiries.ts";
 import { FanOut } from "./fan-out.ts";
 import { FlushScheduler } from "./flush-scheduler.ts";
+import { Refusals } from "./limits.ts";
 import type { FrameSink } from "./ports.ts";
 import { Presence, PresenceWatch } from "./presence.ts";
 import { ReadReceipts } from "./read-receipts.ts";
+import { Reads } from "./reads.ts";
+import { Renewals } from "./renewals.ts";
 import { Session, type SessionHandler, type SessionParts } from "./session.ts";
 import { SessionRegistry, shuttingDown } from "./session-registry.ts";
 import { Typing } from "./typing.ts";
 import { witnessError } from "./witness-error.ts";
+import { Writes } from "./writes.ts";
 
 const RETRY_AFTER_MS = 1_000;
 
@@ -41,6 +47,10 @@ export interface ServiceLoad {
 
 export class ChatService {
   readonly #parts: ServiceParts;
+  readonly #refusals: Refusals;
+  readonly #renewals: Renewals;
+  readonly #reads: Reads;
+  readonly #writes: Writes;
   readonly #dispatcher: Dispatcher;
   readonly #fanOut: FanOut;
   readonly #receipts: ReadReceipts;
@@ -50,9 +60,20 @@ export class ChatService {
   readonly #streams = new Set<EventStream>();
 
   constructor(parts: ServiceParts) {
-    const { replica, clock, tuning } = parts;
+    const { replica, clock, tuning, setupTokenHash, inviteOnlyByDefault } = parts;
     this.#parts = parts;
-    this.#dispatcher = new Dispatcher(parts);
+    this.#refusals = new Refusals(parts.logger, clock);
+    this.#renewals = new Renewals(parts);
+    this.#reads = new Reads(parts);
+    this.#writes = new Writes(parts);
+    this.#dispatcher = new Dispatcher({
+      ...parts,
+      authentication: new Authentication(replica, clock, parts.sha256, this.#renewals),
+      reads: this.#reads,
+      writes: this.#writes,
+      refusals: this.#refusals,
+      settings: { ...tuning, setupTokenHash, inviteOnlyByDefault },
+    });
     this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
     this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
     this.#expiries = new Expiries(parts);
@@ -65,7 +86,7 @@ export class ChatService {
       flushScheduler,
       fanOut: this.#fanOut,
       dispatcher: this.#dispatcher,
-      reads: this.#dispatcher.reads,
+      reads: this.#reads,
       presence: new Presence(replica, clock),
       presenceWatch: new PresenceWatch(replica, clock),
       typing: new Typing({ replica, clock, fanOut: this.#fanOut }),
@@ -103,9 +124,9 @@ export class ChatService {
       sessions: this.#registry.size,
       eventStreams: this.#streams.size,
       subscribers: this.#fanOut.liveCount,
-      pendingWrites: this.#dispatcher.writes.pending,
-      pendingReads: this.#dispatcher.reads.pending,
-      refusals: this.#dispatcher.refusals.byReason,
+      pendingWrites: this.#writes.pending,
+      pendingReads: this.#reads.pending,
+      refusals: this.#refusals.byReason,
     };
   }
 
@@ -135,7 +156,7 @@ export class ChatService {
     const session = new Session(this.#sessionParts, sink, remote);
     if (refusal === undefined) this.#registry.add(session);
     else {
-      this.#dispatcher.refusals.count(refusal);
+      this.#refusals.count(refusal);
       session.leave(refusal.reason, refusal.retryAfterMs);
     }
     return session;
@@ -199,7 +220,7 @@ export class ChatService {
     for (const stream of [...this.#streams]) stream.fail(error);
     await this.#registry.close(graceMs);
     this.#sessionParts.presence.close();
-    this.#dispatcher.renewals.close();
+    this.#renewals.close();
     this.#receipts.close();
     this.#sessionParts.presenceWatch.close();
   }

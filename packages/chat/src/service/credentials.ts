@@ -1,14 +1,16 @@
 // Checks passwords: throttled, equally slow whether or not the account exists, and a second time
 // on a node that may be behind (P4).
 import { type Command, ParleyError, type Reason } from "@parley/protocol";
+import type { AskedNode, Caller, PasswordChecks } from "../asked-node.ts";
+import { unauthenticated } from "../checks.ts";
 import type { ChatAnswer } from "../queries.ts";
 import { expectAnswer } from "../queries.ts";
-import { unauthenticated } from "./authentication.ts";
-import type { Caller, ServiceParts } from "./context.ts";
-import type { Dispatcher } from "./dispatcher.ts";
-import { becomeCurrent } from "./freshness.ts";
+import type { NodeTuning } from "./config.ts";
+import { becomeCurrent, type Progress } from "./freshness.ts";
 import { LoginThrottle } from "./limits.ts";
-import type { PasswordHasher } from "./ports.ts";
+import type { Clock, PasswordHasher } from "./ports.ts";
+import type { Reads } from "./reads.ts";
+import type { Replica } from "./replica.ts";
 
 /** Each of these refusals cost a hash and a log entry, so it counts as a failed attempt. */
 const UNWELCOME: ReadonlySet<Reason> = new Set([
@@ -21,40 +23,45 @@ const UNWELCOME: ReadonlySet<Reason> = new Set([
 
 type Stored = Extract<ChatAnswer, { kind: "credentials" }>;
 
-interface Needs extends Pick<Dispatcher, "accessCache" | "submit"> {
-  readonly parts: Pick<ServiceParts, "replica" | "hasher" | "clock" | "tuning">;
-  readonly reads: Pick<Dispatcher["reads"], "query">;
+interface Parts {
+  readonly replica: Progress & Pick<Replica, "accessCache">;
+  readonly reads: Pick<Reads, "query">;
+  readonly hasher: PasswordHasher;
+  readonly clock: Clock;
+  readonly tuning: NodeTuning;
+  readonly submit: AskedNode["submit"];
 }
 
-export class Credentials {
-  readonly throttle: LoginThrottle;
-  readonly #dispatcher: Needs;
+export class Credentials implements PasswordChecks {
+  readonly #parts: Parts;
+  readonly #throttle: LoginThrottle;
   readonly #passwords: Passwords;
 
-  constructor(dispatcher: Needs) {
-    const { hasher, clock, tuning } = dispatcher.parts;
-    this.#dispatcher = dispatcher;
-    this.#passwords = new Passwords(hasher);
-    this.throttle = new LoginThrottle(clock, tuning);
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#passwords = new Passwords(parts.hasher);
+    this.#throttle = new LoginThrottle(parts.clock, parts.tuning);
   }
 
-  /** Submits a command for a caller without an account. Resolves with the response. */
+  checkStranger({ remote }: Caller): void {
+    this.#throttle.checkRemote(remote);
+  }
+
   async submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array> {
     try {
-      return (await this.#dispatcher.submit(command, caller)).response;
+      return (await this.#parts.submit(command, caller)).response;
     } catch (cause) {
-      if (UNWELCOME.has(ParleyError.from(cause).reason)) this.throttle.remoteFailed(caller.remote);
+      if (UNWELCOME.has(ParleyError.from(cause).reason)) this.#throttle.remoteFailed(caller.remote);
       throw cause;
     }
   }
 
   async verifyOwn(passwords: readonly string[], caller: Caller): Promise<Stored> {
-    const account = this.#dispatcher.accessCache.account(caller.identity?.accountId ?? 0);
+    const account = this.#parts.replica.accessCache.account(caller.identity?.accountId ?? 0);
     if (account === undefined || account.deleted) throw unauthenticated();
     return this.verify(account.usernameKey, passwords, caller);
   }
 
-  /** A PHC string. The password must have been validated. */
   hash(password: string, caller: Caller): Promise<string> {
     return this.#passwords.hash(password.normalize("NFKC"), this.#deadlineGuard(caller));
   }
@@ -64,41 +71,36 @@ export class Credentials {
    * queue would spend all its work on requests that time out and come again.
    */
   #deadlineGuard({ deadlineMs, signal }: Caller): () => void {
-    const { clock } = this.#dispatcher.parts;
+    const { clock } = this.#parts;
     const reserveMs = (deadlineMs - clock.monotonicMs()) * RESERVED_SHARE;
     return () => {
       if (signal?.aborted || clock.monotonicMs() + reserveMs > deadlineMs) throw overloaded();
     };
   }
 
-  /**
-   * Rejects with WRONG_CREDENTIALS (whichever of name and password is wrong), RATE_LIMITED, or
-   * NO_QUORUM when this node can't be sure that what it has is current. Several passwords: one of
-   * them must be right.
-   */
   async verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Stored> {
     const checkDeadline = this.#deadlineGuard(caller);
     // Checked again after queueing, since the failures ahead of it count too.
     const guard = () => {
-      this.throttle.check(usernameKey, caller.remote);
+      this.#throttle.check(usernameKey, caller.remote);
       checkDeadline();
     };
     guard();
     const stored = await this.#read(usernameKey, caller);
     if (await this.#matches(stored, passwords, guard)) {
-      this.throttle.succeeded(usernameKey);
+      this.#throttle.succeeded(usernameKey);
       return stored;
     }
     // Counted before anything can fail: without a quorum guessing must not be free.
-    this.throttle.failed(usernameKey, caller.remote);
+    this.#throttle.failed(usernameKey, caller.remote);
     // Registered, or changed, on another node a moment ago? Only the log can tell.
-    await becomeCurrent(this.#dispatcher.parts.replica, this.#dispatcher.parts.clock, caller);
+    await becomeCurrent(this.#parts.replica, this.#parts.clock, caller);
     const current = await this.#read(usernameKey, caller);
     const changed =
       current.accountId !== stored.accountId ||
       current.credentialsRevision !== stored.credentialsRevision;
     if (changed && (await this.#matches(current, passwords, guard))) {
-      this.throttle.succeeded(usernameKey);
+      this.#throttle.succeeded(usernameKey);
       return current;
     }
     throw new ParleyError("WRONG_CREDENTIALS", "wrong username or password");
@@ -118,7 +120,7 @@ export class Credentials {
   }
 
   async #read(usernameKey: string, caller: Caller): Promise<Stored> {
-    const answer = await this.#dispatcher.reads.query({ kind: "credentials", usernameKey }, caller);
+    const answer = await this.#parts.reads.query({ kind: "credentials", usernameKey }, caller);
     return expectAnswer(answer, "credentials", "credentials");
   }
 }

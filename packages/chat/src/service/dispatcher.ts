@@ -7,62 +7,77 @@ import {
   OPERATIONS,
   type OperationName,
   ParleyError,
+  type SendCommand,
   type SendRequest,
   StatusCode,
 } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import { type Actor, NOBODY } from "../actor.ts";
+import type {
+  AskedNode,
+  Caller,
+  Freshness,
+  Patience,
+  PushPort,
+  SignInSettings,
+  Written,
+} from "../asked-node.ts";
+import { unauthenticated } from "../checks.ts";
 import { CountMap } from "../collections.ts";
 import { commandOf, ENTRIES, encodeResponse } from "../commands.ts";
-import { mentionsIn, NO_MENTIONS } from "../features/mentions.ts";
-import { sendDraft } from "../features/messages.ts";
 import type { CommandName, Entry, WriteName } from "../operation.ts";
 import { expectAnswer } from "../queries.ts";
 import { requestIdOf } from "../request-id.ts";
-import { Authentication, unauthenticated, usernameKeyOf } from "./authentication.ts";
-import type { Caller, ServiceParts } from "./context.ts";
+import { usernameKeyOf } from "../text.ts";
+import type { Authentication } from "./authentication.ts";
+import type { NodeTuning } from "./config.ts";
 import { Credentials } from "./credentials.ts";
-import { becomeCurrent } from "./freshness.ts";
-import { Refusals, SendRate } from "./limits.ts";
-import { type Freshness, Reads } from "./reads.ts";
-import { Renewals } from "./renewals.ts";
+import { becomeCurrent, type Progress } from "./freshness.ts";
+import { type Refusals, SendRate } from "./limits.ts";
+import type { Clock, PasswordHasher, Random } from "./ports.ts";
+import type { Reads } from "./reads.ts";
 import type { Replica } from "./replica.ts";
-import { type Answer, Writes } from "./writes.ts";
+import type { Answer, Writes } from "./writes.ts";
 
-/** A command that was applied, and the encoded response that it gave. */
-export interface Written {
-  readonly revision: number;
-  readonly response: Uint8Array;
+interface Parts {
+  readonly replica: Progress & Pick<Replica, "accessCache" | "isOnline" | "staleMs" | "view">;
+  readonly authentication: Authentication;
+  readonly reads: Reads;
+  readonly writes: Pick<Writes, "propose">;
+  readonly refusals: Pick<Refusals, "count">;
+  readonly settings: SignInSettings;
+  readonly tuning: NodeTuning;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly hasher: PasswordHasher;
+  readonly push?: PushPort | undefined;
 }
 
-export class Dispatcher {
-  readonly parts: ServiceParts;
+const prepareSend = ENTRIES.get("send")?.prepare as NonNullable<Entry["prepare"]>;
+
+export class Dispatcher implements AskedNode {
+  readonly settings: SignInSettings;
   readonly authentication: Authentication;
   readonly credentials: Credentials;
   readonly reads: Reads;
-  readonly writes: Writes;
-  readonly refusals: Refusals;
-  readonly renewals: Renewals;
-  /** For the features. They can't import it, since it imports them. */
-  readonly command = commandOf;
-  /** By account. */
+  readonly push: PushPort | undefined;
   readonly pendingUploads = new CountMap<number>();
+  readonly command = commandOf;
+  readonly #parts: Parts;
   readonly #rate: SendRate;
 
-  constructor(parts: ServiceParts) {
-    this.parts = parts;
-    this.refusals = new Refusals(parts.logger, parts.clock);
-    this.renewals = new Renewals(parts);
-    const { replica, clock, sha256 } = parts;
-    this.authentication = new Authentication(replica, clock, sha256, this.renewals);
-    this.reads = new Reads(parts);
-    this.writes = new Writes(parts);
-    this.credentials = new Credentials(this);
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.settings = parts.settings;
+    this.authentication = parts.authentication;
+    this.reads = parts.reads;
+    this.push = parts.push;
+    this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
     this.#rate = new SendRate(parts.clock, parts.tuning);
   }
 
   get accessCache(): AccessCache {
-    return this.parts.replica.accessCache;
+    return this.#parts.replica.accessCache;
   }
 
   /**
@@ -85,18 +100,15 @@ export class Dispatcher {
   send(request: SendRequest, caller: Caller, answer: Answer): void {
     try {
       const actor = this.#actorOf(caller);
-      const mentions = request.body.includes("@")
-        ? mentionsIn(request.body, this.accessCache)
-        : NO_MENTIONS;
-      const command = commandOf("send", sendDraft(request, mentions), actor);
+      const draft = prepareSend(request, this, actor) as SendCommand;
+      const command = commandOf("send", draft, actor);
       this.#rate.take(actor.accountId);
-      this.writes.propose(command, caller, answer);
+      this.#parts.writes.propose(command, caller, answer);
     } catch (cause) {
       answer.reject(ParleyError.from(cause));
     }
   }
 
-  /** The usual way of a write: resolve its username, prepare the command, submit it. */
   write(name: CommandName, request: object, caller: Caller): Promise<Uint8Array> {
     const { requestId: given = "", username } = request as {
       requestId?: string;
@@ -118,23 +130,20 @@ export class Dispatcher {
     return submitFor(username);
   }
 
-  /** Resolves once the command is applied. Throws or rejects with a ParleyError. */
   submit(command: Command, caller: Caller): Promise<Written> {
     if (ENTRIES.get(command.op?.$case ?? "")?.isRateLimited) this.#rate.take(command.accountId);
     return new Promise((done, reject) => {
       const resolve = (response: Uint8Array, revision: number) => done({ response, revision });
-      this.writes.propose(command, caller, { resolve, reject });
+      this.#parts.writes.propose(command, caller, { resolve, reject });
     });
   }
 
   requestId(given: string): string {
-    return requestIdOf(given, this.parts.clock, this.parts.random);
+    return requestIdOf(given, this.#parts.clock, this.#parts.random);
   }
 
-  /** Catches up with the cluster before it gives up on a username (P4). */
   async accountIdOf(named: string, caller: Caller): Promise<number> {
-    const { replica, clock } = this.parts;
-    if (this.#knownId(named) === undefined) await becomeCurrent(replica, clock, caller);
+    if (this.#knownId(named) === undefined) await this.becomeCurrent(caller);
     const accountId = this.#knownId(named);
     if (accountId !== undefined) return accountId;
     throw new ParleyError("ACCOUNT_NOT_FOUND", "there is no user with this name", {
@@ -148,20 +157,31 @@ export class Dispatcher {
     return account && { ...account, id: accountId, online: true };
   }
 
-  /** Presence is not replicated, so it is filled in on the way out. */
   markOnline(accounts: readonly (Account | undefined)[]): void {
     for (const account of accounts) {
-      if (account) account.online = !account.deleted && this.parts.replica.isOnline(account.id);
+      if (account) account.online = !account.deleted && this.#parts.replica.isOnline(account.id);
       // The command that removes it comes a little later, and needs a quorum.
-      if (account?.status && account.status.untilMs <= this.parts.clock.wallMs())
+      if (account?.status && account.status.untilMs <= this.#parts.clock.wallMs())
         account.status = undefined;
     }
   }
 
+  becomeCurrent(patience: Patience): Promise<void> {
+    return becomeCurrent(this.#parts.replica, this.#parts.clock, patience);
+  }
+
+  staleMs(): number {
+    return Math.ceil(this.#parts.replica.staleMs());
+  }
+
+  randomBytes(count: number): Uint8Array {
+    return this.#parts.random.bytes(count);
+  }
+
   /** Counts a failure, and returns it as the caller should get it. */
   refused(cause: unknown): ParleyError {
-    const error = withLeader(cause, this.parts.replica);
-    this.refusals.count(error);
+    const error = withLeader(cause, this.#parts.replica);
+    this.#parts.refusals.count(error);
     return error;
   }
 
@@ -194,7 +214,7 @@ export class Dispatcher {
       response = rules.response.encode(message).finish();
     }
     // The age of the data (P6). Joined messages merge, so it is appended without decoding.
-    const staleMs = Math.ceil(this.parts.replica.staleMs());
+    const staleMs = this.staleMs();
     if (staleMs === 0) return response;
     return joinBytes([response, encodeResponse(rules.response, 0, { staleMs })]);
   }

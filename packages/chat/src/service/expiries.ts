@@ -1,17 +1,21 @@
 // Time passes in the state only with a command. So when something ends in an idle chat that people
-// must be told of, the leader proposes one that does nothing else. Those are statuses, and sign-ins
-// with a push subscription.
+// must be told of, the leader proposes one that does nothing else. Features declare such things
+// as their `endings`.
 import { raiseStateVersionCommand } from "../commands.ts";
-import { SUBSCRIBED } from "../features/push.ts";
-import { timeAfter } from "../state/time.ts";
-import type { ServiceParts } from "./context.ts";
-import type { Timer } from "./ports.ts";
+import { FEATURES } from "../features/index.ts";
+import type { Clock, Timer } from "./ports.ts";
+import type { Replica } from "./replica.ts";
 
 /** Clocks can be set, so it looks often instead of waiting for the end. */
 const LOOK_MS = 1_000;
 const PROPOSE_MS_MAX = 10_000;
+const ENDINGS = FEATURES.flatMap(({ endings }) => endings ?? []);
 
-type Parts = Pick<ServiceParts, "replica" | "clock" | "nodeId">;
+interface Parts {
+  readonly replica: Pick<Replica, "accessCache" | "onApplied" | "propose" | "view">;
+  readonly clock: Clock;
+  readonly nodeId: number;
+}
 
 export class Expiries {
   readonly #parts: Parts;
@@ -31,12 +35,11 @@ export class Expiries {
     this.#timer?.cancel();
   }
 
-  /** A chat with neither runs no timer. */
+  /** A chat in which nothing will end runs no timer. */
   #watch(): void {
     const { replica, clock } = this.#parts;
-    const { statusEnds } = replica.accessCache;
-    const pushSessions = SUBSCRIBED.in(replica.accessCache);
-    if (this.#timer || this.#isClosed || statusEnds.size + pushSessions.size === 0) return;
+    if (this.#timer || this.#isClosed) return;
+    if (!ENDINGS.some((endings) => endings.isAny(replica.accessCache))) return;
     this.#timer = clock.after(LOOK_MS, () => {
       this.#timer = undefined;
       if (!this.#isProposing && this.#isDue()) this.#propose();
@@ -47,15 +50,8 @@ export class Expiries {
   #isDue(): boolean {
     const { replica, clock, nodeId } = this.#parts;
     if (replica.view().leaderId !== nodeId) return false;
-    const nowMs = clock.wallMs();
-    const { accessCache } = replica;
-    if ([...accessCache.statusEnds.values()].some((untilMs) => untilMs <= nowMs)) return true;
-    const { time, stateVersion } = accessCache;
-    const { ageMs } = timeAfter(time, nowMs, stateVersion);
-    return [...SUBSCRIBED.in(accessCache).keys()].some((id) => {
-      const expiresAtMs = accessCache.session(id)?.expiresAtMs ?? 0;
-      return time.ageMs < expiresAtMs && expiresAtMs <= ageMs;
-    });
+    const wallMs = clock.wallMs();
+    return ENDINGS.some((endings) => endings.isDue(replica.accessCache, wallMs));
   }
 
   #propose(): void {

@@ -1,13 +1,8 @@
 // Waiting until this node is fresh enough to answer (P4), always for a bounded time.
 import { LIMITS, ParleyError } from "@parley/protocol";
+import type { Patience } from "../asked-node.ts";
 import type { Clock } from "./ports.ts";
 import type { Replica } from "./replica.ts";
-
-export interface Patience {
-  /** On the node's monotonic clock. */
-  readonly deadlineMs: number;
-  readonly signal?: AbortSignal | undefined;
-}
 
 /** How far a replica is, and the ways to wait for it. */
 export type Progress = Pick<Replica, "appliedRevision" | "readIndex" | "waitApplied">;

@@ -8,24 +8,19 @@ import type {
   SnapshotHead,
   StateStore,
 } from "@parley/cluster";
+import type { PushPort } from "../asked-node.ts";
 import type { AppliedEntry } from "../entries.ts";
 import type { ChatAnswer, ChatQuery } from "../queries.ts";
 import type { AccessSnapshot } from "../state/changes.ts";
 
 export type * from "@parley/cluster/ports";
+export type { PushPort };
 
 export interface NodePorts extends Omit<ClusterPorts, "machine" | "store"> {
   readonly chatStore: ChatStore;
   readonly hasher: PasswordHasher;
   /** Undefined: push is turned off. */
   readonly push?: PushPort | undefined;
-}
-
-export interface PushPort {
-  /** A P-256 key pair. */
-  newKeys(): { readonly publicKey: Uint8Array; readonly privateKey: Uint8Array };
-  /** Why this node would not push to the URL. */
-  refusal(endpoint: string): Promise<string | undefined>;
 }
 
 /** Password hashing (argon2id in the server). Both may take tens of milliseconds. */

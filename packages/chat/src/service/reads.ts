@@ -1,24 +1,18 @@
 // Queries of the chat file: as fresh as asked for (P4), and bounded in number and time (P11). An
 // account's queries of one kind run one at a time, so a flood of them leaves the others a thread.
 import { Consistency, LIMITS, ParleyError } from "@parley/protocol";
+import type { Caller, Freshness, StateReads } from "../asked-node.ts";
 import { CountMap } from "../collections.ts";
 import type { InternalRead } from "../operation.ts";
 import { askStore } from "../operation.ts";
 import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
 import type { NodeTuning } from "./config.ts";
-import type { Caller } from "./context.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
 import { becomeCurrent, type Progress, reachRevision } from "./freshness.ts";
 import { remoteHost } from "./limits.ts";
 import type { ChatReads, Clock } from "./ports.ts";
 
 const RETRY = { retryAfterMs: 100 };
-
-/** What every read request says about freshness. */
-export interface Freshness {
-  readonly consistency: Consistency;
-  readonly minRevision: number;
-}
 
 interface Parts {
   readonly replica: Progress;
@@ -27,7 +21,7 @@ interface Parts {
   readonly tuning: Pick<NodeTuning, "pendingReadsMax">;
 }
 
-export class Reads {
+export class Reads implements StateReads {
   pending = 0;
   readonly #parts: Parts;
   /** By account. A search holds its thread for a while, and others want to search too. */

@@ -16,8 +16,8 @@ import {
   type Reason,
   type Request,
 } from "@parley/protocol";
-import { unauthenticated } from "./authentication.ts";
-import type { Identity } from "./context.ts";
+import type { Identity } from "../asked-node.ts";
+import { unauthenticated } from "../checks.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import { FrameWriter, type SharedEvent } from "./frame-writer.ts";

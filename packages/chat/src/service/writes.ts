@@ -4,9 +4,10 @@ import { type Command, joinBytes, LIMITS, ParleyError, SendResponseFields } from
 import type { AccessCache } from "../access-cache.ts";
 import { rulesOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
-import type { ServiceParts } from "./context.ts";
+import type { NodeTuning } from "./config.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
-import type { ProposeOptions, Proposer } from "./replica.ts";
+import type { Clock } from "./ports.ts";
+import type { ProposeOptions, Proposer, Replica } from "./replica.ts";
 
 /** The work that one account may have on its way to apply: about 1,000 short sends. */
 export const SHARE_US = 25_000;
@@ -52,11 +53,20 @@ function costOfText(text: string): number {
   return bytes === text.length ? bytes >> 5 : bytes >> 1;
 }
 
+interface Parts {
+  readonly replica: Pick<
+    Replica,
+    "accessCache" | "pendingWrites" | "propose" | "replicasAt" | "view"
+  >;
+  readonly clock: Clock;
+  readonly tuning: Pick<NodeTuning, "pendingWritesMax">;
+}
+
 export class Writes {
-  readonly #parts: ServiceParts;
+  readonly #parts: Parts;
   readonly #queue: FairQueue;
 
-  constructor(parts: ServiceParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
     this.#queue = new FairQueue(parts.clock, SHARE_US);
   }
@@ -86,7 +96,7 @@ class Write implements Job, Proposer {
   readonly cost: number;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  readonly #parts: ServiceParts;
+  readonly #parts: Parts;
   readonly #queue: FairQueue;
   readonly #isSend: boolean;
   readonly #answer: Answer;
@@ -94,7 +104,7 @@ class Write implements Job, Proposer {
   #command: Command | undefined;
 
   constructor(
-    parts: ServiceParts,
+    parts: Parts,
     queue: FairQueue,
     command: Command,
     caller: ProposeOptions,

@@ -1,0 +1,139 @@
+// What an operation may use on the node that a client has asked, before its command is in the log
+// or after its read. The service's `Dispatcher` provides it.
+import type { Account, Command, Consistency } from "@parley/protocol";
+import type { AccessCache } from "./access-cache.ts";
+import type { Actor } from "./actor.ts";
+import type { CountMap } from "./collections.ts";
+import type { CommandName, CommandOf, Draft, InternalRead } from "./operation.ts";
+
+export interface AskedNode {
+  readonly accessCache: AccessCache;
+  readonly settings: SignInSettings;
+  readonly authentication: Tokens;
+  readonly credentials: PasswordChecks;
+  readonly reads: StateReads;
+  /** Undefined: push is turned off. */
+  readonly push: PushPort | undefined;
+  /** By account. */
+  readonly pendingUploads: CountMap<number>;
+
+  /** The usual way of a write: resolve its username, prepare the command, submit it. */
+  write(name: CommandName, request: object, caller: Caller): Promise<Uint8Array>;
+  /** A normalised and checked command. Throws a ParleyError. */
+  command<N extends CommandName>(
+    name: N,
+    draft: Draft<CommandOf<N>>,
+    actor: Actor,
+    requestId?: string,
+  ): Command;
+  /** Resolves once the command is applied. Throws or rejects with a ParleyError. */
+  submit(command: Command, caller: Caller): Promise<Written>;
+  /** The request id that the client gave, or a new one if that is empty. */
+  requestId(given: string): string;
+
+  /** Catches up with the cluster before it gives up on a username (P4). */
+  accountIdOf(username: string, caller: Caller): Promise<number>;
+  ownAccount(actor: Actor): Account | undefined;
+  /** Presence is not replicated, so it is filled in on the way out. */
+  markOnline(accounts: readonly (Account | undefined)[]): void;
+
+  /** Resolves when this node has applied all that was acknowledged anywhere before the call. */
+  becomeCurrent(patience: Patience): Promise<void>;
+  /** The age of this node's data in whole milliseconds, or 0 while it has a quorum (P6). */
+  staleMs(): number;
+  randomBytes(count: number): Uint8Array;
+}
+
+/** How this node lets people register and sign in. */
+export interface SignInSettings {
+  /** A fixed lifetime of sign-ins. 0 = each lasts until it was not used for `signInIdleMs`. */
+  readonly tokenTtlMs: number;
+  readonly signInIdleMs: number;
+  /** SHA-256 of the setup token; missing or empty = none is needed. */
+  readonly setupTokenHash?: Uint8Array | undefined;
+  /** Other machines can reach the instance, so registering needs an invite by default (P10). */
+  readonly inviteOnlyByDefault?: boolean | undefined;
+}
+
+export interface Tokens {
+  hashOf(token: string): Uint8Array;
+  /** An empty secret has an empty hash. Throws INVALID_ARGUMENT for a malformed one. */
+  hashOfSecret(secret: string): Uint8Array;
+  /** Undefined if the token is unknown or has expired. */
+  byHash(tokenHash: Uint8Array): Identity | undefined;
+}
+
+export interface PasswordChecks {
+  /** A PHC string. The password must have been validated. */
+  hash(password: string, caller: Caller): Promise<string>;
+  /**
+   * Rejects with WRONG_CREDENTIALS (whichever of name and password is wrong), RATE_LIMITED, or
+   * NO_QUORUM when this node can't be sure that what it has is current. Several passwords: one of
+   * them must be right.
+   */
+  verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Verified>;
+  /** `verify` for the caller's own account. */
+  verifyOwn(passwords: readonly string[], caller: Caller): Promise<Verified>;
+  /** Throws RATE_LIMITED if too many attempts from the caller's address have failed. */
+  checkStranger(caller: Caller): void;
+  /** Submits a command for a caller without an account. Resolves with the response. */
+  submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array>;
+}
+
+/** Whose password was right, as of which revision. */
+export interface Verified {
+  readonly accountId: number;
+  readonly credentialsRevision: number;
+}
+
+export interface StateReads {
+  /** Waits until this node is as fresh as the request asks (P4). */
+  freshen(freshness: Freshness, caller: Caller): Promise<void>;
+  ask<Question extends object, Answer>(
+    read: InternalRead<Question, Answer>,
+    question: NoInfer<Question>,
+    caller: Caller,
+  ): Promise<Answer>;
+}
+
+/** What every read request says about freshness. */
+export interface Freshness {
+  readonly consistency: Consistency;
+  readonly minRevision: number;
+}
+
+export interface PushPort {
+  /** A P-256 key pair. */
+  newKeys(): { readonly publicKey: Uint8Array; readonly privateKey: Uint8Array };
+  /** Why this node would not push to the URL. */
+  refusal(endpoint: string): Promise<string | undefined>;
+}
+
+export interface Patience {
+  /** On the node's monotonic clock. */
+  readonly deadlineMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Whose token it is. */
+export interface Identity {
+  readonly accountId: number;
+  /** The id of the sign-in. Commands in released logs give it this name. */
+  readonly sessionId: number;
+  /** The token expires when the chat has this age, unless it was prolonged since. */
+  readonly expiresAtMs: number;
+}
+
+/** Who asks for an operation, and for how long they wait. */
+export interface Caller extends Patience {
+  readonly identity: Identity | undefined;
+  readonly remote: string;
+  /** Told when a Register or Login succeeded, before its response is returned. */
+  readonly onSignIn?: (identity: Identity) => void;
+}
+
+/** A command that was applied, and the encoded response that it gave. */
+export interface Written {
+  readonly revision: number;
+  readonly response: Uint8Array;
+}
