@@ -167,6 +167,11 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
       { maxLength: 3 },
     ),
   }),
+  op1("advanceJobCursor", {
+    job: text("mail", "hooks"),
+    revision: someId,
+    lanes: fc.array(fc.record({ lane: accountId, revision: someId }), { maxLength: 3 }),
+  }),
   op1("block", { accountId, blocked: fc.boolean() }),
   {
     weight: 8,

@@ -1,11 +1,12 @@
 // What a node lends to its background jobs: what the runner needs, and access to the chat.
 import { type AccessCache, askStore, commandOf, NOBODY } from "@parley/chat";
+import { JOB_CURSORS_SINCE, jobCursor } from "@parley/chat/features/job-cursors";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
 import type { NodePorts } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import type { ReplicatedLog } from "@parley/cluster";
 import type { Job } from "@parley/jobs/job";
-import type { JobHost } from "@parley/jobs/ports";
+import type { Cursors, JobHost } from "@parley/jobs/ports";
 import { type BackupSource, backupSourceOf } from "./backup.ts";
 
 /** How long a job waits for the majority. */
@@ -17,6 +18,8 @@ export type JobFactory = (host: ChatJobHost) => Job;
 export interface ChatJobHost extends JobHost {
   readonly accessCache: AccessCache;
   readonly backups: BackupSource;
+  /** For `deliveryJob`. */
+  readonly cursors: Cursors;
   /** Runs a feature's internal read on this node's chat. */
   ask<Q extends object, A>(read: InternalRead<Q, A>, question: NoInfer<Q>): Promise<A>;
   /** Resolves when a feature's internal command is applied here. If it rejects, it still may be. */
@@ -31,13 +34,21 @@ export function jobHostOf(
 ): ChatJobHost {
   const clock = log.time;
   const patience = () => ({ deadlineMs: clock.monotonicMs() + QUORUM_MS_MAX });
-  return {
+  const host: ChatJobHost = {
     clock,
     logger,
     nodeId,
     isWitness: log.isWitness,
     accessCache: replica.accessCache,
     backups: backupSourceOf(log),
+    cursors: {
+      get isAvailable() {
+        return replica.accessCache.stateVersion >= JOB_CURSORS_SINCE;
+      },
+      read: (job) => host.ask(jobCursor, { job }),
+      advance: (job, { revision, lanes }) =>
+        host.propose("advanceJobCursor", { job, revision, lanes: [...lanes] }),
+    },
     get appliedRevision() {
       return replica.appliedRevision;
     },
@@ -53,4 +64,5 @@ export function jobHostOf(
         replica.propose(commandOf(name, fields, NOBODY), proposer);
       }),
   };
+  return host;
 }

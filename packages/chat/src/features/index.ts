@@ -6,6 +6,7 @@ import { BLOCKS_FEATURE } from "./blocks.ts";
 import { DIRECT_FEATURE } from "./direct.ts";
 import { FILES_FEATURE } from "./files.ts";
 import { INVITES_FEATURE } from "./invites.ts";
+import { JOB_CURSORS_FEATURE } from "./job-cursors.ts";
 import { MEMBERS_FEATURE } from "./members.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
 import { MESSAGES_FEATURE } from "./messages.ts";
@@ -57,4 +58,5 @@ export const FEATURES: readonly Feature[] = [
   PINS_FEATURE,
   SEARCH_FEATURE,
   UPGRADES_FEATURE,
+  JOB_CURSORS_FEATURE,
 ];

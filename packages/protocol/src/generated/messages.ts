@@ -10,6 +10,7 @@ export * from "./parley/v1/direct.ts";
 export * from "./parley/v1/errors.ts";
 export * from "./parley/v1/files.ts";
 export * from "./parley/v1/invites.ts";
+export * from "./parley/v1/job_cursors.ts";
 export * from "./parley/v1/members.ts";
 export * from "./parley/v1/messages.ts";
 export * from "./parley/v1/muting.ts";

@@ -14,6 +14,7 @@ import { BlockCommand } from "./blocks.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
 import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
+import { AdvanceJobCursorCommand } from "./job_cursors.ts";
 import {
   InviteMemberCommand,
   JoinRoomCommand,
@@ -98,6 +99,7 @@ export interface Command {
     | { $case: "saveMessage"; value: SaveMessageRequest }
     | { $case: "createPushKey"; value: CreatePushKeyCommand }
     | { $case: "setPush"; value: SetPushCommand }
+    | { $case: "advanceJobCursor"; value: AdvanceJobCursorCommand }
     | undefined;
 }
 
@@ -257,6 +259,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "setPush":
         SetPushCommand.encode(message.op.value, writer.uint32(594).fork()).join();
+        break;
+      case "advanceJobCursor":
+        AdvanceJobCursorCommand.encode(message.op.value, writer.uint32(602).fork()).join();
         break;
     }
     return writer;
@@ -685,6 +690,14 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "setPush", value: SetPushCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 75: {
+            if (tag !== 602) {
+              break;
+            }
+
+            message.op = { $case: "advanceJobCursor", value: AdvanceJobCursorCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }
