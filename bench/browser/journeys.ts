@@ -6,7 +6,8 @@ import { CHROMIUM, launchChromium, Person } from "../../tests/browser/chromium.t
 import { composer, say } from "../../tests/browser/steps/composer.ts";
 import { delivered } from "../../tests/browser/steps/messages.ts";
 import { actOnMember, openMembers, servingNode } from "../../tests/browser/steps/shell.ts";
-import { DevCluster, until } from "../../tests/harness/dev-cluster.ts";
+import { DevCluster } from "../../tests/harness/dev-cluster.ts";
+import { until } from "../../tests/harness/until.ts";
 import { largeChat } from "./large-chat.ts";
 import { seenBy, Times, watch } from "./times.ts";
 

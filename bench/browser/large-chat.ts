@@ -3,7 +3,8 @@ import type { ParleyClient } from "@parley/client";
 import type { Browser, Page } from "playwright-core";
 import { Person } from "../../tests/browser/chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "../../tests/browser/sdk-person.ts";
-import { type DevCluster, until } from "../../tests/harness/dev-cluster.ts";
+import type { DevCluster } from "../../tests/harness/dev-cluster.ts";
+import { until } from "../../tests/harness/until.ts";
 import { areQuiet } from "../servers.ts";
 import type { Times } from "./times.ts";
 

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { DELIVERED } from "../../tests/browser/steps/messages.ts";
-import { until } from "../../tests/harness/dev-cluster.ts";
+import { until } from "../../tests/harness/until.ts";
 import { median, table } from "../stats.ts";
 
 export class Times {

@@ -2,7 +2,7 @@
 // namespace. Arguments: the set-up token, then the nodes. Questions and answers are lines of JSON.
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../../tests/harness/dev-cluster.ts";
+import { until } from "../../tests/harness/until.ts";
 import { closeWriters, connectWriters, prepareFleet, type Writer } from "../fleet.ts";
 import { inTurn, TEXTS } from "../load.ts";
 

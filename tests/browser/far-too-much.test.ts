@@ -1,7 +1,7 @@
 // With extreme input the page explains the limit, loses nothing and stays responsive.
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
+import { until } from "../harness/until.ts";
 import { CHROMIUM, hasNoViolations } from "./chromium.ts";
 import { createRooms, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";

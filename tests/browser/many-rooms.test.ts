@@ -3,7 +3,7 @@ import type { ParleyClient } from "@parley/client";
 import { ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
+import { until } from "../harness/until.ts";
 import { CHROMIUM } from "./chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { type DevCluster, until } from "../harness/dev-cluster.ts";
+import type { DevCluster } from "../harness/dev-cluster.ts";
+import { until } from "../harness/until.ts";
 
 interface Chosen {
   readonly name: string;

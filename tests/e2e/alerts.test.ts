@@ -8,10 +8,10 @@ import { segmentNumbers, segmentPath } from "@parley/store/files";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { writePair } from "../../apps/command/src/operator/certs/folder.ts";
 import { Ann } from "../harness/ann.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { deployed, Prometheus } from "../harness/prometheus.ts";
 import { TestAuthority } from "../harness/test-authority.ts";
 import { canMount, DISK_BYTES, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
+import { until } from "../harness/until.ts";
 
 const SETTINGS = {
   tls: { dir: "certs-{id}" },

@@ -8,10 +8,10 @@ import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, RoomVisibility, type StatusResponse } from "@parley/protocol";
 import { afterAll, expect, test, vi } from "vitest";
 import { parley } from "../harness/command.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { JoiningServer, ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 const PREFERRED = 2;
 const SPARE = 4;

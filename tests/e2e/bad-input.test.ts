@@ -31,11 +31,12 @@ import {
 } from "@parley/protocol";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { connectionsWithinLimit } from "../../apps/server/src/listening/fd-limit.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { bytesField, everyWireType, numberField, unaryMethods } from "../harness/proto-fields.ts";
 import { framed, RawGrpc, type RawReply, type RawStream } from "../harness/raw-grpc.ts";
 import { ServingCheck } from "../harness/serving.ts";
 import { leaderOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 // Many small calls and a cluster check per test can take minutes on a slow machine.
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });

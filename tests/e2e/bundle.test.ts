@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
+import { until } from "../harness/until.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 

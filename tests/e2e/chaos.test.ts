@@ -4,13 +4,14 @@ import { MemberRole } from "@parley/protocol";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { sameStateEverywhere } from "../harness/oracle.ts";
 import { freePort } from "../harness/ports.ts";
 import { seededRandom } from "../harness/seeded-random.ts";
 import { JoiningServer, wipe } from "../harness/server-process.ts";
 import { IS_SOAK, SEED } from "../harness/soak.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 import { verify } from "../harness/verify.ts";
 
 let cluster: DevCluster | undefined;

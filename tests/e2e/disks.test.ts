@@ -5,8 +5,8 @@ import { DatabaseSync } from "node:sqlite";
 import { chatPath, mirrorPath, segmentNumbers, segmentPath } from "@parley/store/files";
 import { expect, onTestFinished, test } from "vitest";
 import { Ann } from "../harness/ann.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
+import { until } from "../harness/until.ts";
 
 const SLOW = { tags: ["slow"] };
 const PATIENTLY = { timeout: 60_000 };

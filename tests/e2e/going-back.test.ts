@@ -12,7 +12,6 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { chatFileOf } from "../harness/chat-file.ts";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import {
   FIRST_RELEASE,
@@ -23,6 +22,7 @@ import {
 } from "../harness/program-before.ts";
 import { ServerProcess, wipe } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 import { verify } from "../harness/verify.ts";
 
 const servers = [1, 2, 3].map((id) => ({ id, process: new ServerProcess(), address: "" }));

@@ -4,8 +4,8 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { expect, onTestFinished, test } from "vitest";
 import { Ann } from "../harness/ann.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { IDS, ThreeServers } from "../harness/three-servers.ts";
+import { until } from "../harness/until.ts";
 
 const PATIENTLY = { timeout: 60_000 };
 const limits = { sends_per_second: 1_000, sends_burst: 1_000 };

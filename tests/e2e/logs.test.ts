@@ -11,9 +11,9 @@ import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { PARLEY } from "../harness/command.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { canMount, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
+import { until } from "../harness/until.ts";
 
 const TEXT = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d (INFO |WARN |ERROR|FATAL) n\d \S/;
 const JSON_LINE = /^\{"level":"fatal","time":"[^"]+Z","node":1,"pid":\d+,"event":"fatal",/m;

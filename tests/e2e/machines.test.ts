@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { STATE_VERSION } from "@parley/chat";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
 import { Machines, whyNoMachines } from "../harness/machines.ts";
 import { wipe } from "../harness/server-process.ts";
 import { PORT, Site } from "../harness/site.ts";
+import { until } from "../harness/until.ts";
 
 const FORWARDER = fileURLToPath(new URL("../harness/forwarder.ts", import.meta.url));
 

@@ -9,11 +9,12 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import type { RunOptions } from "../harness/command.ts";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
 import { freePort } from "../harness/ports.ts";
 import { JoiningServer, wipe } from "../harness/server-process.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 import { verify } from "../harness/verify.ts";
 
 /** Presses Ctrl-C as soon as the command has said this. */

@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
+import { until } from "../harness/until.ts";
 
 test("what it has compiled is kept once it serves", { tags: "slow" }, async ({
   onTestFinished,

@@ -3,9 +3,10 @@
 import { status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bufCurl, type Curled } from "../harness/buf-curl.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { leaderOf } from "../harness/status.ts";
 import { failureOf, reasonOf, Stranger } from "../harness/stranger.ts";
+import { until } from "../harness/until.ts";
 
 let cluster: DevCluster;
 const strangers: Stranger[] = [];

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { STATE_VERSION } from "@parley/chat";
 import { expect, onTestFinished, test } from "vitest";
 import { parley } from "../harness/command.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { FIRST_RELEASE, HAS_HISTORY, programBefore } from "../harness/program-before.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 test.runIf(HAS_HISTORY)(
   "after an upgrade from 0.1.0, accounts can be managed once the last server is back",

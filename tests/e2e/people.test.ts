@@ -6,8 +6,9 @@ import { inviteSecretIn, ParleyClient, passwordSecretIn } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { parley } from "../harness/command.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 const PEOPLE = 200;
 const password = "correct horse";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { claimFreePorts } from "../../apps/dev/src/ports.ts";
 import { parley } from "../harness/command.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { ServerProcess } from "../harness/server-process.ts";
+import { until } from "../harness/until.ts";
 
 test("three servers, a chat without arguments, and a fourth server", async () => {
   const cwd = mkdtempSync(join(tmpdir(), "parley-walk-"));

@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
+import { until } from "../harness/until.ts";
 
 test("nobody else can read what a server writes", async ({ onTestFinished }) => {
   const dir = mkdtempSync(join(tmpdir(), "parley-private-"));

@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createRooms, sdkPerson, sdkReturns } from "../browser/sdk-person.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { ALLOW_LOOPBACK, pushCluster, TestPushService, trusting } from "../harness/push-service.ts";
 import { leaderOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 const SLOW = { tags: "slow", timeout: 300_000 };
 const SIGN_IN_AGAIN = "Sign in again to get notifications.";

@@ -8,12 +8,12 @@ import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, expect, test, vi } from "vitest";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
 import { checkHistory } from "../harness/oracle.ts";
 import { freePort } from "../harness/ports.ts";
 import { JoiningServer, ServerProcess } from "../harness/server-process.ts";
 import { stateHashOf, statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 const SIZE = 5;
 const SURVIVOR = 2;

@@ -13,9 +13,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parley } from "../harness/command.ts";
-import { eventually, freePort } from "../harness/running-server.ts";
+import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 const SLOW = { tags: "slow", timeout: 300_000 };
 const CAN_MOUNT = spawnSync("unshare", ["-rm", "true"]).status === 0;
@@ -59,15 +60,15 @@ test("no period gets two backups while their maker dies and returns", SLOW, asyn
   const twoMore = async (where = "") => {
     const count = () => backups().filter((path) => path.startsWith(where)).length;
     const before = count();
-    await eventually("two more backups", () => count() >= before + 2);
+    await until(() => count() >= before + 2, "two more backups");
   };
   for (const one of all) one.run(one.args);
   await twoMore(first.folder);
   // A backup that only a dead node knows of, on its own disk, is rightly made again.
-  await eventually("a peer has heard of the last one", async () => {
+  await until(async () => {
     const maker = (await statusOf(third.address))?.members.find(({ id }) => id === 1);
     return (maker?.storage?.backup?.lastAtMs ?? 0) >= Math.max(...backups().map(timeOf));
-  });
+  }, "a peer has heard of the last one");
   await first.kill();
   await twoMore();
   expect((await run("status", "--server", third.address)).stdout).toMatch(
@@ -89,7 +90,7 @@ test(
       for (const one of all) one.run(one.args);
     };
     await restart();
-    await eventually("a backup", () => backups().length > 0);
+    await until(() => backups().length > 0, "a backup");
     const [made = ""] = backups();
     await restart();
     const known = async () =>
@@ -98,7 +99,7 @@ test(
     expect(backups()).toEqual([made]);
     renameSync(made, made.replace(/\d{4}(?=-\d\d-\d\dT)/, "2999"));
     await restart();
-    await eventually("another backup", () => backups().length === 2);
+    await until(() => backups().length === 2, "another backup");
     expect(all.some((one) => one.says("is dated in the future"))).toBe(true);
   },
 );
@@ -113,9 +114,9 @@ test.skipIf(!CAN_MOUNT)(
     const mount = ["-rm", "sh", "-c", 'mount -t tmpfs -o size=700k tmpfs "$0" && exec "$@"'];
     first.run(first.args, { node: ["unshare", ...mount, first.folder, process.execPath] });
     for (const one of others) one.run(one.args);
-    await eventually("a full folder", () => first.says("is full"));
+    await until(() => first.says("is full"), "a full folder");
     const before = backups().length;
-    await eventually("a backup elsewhere", () => backups().length > before);
+    await until(() => backups().length > before, "a backup elsewhere");
     expect((await run("status", "--server", others[1].address)).stdout).toMatch(
       /n1: .*is full. It needs space/,
     );

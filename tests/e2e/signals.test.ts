@@ -4,7 +4,8 @@ import { Deliveries, HealthMonitor, ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, expect, test } from "vitest";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
+import { until } from "../harness/until.ts";
 
 let cluster: DevCluster | undefined;
 let client: ParleyClient | undefined;

@@ -11,10 +11,11 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { changeOneRow, damageMessagesPage, isIndexed } from "../harness/chat-file.ts";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
 import { checkHistory, sameStateEverywhere } from "../harness/oracle.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 const SHORT_LOG =
   "compaction: {log_entries_max: 200, log_tail_entries: 20, copy_bytes_per_second: 500000}";

@@ -18,8 +18,9 @@ import {
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writePair } from "../../apps/command/src/operator/certs/folder.ts";
 import { parley } from "../harness/command.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { EXPIRED, NOT_YET, TestAuthority } from "../harness/test-authority.ts";
+import { until } from "../harness/until.ts";
 
 let lab: TestAuthority;
 let other: TestAuthority;

@@ -8,10 +8,10 @@ import { grpcTransport } from "@parley/client/grpc";
 import { afterEach, expect, test, vi } from "vitest";
 import { parley } from "../harness/command.ts";
 import { Crowd } from "../harness/crowd.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
 import { JoiningServer, OLDER_PROGRAM, ServerProcess } from "../harness/server-process.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 import { verify } from "../harness/verify.ts";
 
 const SIZE = 5;

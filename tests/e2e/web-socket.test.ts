@@ -4,7 +4,8 @@ import { webSocketTransport } from "@parley/client/browser";
 import { type Event, RoomVisibility } from "@parley/protocol";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { WebSocket as RawSocket } from "ws";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
+import { until } from "../harness/until.ts";
 
 let cluster: DevCluster;
 beforeAll(async () => {

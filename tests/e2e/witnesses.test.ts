@@ -5,10 +5,11 @@ import { grpcTransport } from "@parley/client/grpc";
 import { MemberRole, RoomVisibility } from "@parley/protocol";
 import { afterEach, describe, expect, test } from "vitest";
 import { parley } from "../harness/command.ts";
-import { DevCluster, until } from "../harness/dev-cluster.ts";
+import { DevCluster } from "../harness/dev-cluster.ts";
 import { DirectNode } from "../harness/direct-node.ts";
 import { sameStateEverywhere } from "../harness/oracle.ts";
 import { leaderOf, statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 
 let cluster: DevCluster | undefined;
 const clients: ParleyClient[] = [];

@@ -2,8 +2,8 @@
 import { ParleyClient } from "@parley/client";
 import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import { type Event, ParleyError, RegistrationMode, RoomVisibility } from "@parley/protocol";
-import { until } from "./dev-cluster.ts";
 import type { Acknowledged } from "./oracle.ts";
+import { until } from "./until.ts";
 
 export interface CrowdOptions {
   readonly servers: readonly string[];

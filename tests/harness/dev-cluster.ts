@@ -14,13 +14,12 @@ import {
   findControlPath,
 } from "../../apps/dev/src/control.ts";
 import { ParleyProcess } from "./command.ts";
+import { LOOK_AGAIN_MS, until } from "./until.ts";
 
 /** Generous: the machines are slow at times. */
 const START_MS_MAX = 120_000;
 /** A slower node is polled again. */
 const LOOK_MS_MAX = 2_000;
-/** Polling takes CPU time from the servers. */
-const LOOK_AGAIN_MS = 100;
 
 const CLUSTERS_PER_WORKER = 4;
 let clustersStarted = 0;
@@ -184,18 +183,5 @@ export function isDead(pid: number): boolean {
     return existsSync("/proc") && readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
   } catch {
     return true;
-  }
-}
-
-/** Waits for a condition; the bound is generous, for slow machines. */
-export async function until(
-  condition: () => boolean | Promise<boolean>,
-  what: string,
-  boundMs = 100_000,
-): Promise<void> {
-  const deadline = performance.now() + boundMs;
-  for (let waitMs = 10; !(await condition()); waitMs = Math.min(2 * waitMs, LOOK_AGAIN_MS)) {
-    if (performance.now() > deadline) throw new Error(`waited ${boundMs} ms for ${what}`);
-    await pause(waitMs);
   }
 }

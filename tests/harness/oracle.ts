@@ -1,7 +1,8 @@
 // What the promises say must be true after a run, checked against every node through the API.
 import type { Event, Message } from "@parley/protocol";
-import { type DevCluster, until } from "./dev-cluster.ts";
+import type { DevCluster } from "./dev-cluster.ts";
 import { stateHashOf } from "./status.ts";
+import { until } from "./until.ts";
 
 /** One acknowledged send, as its writer saw it. */
 export interface Acknowledged {

@@ -2,9 +2,9 @@
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "./dev-cluster.ts";
 import { freePort } from "./ports.ts";
 import { ServerProcess } from "./server-process.ts";
+import { until } from "./until.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

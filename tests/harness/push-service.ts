@@ -15,7 +15,8 @@ import { join } from "node:path";
 import { messageOf, PushSubscription } from "@parley/protocol";
 import type { TestContext } from "vitest";
 import { issue, makeAuthority } from "../../apps/command/src/operator/certs/issue.ts";
-import { DevCluster, until } from "./dev-cluster.ts";
+import { DevCluster } from "./dev-cluster.ts";
+import { until } from "./until.ts";
 
 export const ALLOW_LOOPBACK = "push: {allow_networks: [127.0.0.1], timeout: 5min}";
 

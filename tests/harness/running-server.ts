@@ -1,11 +1,11 @@
 // A real server inside the test's process: real sockets, real files, one node.
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseConfig } from "../../apps/server/src/config/load.ts";
 import { createLogger } from "../../apps/server/src/log/logger.ts";
 import { ParleyServer } from "../../apps/server/src/server.ts";
+import { freePort } from "./ports.ts";
 
 export interface RunningServer {
   /** Of the configuration and the data. */
@@ -18,28 +18,6 @@ export interface RunningServer {
   /** What made it stop by itself. */
   readonly fatal: () => unknown;
   stop(): Promise<void>;
-}
-
-const given = new Set<number>();
-
-/** A port that was free a moment ago. Never the same one twice, though the system may offer it. */
-export async function freePort(): Promise<number> {
-  const port = await offeredPort();
-  if (given.has(port)) return await freePort();
-  given.add(port);
-  return port;
-}
-
-function offeredPort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once("error", reject);
-    server.listen({ host: "127.0.0.1", port: 0 }, () => {
-      const address = server.address();
-      const port = typeof address === "object" && address !== null ? address.port : 0;
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 /** Resolves once it leads. `extra` is more YAML, and `prepare` adds files to its folder. */
@@ -76,17 +54,4 @@ export async function startServer(
       rmSync(folder, { recursive: true, force: true });
     },
   };
-}
-
-/** Resolves when `condition` holds; rejects, naming `what`, when it takes far too long. */
-export async function eventually(
-  what: string,
-  condition: () => boolean | Promise<boolean>,
-  timeoutMs = 60_000,
-): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`never: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
 }

@@ -2,9 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf, SendRequest, SendResponse, StatusCode, StatusResponse } from "@parley/protocol";
-import { type DevCluster, until } from "./dev-cluster.ts";
+import type { DevCluster } from "./dev-cluster.ts";
 import { sameStateEverywhere } from "./oracle.ts";
 import { RawGrpc } from "./raw-grpc.ts";
+import { until } from "./until.ts";
 
 /** Enough for a busy machine. */
 const SERVES_MS_MAX = 60_000;

@@ -9,10 +9,10 @@ import { fileURLToPath } from "node:url";
 import type { Event, Message } from "@parley/protocol";
 import { expect } from "vitest";
 import { parley, type Ran } from "./command.ts";
-import { until } from "./dev-cluster.ts";
 import { Asked, Machines } from "./machines.ts";
 import { type Acknowledged, checkHistory, checkSubscription } from "./oracle.ts";
 import { OLDER_PROGRAM, ServerProcess } from "./server-process.ts";
+import { until } from "./until.ts";
 
 export const PORT = 7400;
 

@@ -2,7 +2,8 @@
 import { credentials, Metadata } from "@grpc/grpc-js";
 import type { StateHashResponse, StatusResponse } from "@parley/protocol";
 import { ClusterClient } from "@parley/protocol/services";
-import { type DevCluster, until } from "./dev-cluster.ts";
+import type { DevCluster } from "./dev-cluster.ts";
+import { until } from "./until.ts";
 
 export function statusOf(address: string): Promise<StatusResponse | undefined> {
   const client = new ClusterClient(address, credentials.createInsecure());

@@ -13,8 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { claimFreePorts, type PortClaim } from "../../apps/dev/src/ports.ts";
 import { parley, type Ran } from "./command.ts";
-import { until } from "./dev-cluster.ts";
 import { ServerProcess } from "./server-process.ts";
+import { until } from "./until.ts";
 
 export const IDS = [1, 2, 3] as const;
 export type Id = (typeof IDS)[number];

@@ -1,10 +1,10 @@
 // P1–P5 after the fact: what a crowd was promised against what each node holds.
 import { expect } from "vitest";
 import type { Crowd } from "./crowd.ts";
-import { until } from "./dev-cluster.ts";
 import { DirectNode } from "./direct-node.ts";
 import { checkHistory, checkSubscription } from "./oracle.ts";
 import { stateHashOf } from "./status.ts";
+import { until } from "./until.ts";
 
 /** All of these hold everything that was acknowledged, once, in order, and the same state. */
 export async function verify(writing: Crowd, addresses: readonly string[]): Promise<void> {

@@ -1,6 +1,6 @@
 // The image by itself, and under Compose.
 import { expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
+import { until } from "../harness/until.ts";
 import { buildImage, IMAGE, openLab } from "./support/podman.ts";
 import { serverCommand, webClient } from "./support/release.ts";
 import { missing, printed, quoted, ROOT } from "./support/shell.ts";

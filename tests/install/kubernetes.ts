@@ -1,9 +1,9 @@
 // The manifests against Kubernetes' schemas, and through what Kubernetes does to pods.
 import type { Event, Message } from "@parley/protocol";
 import { expect, onTestFinished, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
 import { Asked } from "../harness/machines.ts";
 import { type Acknowledged, checkHistory, checkSubscription } from "../harness/oracle.ts";
+import { until } from "../harness/until.ts";
 import { Kubelet, MANIFESTS, SET } from "./support/kubelet.ts";
 import { buildImage, openLab } from "./support/podman.ts";
 import { printed, quoted, ROOT, type Shell } from "./support/shell.ts";

@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { VERSION } from "../../packages/platform/src/version.ts";
 import { bufCurl } from "../harness/buf-curl.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
+import { until } from "../harness/until.ts";
 import {
   COMMAND,
   configure,

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { until } from "../harness/dev-cluster.ts";
 import { freePort } from "../harness/ports.ts";
+import { until } from "../harness/until.ts";
 import { configure, startServer, webClient } from "./support/release.ts";
 import { missing, ROOT, Shell } from "./support/shell.ts";
 

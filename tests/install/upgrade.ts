@@ -2,9 +2,9 @@
 import { STATE_VERSION } from "@parley/chat";
 import { expect, onTestFinished, test } from "vitest";
 import { Crowd } from "../harness/crowd.ts";
-import { until } from "../harness/dev-cluster.ts";
 import { HAS_HISTORY, LAST_RELEASE, programBefore } from "../harness/program-before.ts";
 import { statusOf } from "../harness/status.ts";
+import { until } from "../harness/until.ts";
 import { verify } from "../harness/verify.ts";
 import { configure, serverCommand, startServer } from "./support/release.ts";
 import { Shell } from "./support/shell.ts";

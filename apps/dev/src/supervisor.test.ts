@@ -4,8 +4,8 @@ import { askStatus } from "@parley/command/connect/cluster-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parley } from "../../../tests/harness/command.ts";
 import { DevCluster, isDead } from "../../../tests/harness/dev-cluster.ts";
-import { eventually } from "../../../tests/harness/running-server.ts";
 import { leaderSeenBy } from "../../../tests/harness/status.ts";
+import { until } from "../../../tests/harness/until.ts";
 
 const SLOW = { timeout: 180_000 };
 
@@ -35,10 +35,10 @@ describe("parley dev", () => {
       expect(cluster.node(leader).pid).toBeNull();
       expect(await cluster.control("kill", leader)).toMatchObject({ ok: false });
       expect(dev.output).toMatch(`n${leader}  killed (kill -9) · 2 of 3 nodes run`);
-      await eventually("another leader", async () => {
+      await until(async () => {
         const now = await leaderSeenBy(other.grpc);
         return now !== 0 && now !== leader;
-      });
+      }, "another leader");
 
       expect(await cluster.control("restart", leader)).toMatchObject({
         ok: true,
@@ -46,12 +46,12 @@ describe("parley dev", () => {
       });
       const restarted = cluster.node(leader);
       expect(restarted.pid).not.toBeNull();
-      await eventually("it follows", async () => (await leaderSeenBy(restarted.grpc)) !== 0);
+      await until(async () => (await leaderSeenBy(restarted.grpc)) !== 0, "it follows");
 
       expect(await cluster.control("pause", leader)).toMatchObject({ ok: true, state: "paused" });
       await expect(askStatus(restarted.grpc, { timeoutMs: 500 })).rejects.toThrow();
       expect(await cluster.control("resume", leader)).toMatchObject({ ok: true, state: "running" });
-      await eventually("it answers", async () => (await leaderSeenBy(restarted.grpc)) !== 0);
+      await until(async () => (await leaderSeenBy(restarted.grpc)) !== 0, "it answers");
       expect(await cluster.control("status")).toMatchObject({
         ok: true,
         nodes: [{ id: 1 }, { id: 2 }, { id: 3 }],
@@ -87,29 +87,29 @@ describe("parley dev", () => {
         ok: true,
         cut_off: "peers",
       });
-      await eventually("another leader", async () => {
+      await until(async () => {
         const now = await leaderSeenBy(other.grpc);
         return now !== 0 && now !== leader;
-      });
+      }, "another leader");
       // It still answers clients, and says that it has no majority.
-      await eventually("it gives up", async () => (await seenByCut()).leaderId === 0);
+      await until(async () => (await seenByCut()).leaderId === 0, "it gives up");
       expect(cluster.node(leader).pid).toBe(cut.pid);
       expect(await cluster.control("status")).toMatchObject({
         ok: true,
         leader: await leaderSeenBy(other.grpc),
       });
       expect(await cluster.control("heal", leader)).toMatchObject({ ok: true, cut_off: "none" });
-      await eventually("it follows", async () => {
+      await until(async () => {
         const [one, all] = [await seenByCut(), await askStatus(other.grpc, { timeoutMs: 5_000 })];
         return one.leaderId !== 0 && one.leaderId === all.leaderId && one.term === all.term;
-      });
+      }, "it follows");
       expect(await cluster.control("heal", leader)).toMatchObject({ ok: false });
 
       expect(await cluster.control("isolate", leader)).toMatchObject({ ok: true, cut_off: "all" });
       await expect(seenByCut()).rejects.toThrow();
       // A process that is started anew has its network.
       expect(await cluster.control("restart", leader)).toMatchObject({ ok: true, cut_off: "none" });
-      await eventually("it answers", async () => (await leaderSeenBy(cut.grpc)) !== 0);
+      await until(async () => (await leaderSeenBy(cut.grpc)) !== 0, "it answers");
     },
   );
 
@@ -137,11 +137,11 @@ describe("parley dev", () => {
     await cluster.launch("--nodes", "1", "--supervise");
     const [pid] = cluster.pids;
     process.kill(pid ?? 0, "SIGKILL");
-    await eventually("a new process", () => {
+    await until(() => {
       const [now] = cluster.pids;
       return now !== undefined && now !== pid;
-    });
-    await eventually("it leads", async () => (await leaderSeenBy(cluster.node(1).grpc)) === 1);
+    }, "a new process");
+    await until(async () => (await leaderSeenBy(cluster.node(1).grpc)) === 1, "it leads");
   });
 });
 

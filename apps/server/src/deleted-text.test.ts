@@ -7,7 +7,8 @@ import { uploadFile } from "@parley/client/files";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { eventually, freePort } from "../../../tests/harness/running-server.ts";
+import { freePort } from "../../../tests/harness/ports.ts";
+import { until } from "../../../tests/harness/until.ts";
 import { parseConfig } from "./config/load.ts";
 import { createLogger } from "./log/logger.ts";
 import { ParleyServer } from "./server.ts";
@@ -59,7 +60,7 @@ test("texts that were deleted or edited away, and deleted files, leave the disk 
       const found = new Set(content.match(/secret(file|\d+x)/g));
       return found.size === 0 ? [] : [`${name}: ${[...found].slice(0, 5).join(" ")}`];
     });
-  await eventually("the search finds it", () => remains().length > 0);
+  await until(() => remains().length > 0, "the search finds it");
 
   const [edited, ...deleted] = [...sent.filter((_, at) => at % 2 === 0), withFile];
   const seq = edited?.message.seq ?? 0;
@@ -69,7 +70,7 @@ test("texts that were deleted or edited away, and deleted files, leave the disk 
   while (seqs.length > 0) await client.call("delete", { roomId, seqs: seqs.splice(0, 50) });
   await client.close();
 
-  await eventually("all of it is gone", () => remains().length === 0).catch((error: unknown) => {
+  await until(() => remains().length === 0, "all of it is gone").catch((error: unknown) => {
     throw new Error(remains().join("\n"), { cause: error });
   });
   const chat = readFileSync(join(folder, "n1/parley.db-chat-000001"), "latin1");

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium, type Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
 import { freePort } from "../../harness/ports.ts";
 import { ServerProcess } from "../../harness/server-process.ts";
+import { until } from "../../harness/until.ts";
 import {
   CHROMIUM,
   ELSEWHERE,

@@ -1,5 +1,5 @@
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, hasNoViolations, PATIENCE_MS } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { createRooms, inTurns, sdkPerson } from "../sdk-person.ts";

@@ -1,7 +1,7 @@
 // These tests share two people, so they run in order.
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, hasNoViolations, type Person } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { ONE_BY_ONE } from "../stage.ts";

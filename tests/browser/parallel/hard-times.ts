@@ -1,9 +1,9 @@
 // On dead, flapping or corrupt connections nothing is lost or duplicated, and the page says why.
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, type TestContext, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
 import { DirectNode } from "../../harness/direct-node.ts";
 import { seededRandom } from "../../harness/seeded-random.ts";
+import { until } from "../../harness/until.ts";
 import { BadNetwork } from "../bad-network.ts";
 import { CHROMIUM, isReadable, type Person, PHONE, VIEWPORT } from "../chromium.ts";
 import { stage } from "../parallel.ts";

@@ -1,7 +1,7 @@
 // Everything works without a pointer, and the focus is never trapped or lost.
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { say } from "../steps/composer.ts";

@@ -1,7 +1,7 @@
 import { RoomVisibility } from "@parley/client";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";

@@ -1,6 +1,6 @@
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM_ARGS, hasNoViolations, WHOLE_CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { sdkPerson } from "../sdk-person.ts";

@@ -2,8 +2,8 @@
 // the worker what that service received.
 import { chromium, type Page } from "playwright-core";
 import { describe, type TestContext, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
 import { ALLOW_LOOPBACK, pushCluster, TestPushService } from "../../harness/push-service.ts";
+import { until } from "../../harness/until.ts";
 import {
   CHROMIUM_ARGS,
   hasNoViolations,

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { composer, say } from "../steps/composer.ts";

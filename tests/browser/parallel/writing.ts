@@ -1,7 +1,7 @@
 import { ClientFrame, messageOf, ParleyError, type Request, ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, COLOUR_RULES, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { composer, editor, say } from "../steps/composer.ts";

@@ -1,6 +1,6 @@
 // The chaos panel of `parley dev` kills and isolates nodes while its checker counts.
 import { beforeAll, describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, PATIENCE_MS } from "../chromium.ts";
 import { openCluster, servingNode } from "../steps/shell.ts";
 import { stage } from "./stage.ts";

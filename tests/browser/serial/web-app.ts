@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 import { beforeAll, describe, test } from "vitest";
-import { until } from "../../harness/dev-cluster.ts";
 import { sameStateEverywhere } from "../../harness/oracle.ts";
+import { until } from "../../harness/until.ts";
 import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
 import { haveOwner, OWNER, sdkPerson } from "../sdk-person.ts";
 import { composer, editor, say } from "../steps/composer.ts";

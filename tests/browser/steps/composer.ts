@@ -1,5 +1,5 @@
 import type { Locator, Page } from "playwright-core";
-import { until } from "../../harness/dev-cluster.ts";
+import { until } from "../../harness/until.ts";
 
 export function composer(page: Page) {
   return page.locator(".composer textarea");

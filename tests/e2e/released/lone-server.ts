@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { STATE_VERSION } from "@parley/chat";
 import { parley, type Ran } from "../../harness/command.ts";
-import { until } from "../../harness/dev-cluster.ts";
 import { freePort } from "../../harness/ports.ts";
 import { programBefore, type Release } from "../../harness/program-before.ts";
 import { ServerProcess } from "../../harness/server-process.ts";
 import { statusOf } from "../../harness/status.ts";
+import { until } from "../../harness/until.ts";
 
 export const PASSWORD = "correct horse";
 

@@ -6,8 +6,8 @@ import type { IStatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
 import type { IConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { assert, expect } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { until } from "../../harness/dev-cluster.ts";
 import { Machines } from "../../harness/machines.ts";
+import { until } from "../../harness/until.ts";
 import { IMAGE, type Lab } from "./podman.ts";
 import { quoted, ROOT } from "./shell.ts";
 

@@ -3,10 +3,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { VERSION } from "../../../packages/platform/src/version.ts";
-import { until } from "../../harness/dev-cluster.ts";
 import { Asked } from "../../harness/machines.ts";
 import { freePort } from "../../harness/ports.ts";
 import type { ServerProcess } from "../../harness/server-process.ts";
+import { until } from "../../harness/until.ts";
 import { CACHE, ROOT, Shell, WORK } from "./shell.ts";
 
 export const DIST = join(WORK, "dist");

@@ -6,11 +6,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { PARLEY, parley, type Ran, type RunOptions } from "../../../../tests/harness/command.ts";
-import {
-  freePort,
-  type RunningServer,
-  startServer,
-} from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
+import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
 
 let server: RunningServer;
 let folder = "";

@@ -6,11 +6,8 @@ import { tmpdir } from "node:os";
 import { basename, delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parley, type Ran } from "../../../../tests/harness/command.ts";
-import {
-  freePort,
-  type RunningServer,
-  startServer,
-} from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
+import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
 
 let server: RunningServer;
 let folder = "";

@@ -8,11 +8,8 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import {
-  eventually,
-  type RunningServer,
-  startServer,
-} from "../../../../tests/harness/running-server.ts";
+import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { allSlashCommands } from "../chat.ts";
 import { Chat } from "../terminal/chat.ts";
 import { notifyChoice } from "../terminal/kept.ts";
@@ -76,11 +73,9 @@ async function annAndBob() {
     await ended;
   });
   const shows = (pattern: RegExp) =>
-    eventually(`${pattern}, in ${lines.join(" / ")}`, () =>
-      lines.some((line) => pattern.test(line)),
-    );
+    until(() => lines.some((line) => pattern.test(line)), `${pattern}, in ${lines.join(" / ")}`);
   chat.enter("/join lobby");
-  await eventually("the lobby is open", () => chat.open.id === lobby);
+  await until(() => chat.open.id === lobby, "the lobby is open");
   return { ann, bob, attic, lobby, chat, lines, shows };
 }
 
@@ -92,7 +87,7 @@ it("a muted room shows what mentions one, and no other message; a starred one sa
   chat.enter("/mute");
   await shows(/starred and muted/);
   chat.enter("/join lobby");
-  await eventually("the lobby is open", () => chat.open.id !== attic);
+  await until(() => chat.open.id !== attic, "the lobby is open");
   await bob.send(attic, "nothing for her");
   await bob.send(attic, "@ann look");
   await shows(/attic.*@ann look/);
@@ -110,7 +105,7 @@ it("a room that is marked unread waits on all devices, and opens where it was ma
   await shows(/There is no message 4/);
   chat.enter("/unread 2");
   await shows(/opens at #2 on all your devices/);
-  await eventually("the rest is read", () => chat.book.get(lobby)?.unreadCount === 0);
+  await until(() => chat.book.get(lobby)?.unreadCount === 0, "the rest is read");
   chat.enter("/join attic");
   chat.enter("/unread");
   await shows(/marked: lobby, unread from #2/);
@@ -120,13 +115,13 @@ it("a room that is marked unread waits on all devices, and opens where it was ma
   expect(await marked()).toBe(2);
   chat.enter("/join lobby");
   await shows(/marked unread/);
-  await eventually("it is shown", () => lines.at(-1)?.includes("three") === true);
+  await until(() => lines.at(-1)?.includes("three") === true, "it is shown");
   expect(lines.at(lines.findIndex((line) => line.includes("marked unread ──")) + 1)).toMatch(/two/);
-  await eventually("no mark", () => chat.book.get(lobby)?.markedSeq === 0);
+  await until(() => chat.book.get(lobby)?.markedSeq === 0, "no mark");
   await ann.call("setRoomPreference", { roomId: lobby, markedSeq: 3 });
-  await eventually("the mark of another device", () => chat.book.unread(lobby) === 1);
+  await until(() => chat.book.unread(lobby) === 1, "the mark of another device");
   chat.enter("/read all");
-  await eventually("all is read", () => chat.book.unread(lobby) === 0);
+  await until(() => chat.book.unread(lobby) === 0, "all is read");
   expect(await marked()).toBe(0);
 });
 
@@ -137,10 +132,10 @@ it("what can't be sent is said, and what was meant for a room that did not open 
   for (const command of ["/dm nobody", "/join nowhere"]) {
     chat.enter(command);
     chat.enter("between us");
-    await eventually("no room is open", () => chat.open.id === 0);
+    await until(() => chat.open.id === 0, "no room is open");
     await shows(/Open a room first/);
     chat.enter("/join lobby");
-    await eventually("the lobby is open", () => chat.open.id === lobby);
+    await until(() => chat.open.id === lobby, "the lobby is open");
   }
   chat.enter("hello");
   await shows(/#1 ann: hello/);
@@ -158,7 +153,7 @@ it("what was said while the past was out of reach is shown before it counts as r
   const show = vi.spyOn(chat.open, "show").mockImplementation(() => {});
   await bob.send(lobby, "one");
   await bob.send(lobby, "two");
-  await eventually("both were kept from it", () => show.mock.calls.length === 2);
+  await until(() => show.mock.calls.length === 2, "both were kept from it");
   apply.mockRestore();
   show.mockRestore();
   onItem?.({ kind: "resync", reason: "too old", revision: chat.client.state.revision });
@@ -225,7 +220,7 @@ it("the bell rings for direct messages and mentions, or as one has chosen", asyn
   const rings = async (text: string) => {
     const before = lines.length;
     await bob.send(attic, text);
-    await eventually(text, () => lines.slice(before).some((line) => line.includes(text)));
+    await until(() => lines.slice(before).some((line) => line.includes(text)), text);
     return lines.slice(before).includes("(bell)");
   };
   expect(await rings("by the way")).toBe(false);
@@ -243,7 +238,7 @@ it("the bell rings for direct messages and mentions, or as one has chosen", asyn
 
 it("the Tab key knows who is in the open room, also who has said nothing yet", async () => {
   const { chat } = await annAndBob();
-  await eventually("bob", () => chat.names.complete("and you, @b").includes("and you, @bob"));
+  await until(() => chat.names.complete("and you, @b").includes("and you, @bob"), "bob");
 });
 
 it("the Tab key knows public rooms that one could join", async () => {
@@ -251,7 +246,7 @@ it("the Tab key knows public rooms that one could join", async () => {
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   await bob.call("createRoom", { name: "garden", visibility });
   chat.typing("/join g");
-  await eventually("garden", () => chat.names.complete("/join g").includes("/join garden"));
+  await until(() => chat.names.complete("/join g").includes("/join garden"), "garden");
 });
 
 it("how far others have read is shown, until one turns it off", async () => {
@@ -324,11 +319,11 @@ it("an owner renames a room, gives roles by name, and deletes it when its name i
   chat.enter("/role bob admin");
   await shows(/bob now has the admin role/);
   chat.enter("/rename studio one");
-  await eventually("its name", () => chat.book.get(roomId)?.name === "studio one");
+  await until(() => chat.book.get(roomId)?.name === "studio one", "its name");
   chat.enter("/topic brushes");
-  await eventually("its topic", () => chat.book.get(roomId)?.topic === "brushes");
+  await until(() => chat.book.get(roomId)?.topic === "brushes", "its topic");
   chat.enter("/topic off");
-  await eventually("no topic", () => chat.book.get(roomId)?.topic === "");
+  await until(() => chat.book.get(roomId)?.topic === "", "no topic");
   chat.enter("/topic");
   await shows(/no topic set/);
   chat.enter("/private");
@@ -365,7 +360,7 @@ it("others see the display name that one chooses; a sign-in that is forgotten el
   await shows(/Usage: \/sessions/);
   chat.enter(`/sessions end ${id}`);
   await shows(/session signed out/);
-  await eventually("the end", () => elsewhere.token === "");
+  await until(() => elsewhere.token === "", "the end");
 });
 
 it("authors have their current display names, and deactivated people are marked", async () => {
@@ -374,7 +369,7 @@ it("authors have their current display names, and deactivated people are marked"
   await bob.send(lobby, "hello");
   await shows(/#1 Bob Ross @bob: hello/);
   await ann.call("setAccountActive", { username: "bob", active: false });
-  await eventually("bob is deactivated", () => chat.people.active.length === 1);
+  await until(() => chat.people.active.length === 1, "bob is deactivated");
   chat.enter("/show 1");
   await shows(/#1 Bob Ross @bob \(deactivated\): hello/);
   chat.enter("/who");
@@ -421,7 +416,7 @@ it("a message is saved, and forwarded to a group that is found in any order", as
 it("a direct message never goes to a room that is named like the person", async () => {
   const { bob, attic, chat, shows } = await annAndBob();
   await bob.call("updateRoom", { roomId: attic, name: "@bob" });
-  await eventually("the new name", () => chat.book.title(attic) === "@bob");
+  await until(() => chat.book.title(attic) === "@bob", "the new name");
   chat.enter("/dm bob just for you");
   await shows(/#1 ann: just for you/);
   expect((await bob.call("history", { roomId: attic })).messages).toEqual([]);

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { ParleyProcess } from "../../../../tests/harness/command.ts";
 import { DevCluster } from "../../../../tests/harness/dev-cluster.ts";
-import { eventually } from "../../../../tests/harness/running-server.ts";
 import { leaderSeenBy } from "../../../../tests/harness/status.ts";
+import { until } from "../../../../tests/harness/until.ts";
 
 let cluster: DevCluster;
 beforeEach(() => {
@@ -32,7 +32,7 @@ function chat(...args: string[]) {
 /** Resolves when `pattern` is on its output; a failure shows what was there instead. */
 async function says(process: ParleyProcess, pattern: RegExp): Promise<void> {
   try {
-    await eventually(String(pattern), () => pattern.test(process.output));
+    await until(() => pattern.test(process.output), String(pattern));
   } catch (cause) {
     throw new Error(`${String(cause)}; it said:\n${process.output}`);
   }
@@ -56,7 +56,7 @@ it(
 
     await cluster.control("restart", 1);
     // A chat that is starting gives up on a dead address after a few seconds.
-    await eventually("it serves", async () => (await leaderSeenBy(cluster.node(1).grpc)) === 1);
+    await until(async () => (await leaderSeenBy(cluster.node(1).grpc)) === 1, "it serves");
     const second = chat();
     await says(second, /#2 fay: kept/);
     second.type("/history");
@@ -74,16 +74,16 @@ it("P7: goes on through the death of the leader, without an error", SLOW, async 
   const sayAndSee = async (text: string) => {
     seq += 1;
     talk.type(text);
-    await eventually(text, () => talk.output.includes(`#${seq} fay: ${text}`));
+    await until(() => talk.output.includes(`#${seq} fay: ${text}`), text);
   };
   await sayAndSee("hello");
   for (let round = 1; round <= 3; round += 1) {
     let leader = 0;
-    await eventually("a leader", async () => {
+    await until(async () => {
       const status = await cluster.control("status");
       leader = status.ok ? Number(status.leader) : 0;
       return leader > 0;
-    });
+    }, "a leader");
     expect(await cluster.control("kill", leader)).toMatchObject({ ok: true });
     await sayAndSee(`node ${leader} died`);
     await cluster.control("restart", leader);

@@ -1,7 +1,7 @@
 import type { ClientState } from "@parley/client";
 import { type Event, Message, messageOf, Room } from "@parley/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { eventually } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
 import { allSlashCommands } from "../chat.ts";
 import { textWidth, truncate } from "../text/width.ts";
@@ -206,7 +206,7 @@ describe("the screen", () => {
   it("shows lines above a status line and the input, which stays as it was typed", async () => {
     const { terminal, keys, screen } = open(40);
     keys.write("half a li");
-    await eventually("it is shown", () => terminal.lines.at(-1) === "lobby> half a li");
+    await until(() => terminal.lines.at(-1) === "lobby> half a li", "it is shown");
     screen.print("first line");
     screen.print("second line");
     screen.setStatus(" another status");
@@ -225,7 +225,7 @@ describe("the screen", () => {
     const { terminal, keys, screen } = open(30);
     const typed = "abcdefghij".repeat(7);
     keys.write(typed);
-    await eventually("it is shown", () => terminal.lines.join("").includes(typed));
+    await until(() => terminal.lines.join("").includes(typed), "it is shown");
     for (let at = 0; at < 5; at += 1) screen.print(`line ${at}`);
     const rows = `lobby> ${typed}`.match(/.{1,30}/g) ?? [];
     const lines = ["line 0", "line 1", "line 2", "line 3", "line 4"];
@@ -237,14 +237,14 @@ describe("the screen", () => {
     const { terminal, keys, screen } = open(30);
     const pasted = "abcdefghij".repeat(7);
     keys.write(`\u001b[200~${pasted}\u001b[201~`);
-    await eventually("it is shown", () => terminal.lines.join("").includes(pasted));
+    await until(() => terminal.lines.join("").includes(pasted), "it is shown");
     screen.setStatus(" bob is typing");
     screen.setStatus(" status");
     screen.print("a line");
     const rows = `lobby> ${pasted}`.match(/.{1,30}/g) ?? [];
     expect(terminal.lines).toEqual(["a line", " status", ...rows]);
     keys.write("\r");
-    await eventually("it is entered", () => terminal.lines.at(-1) === "lobby>");
+    await until(() => terminal.lines.at(-1) === "lobby>", "it is entered");
     expect(terminal.lines).toEqual(["a line", " status", "lobby>"]);
     screen.close();
   });
@@ -256,7 +256,7 @@ describe("the screen", () => {
       screen.setStatus(" Otto · n5 · leader n4 · connected");
       screen.print("a line");
       keys.write(typed);
-      await eventually("it is shown", () => terminal.beforeCursor === `lobby> ${typed}`);
+      await until(() => terminal.beforeCursor === `lobby> ${typed}`, "it is shown");
       vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
       onTestFinished(() => void vi.useRealTimers());
       // Exactly as wide as the status line and as the input, too.
@@ -278,7 +278,7 @@ describe("the screen", () => {
     const { terminal, keys, screen } = open(80);
     screen.setStatus(" Otto · n5 · leader n4 · connected");
     keys.write("0123456789".repeat(6));
-    await eventually("it is shown", () => terminal.beforeCursor.endsWith("9"));
+    await until(() => terminal.beforeCursor.endsWith("9"), "it is shown");
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     onTestFinished(() => void vi.useRealTimers());
     terminal.reflow(30);
@@ -299,10 +299,10 @@ describe("the screen", () => {
     const { terminal, keys, screen } = open(20);
     const typed = Array.from({ length: 100 }, (_, at) => `${at}`.padStart(20)).join("");
     keys.write(typed);
-    await eventually("its end", () => terminal.lines.at(-1)?.endsWith("99") === true);
+    await until(() => terminal.lines.at(-1)?.endsWith("99") === true, "its end");
     expect(terminal.lines).toHaveLength(9);
     keys.write("\u0001");
-    await eventually("its beginning", () => terminal.lines[1]?.startsWith("lobby>") === true);
+    await until(() => terminal.lines[1]?.startsWith("lobby>") === true, "its beginning");
     expect(terminal.lines).toHaveLength(9);
     expect(terminal.beforeCursor).toBe("lobby> ");
     screen.close();
@@ -317,7 +317,7 @@ describe("the screen", () => {
     });
     const typed = "0123456789".repeat(5);
     keys.write(`${typed}\r`);
-    await eventually("it is entered", () => entered.length === 1);
+    await until(() => entered.length === 1, "it is entered");
     expect(entered).toEqual([typed]);
     expect(terminal.lines).toEqual([" status", "lobby>"]);
     screen.print("ann: the message");
@@ -344,9 +344,9 @@ describe("the screen", () => {
       onLine: (line: string) => void entered.push(line),
     });
     keys.write("see \u001b[200~one\ntwo\n\u001b[201~");
-    await eventually("it is shown", () => terminal.lines.at(-1) === "lobby> see one↵two");
+    await until(() => terminal.lines.at(-1) === "lobby> see one↵two", "it is shown");
     keys.write("\r");
-    await eventually("it is entered", () => entered.length > 0);
+    await until(() => entered.length > 0, "it is entered");
     expect(entered).toEqual(["see one\ntwo"]);
     expect(terminal.lines).toEqual([" status", "lobby>"]);
     screen.close();
@@ -357,12 +357,12 @@ describe("the screen", () => {
       ["/join", "/joke", "/quit"].filter((one) => one.startsWith(text));
     const { terminal, keys, screen } = open(40, { ...silent, complete });
     keys.write("/j\t");
-    await eventually("as far as both agree", () => terminal.lines.at(-1) === "lobby> /jo");
+    await until(() => terminal.lines.at(-1) === "lobby> /jo", "as far as both agree");
     keys.write("\t");
-    await eventually("both", () => terminal.lines.includes("/join  /joke"));
+    await until(() => terminal.lines.includes("/join  /joke"), "both");
     expect(terminal.lines).toEqual(["/join  /joke", " status", "lobby> /jo"]);
     keys.write("i\t");
-    await eventually("the one", () => terminal.beforeCursor === "lobby> /join ");
+    await until(() => terminal.beforeCursor === "lobby> /join ", "the one");
     screen.close();
   });
 
@@ -382,11 +382,11 @@ describe("the screen", () => {
     screen.ring(false);
     expect(terminal.bells).toBe(1);
     keys.write("a\u001b[Ob");
-    await eventually("both letters", () => typed.length === 2);
+    await until(() => typed.length === 2, "both letters");
     screen.ring(true);
     expect(terminal.bells).toBe(2);
     keys.write("\u001b[Ic");
-    await eventually("the third", () => typed.length === 3);
+    await until(() => typed.length === 3, "the third");
     screen.ring(false);
     expect([terminal.bells, terminal.lines.at(-1)]).toEqual([2, "lobby> abc"]);
     screen.close();
@@ -398,16 +398,16 @@ describe("the screen", () => {
     const onLine = (line: string) => void ends.push(line);
     const { terminal, keys, screen } = open(30, { ...silent, onEnd, onLine });
     keys.write("oops");
-    await eventually("it is shown", () => terminal.lines.at(-1) === "lobby> oops");
+    await until(() => terminal.lines.at(-1) === "lobby> oops", "it is shown");
     keys.write("\u0003");
-    await eventually("it is gone", () => terminal.lines.at(-1) === "lobby>");
+    await until(() => terminal.lines.at(-1) === "lobby>", "it is gone");
     keys.write("\u001b[A");
-    await eventually("it is back", () => terminal.beforeCursor === "lobby> oops");
+    await until(() => terminal.beforeCursor === "lobby> oops", "it is back");
     keys.write("\u0003");
-    await eventually("it is gone again", () => terminal.lines.at(-1) === "lobby>");
+    await until(() => terminal.lines.at(-1) === "lobby>", "it is gone again");
     expect(ends).toEqual([]);
     keys.write("\u0003");
-    await eventually("the end", () => ends.length === 1);
+    await until(() => ends.length === 1, "the end");
     screen.close();
   });
 
@@ -418,7 +418,7 @@ describe("the screen", () => {
     expect(terminal.beforeCursor).toBe("lobby> kept");
     const enter = async (typed: string) => {
       keys.write(`${typed}\r`);
-      await eventually(typed, () => entered.at(-1)?.endsWith(typed) === true);
+      await until(() => entered.at(-1)?.endsWith(typed) === true, typed);
     };
     expect(screen.draft).toBe("kept");
     await enter(" text");
@@ -429,7 +429,7 @@ describe("the screen", () => {
     await enter("something else");
     expect(screen.draft).toBe("");
     keys.write("half a line");
-    await eventually("it is shown", () => terminal.beforeCursor === "lobby> half a line");
+    await until(() => terminal.beforeCursor === "lobby> half a line", "it is shown");
     screen.close();
     expect(screen.draft).toBe("half a line");
   });
@@ -443,7 +443,7 @@ describe("the screen", () => {
       throw new Error("setRawMode EIO");
     };
     keys.end("half a line");
-    await eventually("the end", () => events.length > 0);
+    await until(() => events.length > 0, "the end");
     screen.close();
     expect([events, screen.draft]).toEqual([["end"], "half a line"]);
   });
@@ -462,7 +462,7 @@ describe("the screen", () => {
     });
     screen.print("a line");
     keys.write("half\u001a");
-    await eventually("it was stopped", () => stopped.length > 0);
+    await until(() => stopped.length > 0, "it was stopped");
     kill.mockRestore();
     expect(stopped).toEqual([[0, "SIGTSTP"], { isRaw: false, modes: [], lines: ["a line"] }]);
     expect(seen()).toEqual({
@@ -489,7 +489,7 @@ describe("the screen", () => {
     screen.setStatus("connected");
     screen.print("a line");
     input.end("one\ntwo");
-    await eventually("the end", () => ended);
+    await until(() => ended, "the end");
     expect(entered).toEqual(["one", "two"]);
     expect(terminal.lines).toEqual(["-- connected", "a line"]);
   });

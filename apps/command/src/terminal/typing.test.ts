@@ -7,11 +7,8 @@ import { ParleyClient, Typists } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import {
-  eventually,
-  type RunningServer,
-  startServer,
-} from "../../../../tests/harness/running-server.ts";
+import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
 import { allSlashCommands } from "../chat.ts";
 import { Chat } from "./chat.ts";
@@ -79,7 +76,7 @@ async function annAndBob(tellsTyping: boolean) {
     screen.close();
     typists.close();
   });
-  await eventually("the room is open", () => terminal.lines.some((line) => /lobby>/.test(line)));
+  await until(() => terminal.lines.some((line) => /lobby>/.test(line)), "the room is open");
   const status = () => terminal.lines.find((line) => /· n1 ·/.test(line)) ?? "";
   return { roomId, bob, typists, keys, status, terminal };
 }
@@ -89,23 +86,23 @@ it("others are told of the keys of a text, not of a command; the status line say
   const seen: string[] = [];
   typists.subscribe(() => seen.push(...typists.of(roomId).map(({ username }) => username)));
   keys.write("/history 5");
-  await eventually("the command stands there", () => terminal.beforeCursor.endsWith("/history 5"));
+  await until(() => terminal.beforeCursor.endsWith("/history 5"), "the command stands there");
   // What bob says after it has come back says that nothing came before.
-  await eventually("bob is shown", () => {
+  await until(() => {
     bob.typing(roomId);
     return status().endsWith("bob is typing…");
-  });
+  }, "bob is shown");
   expect(seen).toEqual([]);
   await bob.send(roomId, "hello");
-  await eventually("he has said it", () => !status().includes("typing"));
-  await eventually("ann is shown to bob", () => {
+  await until(() => !status().includes("typing"), "he has said it");
+  await until(() => {
     // As long as it takes: a signal may be lost.
     keys.write("\u0015hi");
     return typists.of(roomId).length > 0;
-  });
+  }, "ann is shown to bob");
   expect(typists.of(roomId).map(({ username }) => username)).toEqual(["ann"]);
   keys.write("\r");
-  await eventually("she has said it", () => typists.of(roomId).length === 0);
+  await until(() => typists.of(roomId).length === 0, "she has said it");
 });
 
 it("who does not want to be seen typing is not", async () => {
@@ -113,9 +110,9 @@ it("who does not want to be seen typing is not", async () => {
   const news: string[] = [];
   bob.onTyping(({ kind }) => news.push(kind));
   keys.write("something");
-  await eventually("it stands there", () => terminal.beforeCursor.endsWith("something"));
+  await until(() => terminal.beforeCursor.endsWith("something"), "it stands there");
   keys.write("\r");
-  await eventually("it has come", () => news.includes("sent"));
+  await until(() => news.includes("sent"), "it has come");
   expect(news).toEqual(["sent"]);
   expect(typists.of(roomId)).toEqual([]);
 });

@@ -8,7 +8,8 @@ import { askStatus } from "@parley/command/connect/cluster-client";
 import { ParleyError } from "@parley/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { parley } from "../../../../tests/harness/command.ts";
-import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { type ClusterConfig, parseConfig } from "../config/load.ts";
 import { createLogger } from "../log/logger.ts";
 import { ParleyServer } from "../server.ts";
@@ -93,10 +94,10 @@ test("an instance that comes to stand behind a proxy takes invites from then on,
   });
   expect(JSON.parse(leader.stdout)).toMatchObject({ leader_id: 1, address });
   let strangers = 0;
-  await eventually("a stranger needs an invite", async () => {
+  await until(async () => {
     strangers += 1;
     return (await registering(address, `stranger-${strangers}`)) === "INVITE_REQUIRED";
-  });
+  }, "a stranger needs an invite");
 });
 
 test("where the first node is a witness, the next one makes the cluster and prints the token", {
@@ -109,7 +110,7 @@ test("where the first node is a witness, the next one makes the cluster and prin
   const printed = /the set-up token ([\w-]{20,}) /.exec(logs[1]?.join("") ?? "")?.[1];
   expect(printed).toBeDefined();
   const hint = "the set-up token that node 2 printed";
-  await eventually("the others name it", () => logs[2]?.join("").includes(hint) === true);
+  await until(() => logs[2]?.join("").includes(hint) === true, "the others name it");
   const address = config.nodes[2]?.address ?? "";
   expect(await registering(address, "mallory")).toBe("SETUP_TOKEN_REQUIRED");
   expect(await registering(address, "ann", printed)).toBe("");

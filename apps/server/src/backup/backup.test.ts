@@ -13,7 +13,8 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { eventually, startServer } from "../../../../tests/harness/running-server.ts";
+import { startServer } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { parseConfig } from "../config/load.ts";
 import { verifyRest } from "./backup-file.ts";
 import { nameOf } from "./catalogue.ts";
@@ -52,7 +53,7 @@ test("a server keeps encrypted backups in a folder, and deletes only its own old
   );
   onTestFinished(() => server.stop());
   const made = () => server.log.flatMap((line) => /backed up to ([^"]+)/.exec(line)?.[1] ?? []);
-  await eventually("two backups", () => made().length >= 2);
+  await until(() => made().length >= 2, "two backups");
   const metrics = await (await fetch(`${server.http}/metrics`)).text();
   expect(metrics).toMatch(/^parley_backup_interval_seconds 1$/m);
   expect(metrics).toMatch(/^parley_backup_age_seconds \d\d?\b/m);
@@ -80,7 +81,7 @@ test("a server whose backups can't be stored serves, and says so until they can"
   const server = await startServer("backup: {to: share/parley, every: 1s, keep: 1}");
   onTestFinished(() => server.stop());
   const metrics = async () => (await fetch(`${server.http}/metrics`)).text();
-  const says = (text: string) => eventually(text, () => server.log.join().includes(text));
+  const says = (text: string) => until(() => server.log.join().includes(text), text);
   const [share, to] = [join(server.folder, "share"), join(server.folder, "share/parley")];
   await says(`${share} doesn't exist`);
   expect(await metrics()).toMatch(/^parley_backup_failing 1$/m);
@@ -98,7 +99,7 @@ test("a server whose backups can't be stored serves, and says so until they can"
   await says(`${lost} is ahead of the chat`);
   const made = () => server.log.filter((line) => line.includes("backed up to")).length;
   const before = made();
-  await eventually("two more backups", () => made() >= before + 2);
+  await until(() => made() >= before + 2, "two more backups");
   expect(readdirSync(to)).toContain(lost);
 
   renameSync(to, `${to}-unmounted`);

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { parley, spawnParley } from "../../../../tests/harness/command.ts";
-import { eventually, startServer } from "../../../../tests/harness/running-server.ts";
+import { startServer } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { restore } from "./restore.ts";
 import { refuseUnfinishedRestore, UnfinishedRestore } from "./unfinished-restore.ts";
 
@@ -15,7 +16,7 @@ afterAll(() => fs.rmSync(dir, { recursive: true }));
 
 const backupIn = (to: string) => `backup: {to: ${to}, every: 366 days}`;
 const untilBackup = (log: readonly string[]) =>
-  eventually("a backup", () => log.join().includes("backed up to"));
+  until(() => log.join().includes("backed up to"), "a backup");
 
 beforeAll(async () => {
   const server = await startServer(backupIn(kept));
@@ -44,12 +45,12 @@ test("a killed restore leaves no chat behind, lets no server start, and runs aga
   const child = spawnParley(["restore", "-", "--config", config]);
   onTestFinished(() => void child.kill("SIGKILL"));
   child.stdin.on("error", () => {}).write(fs.readFileSync(wanted.from).subarray(0, -1));
-  await eventually("a draft", () => bytesIn(place.folder) > 0);
+  await until(() => bytesIn(place.folder) > 0, "a draft");
   expect(() => refuseUnfinishedRestore(place.dbPath)).toThrow(/is running/);
   expect(bytesIn(place.folder)).toBeGreaterThan(0);
   child.kill("SIGKILL");
   await once(child, "exit");
-  await eventually("no draft", () => bytesIn(place.folder) === 0);
+  await until(() => bytesIn(place.folder) === 0, "no draft");
 
   const copy = async (to: string) => fs.cpSync(place.folder, to, { recursive: true });
   await expect(startServer("", undefined, copy)).rejects.toThrow(/same `parley restore` again/);

@@ -7,8 +7,8 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { CallerCertificate } from "@parley/chat/service";
 import type { Logger } from "@parley/cluster";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { eventually } from "../../../../tests/harness/running-server.ts";
 import { TestAuthority } from "../../../../tests/harness/test-authority.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import { Gate, HTTP2_PREFACE } from "./gate.ts";
 
@@ -76,8 +76,8 @@ it("a connection that stops in the middle of its handshake is closed in time", a
   socket.resume();
   // The head of a handshake record whose rest never comes.
   socket.write(Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]));
-  await eventually("it is closed", () => closed);
-  await eventually("its place is free", () => gate.connectionCount === 0);
+  await until(() => closed, "it is closed");
+  await until(() => gate.connectionCount === 0, "its place is free");
   expect(accepted).toHaveLength(0);
 });
 
@@ -90,19 +90,19 @@ it("one that finishes it and says nothing more is closed in time as well", async
     closed = true;
   });
   socket.resume();
-  await eventually("it is closed", () => closed);
-  await eventually("its place is free", () => gate.connectionCount === 0);
+  await until(() => closed, "it is closed");
+  await until(() => gate.connectionCount === 0, "its place is free");
 });
 
 it("places are free again when connections have ended, whichever side ended them", async () => {
   const { gate, port, accepted } = await open(10_000);
   for (let round = 1; round <= 3 * CONNECTIONS_MAX; round += 1) {
     const socket = speak(port);
-    await eventually("it is taken", () => accepted.length === round);
+    await until(() => accepted.length === round, "it is taken");
     expect(gate.connectionCount).toBe(1);
     if (round % 2 === 0) socket.destroy();
     else accepted.at(-1)?.destroy();
-    await eventually("its place is free", () => gate.connectionCount === 0);
+    await until(() => gate.connectionCount === 0, "its place is free");
   }
 });
 
@@ -113,11 +113,11 @@ it("who the other end is stays known while the connection stands", async () => {
   for (const pair of [{}, { cert: own.certificate, key: own.key }]) {
     const socket = speak(port, pair);
     const before = accepted.length;
-    await eventually("it is taken", () => accepted.length > before);
+    await until(() => accepted.length > before, "it is taken");
     const peer = `127.0.0.1:${socket.localPort}`;
     shown.push(gate.certificateOf(peer) ?? { kind: "none" });
     gate.destroyConnection(peer);
-    await eventually("it is gone", () => gate.certificateOf(peer) === undefined);
+    await until(() => gate.certificateOf(peer) === undefined, "it is gone");
   }
   expect(shown).toEqual([{ kind: "none" }, { kind: "trusted", role: "operator", name: "ops" }]);
 });

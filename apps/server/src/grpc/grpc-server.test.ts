@@ -33,12 +33,9 @@ import {
   Error as WireError,
 } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  eventually,
-  type RunningServer,
-  startServer,
-} from "../../../../tests/harness/running-server.ts";
+import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
 import { EXPIRED, TestAuthority } from "../../../../tests/harness/test-authority.ts";
+import { until } from "../../../../tests/harness/until.ts";
 
 let server: RunningServer;
 let client: Client;
@@ -99,20 +96,20 @@ async function eventStreams(): Promise<number> {
 async function expectConnectionStays(): Promise<void> {
   const untilMs = performance.now() + 6_000;
   const states = new Set<connectivityState>();
-  await eventually("the time has passed", () => {
+  await until(() => {
     states.add(client.getChannel().getConnectivityState(false));
     return performance.now() > untilMs;
-  });
+  }, "the time has passed");
   expect([...states]).toEqual([connectivityState.READY]);
 }
 
 beforeAll(async () => {
   server = await startServer();
   client = new Client(server.address, credentials.createInsecure());
-  await eventually("a leader", async () => {
+  await until(async () => {
     const reply = StatusResponse.decode(await call("/parley.v1.Cluster/Status", new Uint8Array()));
     return reply.hasQuorum && reply.leaderId === 1;
-  });
+  }, "a leader");
   const request = messageOf(RegisterRequest, { username: "ann", password: "correct horse" });
   const path = "/parley.v1.Chat/Register";
   token = RegisterResponse.decode(await call(path, RegisterRequest.encode(request).finish())).token;
@@ -195,10 +192,10 @@ describe("unary calls", () => {
           stream.on("error", (error: Error & { code?: number }) => resolve(error.code ?? -1));
         }),
     );
-    await eventually("all are served", async () => (await eventStreams()) === streams.length);
+    await until(async () => (await eventStreams()) === streams.length, "all are served");
     for (const stream of streams) stream.cancel();
     expect(new Set(await Promise.all(ended))).toEqual(new Set([status.CANCELLED]));
-    await eventually("none is served", async () => (await eventStreams()) === 0);
+    await until(async () => (await eventStreams()) === 0, "none is served");
     await expectServing();
     await expectConnectionStays();
   });
@@ -227,7 +224,7 @@ describe("unary calls", () => {
       else setTimeout(() => stream.close(constants.NGHTTP2_CANCEL), 1);
       if (at % 20 === 0) await expectServing();
     }
-    await eventually("none is served", async () => (await eventStreams()) === 0);
+    await until(async () => (await eventStreams()) === 0, "none is served");
     await expectConnectionStays();
     expect(closed).toBe(false);
     session.close();
@@ -253,10 +250,10 @@ describe("the session stream", () => {
     const { stream, frames, code } = open();
     const hello = messageOf(Hello, { protocolVersion: 1, token });
     stream.write(ClientFrame.encode(messageOf(ClientFrame, { hello })).finish());
-    await eventually("a welcome", () => frames.some((frame) => frame.welcome !== undefined));
+    await until(() => frames.some((frame) => frame.welcome !== undefined), "a welcome");
     expect(frames[0]?.welcome?.account?.username).toBe("ann");
     stream.end();
-    await eventually("the end", () => code() === status.OK);
+    await until(() => code() === status.OK, "the end");
   });
 
   it("P11: an old version, garbage, and a frame that is too large end it with a reason", async () => {
@@ -268,7 +265,7 @@ describe("the session stream", () => {
     ] as const) {
       const { stream, frames, code } = open();
       stream.write(bytes);
-      await eventually(reason, () => code() !== undefined);
+      await until(() => code() !== undefined, reason);
       expect(frames.map((frame) => frame.goAway?.reason)).toContain(reason);
     }
     await expectServing();
@@ -315,7 +312,7 @@ describe("a client that reads nothing", () => {
       // Which of them are answered in time on a slow machine is not what this is about.
       await Promise.allSettled(sends);
     }
-    await eventually("the connection is cut", () => closed, 60_000);
+    await until(() => closed, "the connection is cut", 60_000);
     await expectServing();
   });
 });
@@ -428,7 +425,7 @@ describe("many connections", () => {
     const silent = await connectAll(COUNT, undefined);
     const half = await connectAll(50, Buffer.from("PRI * HTT", "latin1"));
     const all = [...silent, ...half];
-    await eventually("all of them dropped", () => all.every((socket) => socket.destroyed), 60_000);
+    await until(() => all.every((socket) => socket.destroyed), "all of them dropped", 60_000);
     await expectServing();
   });
 
@@ -450,9 +447,9 @@ describe("many connections", () => {
       expect(await ask("/parley.v1.Chat/ListRooms")).toBe("OVERLOADED");
       expect(small.log.join("")).toContain("limits.connections_max");
       for (const one of clients) one.destroy();
-      await eventually("there is room again", async () => {
+      await until(async () => {
         return (await ask("/parley.v1.Chat/ListRooms")) === "UNAUTHENTICATED";
-      });
+      }, "there is room again");
     } finally {
       late.close();
       await small.stop();
@@ -553,21 +550,21 @@ describe("beyond loopback (P10)", () => {
       const secret = readFileSync(file, "utf8").trim();
       expect(statSync(file).mode & 0o777).toBe(0o600);
       expect(open.log.join("")).toContain(`the set-up token ${secret} `);
-      await eventually("the account is refused for the lack of a token", async () => {
+      await until(async () => {
         const { reason } = await attempt(open.address, REGISTER, register("mallory", "guess"));
         return reason === "SETUP_TOKEN_REQUIRED";
-      });
+      }, "the account is refused for the lack of a token");
       const first = await attempt(open.address, REGISTER, register("ann", secret));
       expect(RegisterResponse.decode(first.reply).account?.owner).toBe(true);
       // Beyond loopback, registration becomes invite-only as soon as the state supports it.
       let strangers = 0;
-      await eventually("a stranger needs an invite", async () => {
+      await until(async () => {
         strangers += 1;
         const stranger = register(`stranger-${strangers}`, "");
         const { reason } = await attempt(open.address, REGISTER, stranger);
         return reason === "INVITE_REQUIRED";
-      });
-      await eventually("the token is forgotten", () => !existsSync(file));
+      }, "a stranger needs an invite");
+      await until(() => !existsSync(file), "the token is forgotten");
     } finally {
       await open.stop();
     }

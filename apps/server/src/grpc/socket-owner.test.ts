@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { freePort } from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
 import { isOwnSocket } from "./socket-owner.ts";
 
 const NOBODY = 65_534;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { RareWarnings } from "@parley/cluster";
 import { expect, onTestFinished, test } from "vitest";
-import { freePort } from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
 import { Networks } from "../config/networks.ts";
 import { systemClock } from "../system/clock.ts";
 import { HttpServer } from "./http-server.ts";

@@ -7,7 +7,7 @@ import { RareWarnings } from "@parley/cluster";
 import type { NodeServices } from "@parley/node";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import { freePort } from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
 import { LOOPBACK, Networks } from "../config/networks.ts";
 import { systemClock } from "../system/clock.ts";
 import { type HttpParts, HttpServer } from "./http-server.ts";

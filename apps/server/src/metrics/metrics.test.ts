@@ -7,11 +7,8 @@ import { grpcTransport } from "@parley/client/grpc";
 import { VERSION } from "@parley/platform/version";
 import { messageOf, RoomVisibility, SendRequest } from "@parley/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  eventually,
-  type RunningServer,
-  startServer,
-} from "../../../../tests/harness/running-server.ts";
+import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { diskUse } from "./disk-use.ts";
 import { Metrics } from "./metrics.ts";
 
@@ -71,10 +68,7 @@ describe("/metrics", () => {
     expect([...samples.keys()].some((name) => name.startsWith("nodejs_eventloop_lag"))).toBe(true);
     expect(value("parley_certificate_expiry_timestamp_seconds")).toBeUndefined();
     await client.close();
-    await eventually(
-      "the session is gone",
-      async () => (await scrape()).get("parley_sessions") === 0,
-    );
+    await until(async () => (await scrape()).get("parley_sessions") === 0, "the session is gone");
   });
 
   it("counts refusals by reason, of sessions and of unary calls, and names nobody (P11)", async () => {

@@ -8,8 +8,8 @@ import type { IncomingLink, LinkEnd, Logger, OutgoingLink } from "@parley/cluste
 import { writePair } from "@parley/command/operator/certs/folder";
 import type { Issued } from "@parley/command/operator/certs/issue";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../../../../tests/harness/running-server.ts";
 import { EXPIRED, TestAuthority } from "../../../../tests/harness/test-authority.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { Networks } from "../config/networks.ts";
 import { GrpcServer } from "../grpc/grpc-server.ts";
 import { systemClock } from "../system/clock.ts";
@@ -97,16 +97,16 @@ describe("P10: between nodes with certificates", () => {
   it("a link opens, and the node that is dialled knows which one it is", async () => {
     const [one, two] = [await Peer.start(1, lab), await Peer.start(2, lab)];
     const dialled = one.dial(two.address, 2);
-    await eventually("open", () => dialled.opened);
+    await until(() => dialled.opened, "open");
     expect(two.links[0]?.certifiedId).toBe(1);
     dialled.link.send(Buffer.from("over TLS"));
-    await eventually("the frame", () => two.frames.includes("over TLS"));
+    await until(() => two.frames.includes("over TLS"), "the frame");
   });
 
   it("another node than the one that is expected is not spoken to", async () => {
     const [one, two] = [await Peer.start(1, lab), await Peer.start(2, lab)];
     const dialled = one.dial(two.address, 3);
-    await eventually("the end", () => dialled.end !== undefined);
+    await until(() => dialled.end !== undefined, "the end");
     expect([dialled.end, dialled.opened]).toEqual(["rejected", false]);
     expect(one.lines.join("\n")).toMatch(/no link to node 3: its certificate belongs to node 2/);
   });
@@ -114,7 +114,7 @@ describe("P10: between nodes with certificates", () => {
   it("a node of another authority is not spoken to, though its cluster has the same name", async () => {
     const [one, two] = [await Peer.start(1, lab), await Peer.start(2, twin)];
     const dialled = one.dial(two.address, 2);
-    await eventually("the end", () => dialled.end !== undefined);
+    await until(() => dialled.end !== undefined, "the end");
     expect(dialled.end).toBe("rejected");
     expect(one.lines.join("\n")).toMatch(/not this cluster's authority/);
   });
@@ -122,18 +122,18 @@ describe("P10: between nodes with certificates", () => {
   it("a node without TLS is told apart from one that is down", async () => {
     const [one, two] = [await Peer.start(1, lab), await Peer.start(2, undefined)];
     const dialled = one.dial(two.address, 2);
-    await eventually("the end", () => dialled.end !== undefined);
+    await until(() => dialled.end !== undefined, "the end");
     expect(dialled.end).toBe("rejected");
     expect(one.lines.join("\n")).toMatch(/does not use TLS/);
     const down = one.dial("127.0.0.1:1", 2);
-    await eventually("the end", () => down.end !== undefined);
+    await until(() => down.end !== undefined, "the end");
     expect(down.end).toBe("refused");
   });
 
   it("a node in plain text gets no further than the port of one with TLS", async () => {
     const [one, two] = [await Peer.start(1, undefined), await Peer.start(2, lab)];
     const dialled = one.dial(two.address, 2);
-    await eventually("the end", () => dialled.end !== undefined);
+    await until(() => dialled.end !== undefined, "the end");
     expect([dialled.end, two.links.length]).toEqual(["rejected", 0]);
     expect(dialled.detail).toBe("it uses TLS, but this node has no certificates");
     expect(two.lines.join("\n")).toMatch(/refused a connection without TLS/);
@@ -204,21 +204,21 @@ describe("P10: certificates that change", () => {
   it("are used in new handshakes without a restart, and links that stand go on", async () => {
     const [one, two] = [await Peer.start(1, lab), await Peer.start(2, lab)];
     const standing = one.dial(two.address, 2);
-    await eventually("open", () => standing.opened);
+    await until(() => standing.opened, "open");
 
     const issued = await lab.sign("node", "2");
     writePair(two.folder, "node-2", issued, true);
     two.tls?.watch();
-    await eventually(
-      "the new certificate",
+    await until(
       async () => (await handshake(two.address)) === issued.certificate,
+      "the new certificate",
     );
     two.tls?.close();
 
     standing.link.send(Buffer.from("still here"));
-    await eventually("the frame", () => two.frames.includes("still here"));
+    await until(() => two.frames.includes("still here"), "the frame");
     const fresh = one.dial(two.address, 2);
-    await eventually("open", () => fresh.opened);
+    await until(() => fresh.opened, "open");
   });
 
   it("of another authority end the trust in the old one", async () => {
@@ -226,11 +226,11 @@ describe("P10: certificates that change", () => {
     await twin.equip(two.folder, [2]);
     await two.tls?.look();
     const dialled = one.dial(two.address, 2);
-    await eventually("the end", () => dialled.end !== undefined);
+    await until(() => dialled.end !== undefined, "the end");
     expect(dialled.end).toBe("rejected");
     await twin.equip(one.folder, [1]);
     await one.tls?.look();
     const again = one.dial(two.address, 2);
-    await eventually("open", () => again.opened);
+    await until(() => again.opened, "open");
   });
 });

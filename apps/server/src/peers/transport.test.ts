@@ -4,7 +4,8 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { IncomingLink, LinkEnd, OutgoingLink } from "@parley/cluster";
 import { RaftService } from "@parley/protocol/services";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { eventually, freePort } from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
+import { until } from "../../../../tests/harness/until.ts";
 import { Networks } from "../config/networks.ts";
 import { type DuplexCall, rawService } from "../grpc/calls.ts";
 import { PEER_PREFACE } from "../grpc/gate.ts";
@@ -115,12 +116,12 @@ describe("a link on a socket", () => {
     await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
     cleanUp.push(() => server.close());
     const dialled = dial(`127.0.0.1:${port}`);
-    await eventually("open", () => dialled.opened);
+    await until(() => dialled.opened, "open");
     vi.advanceTimersByTime(SILENT_TURNS_MAX * KEEPALIVE_MS);
-    await eventually("a keepalive", () => heard > PEER_PREFACE.length);
+    await until(() => heard > PEER_PREFACE.length, "a keepalive");
     expect(dialled.end).toBeUndefined();
     vi.advanceTimersByTime(KEEPALIVE_MS);
-    await eventually("its end", () => dialled.end === "closed");
+    await until(() => dialled.end === "closed", "its end");
   });
 
   it("P11: ends at a frame that says it has gigabytes", async () => {
@@ -128,7 +129,7 @@ describe("a link on a socket", () => {
     const socket = connect(peer.port, "127.0.0.1").on("error", () => {});
     cleanUp.push(() => socket.destroy());
     socket.write(Buffer.concat([PEER_PREFACE, Uint8Array.of(0, 0, 0, 0, 1, 7, 0, 255, 0, 0, 0)]));
-    await eventually("its end", () => peer.ended === 1);
+    await until(() => peer.ended === 1, "its end");
     expect(peer.frames).toEqual([Buffer.of(7)]);
   });
 });
@@ -139,29 +140,29 @@ describe.each(["sockets", "gRPC alone"])("a link to a peer that speaks %s", (spe
   it("opens, and carries frames in order, both ways", async () => {
     const { peer, address } = await startPeer();
     const dialled = dial(address);
-    await eventually("open", () => dialled.opened);
+    await until(() => dialled.opened, "open");
     for (let at = 0; at < 100; at += 1) expect(dialled.link.send(Uint8Array.of(at))).toBe(true);
-    await eventually("100 frames", () => peer.frames.length === 100);
+    await until(() => peer.frames.length === 100, "100 frames");
     expect(peer.frames.map((frame) => frame[0])).toEqual(
       Array.from({ length: 100 }, (_, at) => at),
     );
     peer.links[0]?.send(Buffer.from("back"));
-    await eventually("an answer", () => dialled.frames.length === 1);
+    await until(() => dialled.frames.length === 1, "an answer");
     dialled.link.close();
-    await eventually("its end at the peer", () => peer.ended === 1);
+    await until(() => peer.ended === 1, "its end at the peer");
     expect(dialled.end).toBeUndefined();
   });
 
   it("P7: a killed peer is `closed` at once, and dialled again it is `refused`", async () => {
     const { peer, address } = await startPeer();
     const first = dial(address);
-    await eventually("open", () => first.opened);
+    await until(() => first.opened, "open");
     peer.kill();
-    await eventually("its end", () => first.end !== undefined);
+    await until(() => first.end !== undefined, "its end");
     expect(first.end).toBe("closed");
     const startedMs = performance.now();
     const second = dial(address);
-    await eventually("the refusal", () => second.end !== undefined);
+    await until(() => second.end !== undefined, "the refusal");
     expect(second.end).toBe("refused");
     expect(performance.now() - startedMs).toBeLessThan(2_000);
   });
@@ -176,12 +177,12 @@ describe.each(["sockets", "gRPC alone"])("a link to a peer that speaks %s", (spe
     const knock = () => transport.knock(address, () => (answers += 1));
     child.kill("SIGSTOP");
     knock();
-    await eventually("an answer", () => answers === 1);
+    await until(() => answers === 1, "an answer");
     child.kill("SIGKILL");
     await new Promise((resolve) => child.once("close", resolve));
     const refused = dial(address);
     knock();
-    await eventually("the refusal", () => refused.end === "refused");
+    await until(() => refused.end === "refused", "the refusal");
     expect(answers).toBe(1);
   });
 
@@ -191,7 +192,7 @@ describe.each(["sockets", "gRPC alone"])("a link to a peer that speaks %s", (spe
     await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
     cleanUp.push(() => server.close());
     const dialled = dial(`127.0.0.1:${port}`);
-    await eventually("its end", () => dialled.end !== undefined);
+    await until(() => dialled.end !== undefined, "its end");
     expect(dialled.end).toBe("closed");
   });
 
@@ -199,19 +200,19 @@ describe.each(["sockets", "gRPC alone"])("a link to a peer that speaks %s", (spe
     const port = await freePort();
     for (let attempt = 0; attempt < 5; attempt += 1) {
       const early = dial(`127.0.0.1:${port}`);
-      await eventually("a refusal", () => early.end === "refused");
+      await until(() => early.end === "refused", "a refusal");
     }
     const { address } = await startPeer(port);
     const startedMs = performance.now();
     const dialled = dial(address);
-    await eventually("open", () => dialled.opened);
+    await until(() => dialled.opened, "open");
     expect(performance.now() - startedMs).toBeLessThan(2_000);
   });
 
   it("P11: takes 8 MiB that wait, refuses more, and tells when there is room again", async () => {
     const { peer, address } = await startPeer();
     const dialled = dial(address);
-    await eventually("open", () => dialled.opened);
+    await until(() => dialled.opened, "open");
     const frame = Buffer.alloc(1024 * 1024);
     let taken = 0;
     while (dialled.link.send(frame)) taken += 1;
@@ -219,16 +220,16 @@ describe.each(["sockets", "gRPC alone"])("a link to a peer that speaks %s", (spe
     expect(taken + 1).toBeGreaterThanOrEqual(LINK_BACKLOG_BYTES_MAX / frame.length);
     expect(taken).toBeLessThan((2 * LINK_BACKLOG_BYTES_MAX) / frame.length);
     expect(dialled.drained).toBe(0);
-    await eventually("room again", () => dialled.drained === 1);
-    await eventually("every taken frame", () => peer.frames.length === taken);
+    await until(() => dialled.drained === 1, "room again");
+    await until(() => peer.frames.length === taken, "every taken frame");
     expect(dialled.link.send(frame)).toBe(true);
   });
 
   it("P11: a single frame above the bound still leaves when nothing waits", async () => {
     const { peer, address } = await startPeer();
     const dialled = dial(address);
-    await eventually("open", () => dialled.opened);
+    await until(() => dialled.opened, "open");
     expect(dialled.link.send(Buffer.alloc(LINK_BACKLOG_BYTES_MAX))).toBe(true);
-    await eventually("the frame", () => peer.frames.length === 1);
+    await until(() => peer.frames.length === 1, "the frame");
   });
 });

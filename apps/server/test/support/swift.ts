@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { userInfo } from "node:os";
 import { fileURLToPath } from "node:url";
-import { freePort } from "../../../../tests/harness/running-server.ts";
+import { freePort } from "../../../../tests/harness/ports.ts";
 
 const SERVER = fileURLToPath(new URL("swift-server.py", import.meta.url));
 export const HAS_SWIFT = ["/usr/lib/python3/dist-packages/swift", "/usr/bin/memcached"].every(
