@@ -17,7 +17,7 @@ export function logStoreAt(dbPath: string, onSync?: OnSync): DiskLogStore {
   return new DiskLogStore(dbPath, systemLoop(dbPath), onSync);
 }
 
-function systemLoop(dbPath: string): LoopHost {
+export function systemLoop(dbPath: string): LoopHost {
   return {
     thread: new Thread(WORKER, dbPath, dbPath),
     openSegment,

@@ -7,7 +7,9 @@ import type { ChatStore } from "@parley/chat/service";
 import type { LogStore } from "@parley/cluster/ports";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore, type StorageError } from "../../src/index.ts";
+import { DiskLogStore } from "../../src/log/store.ts";
 import { surveyDisk } from "../../src/offline/recover.ts";
+import { systemLoop } from "../../src/system/log-store.ts";
 import { chatEntries } from "../contract/chat-script.ts";
 import { THREE_VOTERS } from "../contract/chat-store-contract.ts";
 import { readWhole } from "../contract/log-store-contract.ts";
@@ -67,6 +69,35 @@ function opened<Store extends LogStore | ChatStore>(store: Store): Store {
   open.push(store);
   return store;
 }
+
+/** A log whose segments take so many writes. The next one is cut short, as on a full disk. */
+function logWithRoomFor(writes: number): LogStore {
+  const host = systemLoop(directory.dbPath);
+  let left = writes;
+  return new DiskLogStore(directory.dbPath, {
+    ...host,
+    async openSegment(path) {
+      const segment = await host.openSegment(path);
+      const write = async (position: number, bytes: Uint8Array) => {
+        if (left-- > 0) return await segment.write(position, bytes);
+        await segment.write(position, bytes.subarray(0, 20));
+        throw Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+      };
+      return { ...segment, write };
+    },
+  });
+}
+
+test("P1: a write without room stops the log, which says why and loses nothing", async () => {
+  const store = opened(logWithRoomFor(50));
+  const { acknowledged, error } = await fill(store);
+  expect(error).toMatchObject({ name: "StorageError", kind: "disk-full" });
+  expect(error.message).toMatch(/n1\.db.*full.*Free up space/);
+  expect(acknowledged).toBeGreaterThan(0);
+  await expectBroken(store, acknowledged);
+  await store.close();
+  await expectAll(opened(logStoreAt(directory.dbPath)), acknowledged);
+});
 
 /** A real file system of that size, where this process may mount one. */
 function mountSmallDisk(path: string, size: string): boolean {

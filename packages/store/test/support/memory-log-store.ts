@@ -1,5 +1,5 @@
 /**
- * The log without a disk, for tests: the same contract as the SQLite one (one suite checks both),
+ * The log without a disk, for tests: the same contract as the one on disk (one suite checks both),
  * with every write durable at once.
  */
 import type {
