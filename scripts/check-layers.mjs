@@ -64,6 +64,7 @@ const LAYERS = {
     "csv-stringify",
     "emojibase-data",
     "reflect-metadata",
+    "string-width",
     "valibot",
   ],
   "apps/dev": [

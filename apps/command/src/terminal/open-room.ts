@@ -16,7 +16,7 @@ import { clockTime, dayName, formatAge, printable } from "../text/format.ts";
 import { messageLine } from "../text/messages.ts";
 import { personStatus } from "../text/people.ts";
 import { roomTitle, roomTopic, threadNews } from "../text/rooms.ts";
-import { OpenQuotes } from "./quotes.ts";
+import { OpenQuotes, quoteText } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
 
 const HIDDEN = "messages from before you joined are hidden";
@@ -164,10 +164,10 @@ export class OpenRoom {
     const day = dayName(message.sentAtMs);
     if (day !== this.#day) this.#rule(day);
     this.#day = day;
-    const quoted = this.quotes.of(message);
+    const quote = quoteText(this.quotes.of(message));
     const isBlocked = this.#parts.isBlocked(message.authorId) && !message.deleted;
     const shown = isBlocked ? { ...message, body: `(blocked; /show ${message.seq})` } : message;
-    const line = messageLine(this.#parts.named(shown), clockTime(message.sentAtMs), quoted);
+    const line = messageLine(this.#parts.named(shown), clockTime(message.sentAtMs), quote);
     this.#parts.print(`${line}${suffix}`);
   }
 

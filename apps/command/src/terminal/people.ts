@@ -2,7 +2,7 @@
 import { othersIn, type ParleyClient, People } from "@parley/client";
 import type { Account, Event, Message } from "@parley/protocol";
 import { listAccounts } from "../connect/lookups.ts";
-import { truncate } from "../text/width.ts";
+import { truncate } from "./screen/wrap.ts";
 
 /** On larger instances, the rest are learned from the rooms that the user opens. */
 const LOADED_MAX = 1_000;

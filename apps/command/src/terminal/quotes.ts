@@ -1,10 +1,21 @@
 // The quotes of the open room. A reply waits for its quote, so that wait has a bound.
 import { type ParleyClient, Quotes } from "@parley/client";
 import type { Message } from "@parley/protocol";
+import { printable } from "../text/format.ts";
+import { truncate } from "./screen/wrap.ts";
 
 /** Per page of history. Further replies go without a quote. */
 const LOOKED_UP_MAX = 10;
 const LOOKUP = { deadlineMs: 2_000 };
+const QUOTE_COLUMNS = 40;
+
+/** The first words of the message that another one answers. */
+export function quoteText(quoted: Message | undefined): string {
+  if (quoted === undefined) return "";
+  const [line = ""] = printable(quoted.body).trim().split("\n");
+  const words = quoted.deleted ? "(deleted)" : truncate(line, QUOTE_COLUMNS);
+  return ` ${printable(quoted.author)}: ${words}`;
+}
 
 export class OpenQuotes {
   readonly #client: ParleyClient;

@@ -4,13 +4,12 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { until } from "../../../../tests/harness/until.ts";
 import { keyboard, TinyTerminal } from "../../test/support/tiny-terminal.ts";
 import { allSlashCommands } from "../chat.ts";
-import { textWidth, truncate } from "../text/width.ts";
 import { helpLines } from "./help.ts";
 import { parseInput } from "./input.ts";
 import { RoomBook } from "./room-book.ts";
 import { PlainScreen, type ScreenEvents, TerminalScreen } from "./screen/screen.ts";
 import { plainStatusText, statusText } from "./screen/status-text.ts";
-import { wrap } from "./screen/wrap.ts";
+import { truncate, wrap } from "./screen/wrap.ts";
 import { splitFirst } from "./slash.ts";
 
 const commands = await allSlashCommands();
@@ -53,22 +52,11 @@ describe("a line of input", () => {
 });
 
 describe("width of text", () => {
-  it.each([
-    ["", 0],
-    ["plain", 5],
-    ["é", 1],
-    ["e\u0301", 1],
-    ["漢字", 4],
-    ["👍🏽", 2],
-    ["👨‍👩‍👧", 2],
-    ["\u001b[31mred\u001b[39m", 3],
-  ])("%j takes %i columns", (text, width) => {
-    expect(textWidth(text)).toBe(width);
-  });
   it("is cut to fit", () => {
     expect(truncate("abcdef", 4)).toBe("abc…");
     expect(truncate("abcd", 4)).toBe("abcd");
     expect(truncate("漢字漢字", 5)).toBe("漢字…");
+    expect(truncate("❤️❤️❤️", 5)).toBe("❤️❤️…");
   });
 });
 

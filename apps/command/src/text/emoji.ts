@@ -1,7 +1,7 @@
 // Emoji shortcodes such as `:tada:`.
 import { asTyped, isOffered, type NamedEmoji, namedEmoji } from "@parley/client";
 import { ParleyError } from "@parley/protocol";
-import { graphemes } from "./width.ts";
+import { graphemes } from "./graphemes.ts";
 
 /** Matches inline code, or a shortcode that is not part of a time or a word. */
 const CODE_OR_NAME = /`[^`]*`|(?<![\p{L}\p{N}:]):([\p{L}\p{N}_+-]{2,32}):/gu;

@@ -3,7 +3,6 @@ import { snippetOf } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { Message, Reaction, SearchHit } from "@parley/protocol";
 import { clockTime, printable, shortTime, size } from "./format.ts";
-import { truncate } from "./width.ts";
 
 /** For the continuation lines of a message. */
 export const BODY_INDENT = 8;
@@ -57,26 +56,16 @@ export function reactionsText(reactions: readonly Reaction[]): string {
   return reactions.map(({ emoji, count }) => `${printable(emoji)} ${count}`).join(" ");
 }
 
-const QUOTE_COLUMNS = 40;
-
-/** The first words of the message that another one answers. */
-function quoteText(quoted: Message | undefined): string {
-  if (quoted === undefined) return "";
-  const [line = ""] = printable(quoted.body).trim().split("\n");
-  const words = quoted.deleted ? "(deleted)" : truncate(line, QUOTE_COLUMNS);
-  return ` ${printable(quoted.author)}: ${words}`;
-}
-
-/** `quoted`: what it answers, where that is known. */
+/** `quote` follows the number of the message that this one answers. */
 export function messageLine(
   message: Message,
   time = shortTime(message.sentAtMs),
-  quoted?: Message,
+  quote = "",
 ): string {
   const seq = pc.dim(`#${message.seq}`);
   const { replyToSeq, threadRootSeq } = message;
   const thread = threadRootSeq > 0 ? pc.dim(` (thread #${threadRootSeq})`) : "";
-  const reply = replyToSeq > 0 ? pc.dim(` (to #${replyToSeq}${quoteText(quoted)})`) : "";
+  const reply = replyToSeq > 0 ? pc.dim(` (to #${replyToSeq}${quote})`) : "";
   const author = authorText(message.authorId, message.author);
   return `${pc.dim(time)} ${seq} ${author}${thread}${reply}: ${bodyText(message)}`;
 }

@@ -1,8 +1,7 @@
 // The status line and the input, below the messages. The footer is erased and redrawn as a whole,
 // so it must know how many rows it takes after a resize.
 import { pc } from "@parley/platform/colours";
-import { truncate } from "../../text/width.ts";
-import { rowsOf } from "./wrap.ts";
+import { rowsOf, truncate } from "./wrap.ts";
 
 export interface FooterContent {
   /** Without colours. */

@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import fc from "fast-check";
+import stringWidth from "string-width";
 import { describe, expect, it } from "vitest";
-import { textWidth } from "../../text/width.ts";
+import { graphemes } from "../../text/graphemes.ts";
 import { wrap } from "./wrap.ts";
 
 describe("wrapping", () => {
@@ -26,15 +27,21 @@ describe("wrapping", () => {
     );
   });
 
+  it("keeps a word whole whose syllables take two columns", () => {
+    expect(wrap("a किताब", 6, 0)).toBe("a\nकिताब");
+  });
+
   it("loses nothing but spaces, and no line is too long", () => {
     const words = fc.string({ unit: "grapheme", maxLength: 200 }).map(stripVTControlCharacters);
     fc.assert(
       fc.property(words, fc.integer({ min: 2, max: 60 }), (text, columns) => {
         const plain = text.replace(/[\p{Cc}]/gu, "");
+        // Nothing can make a single character narrower.
+        fc.pre([...graphemes(plain)].every((one) => stringWidth(one) <= columns));
         const wrapped = wrap(plain, columns, 8);
         expect(wrapped.replace(/[ \n]/g, "")).toBe(plain.replaceAll(" ", ""));
         for (const line of wrapped.split("\n"))
-          expect(textWidth(line)).toBeLessThanOrEqual(columns);
+          expect(stringWidth(line)).toBeLessThanOrEqual(columns);
       }),
     );
   });

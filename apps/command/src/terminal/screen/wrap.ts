@@ -1,5 +1,6 @@
-// Word wrapping with a hanging indent.
-import { graphemes, graphemeWidth } from "../../text/width.ts";
+// Fits text to a terminal's columns. Only the chat imports this, because the widths load slowly.
+import stringWidth from "string-width";
+import { graphemes } from "../../text/graphemes.ts";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one
 const SGR = /(\u001b\[[0-9;]*m)/;
@@ -10,8 +11,13 @@ const COLUMNS_FOR_INDENT_MIN = 24;
 function* cells(text: string): Generator<[string, number]> {
   for (const [at, piece] of text.split(SGR).entries()) {
     if (at % 2 === 1) yield [piece, 0];
-    else for (const one of graphemes(piece)) yield [one, graphemeWidth(one)];
+    else for (const one of graphemes(piece)) yield [one, stringWidth(one)];
   }
+}
+
+/** A syllable of Hindi may take two columns too, but its first letter takes one. */
+function startsWide([first = ""]: string): boolean {
+  return stringWidth(first) > 1;
 }
 
 function wrapLine(line: string, columns: number, indent: number): string {
@@ -35,12 +41,13 @@ function wrapLine(line: string, columns: number, indent: number): string {
     word += cell;
     wordWidth += width;
     // East Asian text has no spaces, and may break after any character.
-    if (cell === " " || width > 1) endWord();
+    if (cell === " " || (width > 1 && startsWide(cell))) endWord();
   }
   endWord();
   return done + out;
 }
 
+/** Wraps words, with a hanging indent. */
 export function wrap(text: string, columns: number, indent: number): string {
   const room = Math.max(1, columns);
   const margin = room < COLUMNS_FOR_INDENT_MIN ? 0 : indent;
@@ -62,4 +69,16 @@ export function rowsOf(text: string, columns: number): readonly string[] {
     rowWidth += width;
   }
   return [...rows, row];
+}
+
+/** Cuts text without colours to fit. */
+export function truncate(text: string, columns: number): string {
+  if (stringWidth(text) <= columns) return text;
+  let [cut, cutWidth] = ["", 0];
+  for (const [cell, width] of cells(text)) {
+    cutWidth += width;
+    if (cutWidth > columns - 1) break;
+    cut += cell;
+  }
+  return `${cut}…`;
 }
