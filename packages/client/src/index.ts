@@ -48,6 +48,7 @@ export type * from "./ports.ts";
 export type { Carrier, CarrierEvents, CarrierLink } from "./releases/0.1.0/carrier.ts";
 export type { CallName, CallOptions, CallResult } from "./requests/calls.ts";
 export type { SearchFields } from "./requests/search-pages.ts";
+export { setNewest } from "./set-newest.ts";
 export {
   afterEvent,
   type CacheContents,

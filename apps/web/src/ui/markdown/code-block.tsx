@@ -1,5 +1,6 @@
 // Fenced code. It is plain until a worker has coloured it, or if that fails. The grammars are
 // large, and some take quadratic time on odd input, which must not hold up the page (P11).
+import { setNewest } from "@parley/client/browser";
 import { memo, useMemo } from "react";
 import { useLoaded } from "../hooks.ts";
 import type { Piece } from "./highlight.ts";
@@ -28,8 +29,7 @@ async function highlight(language: string, code: string, key: string) {
   worker ??= startWorker();
   worker.postMessage([language, code]);
   const pieces = await new Promise<Pieces>((resolve) => waiting.push(resolve));
-  if (kept.size >= KEPT_MAX) kept.delete(kept.keys().next().value as string);
-  if (pieces !== undefined) kept.set(key, pieces);
+  if (pieces !== undefined) setNewest(kept, key, pieces, KEPT_MAX);
   return { key, pieces };
 }
 
