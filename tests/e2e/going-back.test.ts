@@ -192,3 +192,31 @@ test(
     await verify(people, addresses());
   },
 );
+
+test(
+  "P1–P5: 0.2.0 takes back a log of 0.1.0 that a new server converted",
+  SLOW,
+  async ({ skip }) => {
+    skip(!HAS_HISTORY, "it needs the project's history");
+    const people = await startCluster(FIRST_RELEASE);
+    const before = programBefore(LAST_RELEASE);
+    const hasOldLog = () => existsSync(highWaterPath(join(dir, "n1/parley.db")));
+    await change(first, before);
+    await change(second, before);
+    expect(hasOldLog()).toBe(true);
+
+    await first.process.stop();
+    run(first, undefined);
+    await until(async () => (await statusOf(first.address)) !== undefined, "the new server");
+    expect(hasOldLog()).toBe(false);
+    const raftId = async () =>
+      (await statusOf(first.address))?.members.find(({ id }) => id === 1)?.raftId;
+    const identity = await raftId();
+
+    await change(first, before);
+    // A server that took its disk for lost would come back under a new identity.
+    expect(await raftId()).toBe(identity ?? assert.fail("server 1 is no member"));
+    await lead(first);
+    await verify(people, addresses());
+  },
+);
