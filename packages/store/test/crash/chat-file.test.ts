@@ -191,9 +191,9 @@ describe("a damaged chat file", () => {
 
   test("one that is no database at all is put aside as well", async () => {
     const { dbPath } = directory;
-    writeFileSync(chatPath(dbPath, 1), "This is a letter, not a database. ".repeat(300));
     const owner = logStoreAt(dbPath);
     await owner.open();
+    writeFileSync(chatPath(dbPath, 1), "This is a letter, not a database. ".repeat(300));
     const store = new SqliteChatStore({ dbPath, owner });
     closing.push(
       () => owner.close(),
