@@ -15,6 +15,7 @@ export type { DuePush, DuePushes } from "./features/push-due.ts";
 export { InvariantViolation, ProgramTooOldError } from "./invariant.ts";
 export { askStore } from "./operation.ts";
 export type { ChatAnswer, ChatQuery, QueryOf } from "./queries.ts";
+export { STATE_VERSION_0_2_0_EARLY } from "./releases/0.2.0.ts";
 export type { ChatDatabase } from "./sql/database.ts";
 export type * from "./state/changes.ts";
 export { type ChatTime, timeAfter } from "./state/time.ts";

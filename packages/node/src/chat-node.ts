@@ -5,9 +5,9 @@ import {
   AccessCache,
   type AppliedEntry,
   checkCommand,
-  DATES_SINCE,
   raiseStateVersionCommand,
   STATE_VERSION,
+  STATE_VERSION_0_2_0_EARLY,
   stampCommand,
   versionNeeded,
 } from "@parley/chat";
@@ -151,7 +151,7 @@ function stateMachine(store: ChatStore, accessCache: AccessCache): StateMachine 
       return accessCache.time.dateMs;
     },
     get keepsTime() {
-      return accessCache.stateVersion >= DATES_SINCE;
+      return accessCache.stateVersion >= STATE_VERSION_0_2_0_EARLY;
     },
     check: checkCommand,
     stamp: stampCommand,

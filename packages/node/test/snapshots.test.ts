@@ -1,4 +1,6 @@
 // A follower that the log cannot catch up gets a snapshot, while the chat goes on.
+
+import { STATE_VERSION_0_2_0 } from "@parley/chat";
 import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/service";
 import {
   type CopyChunk,
@@ -10,7 +12,6 @@ import {
   messageOf,
   OPERATIONS,
   type OperationName,
-  PEOPLE_SINCE,
   RegisterRequest,
   RegisterResponse,
   type RequestOf,
@@ -246,7 +247,7 @@ describe("snapshots of the chat file", () => {
   }, async () => {
     await boot();
     const isUpgraded = (id: number) =>
-      (cluster.nodes.get(id)?.replica?.view().stateVersion ?? 0) >= PEOPLE_SINCE;
+      (cluster.nodes.get(id)?.replica?.view().stateVersion ?? 0) >= STATE_VERSION_0_2_0;
     await until("the state is upgraded", () => [1, 2, 3].every(isUpgraded));
     const { token, roomId, away, leader } = await leaveBehind();
     const ask = async <N extends OperationName>(

@@ -4,14 +4,14 @@ import { expect, test } from "vitest";
 import { World } from "../../test/support/server-world.ts";
 import { team } from "../../test/support/team.ts";
 import { raiseStateVersionCommand } from "../commands.ts";
-import { ABSENCE_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 const { ROOM_ROLE_MEMBER: MEMBER, ROOM_ROLE_ADMIN: ADMIN, ROOM_ROLE_OWNER: OWNER } = RoomRole;
 const DEACTIVATED = "PERMISSION_DENIED account";
 const secret = "s".repeat(22);
 
 /** Dee is imported. */
-async function office(stateVersion = ABSENCE_SINCE) {
+async function office(stateVersion = STATE_VERSION_0_3_0) {
   const world = await World.start();
   world.log.append(Command.encode(raiseStateVersionCommand(stateVersion)).finish());
   const people = await team(world);
@@ -84,7 +84,7 @@ test("a room where nobody can sign in goes to whoever first joins or sets a pass
 });
 
 test("beside older servers, their rules hold", async () => {
-  const { bob, setActive, owners } = await office(ABSENCE_SINCE - 1);
+  const { bob, setActive, owners } = await office(STATE_VERSION_0_3_0 - 1);
   await setActive("cy", false);
   await bob.say((await bob.call("openDirect", { username: "cy" })).room?.id ?? 0, "hello");
   const roomId = await bob.room("hall", 1, "cy", "dee", "ann");

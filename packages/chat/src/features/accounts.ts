@@ -4,6 +4,7 @@ import { ensure, isId } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { membershipOf } from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
 import { chunked, LAST_ID, pending } from "../state/catch-up.ts";
@@ -11,7 +12,7 @@ import type { Rows } from "../state/context.ts";
 import { fitsPattern, foldPattern, pageSize, positionOf, scanPage } from "../state/paging.ts";
 import { ACCOUNTS, type AccountRow, REQUESTS } from "../state/tables.ts";
 import { accountChangedEvent, accountView } from "../state/views.ts";
-import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, cleanUsername, LINES, validateDisplayName } from "../text.ts";
 import { FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
 import { exitRoom } from "./membership.ts";
@@ -20,7 +21,7 @@ import { checkPasswordUnchanged, refuseOversizedPassword } from "./sign-ins.ts";
 const BY_NAME = ACCOUNTS.where("username_key > ? ORDER BY username_key");
 
 const updateProfile = write("updateProfile", {
-  since: 1,
+  since: VERSIONS_0_1_0.updateProfile,
   costUs: 2_000,
   prepare({ displayName }, node, { accountId }) {
     const username = node.accessCache.account(accountId)?.username ?? "";
@@ -38,7 +39,7 @@ const updateProfile = write("updateProfile", {
 
 /** Its messages stay. The instance's owner must go last, or nobody could reset passwords. */
 const deleteAccount = write("deleteAccount", {
-  since: 1,
+  since: VERSIONS_0_1_0.deleteAccount,
   async serve(node, request, caller, actor) {
     const requestId = node.requestId(request.requestId);
     refuseOversizedPassword(request.password);
@@ -58,7 +59,7 @@ const deleteAccount = write("deleteAccount", {
     }
     context.tell("onAccessEnded", account);
     context.tell("onAccountDeleted", account);
-    if (state.stateVersion >= NAMES_FORGOTTEN_SINCE) state.requests.forgetAllOf(account.id);
+    if (state.stateVersion >= STATE_VERSION_0_3_0) state.requests.forgetAllOf(account.id);
     // Whatever is not named here is erased.
     const { id, createdAtMs, lastSeenMs, requestFloor, readsHidden } = account;
     const kept = { id, createdAtMs, lastSeenMs, requestFloor, readsHidden, credentialsRevision };

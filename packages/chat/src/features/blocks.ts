@@ -4,6 +4,7 @@ import { NO_BYTES } from "../bytes.ts";
 import { checkAccountId, ensure, limitReached } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { accountOf, blockedIds } from "../state/access.ts";
 import { pending, since } from "../state/catch-up.ts";
 import { blockedChange } from "../state/context.ts";
@@ -11,7 +12,7 @@ import { accountView } from "../state/views.ts";
 
 /** Deleted accounts leave the list with its next change. */
 const block = write("block", {
-  since: 10,
+  since: VERSIONS_0_1_0.block,
   check: checkAccountId,
   retryKey: ({ accountId, blocked }) => [accountId, blocked],
   apply(context, account, command) {

@@ -13,6 +13,7 @@ import { accountDeactivated, checkAccountId, ensure, isId } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { int, Table } from "../sql/table.ts";
 import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
@@ -33,7 +34,7 @@ const ADDS = GROUP_ADDS.where("account_id = ? AND added_by = ?");
 
 /** An account can also have a room with itself. */
 const openDirect = write("openDirect", {
-  since: 1,
+  since: VERSIONS_0_1_0.openDirect,
   // Older clients ask for a group by its stand-in's name. Both responses have the same fields.
   serve(node, request, caller, actor) {
     const usernames = request.username.split(",", LIMITS.groupMembersMax + 1);

@@ -13,6 +13,8 @@ import { ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { impersonal, keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { query, scalar } from "../sql/database.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
@@ -43,7 +45,7 @@ const CHUNKS_FROM = FILE_CHUNKS.where(
 
 /** A chunk that is not the next one changes nothing. The answer says where to go on. */
 const upload = write("upload", {
-  since: ({ preview }) => (preview.length > 0 ? 15 : 14),
+  since: VERSIONS_0_1_0.upload,
   isRateLimited: true,
   serve(node, request, caller, actor) {
     const command = node.command("upload", request, actor);
@@ -141,7 +143,7 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
 
 /** Files that exist stay, even above the new quota. */
 const setFileQuota = write("setFileQuota", {
-  since: 20,
+  since: STATE_VERSION_0_2_0_EARLY,
   check({ bytes }) {
     const { fileQuotaBytesMin: min, fileQuotaBytesMax: max } = LIMITS;
     ensure(isWhole(bytes, max) && bytes >= min, `The file quota must be ${min}–${max} bytes.`);

@@ -6,6 +6,7 @@ import { checkSecretHash, denied, ensure, isId, isWhole, limitReached } from "..
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { int, rowId, Table, text } from "../sql/table.ts";
 import {
   isAdmin,
@@ -50,7 +51,7 @@ const OF_MAKER = INVITES.where("account_id = ?1 AND ?2 IN (0, +room_id) ORDER BY
 const ANY_ROOM = 0;
 
 const createInvite = write("createInvite", {
-  since: 8,
+  since: VERSIONS_0_1_0.createInvite,
   prepare: ({ secret, ...rest }, node) => ({
     ...rest,
     secretHash: node.authentication.hashOf(validateSecret(secret)),
@@ -96,7 +97,7 @@ const createInvite = write("createInvite", {
 });
 
 const revokeInvite = write("revokeInvite", {
-  since: 8,
+  since: VERSIONS_0_1_0.revokeInvite,
   check: ({ inviteId }) => ensure(isId(inviteId), "An invite id must be a positive number."),
   retryKey: ({ inviteId }) => [inviteId],
   apply({ state, db }, account, { inviteId }) {

@@ -19,6 +19,8 @@ import {
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import {
   accountOf,
   bannedFromRoom,
@@ -50,7 +52,7 @@ import {
   roomRemovedEvent,
   writingView,
 } from "../state/views.ts";
-import { DISCRETION_SINCE, STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { findInvite, isInviteValid, noInvite, spendInvite } from "./invites.ts";
 import {
   admitMember,
@@ -80,7 +82,7 @@ const BANNED_PEOPLE = peopleWho("m.banned = 1 AND a.deleted = 0");
 
 /** For a member, joining again succeeds and uses no invite, even a spent one (P2). */
 const joinRoom = write("joinRoom", {
-  since: ({ inviteHash }) => (inviteHash.length > 0 ? 8 : 1),
+  since: VERSIONS_0_1_0.joinRoom,
   prepare: ({ roomId, inviteSecret }, node) => ({
     roomId,
     inviteHash: node.authentication.hashOfSecret(inviteSecret),
@@ -111,7 +113,7 @@ const joinRoom = write("joinRoom", {
 });
 
 const leaveRoom = write("leaveRoom", {
-  since: 1,
+  since: VERSIONS_0_1_0.leaveRoom,
   check: checkRoomId,
   retryKey: ({ roomId }) => [roomId],
   apply(context, account, { roomId }) {
@@ -121,7 +123,7 @@ const leaveRoom = write("leaveRoom", {
 
 /** Any member may add somebody. Only an admin may bring back a banned account. */
 const inviteMember = write("inviteMember", {
-  since: 1,
+  since: VERSIONS_0_1_0.inviteMember,
   check: checkMemberIds,
   retryKey: ({ roomId, accountId }) => [roomId, accountId],
   apply(context, account, command) {
@@ -138,7 +140,7 @@ const inviteMember = write("inviteMember", {
       throw new ParleyError("BANNED", message, about);
     }
     const isBlocked = state.blockedBy(invited.id).has(account.id);
-    if (isBlocked && state.stateVersion >= DISCRETION_SINCE) {
+    if (isBlocked && state.stateVersion >= STATE_VERSION_0_2_0_EARLY) {
       throw new ParleyError("BLOCKED", `You can't add ${invited.username}.`, about);
     }
     checkNotDeactivated(context, invited);
@@ -149,7 +151,7 @@ const inviteMember = write("inviteMember", {
 });
 
 const removeMember = write("removeMember", {
-  since: 1,
+  since: VERSIONS_0_1_0.removeMember,
   check: checkMemberIds,
   retryKey: ({ roomId, accountId, ban }) => [roomId, accountId, ban],
   apply(context, account, { roomId, accountId, ban }) {
@@ -168,7 +170,7 @@ const removeMember = write("removeMember", {
 });
 
 const setRole = write("setRole", {
-  since: 1,
+  since: VERSIONS_0_1_0.setRole,
   check(command) {
     checkMemberIds(command);
     ensure([1, 2, 3].includes(command.role), "The role must be member, admin or owner.");

@@ -1,6 +1,7 @@
 // How accounts enter and leave rooms, and how rooms end. Several features build on these steps.
 import { LIMITS, type Room, RoomRemovalReason, RoomRole, RoomVisibility } from "@parley/protocol";
 import { limitReached } from "../checks.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import type { Membership } from "../state/access.ts";
 import { historyFloor, isAdmin, isOwner, isPublic, othersIn } from "../state/access.ts";
 import { type ApplyContext, memberChange, roomChange } from "../state/context.ts";
@@ -12,7 +13,7 @@ import {
   roomResetEvent,
   roomView,
 } from "../state/views.ts";
-import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
 export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {
@@ -46,7 +47,7 @@ export function enterRoom(
   const { state, revision, dateMs } = context;
   const member = memberOrBlank(context, room.id, accountId);
   const isPrivate = room.visibility === RoomVisibility.ROOM_VISIBILITY_PRIVATE;
-  const hasFloor = isPrivate && !room.historyOpen && state.stateVersion >= FULL_CHAT_SINCE;
+  const hasFloor = isPrivate && !room.historyOpen && state.stateVersion >= STATE_VERSION_0_1_0;
   state.saveMember(member, {
     ...MEMBERS.blank,
     roomId: room.id,
@@ -125,7 +126,7 @@ export function passOwnership(context: ApplyContext, room: RoomRow): void {
   }
   if (heir === undefined || isOwner(heir)) return;
   // Nobody has trusted the heir with what was said before they came.
-  if (historyFloor(room, heir) > 0 && state.stateVersion >= DISCRETION_SINCE)
+  if (historyFloor(room, heir) > 0 && state.stateVersion >= STATE_VERSION_0_2_0_EARLY)
     state.saveRoom(room, { historySealed: true });
   setRoleOf(context, room, heir, RoomRole.ROOM_ROLE_OWNER);
 }
@@ -155,7 +156,7 @@ export function closeRoom(context: ApplyContext, room: RoomRow): void {
 /** Answers are part of the state, so they have counts only once every program gives them. */
 export function ownRoomView({ state }: ApplyContext, room: RoomRow, { id }: AccountRow): Room {
   const member = state.member(room.id, id);
-  const isCounted = member !== undefined && state.stateVersion >= FULL_CHAT_SINCE;
+  const isCounted = member !== undefined && state.stateVersion >= STATE_VERSION_0_1_0;
   const counts = isCounted ? unreadInRoom(state, member, room.lastSeq) : undefined;
   return roomView(room, member, othersIn(state, room, id), counts);
 }

@@ -5,12 +5,13 @@ import { LIMITS, MentionList, type SendCommand } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { int, Table } from "../sql/table.ts";
 import { isAdmin, type Membership } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { MessageRow, RoomRow } from "../state/tables.ts";
 import { readMarkerEvent } from "../state/views.ts";
-import { DISCRETION_SINCE, FULL_CHAT_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import { foldName } from "../text.ts";
 import { activeFollow, changeFollow } from "./threads.ts";
 import { unreadInRoom } from "./unread-counts.ts";
@@ -48,7 +49,7 @@ function* readings(word: string): Generator<string> {
 
 /** Finds nobody until the state version has mentions. */
 export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
-  if (!body.includes("@") || accessCache.stateVersion < FULL_CHAT_SINCE) return NO_MENTIONS;
+  if (!body.includes("@") || accessCache.stateVersion < STATE_VERSION_0_1_0) return NO_MENTIONS;
   const mentionIds = new Set<number>();
   let mentionsRoom = false;
   let lookedUp = 0;
@@ -91,7 +92,9 @@ export function mentionsOf(
     }
   }
   const said =
-    state.stateVersion >= DISCRETION_SINCE ? { accountIds: named, room: toAll, silentIds } : called;
+    state.stateVersion >= STATE_VERSION_0_2_0_EARLY
+      ? { accountIds: named, room: toAll, silentIds }
+      : called;
   const isAnybody = toAll || said.accountIds.length > 0;
   return { said: isAnybody ? said : undefined, called };
 }

@@ -15,6 +15,8 @@ import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../c
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { contentHash } from "../sql/hash.ts";
 import {
   checkNotBlocked,
@@ -36,7 +38,7 @@ import { pageSize } from "../state/paging.ts";
 import type { MemberRow } from "../state/tables.ts";
 import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
-import { EDITS_FORGOTTEN_SINCE, SPELLINGS_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, checkFileIds } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsIn, mentionsOf } from "./mentions.ts";
@@ -49,11 +51,7 @@ const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
 
 /** Stores the message once (P2), with the room's next number and after its predecessor (P3). */
 const send = write("send", {
-  since(command) {
-    if (hasFiles(command)) return 14;
-    if (command.threadRootSeq > 0) return 7;
-    return hasMentions(command) ? 5 : 1;
-  },
+  since: VERSIONS_0_1_0.send,
   isRateLimited: true,
   prepare: (request, node) => sendDraft(request, mentionsIn(request.body, node.accessCache)),
   normalise(draft) {
@@ -175,7 +173,7 @@ function append(
 }
 
 const edit = write("edit", {
-  since: 2,
+  since: VERSIONS_0_1_0.edit,
   normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
   check(command) {
     checkId(command.roomId, "A room");
@@ -185,7 +183,7 @@ const edit = write("edit", {
   },
   retryKey: ({ roomId, seq, body, expectedVersion }) => [roomId, seq, body, expectedVersion],
   remember({ state, revision }, response) {
-    if (state.stateVersion < EDITS_FORGOTTEN_SINCE) return response;
+    if (state.stateVersion < STATE_VERSION_0_2_0_EARLY) return response;
     return EditResponse.encode({ message: undefined, revision }).finish();
   },
   repeat(context, { roomId, seq }, kept) {
@@ -225,7 +223,7 @@ const TOMBSTONE = {
  * their own below the history floor: people must be able to take back what they wrote.
  */
 const deleteMessages = write("delete", {
-  since: 1,
+  since: VERSIONS_0_1_0.delete,
   check(command) {
     const { deleteSeqsMax: max } = LIMITS;
     checkId(command.roomId, "A room");
@@ -302,7 +300,7 @@ export function validateBody(body: string): string {
 
 /** Done in apply, so that a retry's command is the same in every version (P2). */
 function storedBody({ state }: ApplyContext, body: string): string {
-  if (!body.includes("\r") || state.stateVersion < SPELLINGS_SINCE) return body;
+  if (!body.includes("\r") || state.stateVersion < STATE_VERSION_0_3_0) return body;
   return body.replace(/\r\n?/g, "\n");
 }
 

@@ -3,6 +3,7 @@ import { LIMITS } from "@parley/protocol";
 import { denied, ensure, isWhole } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { accountOf, isAdmin, UNTIL_LIFTED } from "../state/access.ts";
 import { pending, since } from "../state/catch-up.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
@@ -12,7 +13,7 @@ import { checkMemberIds, memberView, namedRoomMembership, notAMember } from "./m
 
 /** A former member's mute can be lifted, but not set. */
 const muteMember = write("muteMember", {
-  since: 13,
+  since: VERSIONS_0_1_0.muteMember,
   check(command) {
     checkMemberIds(command);
     const isInRange = isWhole(command.durationMs, LIMITS.muteMsMax);

@@ -20,11 +20,12 @@ import {
 } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { logged, served, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { accountOf, isDirect } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
-import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
 import { passOwnership } from "./membership.ts";
 import { checkPasswordUnchanged, closeSession, refuseOversizedPassword } from "./sign-ins.ts";
@@ -61,7 +62,7 @@ const resetPassword = served("resetPassword", async (node, request, caller, acto
 
 /** Both operations have the same response on the wire. */
 const setPassword = logged("setPassword", ResetPasswordResponse, {
-  since: 1,
+  since: VERSIONS_0_1_0.setPassword,
   check({ passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
     checkLine(LINES.passwordHash, passwordHash);
     for (const id of [keepSessionId, credentialsRevision, targetAccountId]) {
@@ -79,7 +80,7 @@ const setPassword = logged("setPassword", ResetPasswordResponse, {
 
 /** Replaces the account's previous link. */
 const createPasswordLink = write("createPasswordLink", {
-  since: 9,
+  since: VERSIONS_0_1_0.createPasswordLink,
   serve(node, request, caller) {
     // Before the username is looked up, which may have to wait.
     validateSecret(request.secret);
@@ -120,7 +121,7 @@ export function saveWithLink(
 }
 
 const usePasswordLink = write("usePasswordLink", {
-  since: 9,
+  since: VERSIONS_0_1_0.usePasswordLink,
   async serve(node, request, caller) {
     const { credentials, authentication } = node;
     const requestId = node.requestId(request.requestId);
@@ -137,7 +138,7 @@ const usePasswordLink = write("usePasswordLink", {
   },
   retryKey: ({ secretHash }) => [secretHash],
   remember({ state, revision }, response) {
-    if (state.stateVersion < NAMES_FORGOTTEN_SINCE) return response;
+    if (state.stateVersion < STATE_VERSION_0_3_0) return response;
     return UsePasswordLinkResponse.encode({ username: "", revision }).finish();
   },
   // The name serves to sign in with the new password, so it is given while that one holds.

@@ -3,6 +3,8 @@ import { LIMITS } from "@parley/protocol";
 import { checkRoomAndSeq, denied, limitReached } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { scalar } from "../sql/database.ts";
 import {
   checkNotBlocked,
@@ -15,7 +17,6 @@ import {
 } from "../state/access.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
-import { DISCRETION_SINCE } from "../state-version.ts";
 
 // The plus makes SQLite use the index of pinned messages, not the one of all.
 const PIN_COUNT = scalar(
@@ -27,7 +28,7 @@ const PINNED = messagesWhere(
 );
 
 const pin = write("pin", {
-  since: 4,
+  since: VERSIONS_0_1_0.pin,
   check: checkRoomAndSeq,
   retryKey: ({ roomId, seq, pinned }) => [roomId, seq, pinned],
   apply(context, account, { roomId, seq, pinned }) {
@@ -35,7 +36,8 @@ const pin = write("pin", {
     const { room, member } = membership;
     if (!isDirect(room) && !isAdmin(member))
       throw denied("Only room admins and owners can pin messages.", "room");
-    if (context.state.stateVersion >= DISCRETION_SINCE) checkNotBlocked(context, membership);
+    if (context.state.stateVersion >= STATE_VERSION_0_2_0_EARLY)
+      checkNotBlocked(context, membership);
     const row = visibleMessage(context, membership, seq);
     if (pinned === row.pinnedRevision > 0) return;
     const { pinsPerRoomMax: max } = LIMITS;

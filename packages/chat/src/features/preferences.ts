@@ -4,13 +4,14 @@ import { ParleyError } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { historyFloor, membershipOf } from "../state/access.ts";
 import { pending, since } from "../state/catch-up.ts";
 import { accountView, roomPreferenceEvent } from "../state/views.ts";
 
 /** Nobody else learns of it. */
 const setRoomPreference = write("setRoomPreference", {
-  since: ({ markedSeq }) => (markedSeq === undefined ? 11 : 19),
+  since: VERSIONS_0_1_0.setRoomPreference,
   check(command) {
     checkRoomId(command);
     checkSeq(command.markedSeq ?? 0, 0);
@@ -44,7 +45,7 @@ const setRoomPreference = write("setRoomPreference", {
 
 /** Others are told at once, so that nobody goes on showing receipts that are now hidden. */
 const setReadReceipts = write("setReadReceipts", {
-  since: 12,
+  since: VERSIONS_0_1_0.setReadReceipts,
   costUs: 2_000,
   retryKey: ({ shown }) => [shown],
   apply(context, account, { shown }) {

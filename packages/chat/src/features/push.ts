@@ -15,7 +15,7 @@ import type { AccessChange } from "../state/changes.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
 import { SESSIONS } from "../state/tables.ts";
 import { timeAfter } from "../state/time.ts";
-import { LAST_PUSH_SINCE, PUSH_BOUND_SINCE, STATE_VERSION_0_2_0 } from "../state-version.ts";
+import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 const RESULTS_MAX = 1_000;
 const ID_LENGTH_MAX = 64;
@@ -153,7 +153,7 @@ const recordPushes = internalCommand("recordPushes", {
 });
 
 function counted({ state }: ApplyContext, row: PushRow, result: PushResult): Partial<PushRow> {
-  if (result.failed || state.stateVersion < PUSH_BOUND_SINCE) return {};
+  if (result.failed || state.stateVersion < STATE_VERSION_0_3_0) return {};
   const { unreadPushes } = row;
   return result.isNotice ? { noticeAfterPushes: unreadPushes } : { unreadPushes: unreadPushes + 1 };
 }
@@ -229,7 +229,7 @@ export const PUSH_FEATURE: Feature = {
     // A device that nobody meant to sign out gets a last push, since its owner relies on them.
     const isTold =
       isUnasked &&
-      context.state.stateVersion >= LAST_PUSH_SINCE &&
+      context.state.stateVersion >= STATE_VERSION_0_3_0 &&
       hasRoomForLastPush(context, signIn.accountId);
     if (!isTold) dropPush(context, signIn.id);
   },

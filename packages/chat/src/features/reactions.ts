@@ -4,12 +4,13 @@ import { checkRoomAndSeq, limitReached } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { int, rowId, Table, text } from "../sql/table.ts";
 import { checkNotBlocked, checkNotMuted, membershipOf, visibleMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { reactionsOf } from "../state/messages.ts";
 import type { MessageRow } from "../state/tables.ts";
-import { SPELLINGS_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validateEmoji } from "../text.ts";
 
 export const REACTIONS = new Table("reactions", {
@@ -23,7 +24,7 @@ const GIVEN = REACTIONS.where("message_id = ? AND emoji = ? AND account_id = ?")
 const NTH = REACTIONS.where("message_id = ? AND emoji = ? ORDER BY id LIMIT 1 OFFSET ?");
 
 const react = write("react", {
-  since: 3,
+  since: VERSIONS_0_1_0.react,
   // The whole room is told, as of a message.
   isRateLimited: true,
   normalise: (draft) => ({ ...draft, emoji: validateEmoji(draft.emoji) }),
@@ -70,7 +71,7 @@ const react = write("react", {
 function spellingsOf({ state }: ApplyContext, typed: string, all: readonly Reaction[]): string[] {
   const used = all.map(({ emoji }) => emoji);
   const exact = used.filter((emoji) => emoji === typed);
-  if (state.stateVersion < SPELLINGS_SINCE) return exact;
+  if (state.stateVersion < STATE_VERSION_0_3_0) return exact;
   const bare = withoutHints(typed);
   return [...exact, ...used.filter((emoji) => emoji !== typed && withoutHints(emoji) === bare)];
 }

@@ -15,9 +15,10 @@ import { equalBytes, hexOf } from "../bytes.ts";
 import { checkSecretHash, ensure } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { type Draft, internalRead, served, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { ACCOUNTS } from "../state/tables.ts";
-import { FULL_CHAT_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import {
   checkLine,
   foldName,
@@ -51,10 +52,7 @@ const {
 } = RegistrationMode;
 
 const register = write("register", {
-  since({ inviteHash, inviteOnlyByDefault }) {
-    if (inviteHash.length > 0) return 8;
-    return inviteOnlyByDefault ? 6 : 1;
-  },
+  since: VERSIONS_0_1_0.register,
   async serve(node, request, caller) {
     const { credentials, authentication } = node;
     const { password, displayName } = request;
@@ -150,7 +148,7 @@ export function checkNames(command: Names): void {
 export function checkUsernameFree({ state }: ApplyContext, { username, usernameKey }: Names): void {
   if (state.usernameKeys.has(usernameKey))
     throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
-  if (state.stateVersion >= FULL_CHAT_SINCE && state.hasConfusable(username)) {
+  if (state.stateVersion >= STATE_VERSION_0_1_0 && state.hasConfusable(username)) {
     const message = `The username ${username} looks too much like an existing one.`;
     throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
   }
@@ -172,7 +170,7 @@ function admit(context: ApplyContext, command: RegisterCommand): InviteRow | und
 }
 
 const setRegistration = write("setRegistration", {
-  since: 6,
+  since: VERSIONS_0_1_0.setRegistration,
   check: ({ mode }) =>
     ensure([1, 2, 3].includes(mode), "Registration must be open, invite-only or closed."),
   retryKey: ({ mode }) => [mode],
@@ -213,7 +211,7 @@ export const storedRegistration = internalRead(
 
 /** Until every server knows registration modes, the chat stays open. */
 function isInviteOnlyByDefault({ settings, accessCache }: AskedNode): boolean {
-  return settings.inviteOnlyByDefault === true && accessCache.stateVersion >= FULL_CHAT_SINCE;
+  return settings.inviteOnlyByDefault === true && accessCache.stateVersion >= STATE_VERSION_0_1_0;
 }
 
 /** Whether the setup token is right, or none is needed. */

@@ -13,6 +13,7 @@ import { checkRoomId, denied, ensure, invalid } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { type Draft, read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import {
   historyFloor,
   isAdmin,
@@ -38,7 +39,7 @@ import {
 } from "../state/paging.ts";
 import { type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
 import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../state/views.ts";
-import { FULL_CHAT_SINCE, STATE_VERSION_0_2_0 } from "../state-version.ts";
+import { STATE_VERSION_0_1_0, STATE_VERSION_0_2_0 } from "../state-version.ts";
 import {
   checkLine,
   cleanUsername,
@@ -55,7 +56,7 @@ const { ROOM_HISTORY_OPEN } = RoomHistory;
 const DIRECTORY = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key > ? ORDER BY name_key");
 
 const createRoom = write("createRoom", {
-  since: 1,
+  since: VERSIONS_0_1_0.createRoom,
   normalise: (draft) => normalTexts(draft, validateRoomName(draft.name)),
   normalised: LINES.roomName.what,
   check(command) {
@@ -74,10 +75,7 @@ const createRoom = write("createRoom", {
 
 /** Empty fields stay as they are. */
 const updateRoom = write("updateRoom", {
-  since({ clearTopic, history }) {
-    if (clearTopic) return 18;
-    return history === 0 ? 1 : 17;
-  },
+  since: VERSIONS_0_1_0.updateRoom,
   normalise: (draft) => normalTexts(draft, draft.name && validateRoomName(draft.name)),
   normalised: LINES.roomName.what,
   check(command) {
@@ -116,7 +114,7 @@ const updateRoom = write("updateRoom", {
     else if (command.history !== 0) next.historyOpen = command.history === ROOM_HISTORY_OPEN;
     const isTurned = next.visibility !== room.visibility;
     const isOpening =
-      state.stateVersion >= FULL_CHAT_SINCE &&
+      state.stateVersion >= STATE_VERSION_0_1_0 &&
       ((next.historyOpen && !room.historyOpen) || (isTurned && isPublic(next)));
     const shown = ["name", "nameKey", "topic", "visibility", "historyOpen"] as const;
     if (shown.some((field) => next[field] !== room[field])) {
@@ -131,7 +129,7 @@ const updateRoom = write("updateRoom", {
 });
 
 const deleteRoom = write("deleteRoom", {
-  since: 1,
+  since: VERSIONS_0_1_0.deleteRoom,
   check: checkRoomId,
   retryKey: ({ roomId }) => [roomId],
   apply(context, account, { roomId }) {
@@ -225,7 +223,7 @@ function checkReaders(
   visibility: number,
   { history }: UpdateRoomCommand,
 ): void {
-  const isTurned = visibility !== room.visibility && state.stateVersion >= FULL_CHAT_SINCE;
+  const isTurned = visibility !== room.visibility && state.stateVersion >= STATE_VERSION_0_1_0;
   if ((isTurned || history !== 0) && !isOwner(member)) {
     const message = "Only room owners can change its visibility or history.";
     throw denied(message, "room");

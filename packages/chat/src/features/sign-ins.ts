@@ -15,11 +15,12 @@ import { ensure, isId, tooLarge, unauthenticated } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { internalCommand, logged, read, served } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { type ApplyContext, sessionChange } from "../state/context.ts";
 import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
-import { RENEWALS_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, usernameKeyOf, validateShown } from "../text.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
@@ -52,7 +53,7 @@ const login = served("login", async (node, request, caller) => {
 });
 
 const createSession = logged("createSession", LoginResponse, {
-  since: 1,
+  since: VERSIONS_0_1_0.createSession,
   check(command) {
     checkToken(command);
     checkLine(LINES.device, command.device, 0);
@@ -67,7 +68,7 @@ const createSession = logged("createSession", LoginResponse, {
 });
 
 const renewSessions = internalCommand("renewSessions", {
-  since: RENEWALS_SINCE,
+  since: STATE_VERSION_0_3_0,
   check({ sessionIds, idleMs, lifeMsMax }) {
     ensure(sessionIds.length <= RENEWALS_MAX && sessionIds.every(isId), "Invalid session ids.");
     const isInRange = isId(idleMs) && idleMs <= lifeMsMax && lifeMsMax <= TOKEN_TTL_MS_MAX;
@@ -97,7 +98,7 @@ const revokeSession = served("revokeSession", (node, request, caller) =>
 
 /** Both operations have the same response on the wire. */
 const endSession = logged("endSession", LogoutResponse, {
-  since: 1,
+  since: VERSIONS_0_1_0.endSession,
   check: ({ sessionId }) => ensure(isId(sessionId), "A session id must be a positive number."),
   retryKey: ({ sessionId }) => [sessionId],
   apply(context, account, command) {
@@ -191,7 +192,7 @@ export function openSession(
   for (const old of state.sessionsOf(account.id)) {
     if (old.expiresAtMs <= ageMs) closeSession(context, old, "unasked");
   }
-  const isRenewing = state.stateVersion >= RENEWALS_SINCE;
+  const isRenewing = state.stateVersion >= STATE_VERSION_0_3_0;
   const others = state.sessionsOf(account.id);
   // The oldest may be the one that is used every day.
   if (isRenewing) others.sort((x, y) => x.expiresAtMs - y.expiresAtMs);

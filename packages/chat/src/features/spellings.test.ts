@@ -5,12 +5,12 @@ import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
 import { joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
-import { SPELLINGS_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 function beforeUpgrade() {
   const world = new World();
   const [ann, bob] = [world.register("ann"), world.register("bob")];
-  world.ok(raiseStateVersionCommand(SPELLINGS_SINCE - 1));
+  world.ok(raiseStateVersionCommand(STATE_VERSION_0_3_0 - 1));
   const roomId = world.room(ann, "hall");
   world.ok(joinRoomCommand({ roomId, requestId: world.id() }, bob));
   return { world, ann, bob, roomId };

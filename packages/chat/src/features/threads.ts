@@ -12,6 +12,7 @@ import { checkRoomAndSeq, ensure } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { scalar } from "../sql/database.ts";
 import { historyFloor, type Membership, membershipOf, readableRoom } from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
@@ -50,7 +51,7 @@ const ALL_FOLLOWED = followsWhere("f.following = 1 ORDER BY f.room_id, f.thread_
 
 /** Existing replies count as read. */
 const followThread = write("followThread", {
-  since: 7,
+  since: VERSIONS_0_1_0.followThread,
   check: checkRoomAndSeq,
   retryKey: ({ roomId, seq, follow }) => [roomId, seq, follow],
   apply(context, account, command) {

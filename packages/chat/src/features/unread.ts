@@ -3,6 +3,7 @@ import { LIMITS, type RoomUnread } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { internalRead, read, write } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { query } from "../sql/database.ts";
 import { membershipOf } from "../state/access.ts";
 import { since } from "../state/catch-up.ts";
@@ -18,7 +19,7 @@ const POSITIONS = query<[number, number, number]>(
 );
 
 const markRead = write("markRead", {
-  since: ({ threadRootSeq }) => (threadRootSeq > 0 ? 7 : 1),
+  since: VERSIONS_0_1_0.markRead,
   check(command) {
     checkRoomId(command);
     checkSeq(command.seq, 0);

@@ -1,9 +1,10 @@
 import { ensure, isId } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { internalCommand } from "../operation.ts";
+import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 
 const raiseStateVersion = internalCommand("raiseStateVersion", {
-  since: 1,
+  since: VERSIONS_0_1_0.raiseStateVersion,
   check: ({ stateVersion }) => ensure(isId(stateVersion), "A version must be a positive number."),
   apply({ state, changes }, { stateVersion }) {
     if (stateVersion > state.stateVersion) {

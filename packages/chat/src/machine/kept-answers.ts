@@ -4,7 +4,7 @@
 import type { Account, Codec, Invite, Room, RoomMember } from "@parley/protocol";
 import type { ChatState } from "../state/state.ts";
 import { accountView } from "../state/views.ts";
-import { NAMES_FORGOTTEN_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 /** The fields through which the answer of a write can show people. */
 interface Answer {
@@ -21,7 +21,7 @@ export function withoutNames(
   codec: Codec<Answer>,
   response: Uint8Array,
 ): Uint8Array {
-  if (state.stateVersion < NAMES_FORGOTTEN_SINCE) return response;
+  if (state.stateVersion < STATE_VERSION_0_3_0) return response;
   const answer = codec.decode(response);
   const people = peopleIn(answer);
   for (const person of people) Object.assign(person, NAMELESS);

@@ -4,7 +4,7 @@
 import { NOBODY } from "../actor.ts";
 import { commandOf } from "../commands.ts";
 import { RENEWALS_MAX } from "../features/sign-ins.ts";
-import { RENEWALS_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import type { NodeTuning } from "./config.ts";
 import type { Clock, Timer } from "./ports.ts";
 import type { Replica } from "./replica.ts";
@@ -47,7 +47,7 @@ export class Renewals {
   #isDue(signInId: number): boolean {
     const { tuning, replica } = this.#parts;
     const { time, stateVersion } = replica.accessCache;
-    if (tuning.tokenTtlMs !== 0 || stateVersion < RENEWALS_SINCE) return false;
+    if (tuning.tokenTtlMs !== 0 || stateVersion < STATE_VERSION_0_3_0) return false;
     const signIn = replica.accessCache.session(signInId);
     if (signIn === undefined || signIn.expiresAtMs === signIn.expiresAtMsMax) return false;
     const leftMs = signIn.expiresAtMs - time.ageMs;

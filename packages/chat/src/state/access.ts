@@ -1,7 +1,7 @@
 // Who may see and do what in a room. Each function that returns a row throws where there is none.
 import { BlockList, ParleyError, RoomRole, RoomVisibility } from "@parley/protocol";
 import { accountDeactivated } from "../checks.ts";
-import { ABSENCE_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import type { ApplyContext, Rows } from "./context.ts";
 import type { AccountRow, MemberRow, MessageRow, RoomRow } from "./tables.ts";
 
@@ -141,7 +141,8 @@ export function accountOf({ state }: ApplyContext, accountId: number): AccountRo
 
 /** For whatever would leave others believing that the account will read or act. */
 export function checkNotDeactivated({ state }: ApplyContext, account: AccountRow): void {
-  if (account.deactivated && state.stateVersion >= ABSENCE_SINCE) throw accountDeactivated(account);
+  if (account.deactivated && state.stateVersion >= STATE_VERSION_0_3_0)
+    throw accountDeactivated(account);
 }
 
 /** A direct room takes no messages while none of the others can read them. */

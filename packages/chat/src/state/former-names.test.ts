@@ -1,8 +1,9 @@
-import { Command, PEOPLE_SINCE, type Room } from "@parley/protocol";
+import { Command, type Room } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { World } from "../../test/support/server-world.ts";
 import { team } from "../../test/support/team.ts";
 import { raiseStateVersionCommand } from "../commands.ts";
+import { STATE_VERSION_0_2_0 } from "../state-version.ts";
 
 const namesOf = (room: unknown) => (room as Room).former?.names.map(({ name }) => name).join("");
 
@@ -28,9 +29,9 @@ test("a private name stays with the members of its time, even when the room turn
   expect(namesOf((await cy.call("joinRoom", { roomId })).room)).toBe("c");
 });
 
-test(`before state version ${PEOPLE_SINCE} no name is kept, since older servers keep none`, async () => {
+test(`before state version ${STATE_VERSION_0_2_0} no name is kept, since older servers keep none`, async () => {
   const world = await World.start();
-  world.log.append(Command.encode(raiseStateVersionCommand(PEOPLE_SINCE - 1)).finish());
+  world.log.append(Command.encode(raiseStateVersionCommand(STATE_VERSION_0_2_0 - 1)).finish());
   const { ann } = await team(world);
   const { room } = await ann.call("updateRoom", { roomId: await ann.room("a", 1), name: "b" });
   expect(room).toMatchObject({ name: "b", former: undefined });

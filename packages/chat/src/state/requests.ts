@@ -4,9 +4,9 @@
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { invalid } from "../checks.ts";
 import { CountMap } from "../collections.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { uuidV7TimeMs } from "../request-id.ts";
 import { query } from "../sql/database.ts";
-import { DATES_SINCE } from "../state-version.ts";
 import type { ChatState } from "./state.ts";
 import { REQUESTS, type RequestRow } from "./tables.ts";
 
@@ -80,7 +80,7 @@ export class RememberedRequests {
       if (request.recordedAtMs + KEEP_MS >= time.ageMs) break;
       this.#forget(request);
       // While the date could not go back, the age of an id was enough.
-      if (stateVersion >= DATES_SINCE) this.#raiseFloor(request);
+      if (stateVersion >= STATE_VERSION_0_2_0_EARLY) this.#raiseFloor(request);
     }
     this.#oldestAtMs = this.#readOldest();
   }

@@ -6,7 +6,7 @@ import { CountMap, RoomMap, SetMap, SortedList } from "../collections.ts";
 import { skeletonOf } from "../confusables.ts";
 import type { SearchIndex } from "../search/segments.ts";
 import { CachedTable, type HashedConnection } from "../sql/database.ts";
-import { ABSENCE_SINCE, STATE_VERSION_FIRST } from "../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_FIRST } from "../state-version.ts";
 import { blockedIds, type DirectPeople, directKey, isDirect, isOwner, isPublic } from "./access.ts";
 import type { AccessChange } from "./changes.ts";
 import {
@@ -277,7 +277,9 @@ export class ChatState implements Rows {
   isActive(member: MemberRow): boolean {
     const account = this.account(member.accountId);
     if (member.role === 0 || account?.deactivated) return false;
-    return account?.passwordHash !== "" || isOwner(member) || this.stateVersion < ABSENCE_SINCE;
+    return (
+      account?.passwordHash !== "" || isOwner(member) || this.stateVersion < STATE_VERSION_0_3_0
+    );
   }
 
   hasActiveMember(roomId: number): boolean {

@@ -1,7 +1,7 @@
 // Replicated time. Commands carry the time that the servers agree on, but clocks can be set by
 // years. So there are two times. The date is what people see, and follows the clocks both ways.
 // The age counts how long the chat has run, and things expire by it.
-import { DATES_SINCE } from "../state-version.ts";
+import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 
 /** Both in milliseconds; they are equal until a clock is set. */
 export interface ChatTime {
@@ -18,7 +18,7 @@ const BACK_MS_MIN = 2_000;
 
 export function timeAfter(time: ChatTime, stampMs: number, stateVersion: number): ChatTime {
   const { dateMs, ageMs } = time;
-  if (stateVersion < DATES_SINCE) return timeOf(Math.max(ageMs, stampMs), 0);
+  if (stateVersion < STATE_VERSION_0_2_0_EARLY) return timeOf(Math.max(ageMs, stampMs), 0);
   const stepMs = stampMs - dateMs;
   if (stepMs <= -BACK_MS_MIN || stepMs > STEP_MS_MAX) return { dateMs: stampMs, ageMs };
   const passedMs = Math.max(0, stepMs);
