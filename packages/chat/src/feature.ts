@@ -17,6 +17,8 @@ export interface Feature extends Hooks {
   readonly tables?: readonly DeclaredTable[];
   /** The events that a subscriber has missed, derived from the rows (P5). */
   catchUp?(gap: Gap): Iterable<Source>;
+  /** Builds what it keeps in memory when the state is opened, so that no command waits for that. */
+  open?(state: ChatState): void;
   /** Called when the state is opened. The result runs before every command, so it must be cheap. */
   timer?(state: ChatState): (context: ApplyContext) => void;
   /** Brings an empty access cache up to what the feature's changes have told the others. */

@@ -1,11 +1,55 @@
-// Accounts for the space that files take, and sweeps deleted ones.
+// The tables of files. It accounts for the space that they take, and sweeps deleted ones.
 import { LIMITS } from "@parley/protocol";
 import { onePer } from "../collections.ts";
 import { type HashedConnection, scalar } from "../sql/database.ts";
+import { blob, blobOrNull, bool, int, onlyRow, rowId, Table, text } from "../sql/table.ts";
 import type { FileUse } from "../state/changes.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { ChatState } from "../state/state.ts";
-import { FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "../state/tables.ts";
+
+export const FILES = new Table("files", {
+  tag: 12,
+  columns: {
+    id: rowId,
+    accountId: int,
+    clientFileId: text,
+    name: text,
+    size: int,
+    /** As the uploader claims. */
+    sha256: blob,
+    createdAtMs: int,
+    /** Bytes so far. */
+    received: int,
+    /** 0 until a message attaches it. */
+    roomId: int,
+    messageId: int,
+    /** Deleted, and waiting for its chunks to be swept. */
+    dropped: bool,
+    /** A thumbnail from the uploader. */
+    preview: blobOrNull,
+  },
+  addedFrom: "preview",
+  unique: { files_by_client_id: "(account_id, client_file_id)" },
+  indexes: {
+    files_of_message: "(room_id, message_id) WHERE message_id > 0",
+    files_unsent: "(account_id, id) WHERE message_id = 0 AND dropped = 0",
+    files_dropped: "(id) WHERE dropped = 1",
+  },
+});
+
+export type FileRow = Readonly<typeof FILES.blank>;
+
+export const FILE_CHUNKS = new Table("file_chunks", {
+  tag: 13,
+  columns: { id: rowId, fileId: int, at: int, data: blob },
+  unique: { file_chunks_in_order: "(file_id, at)" },
+});
+
+/** Empty until the owner chooses a quota. */
+export const FILE_QUOTA = new Table("file_quota", {
+  tag: 14,
+  columns: { id: onlyRow, bytes: int },
+});
 
 /** A file counts as at least one chunk, so the quotas also bound the number of files. */
 export function chargeOf(size: number): number {

@@ -18,9 +18,17 @@ import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { query, scalar } from "../sql/database.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import { type AccountRow, FILE_CHUNKS, FILE_QUOTA, FILES, type FileRow } from "../state/tables.ts";
+import type { AccountRow } from "../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
-import { chargeOf, FILE_BYTES_OF_ACCOUNT, fileStoreOf } from "./file-store.ts";
+import {
+  chargeOf,
+  FILE_BYTES_OF_ACCOUNT,
+  FILE_CHUNKS,
+  FILE_QUOTA,
+  FILES,
+  type FileRow,
+  fileStoreOf,
+} from "./file-store.ts";
 
 /** Chunks in flight on one node: 4 MiB. An uploader only sees a slower upload (P11). */
 const UPLOADS_PENDING_MAX = 64;

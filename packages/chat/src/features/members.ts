@@ -46,12 +46,7 @@ import {
   type MemberRow,
   type RoomRow,
 } from "../state/tables.ts";
-import {
-  accountView,
-  membershipChangedEvent,
-  roomRemovedEvent,
-  writingView,
-} from "../state/views.ts";
+import { accountView, writingView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { findInvite, isInviteValid, noInvite, spendInvite } from "./invites.ts";
 import {
@@ -59,7 +54,9 @@ import {
   checkRoomLimits,
   exitRoom,
   memberOrBlank,
+  membershipChangedEvent,
   ownRoomView,
+  roomRemovedEvent,
   setRoleOf,
 } from "./membership.ts";
 

@@ -1,18 +1,31 @@
 // How accounts enter and leave rooms, and how rooms end. Several features build on these steps.
-import { LIMITS, type Room, RoomRemovalReason, RoomRole, RoomVisibility } from "@parley/protocol";
+import {
+  EventFields,
+  envelope,
+  LIMITS,
+  MembershipChanged,
+  type Room,
+  RoomRemovalReason,
+  RoomRemoved,
+  RoomReset,
+  RoomRole,
+  RoomVisibility,
+} from "@parley/protocol";
 import { limitReached } from "../checks.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import type { Membership } from "../state/access.ts";
-import { historyFloor, isAdmin, isOwner, isPublic, othersIn } from "../state/access.ts";
+import {
+  historyFloor,
+  isAdmin,
+  isOwner,
+  isPublic,
+  type Others,
+  othersIn,
+} from "../state/access.ts";
 import { type ApplyContext, memberChange, roomChange } from "../state/context.ts";
 import type { AccountRow, MemberRow, RoomRow } from "../state/tables.ts";
 import { MEMBERS } from "../state/tables.ts";
-import {
-  membershipChangedEvent,
-  roomRemovedEvent,
-  roomResetEvent,
-  roomView,
-} from "../state/views.ts";
+import { accountView, type Counts, roomView } from "../state/views.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
@@ -159,4 +172,45 @@ export function ownRoomView({ state }: ApplyContext, room: RoomRow, { id }: Acco
   const isCounted = member !== undefined && state.stateVersion >= STATE_VERSION_0_1_0;
   const counts = isCounted ? unreadInRoom(state, member, room.lastSeq) : undefined;
   return roomView(room, member, othersIn(state, room, id), counts);
+}
+
+export function roomResetEvent(
+  revision: number,
+  room: RoomRow,
+  viewer: MemberRow,
+  others: Others,
+  counts?: Counts,
+): Uint8Array {
+  const view = roomView(room, viewer, others, counts);
+  return envelope(revision, EventFields.roomReset, RoomReset.encode({ room: view }).finish());
+}
+
+export function roomRemovedEvent(
+  revision: number,
+  roomId: number,
+  reason: number,
+  byAccountId: number,
+): Uint8Array {
+  const removed = { roomId, reason: reason as RoomRemoved["reason"], byAccountId };
+  return envelope(revision, EventFields.roomRemoved, RoomRemoved.encode(removed).finish());
+}
+
+/** `role` 0 = no longer a member. */
+export function membershipChangedEvent(
+  revision: number,
+  room: RoomRow,
+  account: AccountRow,
+  role: number,
+): Uint8Array {
+  const changed: MembershipChanged = {
+    roomId: room.id,
+    account: accountView(account),
+    role: role as MembershipChanged["role"],
+    memberCount: room.memberCount,
+  };
+  return envelope(
+    revision,
+    EventFields.membershipChanged,
+    MembershipChanged.encode(changed).finish(),
+  );
 }

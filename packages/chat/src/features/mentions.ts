@@ -10,11 +10,10 @@ import { int, Table } from "../sql/table.ts";
 import { isAdmin, type Membership } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { MessageRow, RoomRow } from "../state/tables.ts";
-import { readMarkerEvent } from "../state/views.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import { foldName } from "../text.ts";
 import { activeFollow, changeFollow } from "./threads.ts";
-import { unreadInRoom } from "./unread-counts.ts";
+import { readMarkerEvent, unreadInRoom } from "./unread-counts.ts";
 
 /** For unread counts. Rows are only added. Account 0 stands for everybody. */
 export const MENTIONS = new Table("mentions", {

@@ -1,5 +1,5 @@
 // Admins can forbid a member to write, for a time or until they lift it.
-import { LIMITS } from "@parley/protocol";
+import { EventFields, envelope, LIMITS, RoomWriting } from "@parley/protocol";
 import { denied, ensure, isWhole } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
@@ -8,7 +8,7 @@ import { accountOf, isAdmin, UNTIL_LIFTED } from "../state/access.ts";
 import { pending, since } from "../state/catch-up.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
 import type { MemberRow } from "../state/tables.ts";
-import { roomWritingEvent } from "../state/views.ts";
+import { writingView } from "../state/views.ts";
 import { checkMemberIds, memberView, namedRoomMembership, notAMember } from "./members.ts";
 
 /** A former member's mute can be lifted, but not set. */
@@ -58,6 +58,15 @@ function moveMutes(context: ApplyContext, byMs: number): void {
     // 0 means that nothing is forbidden.
     forbidWriting(context, member, Math.max(1, untilMs + byMs));
   }
+}
+
+export function roomWritingEvent(revision: number, row: MemberRow): Uint8Array {
+  const { writeForbidden: forbidden, writeForbiddenUntilMs: untilMs } = writingView(row);
+  return envelope(
+    revision,
+    EventFields.roomWriting,
+    RoomWriting.encode({ roomId: row.roomId, forbidden, untilMs }).finish(),
+  );
 }
 
 export const MUTING_FEATURE: Feature = {

@@ -18,17 +18,31 @@ import {
   isId,
   isWhole,
 } from "../checks.ts";
+import { onePer } from "../collections.ts";
 import type { Feature } from "../feature.ts";
 import { logged, served, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { accountOf, isDirect } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
+import type { ChatState } from "../state/state.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
 import { passOwnership } from "./membership.ts";
 import { checkPasswordUnchanged, closeSession, refuseOversizedPassword } from "./sign-ins.ts";
+
+/** The accounts that have a password link, by its hash. */
+const linksOf = onePer((state: ChatState) => {
+  const links = new Map<string, AccountRow>();
+  state.indexAccounts({
+    add(account) {
+      if (account.linkHash !== "") links.set(account.linkHash, account);
+    },
+    remove: ({ linkHash }) => links.delete(linkHash),
+  });
+  return links;
+});
 
 const changePassword = served("changePassword", async (node, request, caller, actor) => {
   const { password, newPassword } = request;
@@ -115,7 +129,7 @@ export function saveWithLink(
   const { state, ageMs } = context;
   if (account.deactivated) throw accountDeactivated(account);
   const linkHash = hexOf(secretHash);
-  ensure(state.accountByLink(linkHash) === undefined, "The secret is in use.");
+  ensure(!linksOf(state).has(linkHash), "The secret is in use.");
   state.saveAccount(account, { linkHash, linkExpiresAtMs: ageMs + ttlMs });
   return dateAtAge(context, ageMs + ttlMs);
 }
@@ -149,7 +163,7 @@ const usePasswordLink = write("usePasswordLink", {
   },
   applyAnonymous(context, command) {
     const { state, ageMs } = context;
-    const account = state.accountByLink(hexOf(command.secretHash));
+    const account = linksOf(state).get(hexOf(command.secretHash));
     if (account === undefined || account.linkExpiresAtMs <= ageMs) {
       throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link is invalid or has expired.");
     }
@@ -186,4 +200,5 @@ function orphanedRooms({ state }: ApplyContext, { id }: AccountRow): RoomRow[] {
 
 export const PASSWORDS_FEATURE: Feature = {
   operations: [changePassword, resetPassword, setPassword, createPasswordLink, usePasswordLink],
+  open: linksOf,
 };

@@ -1,13 +1,14 @@
 // An account's settings, shared by its devices.
 
-import { ParleyError } from "@parley/protocol";
+import { EventFields, envelope, ParleyError, RoomPreference } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { historyFloor, membershipOf } from "../state/access.ts";
 import { pending, since } from "../state/catch-up.ts";
-import { accountView, roomPreferenceEvent } from "../state/views.ts";
+import type { MemberRow } from "../state/tables.ts";
+import { accountView } from "../state/views.ts";
 
 /** Nobody else learns of it. */
 const setRoomPreference = write("setRoomPreference", {
@@ -53,6 +54,18 @@ const setReadReceipts = write("setReadReceipts", {
     return { account: accountView(account) };
   },
 });
+
+export function roomPreferenceEvent(
+  revision: number,
+  roomId: number,
+  { starred, muted, markedSeq }: Pick<MemberRow, "starred" | "muted" | "markedSeq">,
+): Uint8Array {
+  return envelope(
+    revision,
+    EventFields.roomPreference,
+    RoomPreference.encode({ roomId, starred, muted, markedSeq }).finish(),
+  );
+}
 
 export const PREFERENCES_FEATURE: Feature = {
   operations: [setRoomPreference, setReadReceipts],

@@ -13,10 +13,13 @@ import { NOBODY } from "../actor.ts";
 import type { AskedNode } from "../asked-node.ts";
 import { equalBytes, hexOf } from "../bytes.ts";
 import { checkSecretHash, ensure } from "../checks.ts";
+import { CountMap, onePer } from "../collections.ts";
+import { skeletonOf } from "../confusables.ts";
 import type { Feature } from "../feature.ts";
 import { type Draft, internalRead, served, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import type { ApplyContext } from "../state/context.ts";
+import type { ChatState } from "../state/state.ts";
 import { ACCOUNTS } from "../state/tables.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import {
@@ -50,6 +53,16 @@ const {
   REGISTRATION_MODE_INVITE_ONLY: INVITE_ONLY,
   REGISTRATION_MODE_CLOSED: CLOSED,
 } = RegistrationMode;
+
+/** What the usernames look like. Counted, because the first state version allows look-alikes. */
+const skeletonsOf = onePer((state: ChatState) => {
+  const skeletons = new CountMap<string>();
+  state.indexAccounts({
+    add: ({ username }) => skeletons.add(skeletonOf(username), 1),
+    remove: ({ username }) => skeletons.add(skeletonOf(username), -1),
+  });
+  return skeletons;
+});
 
 const register = write("register", {
   since: VERSIONS_0_1_0.register,
@@ -148,7 +161,7 @@ export function checkNames(command: Names): void {
 export function checkUsernameFree({ state }: ApplyContext, { username, usernameKey }: Names): void {
   if (state.usernameKeys.has(usernameKey))
     throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
-  if (state.stateVersion >= STATE_VERSION_0_1_0 && state.hasConfusable(username)) {
+  if (state.stateVersion >= STATE_VERSION_0_1_0 && skeletonsOf(state).has(skeletonOf(username))) {
     const message = `The username ${username} looks too much like an existing one.`;
     throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
   }
@@ -224,4 +237,5 @@ function mayOwn({ settings, authentication }: AskedNode, setupToken: string): bo
 
 export const REGISTRATION_FEATURE: Feature = {
   operations: [register, setRegistration, getRegistration, storedRegistration],
+  open: skeletonsOf,
 };

@@ -1,9 +1,11 @@
 // Creating, changing, deleting and listing rooms.
 import {
+  EventFields,
+  envelope,
   LIMITS,
   type ListRoomsRequest,
   ParleyError,
-  type Room,
+  Room,
   RoomHistory,
   RoomRemovalReason,
   RoomRole,
@@ -38,7 +40,7 @@ import {
   scanPage,
 } from "../state/paging.ts";
 import { type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
-import { roomChangedEvent, roomRemovedEvent, roomResetEvent, roomView } from "../state/views.ts";
+import { roomView } from "../state/views.ts";
 import { STATE_VERSION_0_1_0, STATE_VERSION_0_2_0 } from "../state-version.ts";
 import {
   checkLine,
@@ -48,7 +50,15 @@ import {
   validateRoomName,
   validateTopic,
 } from "../text.ts";
-import { checkRoomLimits, closeRoom, endMembership, enterRoom, ownRoomView } from "./membership.ts";
+import {
+  checkRoomLimits,
+  closeRoom,
+  endMembership,
+  enterRoom,
+  ownRoomView,
+  roomRemovedEvent,
+  roomResetEvent,
+} from "./membership.ts";
 import { followedThreads } from "./threads.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
@@ -284,6 +294,12 @@ function reset(rows: Rows, { room, member }: Membership): Pending {
       counts,
     );
   });
+}
+
+/** Shared by many members. Of the personal fields it has only the former names. */
+export function roomChangedEvent(revision: number, room: RoomRow, viewer?: MemberRow): Uint8Array {
+  const view = { ...roomView(room, undefined, undefined), former: formerNamesFor(room, viewer) };
+  return envelope(revision, EventFields.roomChanged, Room.encode(view).finish());
 }
 
 export const ROOMS_FEATURE: Feature = {

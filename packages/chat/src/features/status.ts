@@ -1,9 +1,12 @@
 // A status: an emoji and a line of text beside a person's name, until a date.
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { ensure, isId } from "../checks.ts";
+import { onePer, SortedList } from "../collections.ts";
 import type { Feature } from "../feature.ts";
 import { write } from "../operation.ts";
 import type { ApplyContext } from "../state/context.ts";
+import type { ChatState } from "../state/state.ts";
+import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_2_0 } from "../state-version.ts";
 import { checkLine, cleanLine, LINES, validateShown } from "../text.ts";
@@ -13,6 +16,20 @@ export const NO_STATUS = { statusEmoji: "", statusText: "", statusUntilMs: 0 };
 /** Unicode reserves pictographs in advance, so next year's emoji match too. */
 const PICTOGRAPH = String.raw`\p{ExtPict}[\p{EMod}\ufe0e\ufe0f\u{e0020}-\u{e007f}]*`;
 const ONE_EMOJI = String.raw`^(${PICTOGRAPH}(\u200d${PICTOGRAPH})*|\p{RI}{2}|[\d#*]\ufe0f?\u20e3)$`;
+
+/** The accounts that have a status, by its end. */
+const statusesOf = onePer((state: ChatState) => {
+  const list = new SortedList<AccountRow>(
+    (x, y) => x.statusUntilMs - y.statusUntilMs || x.id - y.id,
+  );
+  state.indexAccounts({
+    add(account) {
+      if (account.statusUntilMs > 0) list.add(account);
+    },
+    remove: (account) => list.remove(account),
+  });
+  return list;
+});
 
 const setStatus = write("setStatus", {
   since: STATE_VERSION_0_2_0,
@@ -47,7 +64,7 @@ const setStatus = write("setStatus", {
 /** Removes the statuses that have ended. If the clocks were set, the others keep their length. */
 function expireStatuses(context: ApplyContext, setByMs: number): void {
   const { state, dateMs } = context;
-  const { values } = state.statuses;
+  const { values } = statusesOf(state);
   const kept = setByMs === 0 ? values.findIndex((one) => one.statusUntilMs > dateMs) : -1;
   const changed = values.slice(0, kept === -1 ? undefined : kept);
   for (const account of changed.sort((x, y) => x.id - y.id)) {
@@ -59,8 +76,12 @@ function expireStatuses(context: ApplyContext, setByMs: number): void {
 export const STATUS_FEATURE: Feature = {
   operations: [setStatus],
   onClocksSet: expireStatuses,
-  timer: (state) => (context) => {
-    if (context.dateMs >= state.statusDueMs) expireStatuses(context, 0);
+  timer(state) {
+    const statuses = statusesOf(state);
+    return (context) => {
+      const first = statuses.values[0];
+      if (first !== undefined && first.statusUntilMs <= context.dateMs) expireStatuses(context, 0);
+    };
   },
   endings: {
     isAny: ({ statusEnds }) => statusEnds.size > 0,

@@ -4,7 +4,7 @@
 
 import { type Connection, query } from "../sql/database.ts";
 import type { Rows } from "../state/context.ts";
-import type { FollowRow } from "../state/tables.ts";
+import type { FollowRow } from "./threads.ts";
 
 /** A tally is remembered from this many steps on. */
 export const REMEMBERED_STEPS_MIN = 128;

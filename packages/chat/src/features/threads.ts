@@ -1,10 +1,13 @@
 // A thread is the replies to one root message. Replies take numbers of the room, so P3 and P5 hold
 // for them unchanged. They are unread only for followers, who have a read position in the thread.
 import {
+  EventFields,
+  envelope,
   type FollowedThread,
   LIMITS,
   type MarkReadCommand,
   ParleyError,
+  ThreadMarker,
   ThreadSummary,
 } from "@parley/protocol";
 import { NO_BYTES } from "../bytes.ts";
@@ -13,25 +16,57 @@ import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { scalar } from "../sql/database.ts";
+import { type Query, scalar } from "../sql/database.ts";
+import { bool, int, Table } from "../sql/table.ts";
 import { historyFloor, type Membership, membershipOf, readableRoom } from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
 import { chunked, LAST_ID, lastSeqAt, pending } from "../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { followsWhere, messagesWhere } from "../state/joins.ts";
+import { messagesWhere } from "../state/joins.ts";
 import { pageSize } from "../state/paging.ts";
 import {
   type AccountRow,
-  FOLLOWS,
-  type FollowRow,
   MESSAGES,
   type MemberRow,
   type MessageRow,
+  ROOMS,
   type RoomRow,
 } from "../state/tables.ts";
-import { followedThread, threadMarkerEvent } from "../state/views.ts";
+import { type Counts, NOTHING_UNREAD } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { unreadInThread } from "./unread-counts.ts";
+
+/** A row older than the member's latest join is ignored, so leaving need not delete it. */
+export const FOLLOWS = new Table("follows", {
+  tag: 10,
+  keyLength: 3,
+  columns: {
+    accountId: int,
+    roomId: int,
+    threadRootSeq: int,
+    /** False is kept to tell other devices, and so that the root's author stays unsubscribed. */
+    following: bool,
+    readSeq: int,
+    changedRevision: int,
+  },
+  indexes: {
+    follows_changed: "(account_id, changed_revision, room_id, thread_root_seq)",
+    follows_live: "(account_id, room_id, thread_root_seq) WHERE following = 1",
+    follows_oldest: "(account_id, changed_revision, room_id, thread_root_seq) WHERE following = 1",
+  },
+});
+
+export type FollowRow = Readonly<typeof FOLLOWS.blank>;
+
+/** An account's follows from its current memberships. The first value is the account's id. */
+function followsWhere(clause: string): Query<[FollowRow, RoomRow]> {
+  return FOLLOWS.join(
+    ROOMS,
+    `ON r.id = f.room_id JOIN members m ON m.room_id = f.room_id AND m.account_id = f.account_id
+     WHERE f.account_id = ? AND m.role <> 0 AND f.changed_revision > m.joined_revision
+     AND ${clause}`,
+  );
+}
 
 const IN_THREAD = "room_id = ? AND thread_root_seq = ? AND thread_root_seq > 0";
 const NEWEST = "ORDER BY seq DESC LIMIT 1";
@@ -285,6 +320,21 @@ function* followChanges(rows: Rows, accountId: number, base: number): Source {
       threadMarkerEvent(at, follow, unreadInThread(rows, follow, lastSeqAt(rows, room, at), at)),
     );
   }
+}
+
+function followedThread({ threadRootSeq, readSeq }: FollowRow, counts: Counts): FollowedThread {
+  return { threadRootSeq, readSeq, ...counts };
+}
+
+/** `counts`: what is unread of the thread, as of the revision. */
+function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Uint8Array {
+  const { roomId, following } = row;
+  const thread = followedThread(row, following ? counts : NOTHING_UNREAD);
+  return envelope(
+    revision,
+    EventFields.threadMarker,
+    ThreadMarker.encode({ roomId, following, thread }).finish(),
+  );
 }
 
 export const THREADS_FEATURE: Feature = {

@@ -1,16 +1,19 @@
 // Unread means: after the read position, by others, and not deleted. Counting scans nothing.
 // Numbers have no gaps (P3), each author's messages are numbered and linked, and tally.ts counts
 // deletions and mentions. Replies are counted per thread, since the room does not show them.
+
+import { EventFields, envelope, ReadMarker } from "@parley/protocol";
 import { query, scalar } from "../sql/database.ts";
 import type { Membership } from "../state/access.ts";
 import type { Pending } from "../state/catch-up.ts";
 import { lastSeqAt, pending } from "../state/catch-up.ts";
 import type { Rows } from "../state/context.ts";
-import type { FollowRow, MemberRow, SenderRow } from "../state/tables.ts";
+import type { MemberRow, SenderRow } from "../state/tables.ts";
 import { SENDERS } from "../state/tables.ts";
 import type { Counts } from "../state/views.ts";
-import { NOTHING_UNREAD, readMarkerEvent } from "../state/views.ts";
+import { NOTHING_UNREAD } from "../state/views.ts";
 import { tallyOf } from "./tally.ts";
+import type { FollowRow } from "./threads.ts";
 
 const NOW = Number.MAX_SAFE_INTEGER;
 
@@ -100,4 +103,18 @@ export function readMarker(rows: Rows, { room, member }: Membership, revision: n
     const counts = unreadInRoom(rows, member, lastSeq, at);
     return readMarkerEvent(at, room.id, Math.min(member.readSeq, lastSeq), counts);
   });
+}
+
+/** `counts`: what is unread of the room itself after `seq`, as of the revision. */
+export function readMarkerEvent(
+  revision: number,
+  roomId: number,
+  seq: number,
+  counts: Counts,
+): Uint8Array {
+  return envelope(
+    revision,
+    EventFields.readMarker,
+    ReadMarker.encode({ roomId, seq, ...counts }).finish(),
+  );
 }

@@ -9,9 +9,9 @@ import { membershipOf } from "../state/access.ts";
 import { since } from "../state/catch-up.ts";
 import type { Rows } from "../state/context.ts";
 import type { Counts } from "../state/views.ts";
-import { NOTHING_UNREAD, readMarkerEvent } from "../state/views.ts";
+import { NOTHING_UNREAD } from "../state/views.ts";
 import { followedThreads, markThreadRead } from "./threads.ts";
-import { readMarker, unreadInRoom } from "./unread-counts.ts";
+import { readMarker, readMarkerEvent, unreadInRoom } from "./unread-counts.ts";
 
 const POSITIONS = query<[number, number, number]>(
   `SELECT r.id, r.last_seq, m.read_seq FROM members m JOIN rooms r ON r.id = m.room_id

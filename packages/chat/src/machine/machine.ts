@@ -68,6 +68,7 @@ export class ChatMachine {
     this.#meta = meta;
     this.#search = new SearchIndex(db, meta);
     this.#state = new ChatState(db, meta, this.#search, HOOKS);
+    for (const feature of FEATURES) feature.open?.(this.#state);
     this.#timers = FEATURES.flatMap((feature) => feature.timer?.(this.#state) ?? []);
   }
 

@@ -3,15 +3,7 @@
 import type { Message } from "@parley/protocol";
 import { type Query, query } from "../sql/database.ts";
 import { messageView } from "./messages.ts";
-import {
-  FOLLOWS,
-  type FollowRow,
-  MEMBERS,
-  MESSAGES,
-  type MessageRow,
-  ROOMS,
-  type RoomRow,
-} from "./tables.ts";
+import { MEMBERS, MESSAGES, type MessageRow, ROOMS } from "./tables.ts";
 import { DELETED_ACCOUNT_NAME } from "./views.ts";
 
 /** Messages as stored and as shown. `clause` calls their table `m`. */
@@ -23,16 +15,6 @@ export function messagesWhere(clause: string): Query<{ row: MessageRow; message:
       const row = MESSAGES.row(values);
       return { row, message: messageView(row, String(values.at(-1) ?? DELETED_ACCOUNT_NAME)) };
     },
-  );
-}
-
-/** An account's follows from its current memberships. The first value is the account's id. */
-export function followsWhere(clause: string): Query<[FollowRow, RoomRow]> {
-  return FOLLOWS.join(
-    ROOMS,
-    `ON r.id = f.room_id JOIN members m ON m.room_id = f.room_id AND m.account_id = f.account_id
-     WHERE f.account_id = ? AND m.role <> 0 AND f.changed_revision > m.joined_revision
-     AND ${clause}`,
   );
 }
 

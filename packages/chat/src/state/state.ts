@@ -2,8 +2,7 @@
 // Apply refuses by explicit checks only, never by a constraint of SQLite.
 
 import { hexOf } from "../bytes.ts";
-import { CountMap, RoomMap, SetMap, SortedList } from "../collections.ts";
-import { skeletonOf } from "../confusables.ts";
+import { RoomMap, SetMap } from "../collections.ts";
 import type { SearchIndex } from "../search/segments.ts";
 import { CachedTable, type HashedConnection } from "../sql/database.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_FIRST } from "../state-version.ts";
@@ -37,6 +36,12 @@ import { type ChatTime, dateShift, timeOf } from "./time.ts";
 
 const NO_IDS: ReadonlySet<number> = new Set();
 
+/** An account is removed before each change, and added again afterwards unless it is deleted. */
+export interface AccountIndex {
+  add(account: AccountRow): void;
+  remove(account: AccountRow): void;
+}
+
 export class ChatState implements Rows {
   readonly db: HashedConnection;
   /** Its time and hash are current after `fold` only. */
@@ -47,18 +52,12 @@ export class ChatState implements Rows {
   time: ChatTime;
   /** 0 = the instance has no owner. */
   instanceOwnerId = 0;
-  /** The accounts that have a status, by its end. */
-  readonly statuses = new SortedList<AccountRow>(
-    (x, y) => x.statusUntilMs - y.statusUntilMs || x.id - y.id,
-  );
 
   readonly #tables;
   readonly #accounts = new Map<number, AccountRow>();
   readonly #usernameKeys = new Map<string, AccountRow>();
-  /** Counted, because state version 1 allows usernames that look alike. */
-  readonly #skeletons = new CountMap<string>();
+  readonly #accountIndexes: AccountIndex[] = [];
   readonly #blocked = new Map<number, ReadonlySet<number>>();
-  readonly #accountByLink = new Map<string, AccountRow>();
   readonly #sessions = new Map<number, SessionRow>();
   readonly #sessionByToken = new Map<string, SessionRow>();
   readonly #sessionsByAccount = new SetMap<SessionRow>();
@@ -139,17 +138,10 @@ export class ChatState implements Rows {
     return this.#usernameKeys;
   }
 
-  /** No status ends before this date. */
-  get statusDueMs(): number {
-    return this.statuses.values[0]?.statusUntilMs ?? Number.POSITIVE_INFINITY;
-  }
-
-  hasConfusable(username: string): boolean {
-    return this.#skeletons.has(skeletonOf(username));
-  }
-
-  accountByLink(linkHash: string): AccountRow | undefined {
-    return this.#accountByLink.get(linkHash);
+  /** Fills a feature's index with the live accounts, and keeps it current from then on. */
+  indexAccounts(index: AccountIndex): void {
+    for (const account of this.#usernameKeys.values()) index.add(account);
+    this.#accountIndexes.push(index);
   }
 
   blockedBy(accountId: number): ReadonlySet<number> {
@@ -159,11 +151,9 @@ export class ChatState implements Rows {
   /** Adds the account, or changes it in place. */
   saveAccount(account: AccountRow, change?: Partial<AccountRow>): void {
     if (account.usernameKey !== null && this.#usernameKeys.delete(account.usernameKey)) {
-      this.#skeletons.add(skeletonOf(account.username), -1);
+      for (const index of this.#accountIndexes) index.remove(account);
     }
     this.#blocked.delete(account.id);
-    this.statuses.remove(account);
-    this.#accountByLink.delete(account.linkHash);
     if (account.owner) this.instanceOwnerId = 0;
     this.#indexAccount(Object.assign(account, change));
     this.#tables.accounts.touch(account);
@@ -173,10 +163,8 @@ export class ChatState implements Rows {
     this.#accounts.set(account.id, account);
     if (account.usernameKey === null) return;
     this.#usernameKeys.set(account.usernameKey, account);
-    this.#skeletons.add(skeletonOf(account.username), 1);
+    for (const index of this.#accountIndexes) index.add(account);
     if (account.blocked !== null) this.#blocked.set(account.id, new Set(blockedIds(account)));
-    if (account.statusUntilMs > 0) this.statuses.add(account);
-    if (account.linkHash !== "") this.#accountByLink.set(account.linkHash, account);
     if (account.owner) this.instanceOwnerId = account.id;
   }
 

@@ -1,15 +1,6 @@
-// The replicated tables that several features share. An id is the revision that created its row.
-import {
-  blob,
-  blobOrNull,
-  bool,
-  int,
-  onlyRow,
-  rowId,
-  Table,
-  text,
-  textOrNull,
-} from "../sql/table.ts";
+// The replicated tables of the core model. An id is the revision that created its row.
+// Some columns serve one released feature. They stay here, because their order is hashed.
+import { blob, blobOrNull, bool, int, rowId, Table, text, textOrNull } from "../sql/table.ts";
 
 export const ACCOUNTS = new Table("accounts", {
   tag: 1,
@@ -239,67 +230,3 @@ export const REQUESTS = new Table("requests", {
   unique: { requests_by_id: "(account_id, request_id)" },
 });
 export type RequestRow = Readonly<typeof REQUESTS.blank>;
-
-/** A row older than the member's latest join is ignored, so leaving need not delete it. */
-export const FOLLOWS = new Table("follows", {
-  tag: 10,
-  keyLength: 3,
-  columns: {
-    accountId: int,
-    roomId: int,
-    threadRootSeq: int,
-    /** False is kept to tell other devices, and so that the root's author stays unsubscribed. */
-    following: bool,
-    readSeq: int,
-    changedRevision: int,
-  },
-  indexes: {
-    follows_changed: "(account_id, changed_revision, room_id, thread_root_seq)",
-    follows_live: "(account_id, room_id, thread_root_seq) WHERE following = 1",
-    follows_oldest: "(account_id, changed_revision, room_id, thread_root_seq) WHERE following = 1",
-  },
-});
-export type FollowRow = Readonly<typeof FOLLOWS.blank>;
-
-export const FILES = new Table("files", {
-  tag: 12,
-  columns: {
-    id: rowId,
-    accountId: int,
-    clientFileId: text,
-    name: text,
-    size: int,
-    /** As the uploader claims. */
-    sha256: blob,
-    createdAtMs: int,
-    /** Bytes so far. */
-    received: int,
-    /** 0 until a message attaches it. */
-    roomId: int,
-    messageId: int,
-    /** Deleted, and waiting for its chunks to be swept. */
-    dropped: bool,
-    /** A thumbnail from the uploader. */
-    preview: blobOrNull,
-  },
-  addedFrom: "preview",
-  unique: { files_by_client_id: "(account_id, client_file_id)" },
-  indexes: {
-    files_of_message: "(room_id, message_id) WHERE message_id > 0",
-    files_unsent: "(account_id, id) WHERE message_id = 0 AND dropped = 0",
-    files_dropped: "(id) WHERE dropped = 1",
-  },
-});
-export type FileRow = Readonly<typeof FILES.blank>;
-
-export const FILE_CHUNKS = new Table("file_chunks", {
-  tag: 13,
-  columns: { id: rowId, fileId: int, at: int, data: blob },
-  unique: { file_chunks_in_order: "(file_id, at)" },
-});
-
-/** Empty until the owner chooses a quota. */
-export const FILE_QUOTA = new Table("file_quota", {
-  tag: 14,
-  columns: { id: onlyRow, bytes: int },
-});

@@ -5,19 +5,12 @@ import {
   EventFields,
   envelope,
   type FollowedThread,
-  MembershipChanged,
   messageOf,
-  ReadMarker,
-  Room,
-  RoomPreference,
-  RoomRemoved,
-  RoomReset,
-  RoomWriting,
-  ThreadMarker,
+  type Room,
 } from "@parley/protocol";
 import { historyFloor, type Others, UNTIL_LIFTED } from "./access.ts";
 import { formerNamesFor } from "./former-names.ts";
-import type { AccountRow, FollowRow, MemberRow, RoomRow } from "./tables.ts";
+import type { AccountRow, MemberRow, RoomRow } from "./tables.ts";
 
 export interface Counts {
   readonly unreadCount: number;
@@ -105,89 +98,8 @@ export function roomView(
   };
 }
 
-export function followedThread(
-  { threadRootSeq, readSeq }: FollowRow,
-  counts: Counts,
-): FollowedThread {
-  return { threadRootSeq, readSeq, ...counts };
-}
-
 export function authorName(account: AccountRow | undefined): string {
   return account === undefined || account.deleted ? DELETED_ACCOUNT_NAME : account.username;
-}
-
-// ---- Events. The numbers are the fields of parley.v1.Event.
-
-/** Shared by many members. Of the personal fields it has only the former names. */
-export function roomChangedEvent(revision: number, room: RoomRow, viewer?: MemberRow): Uint8Array {
-  const view = { ...roomView(room, undefined, undefined), former: formerNamesFor(room, viewer) };
-  return envelope(revision, EventFields.roomChanged, Room.encode(view).finish());
-}
-
-export function roomResetEvent(
-  revision: number,
-  room: RoomRow,
-  viewer: MemberRow,
-  others: Others,
-  counts?: Counts,
-): Uint8Array {
-  const view = roomView(room, viewer, others, counts);
-  return envelope(revision, EventFields.roomReset, RoomReset.encode({ room: view }).finish());
-}
-
-export function roomRemovedEvent(
-  revision: number,
-  roomId: number,
-  reason: number,
-  byAccountId: number,
-): Uint8Array {
-  const removed = { roomId, reason: reason as RoomRemoved["reason"], byAccountId };
-  return envelope(revision, EventFields.roomRemoved, RoomRemoved.encode(removed).finish());
-}
-
-/** `role` 0 = no longer a member. */
-export function membershipChangedEvent(
-  revision: number,
-  room: RoomRow,
-  account: AccountRow,
-  role: number,
-): Uint8Array {
-  const changed: MembershipChanged = {
-    roomId: room.id,
-    account: accountView(account),
-    role: role as MembershipChanged["role"],
-    memberCount: room.memberCount,
-  };
-  return envelope(
-    revision,
-    EventFields.membershipChanged,
-    MembershipChanged.encode(changed).finish(),
-  );
-}
-
-/** `counts`: what is unread of the room itself after `seq`, as of the revision. */
-export function readMarkerEvent(
-  revision: number,
-  roomId: number,
-  seq: number,
-  counts: Counts,
-): Uint8Array {
-  return envelope(
-    revision,
-    EventFields.readMarker,
-    ReadMarker.encode({ roomId, seq, ...counts }).finish(),
-  );
-}
-
-/** `counts`: what is unread of the thread, as of the revision. */
-export function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Uint8Array {
-  const { roomId, following } = row;
-  const thread = followedThread(row, following ? counts : NOTHING_UNREAD);
-  return envelope(
-    revision,
-    EventFields.threadMarker,
-    ThreadMarker.encode({ roomId, following, thread }).finish(),
-  );
 }
 
 export function accountChangedEvent(revision: number, account: AccountRow): Uint8Array {
@@ -195,26 +107,5 @@ export function accountChangedEvent(revision: number, account: AccountRow): Uint
     revision,
     EventFields.accountChanged,
     Account.encode(accountView(account)).finish(),
-  );
-}
-
-export function roomPreferenceEvent(
-  revision: number,
-  roomId: number,
-  { starred, muted, markedSeq }: Pick<MemberRow, "starred" | "muted" | "markedSeq">,
-): Uint8Array {
-  return envelope(
-    revision,
-    EventFields.roomPreference,
-    RoomPreference.encode({ roomId, starred, muted, markedSeq }).finish(),
-  );
-}
-
-export function roomWritingEvent(revision: number, row: MemberRow): Uint8Array {
-  const { writeForbidden: forbidden, writeForbiddenUntilMs: untilMs } = writingView(row);
-  return envelope(
-    revision,
-    EventFields.roomWriting,
-    RoomWriting.encode({ roomId: row.roomId, forbidden, untilMs }).finish(),
   );
 }

@@ -1,17 +1,13 @@
 import { Event } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { messageChangedEvent, messageEvent } from "./messages.ts";
-import { ACCOUNTS, type AccountRow, type MemberRow, ROOMS, type RoomRow } from "./tables.ts";
-import {
-  accountChangedEvent,
-  membershipChangedEvent,
-  readMarkerEvent,
-  roomChangedEvent,
-  roomPreferenceEvent,
-  roomRemovedEvent,
-  roomResetEvent,
-  roomWritingEvent,
-} from "./views.ts";
+import { messageChangedEvent, messageEvent } from "../state/messages.ts";
+import { ACCOUNTS, type AccountRow, type MemberRow, ROOMS, type RoomRow } from "../state/tables.ts";
+import { accountChangedEvent } from "../state/views.ts";
+import { membershipChangedEvent, roomRemovedEvent, roomResetEvent } from "./membership.ts";
+import { roomWritingEvent } from "./muting.ts";
+import { roomPreferenceEvent } from "./preferences.ts";
+import { roomChangedEvent } from "./rooms.ts";
+import { readMarkerEvent } from "./unread-counts.ts";
 
 const account: AccountRow = {
   ...ACCOUNTS.blank,
