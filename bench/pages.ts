@@ -18,6 +18,22 @@ export function writeSection(page: Page, section: string, markdown: string): voi
   writeFileSync(path, `${text.slice(0, from)}${opening}\n\n${markdown}\n\n${text.slice(to)}`);
 }
 
+/** Notes how a table of performance.md was measured. Tables of the same run share a line. */
+export function writeRun(section: string, circumstances: string): void {
+  const text = readFileSync(join(ROOT, "docs/performance.md"), "utf8");
+  const list = text.slice(text.indexOf("<!-- runs -->"), text.indexOf("<!-- /runs -->"));
+  const runs = new Map<string, string>();
+  for (const [, sections = "", run = ""] of list.matchAll(/^- ([\w, ]+): (.*)$/gm)) {
+    for (const name of sections.split(", ")) runs.set(name, run);
+  }
+  runs.set(section, circumstances);
+  const lines = [...new Set(runs.values())].map((run) => {
+    const sections = [...runs.keys()].filter((name) => runs.get(name) === run);
+    return `- ${sections.join(", ")}: ${run}`;
+  });
+  writeSection("performance", "runs", lines.join("\n"));
+}
+
 /** Each page has one plot, which bears its name. */
 export function writePlot(page: Page, plot: Plot): void {
   writeFileSync(join(ROOT, `docs/images/${page}.svg`), svgOf(plot));

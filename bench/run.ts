@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpus, totalmem, type } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./options.ts";
-import { ROOT, writePlot, writeSection } from "./pages.ts";
+import { ROOT, writePlot, writeRun, writeSection } from "./pages.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
 import { floods } from "./parts/floods.ts";
@@ -61,13 +61,16 @@ process.exit();
 
 function publish({ sections, plot, costs, page = "performance" }: Report): void {
   for (const [section, markdown] of Object.entries(sections)) {
-    writeSection(page, section, `${markdown}\n\n<sub>${circumstances()}</sub>`);
+    if (page === "performance") {
+      writeSection(page, section, markdown);
+      writeRun(section, circumstances());
+    } else writeSection(page, section, `${markdown}\n\n<sub>${circumstances()}</sub>`);
   }
   if (plot !== undefined) writePlot("performance", plot);
   if (costs !== undefined) saveCosts(costs);
 }
 
-/** Printed below each table, because parts can run on different days. */
+/** Noted for each table, because parts can run on different days. */
 function circumstances(): string {
   const args = process.argv.slice(2);
   return [

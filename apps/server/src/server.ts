@@ -66,7 +66,8 @@ export class ParleyServer {
     this.#setupToken = setupTokenFor(config, self);
     this.#metrics = this.#createMetrics();
 
-    const peers = new PeerNetwork(config.insecure ? undefined : { tls, logger });
+    const security = config.insecure ? undefined : { tls, logger };
+    const peers = new PeerNetwork(security, config.peerTransport);
     const forBothPorts = {
       tls,
       proxies: config.proxies,

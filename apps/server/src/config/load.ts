@@ -70,6 +70,7 @@ export interface ClusterConfig {
   /** Absolute: where a server that joins without an entry in `nodes` keeps its data. */
   readonly dataFolder: string;
   readonly insecure: boolean;
+  readonly peerTransport: "sockets" | "grpc";
   /** Undefined: plain text. The files of the other nodes are on other machines. */
   readonly tls: { filesOf(nodeId: number): TlsFiles } | undefined;
   readonly tuning: NodeTuning;
@@ -266,6 +267,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     join: parsed.join ?? [],
     dataFolder: folder,
     insecure,
+    peerTransport: parsed.peer_transport ?? "sockets",
     tls,
     tuning,
     hasClusterSettings: parsed.timing !== undefined || parsed.autopilot !== undefined,

@@ -247,6 +247,13 @@ const entries = {
       "false",
     ),
   ),
+  peer_transport: v.optional(
+    about(
+      oneOf("sockets", "grpc"),
+      "With `grpc`, this node speaks only gRPC with its peers. Plain sockets cost less.",
+      "sockets",
+    ),
+  ),
   tls: optionalSection({
     dir: about(
       text("a folder"),

@@ -15,6 +15,17 @@ import { LINK_BACKLOG_BYTES_MAX } from "./grpc-link.ts";
 import { KEEPALIVE_MS, PEER_ACCEPTED, SILENT_TURNS_MAX } from "./socket-link.ts";
 import { PeerNetwork } from "./transport.ts";
 
+function serverOf(peers: PeerNetwork): GrpcServer {
+  return new GrpcServer({
+    services: () => undefined,
+    peers,
+    clock: systemClock,
+    logger: { debug() {}, info() {}, warn() {}, error() {} },
+    connectionsMax: 64,
+    proxies: new Networks([]),
+  });
+}
+
 /** A peer that takes links, keeps what it gets, and can be killed with all its connections. */
 class Peer {
   readonly transport = new PeerNetwork();
@@ -37,14 +48,7 @@ class Peer {
     if (speaks === "sockets") {
       // Whoever falls back to gRPC gets nowhere.
       this.transport.onCall = async () => {};
-      const server = new GrpcServer({
-        services: () => undefined,
-        peers: this.transport,
-        clock: systemClock,
-        logger: { debug() {}, info() {}, warn() {}, error() {} },
-        connectionsMax: 64,
-        proxies: new Networks([]),
-      });
+      const server = serverOf(this.transport);
       this.kill = () => server.close();
       this.port = await server.listen("127.0.0.1", port);
       return `127.0.0.1:${this.port}`;
@@ -78,9 +82,9 @@ afterEach(() => {
   for (const action of cleanUp.splice(0)) action();
 });
 
-function dial(address: string): Dialled {
+function dial(address: string, from = transport): Dialled {
   const state: Omit<Dialled, "link"> = { opened: false, drained: 0, frames: [], end: undefined };
-  const link = transport.dial(address, {
+  const link = from.dial(address, {
     onOpen: () => {
       dialled.opened = true;
     },
@@ -103,6 +107,24 @@ async function peerThat(speaks: string, port = 0): Promise<{ peer: Peer; address
   cleanUp.push(() => peer.kill());
   return { peer, address: await peer.start(speaks, port) };
 }
+
+it.each([
+  ["grpc", "sockets"],
+  ["sockets", "grpc"],
+] as const)("a link from peer_transport %s to %s is a gRPC call", async (from, to) => {
+  const peers = new PeerNetwork(undefined, to);
+  const frames: Uint8Array[] = [];
+  peers.listen(() => ({ onFrame: (frame) => frames.push(frame), onEnd() {} }));
+  const onCall = vi.spyOn(peers, "onCall");
+  const server = serverOf(peers);
+  cleanUp.push(() => server.close());
+  const address = `127.0.0.1:${await server.listen("127.0.0.1", 0)}`;
+  const dialled = dial(address, new PeerNetwork(undefined, from));
+  await until(() => dialled.opened, "open");
+  dialled.link.send(Buffer.of(7));
+  await until(() => frames.length === 1, "the frame");
+  expect(onCall).toHaveBeenCalledOnce();
+});
 
 describe("a link on a socket", () => {
   it("ends when the other end stays silent, and says itself that it is there", async () => {

@@ -44,12 +44,17 @@ function certifiedId(certificate: CallerCertificate): number | ParleyError {
 export class PeerNetwork implements PeerTransport {
   readonly #security: PeerSecurity | undefined;
   readonly #accept = new Map<RaftStream, (link: IncomingLink) => IncomingLinkEvents>();
-  readonly #dialler = new PeerDialler();
+  /** Undefined: only gRPC is spoken. */
+  readonly #dialler: PeerDialler | undefined;
   readonly knock = knock;
   #incoming = 0;
 
   /** `security` left out: anybody who reaches this node may be a peer. */
-  constructor(security?: { readonly tls: NodeTls | undefined; readonly logger: Logger }) {
+  constructor(
+    security?: { readonly tls: NodeTls | undefined; readonly logger: Logger },
+    speaks: "sockets" | "grpc" = "sockets",
+  ) {
+    this.#dialler = speaks === "sockets" ? new PeerDialler() : undefined;
     if (security === undefined) return;
     const { tls, logger } = security;
     this.#security = { tls, problems: new PeerProblems(logger) };
@@ -65,7 +70,8 @@ export class PeerNetwork implements PeerTransport {
   }
 
   dial(address: string, events: OutgoingLinkEvents, nodeId = 0): OutgoingLink {
-    return this.#dialler.dial({ address, nodeId, security: this.#security }, events);
+    const target = { address, nodeId, security: this.#security };
+    return this.#dialler?.dial(target, events) ?? new GrpcLink(target, "peer", events);
   }
 
   listen(accept: (link: IncomingLink) => IncomingLinkEvents): void {
@@ -80,11 +86,11 @@ export class PeerNetwork implements PeerTransport {
     this.#accept.set("installCopy", accept);
   }
 
-  /** A connection that began with PEER_PREFACE. A refused caller hears why by gRPC. */
+  /** A connection that began with PEER_PREFACE. A caller that is refused calls again by gRPC. */
   async onSocket(socket: Socket, callers: Callers): Promise<void> {
     const remote = peerOf(socket);
     const certifiedId = await this.#callerOf(remote, callers);
-    if (certifiedId instanceof ParleyError || socket.destroyed) {
+    if (this.#dialler === undefined || certifiedId instanceof ParleyError || socket.destroyed) {
       socket.destroy();
       return;
     }
