@@ -21,7 +21,6 @@ import {
   openRoom,
   pageCaches,
   settleIn,
-  workerAnswers,
   workerReplaced,
 } from "./released/pages.ts";
 import { createRooms } from "./sdk-person.ts";
@@ -213,7 +212,6 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
       await page.reload();
       await workerReplaced(page, oldCache, release);
       // The open page still needs its late parts, which the server no longer has.
-      await workerAnswers(page);
       await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
       expect(String(await saved(page, "notes.txt"))).toBe("notes.txt");
       await page.reload();

@@ -38,6 +38,10 @@ export async function workerReplaced(
   if (built("sw.js", release) === built("sw.js")) return;
   await expect.poll(() => pageCaches(page)).not.toEqual([oldCache]);
   const devTools = await page.context().newCDPSession(page);
+  let oldId: string | undefined;
+  devTools.on("ServiceWorker.workerVersionUpdated", ({ versions }) => {
+    oldId ??= versions.find(({ status }) => status === "activated")?.versionId;
+  });
   await devTools.send("ServiceWorker.enable");
   const newest = async () => {
     const state = await page.evaluate(async () => {
@@ -45,20 +49,13 @@ export async function workerReplaced(
       return (installing ?? waiting ?? active)?.state;
     });
     // The new worker waits for the old one to stop, which one under DevTools may never do.
-    if (state === "installed") await devTools.send("ServiceWorker.stopAllWorkers");
+    // The new one must keep running: if it takes over while stopped, open pages bypass it for good.
+    if (state === "installed" && oldId !== undefined) {
+      await devTools.send("ServiceWorker.stopWorker", { versionId: oldId });
+    }
     return state;
   };
   await expect.poll(newest).toBe("activated");
-}
-
-/**
- * Waits until the worker gives the open page's script, which the server no longer has. The stop in
- * `workerReplaced` may also hit the new worker, and requests go past it meanwhile.
- */
-export async function workerAnswers(page: Page): Promise<void> {
-  const script = await page.locator("script[type=module]").first().getAttribute("src");
-  const status = (path: string) => fetch(path, { cache: "no-store" }).then(({ status }) => status);
-  await expect.poll(() => page.evaluate(status, script ?? "")).toBe(200);
 }
 
 export function pageCaches(page: Page): Promise<string[]> {
