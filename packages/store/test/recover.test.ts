@@ -65,7 +65,9 @@ test("after a kill, with a damaged WAL, and of an older program", async () => {
     if (!name.includes("-chat-")) rmSync(join(killed.path, name));
   }
   const old = new OldLog(join(running.path, "old.db"));
-  old.save({ hardState }, entries);
+  // The WAL then holds entries alone, and damage in it spares the tables.
+  old.file.checkpoint("TRUNCATE");
+  for (const entry of entries) old.save({ hardState }, [entry]);
   for (const end of ["", "-wal", "-highwater"]) cpSync(old.file.path + end, dbPath + end);
   old.close();
   const left = hashes();
