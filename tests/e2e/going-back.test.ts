@@ -181,7 +181,7 @@ test(
     );
     const count = people.acknowledged.length;
     await until(() => people.acknowledged.length > count + 30, "the old majority to go on");
-    expect(await statusOf(first.address)).toMatchObject({ hasQuorum: false });
+    await expect.poll(() => statusOf(first.address)).toMatchObject({ hasQuorum: false });
 
     await Promise.all(servers.map(({ process }) => process.stop()));
     for (const server of servers) run(server, undefined);
