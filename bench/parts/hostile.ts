@@ -3,9 +3,13 @@
 import { type Command, LIMITS, messageOf, OPERATIONS } from "@parley/protocol";
 import { wrap } from "../../apps/command/src/terminal/screen/wrap.ts";
 import { parseInline } from "../../apps/web/src/ui/markdown/inline.ts";
-import { deleteCommand, joinRoomCommand } from "../../packages/chat/src/builders.ts";
 import { commandOf } from "../../packages/chat/src/commands.ts";
-import { editCommand, markReadCommand } from "../../packages/chat/test/commands.ts";
+import {
+  deleteCommand,
+  editCommand,
+  joinRoomCommand,
+  markReadCommand,
+} from "../../packages/chat/test/commands.ts";
 import { World } from "../../packages/chat/test/world.ts";
 import { medianOf, table } from "../stats.ts";
 import { random, textOfWords } from "../texts.ts";

@@ -2,7 +2,6 @@
 // entries, `@parley/chat/machine` and `@parley/chat/reader`.
 export { AccessCache } from "./access-cache.ts";
 export { type Actor, NOBODY } from "./actor.ts";
-export * from "./builders.ts";
 export {
   checkCommand,
   commandOf,

@@ -9,16 +9,17 @@ import {
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessCache } from "../src/access-cache.ts";
-import { deleteCommand, joinRoomCommand } from "../src/builders.ts";
 import type { AppliedEntry } from "../src/entries.ts";
 import { unreadAtSignIn } from "../src/features/unread.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
 import { ChatReader } from "../src/machine/reader.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 import {
+  deleteCommand,
   deleteRoomCommand,
   editCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
   removeMemberCommand,

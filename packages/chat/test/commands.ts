@@ -1,7 +1,10 @@
 // Commands as a server would build them, with what it would look up or hash as arguments.
-import type { Command } from "@parley/protocol";
+import { type Command, messageOf, RegisterCommand, type SendRequest } from "@parley/protocol";
 import { type Actor, NOBODY } from "../src/actor.ts";
+import { NO_BYTES } from "../src/bytes.ts";
 import { commandOf } from "../src/commands.ts";
+import { NO_MENTIONS } from "../src/features/mentions.ts";
+import { sendDraft } from "../src/features/messages.ts";
 import type { CommandName, CommandOf, Draft } from "../src/operation.ts";
 import { validateDisplayName } from "../src/text.ts";
 
@@ -26,6 +29,8 @@ function plus<N extends CommandName, Field extends keyof CommandOf<N> & string>(
     commandOf(name, { ...request, [field]: value } as never, actor, request.requestId);
 }
 
+export const createRoomCommand = plain("createRoom");
+export const deleteCommand = plain("delete");
 export const deleteRoomCommand = plain("deleteRoom");
 export const editCommand = plain("edit");
 export const followThreadCommand = plain("followThread");
@@ -96,4 +101,24 @@ export function updateProfileCommand(
 ): Command {
   const displayName = validateDisplayName(request.displayName, username);
   return commandOf("updateProfile", { displayName }, actor, request.requestId);
+}
+
+export function registerCommand(
+  request: Pick<RegisterCommand, "username" | "displayName"> & WithId,
+  made: Partial<RegisterCommand>,
+): Command {
+  const draft = messageOf(RegisterCommand, { ...request, ...made });
+  return commandOf("register", draft, NOBODY, request.requestId);
+}
+
+export function joinRoomCommand(
+  { roomId, requestId }: { roomId: number } & WithId,
+  actor: Actor,
+  inviteHash = NO_BYTES,
+): Command {
+  return commandOf("joinRoom", { roomId, inviteHash }, actor, requestId);
+}
+
+export function sendCommand(request: SendRequest, actor: Actor, mentions = NO_MENTIONS): Command {
+  return commandOf("send", sendDraft(request, mentions), actor);
 }

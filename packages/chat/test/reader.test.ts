@@ -16,11 +16,11 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import type { Actor } from "../src/actor.ts";
-import { joinRoomCommand } from "../src/builders.ts";
 import {
   deleteAccountCommand,
   endSessionCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
   muteMemberCommand,

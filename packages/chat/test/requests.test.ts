@@ -1,11 +1,13 @@
 // P2 for everything but sends: a request is done once, however often it comes.
 import { LIMITS, LoginResponse, RegisterResponse } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { createRoomCommand, joinRoomCommand, registerCommand } from "../src/builders.ts";
 import {
+  createRoomCommand,
   createSessionCommand,
   deleteAccountCommand,
   endSessionCommand,
+  joinRoomCommand,
+  registerCommand,
   updateProfileCommand,
 } from "./commands.ts";
 import { dump, HOUR_MS, TTL_MS, tokenHash, uuid, World } from "./world.ts";

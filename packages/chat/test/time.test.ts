@@ -14,10 +14,14 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import type { Actor } from "../src/actor.ts";
-import { joinRoomCommand, registerCommand } from "../src/builders.ts";
 import { raiseStateVersionCommand } from "../src/commands.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import { muteMemberCommand, updateProfileCommand } from "./commands.ts";
+import {
+  joinRoomCommand,
+  muteMemberCommand,
+  registerCommand,
+  updateProfileCommand,
+} from "./commands.ts";
 import { HOUR_MS, START_MS, TTL_MS, uuid, World } from "./world.ts";
 
 const DAY_MS = 24 * HOUR_MS;

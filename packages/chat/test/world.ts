@@ -3,7 +3,6 @@ import { DatabaseSync } from "node:sqlite";
 import { Command, Event, type Message, ParleyError, SendResponse } from "@parley/protocol";
 import { AccessCache } from "../src/access-cache.ts";
 import type { Actor } from "../src/actor.ts";
-import { createRoomCommand, registerCommand, sendCommand } from "../src/builders.ts";
 import { raiseStateVersionCommand, stampCommand } from "../src/commands.ts";
 import type { AppliedEntry } from "../src/entries.ts";
 import { mentionsIn } from "../src/features/mentions.ts";
@@ -12,7 +11,12 @@ import { ChatReader } from "../src/machine/reader.ts";
 import type { InternalRead } from "../src/operation.ts";
 import type { ChatQuery } from "../src/queries.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import { createSessionCommand } from "./commands.ts";
+import {
+  createRoomCommand,
+  createSessionCommand,
+  registerCommand,
+  sendCommand,
+} from "./commands.ts";
 
 /** Noon of some day; the tests' replicated time starts here. */
 export const START_MS = 1_800_000_000_000;

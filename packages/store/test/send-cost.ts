@@ -2,9 +2,10 @@
 //   node packages/store/test/send-cost.ts [batch] [sends] [accounts] [rooms each] [sends before]
 // Prints; asserts nothing, because a machine that does other things is slow.
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CommittedEntry, joinRoomCommand, stampCommand } from "@parley/chat";
+import { type CommittedEntry, stampCommand } from "@parley/chat";
 import { Command, encode } from "@parley/protocol";
 import { random, textOfBytes } from "../../../bench/texts.ts";
+import { joinRoomCommand } from "../../chat/test/commands.ts";
 import { uuid, World } from "../../chat/test/world.ts";
 import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { scratchDirectory } from "./scratch-directory.ts";

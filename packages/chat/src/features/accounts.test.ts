@@ -6,12 +6,13 @@ import {
   deleteAccountCommand,
   endSessionCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   openDirectCommand,
+  registerCommand,
   setPasswordCommand,
   updateProfileCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, TTL_MS, tokenHash, World } from "../../test/world.ts";
-import { joinRoomCommand, registerCommand } from "../builders.ts";
 
 const made = (n: number) => ({
   passwordHash: "phc",

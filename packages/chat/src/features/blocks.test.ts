@@ -12,16 +12,18 @@ import { expect, test } from "vitest";
 import {
   blockCommand,
   deleteAccountCommand,
+  deleteCommand,
   editCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   markReadCommand,
   openDirectCommand,
   pinCommand,
   reactCommand,
+  sendCommand,
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
 
 class Street extends World {
   readonly anna = this.first("anna");

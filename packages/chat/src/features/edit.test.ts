@@ -2,10 +2,14 @@
 import type { DatabaseSync } from "node:sqlite";
 import { EditResponse, SendResponse } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { editCommand, leaveRoomCommand } from "../../test/commands.ts";
+import {
+  deleteCommand,
+  editCommand,
+  joinRoomCommand,
+  leaveRoomCommand,
+} from "../../test/commands.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { Connection } from "../sql/database.ts";
 import { metaChecksum, readMeta } from "../state/meta.ts";
 import { STATE_VERSION } from "../state-version.ts";

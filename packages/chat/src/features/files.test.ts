@@ -14,8 +14,10 @@ import {
 import { expect, test } from "vitest";
 import {
   deleteAccountCommand,
+  deleteCommand,
   deleteRoomCommand,
   editCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   removeMemberCommand,
   setFileQuotaCommand,
@@ -23,7 +25,6 @@ import {
 } from "../../test/commands.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 
 const CHUNK = LIMITS.fileChunkBytesMax;
 const NO_PREVIEW: Uint8Array = new Uint8Array(0);

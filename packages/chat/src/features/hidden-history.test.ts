@@ -20,8 +20,10 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import {
+  deleteCommand,
   editCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   pinCommand,
   reactCommand,
@@ -31,7 +33,6 @@ import {
 } from "../../test/commands.ts";
 import { seen, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { historyFloor } from "../state/access.ts";
 
 const FROM_JOINING = 1;

@@ -14,7 +14,9 @@ import {
   createInviteCommand,
   deleteAccountCommand,
   deleteRoomCommand,
+  joinRoomCommand,
   leaveRoomCommand,
+  registerCommand,
   removeMemberCommand,
   revokeInviteCommand,
   setRegistrationCommand,
@@ -22,7 +24,6 @@ import {
 } from "../../test/commands.ts";
 import { HOUR_MS, TTL_MS, tokenHash, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { joinRoomCommand, registerCommand } from "../builders.ts";
 import { validateSecret } from "../text.ts";
 import { storedRegistration } from "./registration.ts";
 

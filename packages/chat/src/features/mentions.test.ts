@@ -7,10 +7,16 @@ import {
   type Room,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { editCommand, leaveRoomCommand, markReadCommand } from "../../test/commands.ts";
+import {
+  deleteCommand,
+  editCommand,
+  joinRoomCommand,
+  leaveRoomCommand,
+  markReadCommand,
+  sendCommand,
+} from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
 import { mentionsIn } from "./mentions.ts";
 import { unreadAtSignIn } from "./unread.ts";
 

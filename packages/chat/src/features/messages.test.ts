@@ -3,6 +3,8 @@ import { DeleteResponse, MarkReadResponse, SendResponse } from "@parley/protocol
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
+  deleteCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
   openDirectCommand,
@@ -11,7 +13,6 @@ import {
 } from "../../test/commands.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
 function pair() {

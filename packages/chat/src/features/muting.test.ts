@@ -10,7 +10,9 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import {
+  deleteCommand,
   editCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   muteMemberCommand,
   openDirectCommand,
@@ -19,7 +21,6 @@ import {
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { checkCommand } from "../commands.ts";
 
 const HOUR_MS = 60 * 60 * 1000;

@@ -1,10 +1,15 @@
 // Pins: who may, how many, in which order they are listed.
 import { LIMITS, ListPinsRequest, ListPinsResponse, messageOf } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { openDirectCommand, pinCommand, setRoleCommand } from "../../test/commands.ts";
+import {
+  deleteCommand,
+  joinRoomCommand,
+  openDirectCommand,
+  pinCommand,
+  setRoleCommand,
+} from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 
 function pair() {
   const world = new World();

@@ -11,6 +11,7 @@ import {
 import { expect, test } from "vitest";
 import {
   inviteMemberCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   markReadCommand,
   setReadReceiptsCommand,
@@ -18,7 +19,6 @@ import {
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { joinRoomCommand } from "../builders.ts";
 
 function pair() {
   const world = new World();

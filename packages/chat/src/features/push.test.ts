@@ -1,9 +1,9 @@
 // Who gets a push for what, and how long a subscription lasts.
 import { LIMITS, messageOf, PushSubscription } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { joinRoomCommand } from "../../test/commands.ts";
 import { TTL_MS, World } from "../../test/world.ts";
 import { type Actor, NOBODY } from "../actor.ts";
-import { joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
 import type { CommandName, CommandOf, Draft } from "../operation.ts";
 import { STATE_VERSION } from "../state-version.ts";

@@ -7,10 +7,15 @@ import {
   ReactResponse,
 } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { editCommand, leaveRoomCommand, reactCommand } from "../../test/commands.ts";
+import {
+  deleteCommand,
+  editCommand,
+  joinRoomCommand,
+  leaveRoomCommand,
+  reactCommand,
+} from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
 function pair() {

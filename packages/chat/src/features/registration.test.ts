@@ -1,10 +1,13 @@
 // Who may make an account: open, invite-only, closed.
 import { RegisterResponse, RegistrationMode } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { deleteAccountCommand, setRegistrationCommand } from "../../test/commands.ts";
+import {
+  deleteAccountCommand,
+  registerCommand,
+  setRegistrationCommand,
+} from "../../test/commands.ts";
 import { TTL_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { registerCommand } from "../builders.ts";
 
 const { REGISTRATION_MODE_OPEN, REGISTRATION_MODE_INVITE_ONLY, REGISTRATION_MODE_CLOSED } =
   RegistrationMode;

@@ -10,8 +10,10 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import {
+  createRoomCommand,
   deleteRoomCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   openDirectCommand,
   removeMemberCommand,
@@ -20,7 +22,6 @@ import {
 } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { createRoomCommand, joinRoomCommand } from "../builders.ts";
 
 function trio() {
   const world = new World();

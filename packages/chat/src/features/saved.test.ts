@@ -1,9 +1,8 @@
 import { LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { deleteAccountCommand } from "../../test/commands.ts";
+import { deleteAccountCommand, deleteCommand, joinRoomCommand } from "../../test/commands.ts";
 import { team } from "../../test/support/team.ts";
 import { World } from "../../test/world.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 

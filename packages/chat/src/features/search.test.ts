@@ -16,18 +16,20 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { arbitraryCuts, arbitraryLog, asEntries, cut } from "../../test/arbitrary-log.ts";
 import {
   blockCommand,
+  deleteCommand,
   deleteRoomCommand,
   editCommand,
   inviteMemberCommand,
+  joinRoomCommand,
   leaveRoomCommand,
   openDirectCommand,
   pinCommand,
   reactCommand,
   removeMemberCommand,
+  sendCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, START_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand, sendCommand } from "../builders.ts";
 import { ChatMachine } from "../machine/machine.ts";
 import { ChatReader } from "../machine/reader.ts";
 import { SEARCH_TABLES } from "../search/segments.ts";

@@ -1,9 +1,9 @@
 // Systems and keyboards spell line ends and emoji in several ways.
 import { EditResponse, ReactResponse, SendResponse } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { joinRoomCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { joinRoomCommand } from "../builders.ts";
 import { commandOf, raiseStateVersionCommand } from "../commands.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 

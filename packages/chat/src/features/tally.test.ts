@@ -1,8 +1,12 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { blockCommand, markReadCommand } from "../../test/commands.ts";
+import {
+  blockCommand,
+  deleteCommand,
+  joinRoomCommand,
+  markReadCommand,
+} from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { Connection } from "../sql/database.ts";
 import { ReadContext } from "../state/context.ts";
 import { REMEMBERED_STEPS_MIN, tallyOf } from "./tally.ts";

@@ -11,10 +11,15 @@ import {
 } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { followThreadCommand, leaveRoomCommand, markReadCommand } from "../../test/commands.ts";
+import {
+  deleteCommand,
+  followThreadCommand,
+  joinRoomCommand,
+  leaveRoomCommand,
+  markReadCommand,
+} from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
-import { deleteCommand, joinRoomCommand } from "../builders.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
 /** Anna, Bob and Carol in a room whose first message is Anna's. */

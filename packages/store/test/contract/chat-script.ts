@@ -1,13 +1,12 @@
 // A history of real commands, every kind of outcome among them, as committed entries.
+import { type CommittedEntry, stampCommand } from "@parley/chat";
+import { Command } from "@parley/protocol";
 import {
-  type CommittedEntry,
   createRoomCommand,
   deleteCommand,
   registerCommand,
   sendCommand,
-  stampCommand,
-} from "@parley/chat";
-import { Command } from "@parley/protocol";
+} from "../../../chat/test/commands.ts";
 
 const START_MS = 1_800_000_000_000;
 const TTL_MS = 1_000_000_000;
