@@ -2,7 +2,7 @@
 // starts from a snapshot and follows every change.
 import { LIMITS, type ParleyError } from "@parley/protocol";
 import type { Actor } from "./actor.ts";
-import { sessionEnded } from "./checks.ts";
+import { signInEnded } from "./checks.ts";
 import { RoomMap, SetMap } from "./collections.ts";
 import type { AccessChange, AccessSnapshot, FileUse } from "./state/changes.ts";
 import { type ChatTime, timeOf } from "./state/time.ts";
@@ -39,8 +39,8 @@ export class AccessCache {
   readonly statusEnds = new Map<number, number>();
   readonly #accounts = new Map<number, CachedAccount>();
   readonly #accountIdByKey = new Map<string, number>();
-  readonly #sessions = new Map<number, ChangeOf<"session">>();
-  readonly #sessionIdByToken = new Map<string, number>();
+  readonly #signIns = new Map<number, ChangeOf<"sign-in">>();
+  readonly #signInIdByToken = new Map<string, number>();
   readonly #rooms = new Map<number, CachedRoom>();
   readonly #members = new RoomMap<CachedMember>();
   readonly #roomsByAccount = new SetMap<number>();
@@ -87,8 +87,8 @@ export class AccessCache {
     this.#accounts.clear();
     this.#accountIdByKey.clear();
     this.statusEnds.clear();
-    this.#sessions.clear();
-    this.#sessionIdByToken.clear();
+    this.#signIns.clear();
+    this.#signInIdByToken.clear();
     for (const map of this.#featureMaps.values()) map.clear();
     this.#rooms.clear();
     this.#members.clear();
@@ -109,13 +109,13 @@ export class AccessCache {
       case "account":
         this.#setAccount(change);
         return;
-      case "session":
-        this.#endSession(change.sessionId);
-        this.#sessions.set(change.sessionId, change);
-        this.#sessionIdByToken.set(change.tokenHash, change.sessionId);
+      case "sign-in":
+        this.#endSignIn(change.sessionId);
+        this.#signIns.set(change.sessionId, change);
+        this.#signInIdByToken.set(change.tokenHash, change.sessionId);
         return;
-      case "session-ended":
-        this.#endSession(change.sessionId);
+      case "sign-in-ended":
+        this.#endSignIn(change.sessionId);
         return;
       case "cached":
         if (change.value === undefined) this.featureMap(change.map).delete(change.key);
@@ -162,28 +162,28 @@ export class AccessCache {
     if (!account.deleted) this.#accountIdByKey.set(account.usernameKey, account.accountId);
   }
 
-  #endSession(sessionId: number): void {
-    const session = this.#sessions.get(sessionId);
-    if (session === undefined) return;
-    this.#sessions.delete(sessionId);
-    this.#sessionIdByToken.delete(session.tokenHash);
+  #endSignIn(sessionId: number): void {
+    const signIn = this.#signIns.get(sessionId);
+    if (signIn === undefined) return;
+    this.#signIns.delete(sessionId);
+    this.#signInIdByToken.delete(signIn.tokenHash);
   }
 
   /** Undefined if the token is unknown or has expired. */
   authenticate(tokenHashHex: string): Actor | undefined {
-    const sessionId = this.#sessionIdByToken.get(tokenHashHex);
-    const session = sessionId === undefined ? undefined : this.#sessions.get(sessionId);
-    if (session === undefined || session.expiresAtMs <= this.#time.ageMs) return undefined;
-    return { accountId: session.accountId, sessionId: session.sessionId };
+    const sessionId = this.#signInIdByToken.get(tokenHashHex);
+    const signIn = sessionId === undefined ? undefined : this.#signIns.get(sessionId);
+    if (signIn === undefined || signIn.expiresAtMs <= this.#time.ageMs) return undefined;
+    return { accountId: signIn.accountId, sessionId: signIn.sessionId };
   }
 
-  session(sessionId: number): ChangeOf<"session"> | undefined {
-    return this.#sessions.get(sessionId);
+  signIn(sessionId: number): ChangeOf<"sign-in"> | undefined {
+    return this.#signIns.get(sessionId);
   }
 
-  /** Scans all sessions. */
-  sessionsOf(accountId: number): number[] {
-    return [...this.#sessions.keys()].filter((id) => this.session(id)?.accountId === accountId);
+  /** Scans all sign-ins. */
+  signInsOf(accountId: number): number[] {
+    return [...this.#signIns.keys()].filter((id) => this.signIn(id)?.accountId === accountId);
   }
 
   account(accountId: number): CachedAccount | undefined {
@@ -226,7 +226,7 @@ export class AccessCache {
   }
 
   /**
-   * Refuses a command whose account or session has ended. Ids are revisions, so an unknown id at or
+   * Refuses a command whose account or sign-in has ended. Ids are revisions, so an unknown id at or
    * below the applied index will never exist. Everything else is left to apply: this node may be
    * behind, and the write may be a retry (P2). That includes missing rooms, since a faster answer
    * would tell them from private ones.
@@ -234,13 +234,13 @@ export class AccessCache {
   refusal(accountId: number, sessionId: number): ParleyError | undefined {
     if (accountId === 0) return undefined;
     const account = this.#accounts.get(accountId);
-    const session = this.#sessions.get(sessionId);
+    const signIn = this.#signIns.get(sessionId);
     // One that this node has not reached yet may be there by the time the command is applied.
     const hasAccount = account === undefined ? accountId > this.#appliedIndex : !account.deleted;
-    const hasSession =
-      session === undefined
+    const hasSignIn =
+      signIn === undefined
         ? sessionId === 0 || sessionId > this.#appliedIndex
-        : session.accountId === accountId;
-    return hasAccount && hasSession ? undefined : sessionEnded();
+        : signIn.accountId === accountId;
+    return hasAccount && hasSignIn ? undefined : signInEnded();
   }
 }

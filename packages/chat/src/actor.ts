@@ -1,8 +1,9 @@
 // On whose behalf a command or a read runs.
 
-/** Who asks, by the bearer token. `sessionId` 0 = through no session. */
+/** Who asks, by the bearer token. */
 export interface Actor {
   readonly accountId: number;
+  /** The id of the sign-in, under the name that logs and tables give it; 0 = none. */
   readonly sessionId: number;
 }
 

@@ -26,7 +26,7 @@ export function accountDeactivated({ username: named }: { username: string }): P
   return new ParleyError("PERMISSION_DENIED", message, { subject: "account", named });
 }
 
-export function sessionEnded(): ParleyError {
+export function signInEnded(): ParleyError {
   return new ParleyError("UNAUTHENTICATED", "Your session has ended. Sign in again.");
 }
 

@@ -23,7 +23,7 @@ import type {
 import { isUuidV7 } from "./request-id.ts";
 import { STATE_VERSION } from "./state-version.ts";
 
-/** The year 2248. A later stamp can only be an error, and would end every session for good. */
+/** The year 2248. A later stamp can only be an error, and would end every sign-in for good. */
 const STAMP_MS_MAX = 2 ** 43;
 /** A file chunk and its other fields. Nothing legitimate is larger. */
 export const COMMAND_BYTES_MAX: number = LIMITS.fileChunkBytesMax + 32 * 1024;

@@ -48,7 +48,7 @@ type CommandRules<C, R> = {
   check?(command: C): void;
   /** What a retry shares with the first try (P2). An idempotent command needs no request id. */
   readonly retryKey: ((command: C) => RetryKey) | "idempotent";
-  /** Answers the retry of an idempotent command, even if its session has ended. */
+  /** Answers the retry of an idempotent command, even if its sign-in has ended. */
   recognise?(context: ApplyContext, accountId: number, command: C): Uint8Array | undefined;
   /** What to keep for retries, if not the whole response. */
   remember?(context: ApplyContext, response: Uint8Array): Uint8Array;

@@ -30,7 +30,7 @@ test("what never will be right is refused; rooms are for apply to judge, whether
   expect(checkCommand(invalid)?.reason).toBe("PROTOCOL_VERSION");
 });
 
-test("an ended session and a deleted account are refused for good", () => {
+test("an ended sign-in and a deleted account are refused for good", () => {
   const world = new World();
   const anna = world.register("anna");
   const bob = world.register("bob");

@@ -32,14 +32,14 @@ function mirrored(accessCache: AccessCache, ids: number): unknown {
   for (let id = 1; id <= ids; id++) {
     known.push(
       accessCache.account(id),
-      accessCache.session(id),
+      accessCache.signIn(id),
       SUBSCRIBED.in(accessCache).has(id),
       accessCache.room(id),
       accessCache.memberCount(id),
       [...accessCache.roomsOf(id)]
         .sort((x, y) => x - y)
         .map((roomId) => [roomId, accessCache.membership(roomId, id)]),
-      [...accessCache.sessionsOf(id)].sort((x, y) => x - y),
+      [...accessCache.signInsOf(id)].sort((x, y) => x - y),
     );
   }
   return known;

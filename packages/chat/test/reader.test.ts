@@ -155,7 +155,7 @@ test("an account is found by name, by id, or as oneself", () => {
   expect(() => get({ accountId: 999 })).toThrow("ACCOUNT_NOT_FOUND");
 });
 
-test("sessions are listed to their owner, the asking one marked", () => {
+test("sign-ins are listed to their owner, the asking one marked", () => {
   const world = new World();
   const anna = world.register("anna");
   const phone = world.login(anna);
@@ -167,7 +167,7 @@ test("sessions are listed to their owner, the asking one marked", () => {
   ]);
 });
 
-test("a session that has ended by the state of the answer is told nothing, whenever its token was looked at", () => {
+test("a sign-in that has ended by the state of the answer is told nothing, whenever its token was looked at", () => {
   const world = new World();
   const anna = world.register("anna");
   const other = world.login(anna);

@@ -134,7 +134,7 @@ test("P2: a retried Register gives the account and says that the new token is no
   expect(world.reason(other)).toBe("ID_REUSED");
 });
 
-test("P2: a retried login makes no second session", () => {
+test("P2: a retried login makes no second sign-in", () => {
   const world = new World();
   const anna = world.register("anna");
   const requestId = world.id();
@@ -145,10 +145,10 @@ test("P2: a retried login makes no second session", () => {
     });
   expect(LoginResponse.decode(world.ok(login(800))).tokenExpiresAtMs).toBe(world.nowMs + TTL_MS);
   expect(LoginResponse.decode(world.ok(login(801))).tokenExpiresAtMs).toBe(0);
-  expect([...world.accessCache.sessionsOf(anna.accountId)]).toHaveLength(2);
+  expect([...world.accessCache.signInsOf(anna.accountId)]).toHaveLength(2);
 });
 
-test("P2: retries of what ended the session or the account still get the first result", () => {
+test("P2: retries of what ended the sign-in or the account still get the first result", () => {
   const world = new World();
   world.register("owner");
   const bob = world.register("bob");
@@ -175,5 +175,5 @@ test("nothing secret is remembered or left in the file after it is gone", () => 
   for (const { response } of rows) {
     expect(Buffer.from(response).toString("latin1")).not.toContain("phc");
   }
-  expect(world.accessCache.session(owner.sessionId)).toBeDefined();
+  expect(world.accessCache.signIn(owner.sessionId)).toBeDefined();
 });

@@ -101,7 +101,7 @@ function progressOf(host: ChatJobHost): Progress<Task, PushAttempt> {
 async function addLastPushes(host: ChatJobHost, deliveries: Deliveries<Task, PushAttempt>) {
   const { accessCache } = host;
   const hasEnded = (id: number) =>
-    (accessCache.session(id)?.expiresAtMs ?? 0) <= accessCache.time.ageMs;
+    (accessCache.signIn(id)?.expiresAtMs ?? 0) <= accessCache.time.ageMs;
   const subscribed = [...SUBSCRIBED.in(accessCache).keys()];
   const ended = subscribed.filter((id) => hasEnded(id) && !deliveries.isBusy(id));
   for (const sessionId of ended.slice(0, SIGN_OUTS_PER_STEP)) {

@@ -105,7 +105,7 @@ export class ChatMachine {
               error: new ParleyError("INVALID_ARGUMENT", "refused").toWire(),
             }
           : { kind: "ok", response: command },
-      changes: [{ kind: "session-ended", sessionId: index }],
+      changes: [{ kind: "sign-in-ended", sessionId: index }],
       deliveries: [
         { audience: { kind: "everyone" }, event: command },
         {

@@ -76,17 +76,17 @@ test("usernames are unique after normalisation and case folding", () => {
   world.register("Gasse");
 });
 
-test("a session authenticates until its end, on every mirror", () => {
+test("a sign-in authenticates until its end, on every mirror", () => {
   const world = new World();
   const anna = world.register("anna");
-  const session = world.accessCache.session(anna.sessionId);
-  const hash = session?.tokenHash ?? "";
+  const signIn = world.accessCache.signIn(anna.sessionId);
+  const hash = signIn?.tokenHash ?? "";
   expect(world.accessCache.authenticate(hash)).toEqual({
     accountId: anna.accountId,
     sessionId: anna.sessionId,
   });
   const phone = world.login(anna);
-  const phoneHash = world.accessCache.session(phone.sessionId)?.tokenHash ?? "";
+  const phoneHash = world.accessCache.signIn(phone.sessionId)?.tokenHash ?? "";
   world.ok(endSessionCommand({ requestId: world.id() }, anna, phone.sessionId));
   expect(world.accessCache.authenticate(phoneHash)).toBeUndefined();
   world.nowMs += TTL_MS;
@@ -94,7 +94,7 @@ test("a session authenticates until its end, on every mirror", () => {
   expect(world.accessCache.authenticate(hash)).toBeUndefined();
 });
 
-test("a command through an ended or expired session is refused when it is applied", () => {
+test("a command through an ended or expired sign-in is refused when it is applied", () => {
   const world = new World();
   const anna = world.register("anna");
   const roomId = world.room(anna, "General");
@@ -106,7 +106,7 @@ test("a command through an ended or expired session is refused when it is applie
   expect(world.reason(world.sendOf(anna, roomId, "too late"))).toBe("UNAUTHENTICATED");
 });
 
-test("somebody else's session can't be ended or used", () => {
+test("somebody else's sign-in can't be ended or used", () => {
   const world = new World();
   const [anna, bob] = [world.register("anna"), world.register("bob")];
   const roomId = world.room(anna, "General");
@@ -116,26 +116,26 @@ test("somebody else's session can't be ended or used", () => {
   expect(world.reason(world.sendOf(mixed, roomId, "hi"))).toBe("UNAUTHENTICATED");
 });
 
-test("P11: an account has at most 50 sessions; the oldest makes room", () => {
+test("P11: an account has at most 50 sign-ins; the oldest makes room", () => {
   const world = new World();
   const anna = world.register("anna");
   for (let i = 1; i < LIMITS.loginSessionsPerAccountMax; i++) world.login(anna);
-  expect(world.accessCache.session(anna.sessionId)).toBeDefined();
+  expect(world.accessCache.signIn(anna.sessionId)).toBeDefined();
   const newest = world.login(anna);
-  expect(world.accessCache.session(anna.sessionId)).toBeUndefined();
-  expect([...world.accessCache.sessionsOf(anna.accountId)]).toHaveLength(50);
-  expect(world.accessCache.session(newest.sessionId)).toBeDefined();
+  expect(world.accessCache.signIn(anna.sessionId)).toBeUndefined();
+  expect([...world.accessCache.signInsOf(anna.accountId)]).toHaveLength(50);
+  expect(world.accessCache.signIn(newest.sessionId)).toBeDefined();
 });
 
-test("expired sessions are dropped at the next login", () => {
+test("expired sign-ins are dropped at the next login", () => {
   const world = new World();
   const anna = world.register("anna");
   world.nowMs += TTL_MS + 1;
   world.login(anna);
-  expect([...world.accessCache.sessionsOf(anna.accountId)]).toHaveLength(1);
+  expect([...world.accessCache.signInsOf(anna.accountId)]).toHaveLength(1);
 });
 
-test("changing the password ends every other session and invalidates logins under way", () => {
+test("changing the password ends every other sign-in and invalidates logins under way", () => {
   const world = new World();
   const anna = world.register("anna");
   const [phone, desk] = [world.login(anna), world.login(anna)];
@@ -148,8 +148,8 @@ test("changing the password ends every other session and invalidates logins unde
     });
   world.ok(change(anna.credentialsRevision));
   const changedAt = world.revision;
-  expect([...world.accessCache.sessionsOf(anna.accountId)]).toEqual([desk.sessionId]);
-  expect(world.accessCache.session(phone.sessionId)).toBeUndefined();
+  expect([...world.accessCache.signInsOf(anna.accountId)]).toEqual([desk.sessionId]);
+  expect(world.accessCache.signIn(phone.sessionId)).toBeUndefined();
   expect(world.read({ kind: "credentials", usernameKey: "anna" })).toMatchObject({
     passwordHash: "phc2",
     credentialsRevision: changedAt,
@@ -164,7 +164,7 @@ test("changing the password ends every other session and invalidates logins unde
   expect(world.reason(stale)).toBe("CREDENTIALS_CHANGED");
 });
 
-test("only the instance's owner resets passwords, and all the target's sessions end", () => {
+test("only the instance's owner resets passwords, and all the target's sign-ins end", () => {
   const world = new World();
   const [owner, bob] = [world.register("owner"), world.register("bob")];
   const reset = (actor: typeof owner, target: typeof owner) =>
@@ -177,7 +177,7 @@ test("only the instance's owner resets passwords, and all the target's sessions 
   expect(world.reason(reset(bob, owner))).toBe("PERMISSION_DENIED");
   expect(world.reason(reset(bob, bob))).toBe("PERMISSION_DENIED");
   world.ok(reset(owner, bob));
-  expect([...world.accessCache.sessionsOf(bob.accountId)]).toEqual([]);
+  expect([...world.accessCache.signInsOf(bob.accountId)]).toEqual([]);
   expect(world.reason(reset(owner, { ...bob, accountId: 999 }))).toBe("ACCOUNT_NOT_FOUND");
 });
 
@@ -240,7 +240,7 @@ test("deleting an account keeps its messages under another name and frees its ow
   expect(events.at(-1)?.event.event).toMatchObject({
     value: { username: "deleted account", displayName: "deleted account", deleted: true },
   });
-  expect([...world.accessCache.sessionsOf(bob.accountId)]).toEqual([]);
+  expect([...world.accessCache.signInsOf(bob.accountId)]).toEqual([]);
   expect(world.accessCache.accountByKey("bob")).toBeUndefined();
   expect(world.accessCache.isMember(roomId, bob.accountId)).toBe(false);
   expect(world.reason(world.sendOf(owner, direct, "hello?"))).toBe("ACCOUNT_NOT_FOUND");

@@ -43,10 +43,10 @@ test("a link sets the password once, and ends all sign-ins", () => {
   );
   expect(made.expiresAtMs).toBe(office.nowMs + HOUR_MS);
   // Nothing has ended yet: whoever remembers it after all goes on.
-  expect([...office.accessCache.sessionsOf(office.bob.accountId)]).toHaveLength(1);
+  expect([...office.accessCache.signInsOf(office.bob.accountId)]).toHaveLength(1);
   const used = UsePasswordLinkResponse.decode(office.ok(office.using(1)));
   expect(used.username).toBe("bob");
-  expect([...office.accessCache.sessionsOf(office.bob.accountId)]).toEqual([]);
+  expect([...office.accessCache.signInsOf(office.bob.accountId)]).toEqual([]);
   expect(office.credentials("bob")).toMatchObject({ passwordHash: "phc-new" });
   expect(office.reason(office.using(1, "phc-again"))).toBe("PASSWORD_LINK_NOT_FOUND");
   expect(office.credentials("bob")).toMatchObject({ passwordHash: "phc-new" });

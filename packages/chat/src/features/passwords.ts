@@ -30,7 +30,7 @@ import { dateAtAge } from "../state/time.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
 import { passOwnership } from "./membership.ts";
-import { checkPasswordUnchanged, closeSession, refuseOversizedPassword } from "./sign-ins.ts";
+import { checkPasswordUnchanged, closeSignIn, refuseOversizedPassword } from "./sign-ins.ts";
 
 /** The accounts that have a password link, by its hash. */
 const linksOf = onePer((state: ChatState) => {
@@ -173,7 +173,7 @@ const usePasswordLink = write("usePasswordLink", {
 });
 
 /**
- * Also ends the account's password link, and every session but one. With its first password, an
+ * Also ends the account's password link, and every sign-in but one. With its first password, an
  * account inherits the rooms where nobody could sign in.
  */
 function replacePassword(
@@ -186,8 +186,8 @@ function replacePassword(
   const change = { passwordHash, credentialsRevision: context.revision };
   context.saveAccount(account, { ...change, linkHash: "", linkExpiresAtMs: 0 });
   for (const room of orphaned) passOwnership(context, room);
-  for (const session of context.state.sessionsOf(account.id)) {
-    if (session.id !== keepSessionId) closeSession(context, session, "unasked");
+  for (const signIn of context.state.signInsOf(account.id)) {
+    if (signIn.id !== keepSessionId) closeSignIn(context, signIn, "unasked");
   }
 }
 

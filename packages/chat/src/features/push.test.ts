@@ -184,7 +184,7 @@ test("a recorded push is not due again, and a late result spares a renewed subsc
   expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
 });
 
-test("an address moves to its newest session, and ends with a sign-out or deactivation", () => {
+test("an address moves to its newest sign-in, and ends with a sign-out or deactivation", () => {
   const { world, anna, bob, run, subscribe } = pair();
   const subscribed = SUBSCRIBED.in(world.accessCache);
   const again = world.login(bob);
@@ -197,7 +197,7 @@ test("an address moves to its newest session, and ends with a sign-out or deacti
   expect(subscribed.size).toBe(0);
 });
 
-test("an expired session gets nothing", () => {
+test("an expired sign-in gets nothing", () => {
   const { world, anna, roomId, texts } = pair();
   for (let day = 0; day < 30; day += 1) {
     world.nowMs += TTL_MS / 30;

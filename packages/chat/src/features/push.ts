@@ -1,11 +1,11 @@
-// Web Push: the cluster's key, and at most one subscription per login session. A subscription may
-// outlive its session, until a last push has told the device.
+// Web Push: the cluster's key, and at most one subscription per sign-in. A subscription may
+// outlive its sign-in, until a last push has told the device.
 
 import { encode, LIMITS, type PushResult, PushSubscription } from "@parley/protocol";
 import { CachedMap } from "../access-cache.ts";
 import type { AskedNode, PushPort } from "../asked-node.ts";
 import { NO_BYTES } from "../bytes.ts";
-import { denied, ensure, invalid, isId, isWhole, sessionEnded } from "../checks.ts";
+import { denied, ensure, invalid, isId, isWhole, signInEnded } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount, impersonal } from "../feature.ts";
 import { internalCommand, read, write } from "../operation.ts";
@@ -13,13 +13,13 @@ import type { Connection } from "../sql/database.ts";
 import { blob, bool, int, onlyRow, rowId, Table, text } from "../sql/table.ts";
 import type { AccessChange } from "../state/changes.ts";
 import type { ApplyContext, ReadContext } from "../state/context.ts";
-import { SESSIONS } from "../state/tables.ts";
+import { SIGN_INS } from "../state/tables.ts";
 import { timeAfter } from "../state/time.ts";
 import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
 
 const RESULTS_MAX = 1_000;
 const ID_LENGTH_MAX = 64;
-/** Of an account, with those that outlive their sessions. */
+/** Of an account, with those that outlive their sign-ins. */
 const SUBSCRIPTIONS_MAX = 2 * LIMITS.loginSessionsPerAccountMax;
 
 /**
@@ -118,7 +118,7 @@ const setPush = write("setPush", {
   retryKey: ({ subscription: to, siblingId }) => [siblingId, to && encode(PushSubscription, to)],
   apply(context, { id: accountId }, { sessionId, subscription, siblingId = "" }) {
     const { db, state, revision: doneRevision } = context;
-    if (state.session(sessionId)?.accountId !== accountId) throw sessionEnded();
+    if (state.signIn(sessionId)?.accountId !== accountId) throw signInEnded();
     ensure(!subscription || db.get(PUSH_KEY.byKey, 1) !== undefined, "Create the push key first.");
     for (const old of db.all(OF_ACCOUNT, accountId)) {
       const isReplaced = old.sessionId === sessionId || old.endpoint === subscription?.endpoint;
@@ -186,10 +186,10 @@ function noteUnmute({ db, revision: unmutedRevision }: ApplyContext, id: number)
 }
 
 export function isSignedIn({ db, time }: ReadContext, { sessionId }: PushRow): boolean {
-  return (db.get(SESSIONS.byKey, sessionId)?.expiresAtMs ?? 0) > time.ageMs;
+  return (db.get(SIGN_INS.byKey, sessionId)?.expiresAtMs ?? 0) > time.ageMs;
 }
 
-/** Tells an empty access cache which sessions are subscribed. */
+/** Tells an empty access cache which sign-ins are subscribed. */
 function pushChanges(db: Connection): AccessChange[] {
   return db.all(ALL).map(({ sessionId }) => SUBSCRIBED.change(sessionId, true));
 }
@@ -220,7 +220,7 @@ export const PUSH_FEATURE: Feature = {
       const { time, stateVersion } = accessCache;
       const { ageMs } = timeAfter(time, wallMs, stateVersion);
       return [...SUBSCRIBED.in(accessCache).keys()].some((id) => {
-        const expiresAtMs = accessCache.session(id)?.expiresAtMs ?? 0;
+        const expiresAtMs = accessCache.signIn(id)?.expiresAtMs ?? 0;
         return time.ageMs < expiresAtMs && expiresAtMs <= ageMs;
       });
     },

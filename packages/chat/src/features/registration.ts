@@ -43,9 +43,9 @@ import {
   checkToken,
   handOverToken,
   newToken,
-  openSession,
+  openSignIn,
   repeatSignIn,
-  signIn,
+  signInWithPassword,
 } from "./sign-ins.ts";
 
 const {
@@ -90,7 +90,12 @@ const register = write("register", {
     // No identity: an earlier try made the account, and its token is lost. Log in instead.
     const signedIn = identity
       ? { identity, token }
-      : await signIn(node, { username, password, device: "" }, node.requestId(""), caller);
+      : await signInWithPassword(
+          node,
+          { username, password, device: "" },
+          node.requestId(""),
+          caller,
+        );
     if (signedIn.identity.accountId !== reply.account?.id) {
       throw new ParleyError("ID_REUSED", "this request_id was used to register another account");
     }
@@ -134,7 +139,7 @@ const register = write("register", {
       owner,
       createdAtMs: dateMs,
     };
-    const response = openSession(context, account, command);
+    const response = openSignIn(context, account, command);
     if (invite === undefined) return response;
     spendInvite(context, invite);
     const room = state.room(invite.roomId);

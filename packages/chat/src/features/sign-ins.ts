@@ -1,5 +1,5 @@
-// Login sessions. Only a token's hash is replicated; the token exists in the reply alone. Use
-// prolongs a session up to a cap; see service/renewals.ts.
+// Sign-ins. Only a token's hash is replicated; the token exists in the reply alone. Use
+// prolongs a sign-in up to a cap; see service/renewals.ts.
 import {
   type CreateSessionCommand,
   LIMITS,
@@ -16,8 +16,8 @@ import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { internalCommand, logged, read, served } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { type ApplyContext, sessionChange } from "../state/context.ts";
-import { type AccountRow, SESSIONS, type SessionRow } from "../state/tables.ts";
+import { type ApplyContext, signInChange } from "../state/context.ts";
+import { type AccountRow, SIGN_INS, type SignInRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
@@ -30,7 +30,7 @@ const TOKEN_TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1000;
 const SIGN_IN_ATTEMPTS_MAX = 3;
 /** In one command. */
 export const RENEWALS_MAX = 1_000;
-const OF_ACCOUNT = SESSIONS.where("account_id = ? ORDER BY id");
+const OF_ACCOUNT = SIGN_INS.where("account_id = ? ORDER BY id");
 
 type HashedToken = Pick<CreateSessionCommand, "tokenHash" | "tokenTtlMs" | "isAbsolute">;
 interface SignedIn {
@@ -41,7 +41,7 @@ interface SignedIn {
 const login = served("login", async (node, request, caller) => {
   const requestId = node.requestId(request.requestId);
   refuseOversizedPassword(request.password);
-  const signedIn = await signIn(node, request, requestId, caller);
+  const signedIn = await signInWithPassword(node, request, requestId, caller);
   const { accountId } = signedIn.identity;
   const unread = await node.reads.ask(unreadAtSignIn, { accountId }, caller);
   return LoginResponse.encode({
@@ -63,7 +63,7 @@ const createSession = logged("createSession", LoginResponse, {
   repeat: repeatSignIn,
   apply(context, account, command) {
     checkPasswordUnchanged(account, command.credentialsRevision, "sign in again");
-    return openSession(context, account, command);
+    return openSignIn(context, account, command);
   },
 });
 
@@ -76,14 +76,14 @@ const renewSessions = internalCommand("renewSessions", {
   },
   apply({ state, changes, ageMs }, { sessionIds, idleMs, lifeMsMax }) {
     for (const id of sessionIds) {
-      const session = state.session(id);
-      if (session === undefined || session.expiresAtMs <= ageMs) continue;
-      // Until its first renewal, a session expires `idleMs` after its start.
-      const expiresAtMsMax = session.expiresAtMsMax || session.expiresAtMs - idleMs + lifeMsMax;
+      const signIn = state.signIn(id);
+      if (signIn === undefined || signIn.expiresAtMs <= ageMs) continue;
+      // Until its first renewal, a sign-in expires `idleMs` after its start.
+      const expiresAtMsMax = signIn.expiresAtMsMax || signIn.expiresAtMs - idleMs + lifeMsMax;
       const expiresAtMs = Math.min(ageMs + idleMs, expiresAtMsMax);
-      if (expiresAtMs < session.expiresAtMs) continue;
-      state.saveSession(session, { expiresAtMs, expiresAtMsMax });
-      changes.push(sessionChange(session));
+      if (expiresAtMs < signIn.expiresAtMs) continue;
+      state.saveSignIn(signIn, { expiresAtMs, expiresAtMsMax });
+      changes.push(signInChange(signIn));
     }
   },
 });
@@ -102,11 +102,11 @@ const endSession = logged("endSession", LogoutResponse, {
   check: ({ sessionId }) => ensure(isId(sessionId), "A session id must be a positive number."),
   retryKey: ({ sessionId }) => [sessionId],
   apply(context, account, command) {
-    const session = context.state.session(command.sessionId);
-    if (session === undefined || session.accountId !== account.id) {
+    const signIn = context.state.signIn(command.sessionId);
+    if (signIn === undefined || signIn.accountId !== account.id) {
       throw new ParleyError("SESSION_NOT_FOUND", "You have no such session.");
     }
-    closeSession(context, session);
+    closeSignIn(context, signIn);
   },
 });
 
@@ -131,8 +131,8 @@ export function newToken(node: AskedNode): HashedToken & { token: string } {
   return { token, tokenHash: node.authentication.hashOf(token), ...life };
 }
 
-/** Verifies the password and creates a session. Each attempt reads the stored password again. */
-export async function signIn(
+/** Verifies the password and creates a sign-in. Each attempt reads the stored password again. */
+export async function signInWithPassword(
   node: AskedNode,
   request: Omit<LoginRequest, "requestId">,
   firstRequestId: string,
@@ -180,25 +180,25 @@ export function checkToken({ tokenHash, tokenTtlMs }: HashedToken): void {
   ensure(isId(tokenTtlMs) && tokenTtlMs <= TOKEN_TTL_MS_MAX, "Invalid token lifetime.");
 }
 
-/** Also saves the account. Expired sessions go first, then those above the limit. */
-export function openSession(
+/** Also saves the account. Expired sign-ins go first, then those above the limit. */
+export function openSignIn(
   context: ApplyContext,
   account: AccountRow,
   { tokenHash, tokenTtlMs, isAbsolute, device }: HashedToken & { device: string },
 ): Pick<LoginResponse, "account" | "tokenExpiresAtMs"> {
   const { state, revision, dateMs, ageMs } = context;
-  ensure(state.sessionByToken(tokenHash) === undefined, "The token is in use.");
+  ensure(state.signInByToken(tokenHash) === undefined, "The token is in use.");
   context.saveAccount(account, { lastSeenMs: dateMs });
-  for (const old of state.sessionsOf(account.id)) {
-    if (old.expiresAtMs <= ageMs) closeSession(context, old, "unasked");
+  for (const old of state.signInsOf(account.id)) {
+    if (old.expiresAtMs <= ageMs) closeSignIn(context, old, "unasked");
   }
   const isRenewing = state.stateVersion >= STATE_VERSION_0_3_0;
-  const others = state.sessionsOf(account.id);
+  const others = state.signInsOf(account.id);
   // The oldest may be the one that is used every day.
   if (isRenewing) others.sort((x, y) => x.expiresAtMs - y.expiresAtMs);
   const surplus = others.slice(0, 1 - LIMITS.loginSessionsPerAccountMax);
-  for (const old of surplus) closeSession(context, old, "unasked");
-  const session = {
+  for (const old of surplus) closeSignIn(context, old, "unasked");
+  const signIn = {
     id: revision,
     accountId: account.id,
     tokenHash: hexOf(tokenHash),
@@ -207,23 +207,23 @@ export function openSession(
     expiresAtMs: ageMs + tokenTtlMs,
     expiresAtMsMax: isRenewing && isAbsolute ? ageMs + tokenTtlMs : 0,
   };
-  state.saveSession(session);
-  context.changes.push(sessionChange(session));
+  state.saveSignIn(signIn);
+  context.changes.push(signInChange(signIn));
   return {
     account: accountView(account),
-    tokenExpiresAtMs: dateAtAge(context, session.expiresAtMs),
+    tokenExpiresAtMs: dateAtAge(context, signIn.expiresAtMs),
   };
 }
 
 /** It ends unasked if nobody meant to sign that device out. */
-export function closeSession(
+export function closeSignIn(
   context: ApplyContext,
-  session: SessionRow,
+  signIn: SignInRow,
   how: "asked" | "unasked" = "asked",
 ): void {
-  context.tell("onSignInEnded", { signIn: session, isUnasked: how === "unasked" });
-  context.state.removeSession(session);
-  context.changes.push({ kind: "session-ended", sessionId: session.id });
+  context.tell("onSignInEnded", { signIn, isUnasked: how === "unasked" });
+  context.state.removeSignIn(signIn);
+  context.changes.push({ kind: "sign-in-ended", sessionId: signIn.id });
 }
 
 /** A retry may carry another token. An expiry of 0 says that this token is not valid. */
@@ -232,9 +232,9 @@ export function repeatSignIn(
   { tokenHash }: HashedToken,
   first: { revision: number },
 ): { tokenExpiresAtMs: number } {
-  const session = state.sessionByToken(tokenHash);
-  const isFirst = session?.id === first.revision;
-  return { tokenExpiresAtMs: isFirst ? dateAtAge(state.time, session.expiresAtMs) : 0 };
+  const signIn = state.signInByToken(tokenHash);
+  const isFirst = signIn?.id === first.revision;
+  return { tokenExpiresAtMs: isFirst ? dateAtAge(state.time, signIn.expiresAtMs) : 0 };
 }
 
 /** The node verified the password as of `revision`. */
@@ -266,9 +266,9 @@ export const SIGN_INS_FEATURE: Feature = {
     listSessions,
   ],
   tables: [
-    keptAfterAccount(SESSIONS, "None is left: `onAccessEnded` ends each, and tells the nodes."),
+    keptAfterAccount(SIGN_INS, "None is left: `onAccessEnded` ends each, and tells the nodes."),
   ],
   onAccessEnded(context, { id }) {
-    for (const session of context.state.sessionsOf(id)) closeSession(context, session);
+    for (const signIn of context.state.signInsOf(id)) closeSignIn(context, signIn);
   },
 };

@@ -4,7 +4,7 @@
 
 import { ParleyError } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
-import { accountDeactivated, accountGone, checkOwner, sessionEnded } from "../checks.ts";
+import { accountDeactivated, accountGone, checkOwner, signInEnded } from "../checks.ts";
 import {
   type CheckedCommand,
   checkBounds,
@@ -325,7 +325,7 @@ function retryValues(key: RetryKey): SqlValue[] {
   });
 }
 
-/** The account and its session must be alive at this very revision. */
+/** The account and its sign-in must be alive at this very revision. */
 function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRules): Uint8Array {
   const { state, revision, ageMs, dateMs } = context;
   const { accountId, sessionId, op } = command;
@@ -335,8 +335,8 @@ function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRu
   const account = state.liveAccount(accountId);
   if (account === undefined) throw accountGone();
   if (sessionId !== 0) {
-    const session = state.session(sessionId);
-    if (session?.accountId !== accountId || session.expiresAtMs <= ageMs) throw sessionEnded();
+    const signIn = state.signIn(sessionId);
+    if (signIn?.accountId !== accountId || signIn.expiresAtMs <= ageMs) throw signInEnded();
   }
   if (account.deactivated) throw accountDeactivated(account);
   if (rules.by === "owner") checkOwner(account, rules.action);

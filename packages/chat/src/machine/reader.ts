@@ -1,6 +1,6 @@
 // Answers each query from one read transaction. Runs beside apply, on its own connection.
 import { ParleyError } from "@parley/protocol";
-import { accountGone, sessionEnded } from "../checks.ts";
+import { accountGone, signInEnded } from "../checks.ts";
 import { ENTRIES, encodeResponse } from "../commands.ts";
 import type { InternalRead } from "../operation.ts";
 import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
@@ -8,7 +8,7 @@ import { expectAnswer } from "../queries.ts";
 import { type ChatDatabase, Connection } from "../sql/database.ts";
 import { ReadContext } from "../state/context.ts";
 import { stateHashOf } from "../state/meta.ts";
-import { ACCOUNTS, SESSIONS } from "../state/tables.ts";
+import { ACCOUNTS, SIGN_INS } from "../state/tables.ts";
 import { catchUpCount, catchUpPage } from "./catch-up.ts";
 import { recomputeStateHash } from "./schema.ts";
 
@@ -74,9 +74,9 @@ function readOperation(context: ReadContext, query: QueryOf<"operation">): Uint8
   const { operation, accountId, sessionId } = query;
   const account = context.account(accountId);
   if (account === undefined || account.deleted) throw accountGone();
-  // The session may have ended while the node waited for this revision.
-  if (sessionId !== 0 && context.db.get(SESSIONS.byKey, sessionId)?.accountId !== accountId) {
-    throw sessionEnded();
+  // The sign-in may have ended while the node waited for this revision.
+  if (sessionId !== 0 && context.db.get(SIGN_INS.byKey, sessionId)?.accountId !== accountId) {
+    throw signInEnded();
   }
   const rules = ENTRIES.get(operation)?.read;
   if (rules === undefined) throw unknownRead(operation);

@@ -48,7 +48,7 @@ export class Authentication implements Tokens {
   byHash(tokenHash: Uint8Array): Identity | undefined {
     const { accessCache } = this.#replica;
     const found = accessCache.authenticate(hexOf(tokenHash));
-    return found && accessCache.session(found.sessionId);
+    return found && accessCache.signIn(found.sessionId);
   }
 
   /**
@@ -68,7 +68,7 @@ export class Authentication implements Tokens {
   isExpired({ sessionId, expiresAtMs }: Identity): boolean {
     const { accessCache } = this.#replica;
     const { ageMs } = accessCache.time;
-    return expiresAtMs <= ageMs && (accessCache.session(sessionId)?.expiresAtMs ?? 0) <= ageMs;
+    return expiresAtMs <= ageMs && (accessCache.signIn(sessionId)?.expiresAtMs ?? 0) <= ageMs;
   }
 
   /** An open connection is a use of its token. Returns false once that has expired. */

@@ -97,7 +97,7 @@ export class ChatService {
     replica.onApplied({
       onChange: (change) => {
         if (change.kind === "read") this.#receipts.onRead(change);
-        else if (change.kind === "session-ended") this.#signInEnded(change.sessionId);
+        else if (change.kind === "sign-in-ended") this.#signInEnded(change.sessionId);
         else if (change.kind === "state-version") tellView();
         else if (change.kind === "time") this.#keepStreamsAlive();
       },
@@ -273,7 +273,7 @@ export class ChatService {
     const { accessCache } = this.#parts.replica;
     const ids = new Set(this.#registry.signInIds);
     for (const stream of this.#streams) ids.add(stream.identity.sessionId);
-    for (const id of ids) if (!accessCache.session(id)) this.#signInEnded(id);
+    for (const id of ids) if (!accessCache.signIn(id)) this.#signInEnded(id);
   }
 
   #signInEnded(signInId: number): void {

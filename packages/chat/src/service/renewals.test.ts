@@ -115,7 +115,7 @@ test("a node with other settings revives no sign-in, and prolongs no absolute on
     return state.revision;
   };
   const ids = [login(TTL_MS, false), login(TTL_MS, true), login(HOUR_MS, false)];
-  const ends = () => ids.map((id) => state.accessCache.session(id)?.expiresAtMs ?? 0);
+  const ends = () => ids.map((id) => state.accessCache.signIn(id)?.expiresAtMs ?? 0);
   const [usual = 0, ...others] = ends();
   state.nowMs += HOUR_MS;
   renew(state, ...ids, 999);
@@ -132,7 +132,7 @@ test("beyond 50 sign-ins, one that is in use outlasts newer ones", () => {
   state.nowMs += HOUR_MS;
   renew(state, phone.sessionId);
   const newest = state.login(phone).sessionId;
-  expect(state.accessCache.sessionsOf(phone.accountId).sort((x, y) => x - y)).toEqual([
+  expect(state.accessCache.signInsOf(phone.accountId).sort((x, y) => x - y)).toEqual([
     phone.sessionId,
     ...scripts.slice(1),
     newest,

@@ -48,7 +48,7 @@ export class Renewals {
     const { tuning, replica } = this.#parts;
     const { time, stateVersion } = replica.accessCache;
     if (tuning.tokenTtlMs !== 0 || stateVersion < STATE_VERSION_0_3_0) return false;
-    const signIn = replica.accessCache.session(signInId);
+    const signIn = replica.accessCache.signIn(signInId);
     if (signIn === undefined || signIn.expiresAtMs === signIn.expiresAtMsMax) return false;
     const leftMs = signIn.expiresAtMs - time.ageMs;
     return leftMs > 0 && leftMs <= tuning.signInIdleMs - tuning.signInRenewalMs;

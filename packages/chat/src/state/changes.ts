@@ -1,7 +1,7 @@
 // What applying a command tells the rest of the node: changes for the access cache, and events for
 // clients. Both are plain data, so that they cross threads.
 import type { Account } from "@parley/protocol";
-import type { AccountRow, MemberRow, RoomRow, SessionRow } from "./tables.ts";
+import type { AccountRow, MemberRow, RoomRow, SignInRow } from "./tables.ts";
 import type { ChatTime } from "./time.ts";
 
 /** Who is told of an event. */
@@ -33,7 +33,7 @@ type CachedAccount = Part<AccountRow, "username" | "displayName" | "owner" | "de
   Part<AccountRow, "lastSeenMs" | "credentialsRevision" | "readsHidden"> &
   Part<Account, "avatarVersion" | "status"> & { readonly usernameKey: string };
 
-type CachedSession = Part<SessionRow, "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax">;
+type CachedSignIn = Part<SignInRow, "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax">;
 
 type CachedRoom = Part<RoomRow, "visibility" | "deleted" | "historyOpenedRevision">;
 
@@ -45,8 +45,8 @@ type CachedMember = Part<
 /** What the access cache must follow. Applied in order, before the entry's deliveries. */
 export type AccessChange =
   | ({ readonly kind: "account"; readonly accountId: number } & CachedAccount)
-  | ({ readonly kind: "session"; readonly sessionId: number } & CachedSession)
-  | { readonly kind: "session-ended"; readonly sessionId: number }
+  | ({ readonly kind: "sign-in"; readonly sessionId: number } & CachedSignIn)
+  | { readonly kind: "sign-in-ended"; readonly sessionId: number }
   | ({ readonly kind: "room"; readonly roomId: number } & CachedRoom)
   | ({ readonly kind: "member" } & CachedMember)
   | { readonly kind: "member-removed"; readonly roomId: number; readonly accountId: number }

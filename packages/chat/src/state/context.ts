@@ -19,7 +19,7 @@ import {
   type RoomRow,
   SENDERS,
   type SenderRow,
-  type SessionRow,
+  type SignInRow,
 } from "./tables.ts";
 import { type ChatTime, timeOf } from "./time.ts";
 import { accountChangedEvent, authorName, profileView } from "./views.ts";
@@ -173,9 +173,9 @@ export function blockedChange(account: AccountRow): AccessChange {
   return { kind: "blocked", accountId: account.id, blockedIds: blockedIds(account) };
 }
 
-export function sessionChange(session: SessionRow): AccessChange {
-  const { id: sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax } = session;
-  return { kind: "session", sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax };
+export function signInChange(signIn: SignInRow): AccessChange {
+  const { id: sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax } = signIn;
+  return { kind: "sign-in", sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax };
 }
 
 export function roomChange(room: RoomRow): AccessChange {

@@ -1,6 +1,6 @@
 // The moments at which the core model tells the features. It knows none of them by name.
 import type { ApplyContext } from "./context.ts";
-import type { AccountRow, MemberRow, MessageRow, RoomRow, SessionRow } from "./tables.ts";
+import type { AccountRow, MemberRow, MessageRow, RoomRow, SignInRow } from "./tables.ts";
 
 /** What each hook is about. */
 export interface HookSubjects {
@@ -9,7 +9,7 @@ export interface HookSubjects {
   /** Follows `onAccessEnded`. The account still has its names and its rooms. */
   onAccountDeleted: AccountRow;
   /** `isUnasked`: it expired or was displaced, so nobody meant to sign that device out. */
-  onSignInEnded: { readonly signIn: SessionRow; readonly isUnasked: boolean };
+  onSignInEnded: { readonly signIn: SignInRow; readonly isUnasked: boolean };
   onRoomDeleted: RoomRow;
   /** Not called for the members of a room that its owner deletes. */
   onMemberLeft: MemberRow;

@@ -1,4 +1,4 @@
-// What commands work on. Accounts, sessions, rooms and members are in memory; the rest is queried.
+// What commands work on. Accounts, sign-ins, rooms and members are in memory; the rest is queried.
 // Apply refuses by explicit checks only, never by a constraint of SQLite.
 
 import { hexOf } from "../bytes.ts";
@@ -14,7 +14,7 @@ import {
   memberChange,
   type Rows,
   roomChange,
-  sessionChange,
+  signInChange,
 } from "./context.ts";
 import type { Hooks } from "./hooks.ts";
 import { MessageStore } from "./messages.ts";
@@ -28,9 +28,9 @@ import {
   ROOMS,
   type RoomRow,
   SENDERS,
-  SESSIONS,
   type SenderRow,
-  type SessionRow,
+  SIGN_INS,
+  type SignInRow,
 } from "./tables.ts";
 import { type ChatTime, dateShift, timeOf } from "./time.ts";
 
@@ -58,9 +58,9 @@ export class ChatState implements Rows {
   readonly #usernameKeys = new Map<string, AccountRow>();
   readonly #accountIndexes: AccountIndex[] = [];
   readonly #blocked = new Map<number, ReadonlySet<number>>();
-  readonly #sessions = new Map<number, SessionRow>();
-  readonly #sessionByToken = new Map<string, SessionRow>();
-  readonly #sessionsByAccount = new SetMap<SessionRow>();
+  readonly #signIns = new Map<number, SignInRow>();
+  readonly #signInByToken = new Map<string, SignInRow>();
+  readonly #signInsByAccount = new SetMap<SignInRow>();
   readonly #rooms = new Map<number, RoomRow>();
   readonly #publicRooms = new Map<string, RoomRow>();
   readonly #directRooms = new Map<string, RoomRow>();
@@ -78,7 +78,7 @@ export class ChatState implements Rows {
     this.requests = new RememberedRequests(this);
     this.#tables = {
       accounts: new CachedTable(db, ACCOUNTS, (row) => this.#indexAccount(row)),
-      sessions: new CachedTable(db, SESSIONS, (row) => this.#indexSession(row)),
+      signIns: new CachedTable(db, SIGN_INS, (row) => this.#indexSignIn(row)),
       rooms: new CachedTable(db, ROOMS, (row) => this.#indexRoom(row)),
       members: new CachedTable(db, MEMBERS, (row) => this.#indexMember(row)),
       senders: new CachedTable(db, SENDERS, (row) => this.#senders.add(row)),
@@ -115,7 +115,7 @@ export class ChatState implements Rows {
       yield accountChange(account);
       if (account.blocked !== null) yield blockedChange(account);
     }
-    for (const session of this.#sessions.values()) yield sessionChange(session);
+    for (const signIn of this.#signIns.values()) yield signInChange(signIn);
     for (const room of this.#rooms.values()) {
       yield roomChange(room);
       yield* this.membersOf(room.id).map(memberChange);
@@ -168,38 +168,38 @@ export class ChatState implements Rows {
     if (account.owner) this.instanceOwnerId = account.id;
   }
 
-  // ---- Sessions
+  // ---- Sign-ins
 
-  session(id: number): SessionRow | undefined {
-    return this.#sessions.get(id);
+  signIn(id: number): SignInRow | undefined {
+    return this.#signIns.get(id);
   }
 
-  sessionByToken(tokenHash: Uint8Array): SessionRow | undefined {
-    return this.#sessionByToken.get(hexOf(tokenHash));
+  signInByToken(tokenHash: Uint8Array): SignInRow | undefined {
+    return this.#signInByToken.get(hexOf(tokenHash));
   }
 
   /** Oldest first. */
-  sessionsOf(accountId: number): SessionRow[] {
-    return [...this.#sessionsByAccount.of(accountId)];
+  signInsOf(accountId: number): SignInRow[] {
+    return [...this.#signInsByAccount.of(accountId)];
   }
 
-  /** Adds the session, or changes it in place. */
-  saveSession(session: SessionRow, change?: Partial<SessionRow>): void {
-    this.#indexSession(Object.assign(session, change));
-    this.#tables.sessions.touch(session);
+  /** Adds the sign-in, or changes it in place. */
+  saveSignIn(signIn: SignInRow, change?: Partial<SignInRow>): void {
+    this.#indexSignIn(Object.assign(signIn, change));
+    this.#tables.signIns.touch(signIn);
   }
 
-  removeSession(session: SessionRow): void {
-    this.#sessions.delete(session.id);
-    this.#sessionByToken.delete(session.tokenHash);
-    this.#sessionsByAccount.remove(session.accountId, session);
-    this.#tables.sessions.remove(session);
+  removeSignIn(signIn: SignInRow): void {
+    this.#signIns.delete(signIn.id);
+    this.#signInByToken.delete(signIn.tokenHash);
+    this.#signInsByAccount.remove(signIn.accountId, signIn);
+    this.#tables.signIns.remove(signIn);
   }
 
-  #indexSession(session: SessionRow): void {
-    this.#sessions.set(session.id, session);
-    this.#sessionByToken.set(session.tokenHash, session);
-    this.#sessionsByAccount.add(session.accountId, session);
+  #indexSignIn(signIn: SignInRow): void {
+    this.#signIns.set(signIn.id, signIn);
+    this.#signInByToken.set(signIn.tokenHash, signIn);
+    this.#signInsByAccount.add(signIn.accountId, signIn);
   }
 
   // ---- Rooms

@@ -46,7 +46,7 @@ export const ACCOUNTS = new Table("accounts", {
 });
 export type AccountRow = typeof ACCOUNTS.blank;
 
-export const SESSIONS = new Table("sessions", {
+export const SIGN_INS = new Table("sessions", {
   tag: 2,
   columns: {
     id: rowId,
@@ -62,7 +62,7 @@ export const SESSIONS = new Table("sessions", {
   addedFrom: "expiresAtMsMax",
   indexes: { sessions_by_account: "(account_id)" },
 });
-export type SessionRow = typeof SESSIONS.blank;
+export type SignInRow = typeof SIGN_INS.blank;
 
 export const ROOMS = new Table("rooms", {
   tag: 3,

@@ -37,8 +37,8 @@ export class Renewals implements Checker {
       const named = command.op?.$case === "renewSessions" ? command.op.value.sessionIds : [];
       for (const id of named) this.#renew(id, ageMs);
       for (const change of changes) {
-        if (change.kind === "session-ended") this.#signIns.delete(change.sessionId);
-        if (change.kind !== "session") continue;
+        if (change.kind === "sign-in-ended") this.#signIns.delete(change.sessionId);
+        if (change.kind !== "sign-in") continue;
         if (change.sessionId === index) this.#begin(index, ageMs);
         const signIn = this.#signIns.get(change.sessionId);
         if (signIn === undefined) this.#say(`entry ${index} revives sign-in ${change.sessionId}`);

@@ -185,7 +185,7 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/chat/src/features/sign-ins.ts",
-        search: "session.expiresAtMsMax || ",
+        search: "signIn.expiresAtMsMax || ",
         replacement: "",
       },
     ],
