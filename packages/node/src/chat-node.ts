@@ -12,8 +12,7 @@ import {
   versionNeeded,
 } from "@parley/chat";
 import type { ServiceLoad } from "@parley/chat/service/chat-service";
-import type { NodeConfig } from "@parley/chat/service/config";
-import type { ChatStore, ChatStoreState, NodePorts } from "@parley/chat/service/ports";
+import type { ChatStore, ChatStoreState } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import {
   type ClusterMetrics,
@@ -25,6 +24,7 @@ import {
 import type { JobStatus } from "@parley/jobs/job";
 import { JobRunner } from "@parley/jobs/runner";
 import { Command, encode } from "@parley/protocol";
+import type { NodeConfig, NodePorts } from "./config.ts";
 import { type ChatJobHost, type JobFactory, jobHostOf } from "./job-host.ts";
 import { replicaOf } from "./replica.ts";
 import { type NodeServices, servicesOf } from "./services.ts";

@@ -2,12 +2,12 @@
 import { type AccessCache, askStore, commandOf, NOBODY } from "@parley/chat";
 import { JOB_CURSORS_SINCE, jobCursor } from "@parley/chat/features/job-cursors";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
-import type { NodePorts } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import type { ReplicatedLog } from "@parley/cluster";
 import type { Job } from "@parley/jobs/job";
 import type { Cursors, JobHost } from "@parley/jobs/ports";
 import { type BackupSource, backupSourceOf } from "./backup.ts";
+import type { NodePorts } from "./config.ts";
 
 /** How long a job waits for the majority. */
 const QUORUM_MS_MAX = 5_000;

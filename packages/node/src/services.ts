@@ -1,11 +1,10 @@
 // A service answers callers. There is one for each gRPC service that is not for peers, and every
 // transport leads to the same two.
 import { ChatService } from "@parley/chat/service/chat-service";
-import type { NodeConfig } from "@parley/chat/service/config";
-import type { NodePorts } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import type { ReplicatedLog } from "@parley/cluster";
 import { ClusterService } from "./cluster-service.ts";
+import type { NodeConfig, NodePorts } from "./config.ts";
 import { Operators } from "./operators.ts";
 
 export interface NodeServices {

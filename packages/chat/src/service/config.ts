@@ -1,5 +1,5 @@
-// What a chat server is configured with, beyond the cluster's settings.
-import { CLUSTER_TUNING, type ClusterConfig } from "@parley/cluster/config";
+// The limits and lifetimes that a chat server can be tuned with, beyond those of the cluster.
+import { CLUSTER_TUNING } from "@parley/cluster/config";
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
@@ -25,17 +25,3 @@ export const DEFAULT_TUNING = {
 };
 
 export type NodeTuning = Readonly<typeof DEFAULT_TUNING>;
-
-export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "recordFields"> {
-  readonly tuning: NodeTuning;
-  /** `STATE_VERSION` by default. */
-  readonly stateVersion?: number;
-  /** Other machines can reach this server, so Status and StateHash need a login (P10). */
-  readonly statusRequiresLogin: boolean;
-  /** Registering takes an invite until the owner decides otherwise (P10). */
-  readonly inviteOnlyByDefault?: boolean;
-  /** SHA-256 of the token that the first account needs (P10). Only the founder's counts. */
-  readonly setupTokenHash?: Uint8Array | undefined;
-  /** SHA-256 of the token that identifies an operator on the node's own machine. */
-  readonly operatorTokenHash?: Uint8Array | undefined;
-}

@@ -3,12 +3,27 @@
 import type { Patience, SignInSettings } from "../asked-node.ts";
 import type { NodeTuning } from "./config.ts";
 import type { FanOutLimits } from "./fan-out.ts";
-import type { CallerCertificate, ChatReads, NodePorts } from "./ports.ts";
+import type {
+  CallerCertificate,
+  ChatReads,
+  Clock,
+  Logger,
+  PasswordHasher,
+  PushPort,
+  Random,
+  Sha256,
+} from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
 export interface ServiceParts
-  extends Pick<NodePorts, "clock" | "random" | "hasher" | "push" | "sha256" | "logger">,
-    Pick<SignInSettings, "setupTokenHash" | "inviteOnlyByDefault"> {
+  extends Pick<SignInSettings, "setupTokenHash" | "inviteOnlyByDefault"> {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly sha256: Sha256;
+  readonly logger: Logger;
+  readonly hasher: PasswordHasher;
+  /** Undefined: push is turned off. */
+  readonly push?: PushPort | undefined;
   readonly replica: Replica;
   readonly chatStore: ChatReads;
   readonly tuning: NodeTuning;

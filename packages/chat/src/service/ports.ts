@@ -1,6 +1,5 @@
 // What a chat server needs from outside, beyond the cluster's ports.
 import type {
-  ClusterPorts,
   LogState,
   LogWrite,
   Membership,
@@ -15,13 +14,6 @@ import type { AccessSnapshot } from "../state/changes.ts";
 
 export type * from "@parley/cluster/ports";
 export type { PushPort };
-
-export interface NodePorts extends Omit<ClusterPorts, "machine" | "store"> {
-  readonly chatStore: ChatStore;
-  readonly hasher: PasswordHasher;
-  /** Undefined: push is turned off. */
-  readonly push?: PushPort | undefined;
-}
 
 /** Password hashing (argon2id in the server). Both may take tens of milliseconds. */
 export interface PasswordHasher {

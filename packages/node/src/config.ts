@@ -1,0 +1,25 @@
+// What a node is built from: its configuration, and the ports to the world outside.
+import type { NodeTuning } from "@parley/chat/service/config";
+import type { ChatStore, PasswordHasher, PushPort } from "@parley/chat/service/ports";
+import type { ClusterConfig, ClusterPorts } from "@parley/cluster";
+
+export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "recordFields"> {
+  readonly tuning: NodeTuning;
+  /** `STATE_VERSION` by default. */
+  readonly stateVersion?: number;
+  /** Other machines can reach this server, so Status and StateHash need a login (P10). */
+  readonly statusRequiresLogin: boolean;
+  /** Registering takes an invite until the owner decides otherwise (P10). */
+  readonly inviteOnlyByDefault?: boolean;
+  /** SHA-256 of the token that the first account needs (P10). Only the founder's counts. */
+  readonly setupTokenHash?: Uint8Array | undefined;
+  /** SHA-256 of the token that identifies an operator on the node's own machine. */
+  readonly operatorTokenHash?: Uint8Array | undefined;
+}
+
+export interface NodePorts extends Omit<ClusterPorts, "machine" | "store"> {
+  readonly chatStore: ChatStore;
+  readonly hasher: PasswordHasher;
+  /** Undefined: push is turned off. */
+  readonly push?: PushPort | undefined;
+}
