@@ -165,6 +165,17 @@ export const COVERAGE = [
   "searches-with-hidden-messages",
   "writes-refused-as-too-new",
   "changes-refused",
+  "job-attempts-succeeded",
+  "job-attempts-failed",
+  "job-tasks-repeated",
+  "job-lanes-taken-over",
+  "job-cursors-advanced",
+  "job-runs-done",
+  "job-runs-failed",
+  "job-runs-stuck",
+  "job-periods-judged",
+  "pushes",
+  "last-pushes",
 ] as const;
 export type CoverageName = (typeof COVERAGE)[number];
 

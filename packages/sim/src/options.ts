@@ -102,6 +102,8 @@ export interface WorldOptions extends Density {
   readonly upgradeAfterUs: number | undefined;
   /** The newest state version that this older program knows. */
   readonly olderStateVersion: number;
+  /** The servers run background jobs. */
+  readonly hasJobs: boolean;
 }
 
 /** Changes of what a seed derives. */
@@ -227,6 +229,7 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
     asksWithoutReading: new Prng(seed).branch("asks without reading").chance(0.1),
     upgradeAfterUs: random.chance(0.4) ? random.between(2_000_000, 30_000_000) : undefined,
     olderStateVersion: new Prng(seed).branch("older program").pick(OLDER_STATE_VERSIONS),
+    hasJobs: seed % 5 < 2,
   };
 }
 

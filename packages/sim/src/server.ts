@@ -1,8 +1,10 @@
 // One server: a machine with its clock and disks, and on it one process of the real `Node` after
 // another. Everything that can be done to a server is a method here.
 import { type AppliedBatch, type CommittedEntry, STATE_VERSION } from "@parley/chat";
+import type { PushPort } from "@parley/chat/service";
 import type { ConfiguredNode, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
 import { ChatNode } from "@parley/node";
+import type { JobFactory } from "@parley/node/job-host";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
 import type { Coverage } from "./coverage.ts";
@@ -45,6 +47,14 @@ export interface ServerEvents {
 /** Whoever shows it on the machine itself may change the cluster. */
 const OPERATOR_TOKEN = "operator";
 
+/** Nothing is encrypted or resolved here, so any keys and any address will do. */
+function pushPort(random: Prng): PushPort {
+  return {
+    newKeys: () => ({ publicKey: random.bytes(65), privateKey: random.bytes(32) }),
+    refusal: async () => undefined,
+  };
+}
+
 /** The parts of the world that a server needs. */
 export interface ServerWorld {
   readonly scheduler: Scheduler;
@@ -54,6 +64,8 @@ export interface ServerWorld {
   readonly options: WorldOptions;
   readonly random: Prng;
   readonly events: ServerEvents;
+  /** For each new process. */
+  jobs(): readonly JobFactory[];
 }
 
 export type ServerState = "down" | "starting" | "up" | "lost";
@@ -237,6 +249,7 @@ export class Server {
         transport: peerTransport(network, this.name, process),
         hasher: new SimulatedHasher(clock),
         sha256,
+        push: pushPort(random),
         logger: nodeLogger(this.name, trace, coverage),
         onDiverged: (verdict) => {
           this.diverged = verdict;
@@ -247,7 +260,7 @@ export class Server {
     );
     this.node = node;
     trace.add(this.name, `starts (${process.name})`);
-    node.start().then(
+    node.start(this.#world.jobs()).then(
       () => {
         if (!process.alive) return;
         this.state = "up";

@@ -17,6 +17,7 @@ import { Nemesis } from "./faults/nemesis.ts";
 import { canGoOnAlone } from "./faults/quorum.ts";
 import { Health } from "./health.ts";
 import { History } from "./history.ts";
+import { Jobs } from "./jobs/jobs.ts";
 import type { Violation } from "./observer.ts";
 import type { WorldOptions } from "./options.ts";
 import { DatagramMode, PeerWatch } from "./peer-watch.ts";
@@ -27,6 +28,7 @@ import { Intruder } from "./workload/intruder.ts";
 import { Operator } from "./workload/operator.ts";
 import { People } from "./workload/people.ts";
 import { Upgrade } from "./workload/upgrade.ts";
+import { Visitor } from "./workload/visitor.ts";
 import { Network } from "./world/network.ts";
 import { Prng } from "./world/prng.ts";
 import { Scheduler } from "./world/scheduler.ts";
@@ -37,6 +39,8 @@ import { CLIENT_SERVICE } from "./world/transports.ts";
 const SAMPLE_US = 50_000;
 /** What each person does between two guests, in the mean. */
 const OPERATIONS_PER_GUEST = 50;
+/** The same while a sleeper has no device, and again while the device waits for its end. */
+const OPERATIONS_PER_DEVICE = 15;
 
 export interface WorldResult {
   readonly seed: number;
@@ -71,6 +75,7 @@ export class World {
   readonly #upgrade: Upgrade;
   readonly #intruder: Intruder;
   readonly #guests: Guests;
+  readonly #jobs: Jobs | undefined;
   readonly #datagrams: DatagramMode;
   readonly #health: Health;
   readonly #operator: Operator;
@@ -165,21 +170,21 @@ export class World {
         someLink: (prng) => this.#people.someLink(prng),
       },
     );
+    const guests = random.branch("guests");
     this.#guests = new Guests({
       clients: this.clients,
-      nodes: this.servers.map((server) => server.name),
+      visitor: this.#makeVisitor("guest", guests),
       rooms: () => this.#people.rooms,
-      random: random.branch("guests"),
+      random: guests,
       // Planted bugs are hunted in the first 20 seeds.
       areDeactivated: options.seed > 20 && options.seed % 6 === 3,
       owner: () => this.#people.owner(),
       gapUsMean: options.operationGapUs * OPERATIONS_PER_GUEST,
       scheduler,
-      network: this.network,
-      history: this.history,
       coverage,
       signIns: new SignIns(this.report),
     });
+    this.#jobs = options.hasJobs ? this.#makeJobs(random.branch("jobs")) : undefined;
     this.nemesis = new Nemesis({
       scheduler,
       network: this.network,
@@ -238,6 +243,7 @@ export class World {
       this.#people.start();
       this.#intruder.start(this.history);
       this.#guests.start();
+      this.#jobs?.start();
       // Faults come as soon as the cluster has come into being, which needs all nodes at once.
       await this.#runUntil(10_000_000, () => founders.every((server) => server.state === "up"));
       if (!founders.every((server) => server.state === "up")) {
@@ -250,11 +256,17 @@ export class World {
       this.#people.stop();
       this.#intruder.stop();
       this.#guests.stop();
+      this.#jobs?.stop();
       this.#operator.stop();
       this.#datagrams.stop();
       if (this.#mayHealQuorumFirst()) await this.#ending.convergeWithQuorum();
       this.nemesis.healAll();
+      this.#jobs?.calmDown();
       await this.#ending.settle();
+      if (this.#jobs !== undefined) {
+        await this.#jobs.finish();
+        await this.#ending.settle();
+      }
       await this.#ending.seeEachOther();
       await this.#ending.forget();
       if (!this.#isOver) this.#checkEnd();
@@ -327,6 +339,7 @@ export class World {
     this.checkers.sample(this.network.longestBacklogBytes(CLIENT_SERVICE));
     this.#health.sample();
     this.losses.sample();
+    this.#jobs?.sample();
     this.scheduler.after(SAMPLE_US, () => this.#sample());
   }
 
@@ -343,6 +356,36 @@ export class World {
       options,
       random: random.branch(`server ${id}`),
       events: this.#watch.eventsOf(id),
+      jobs: () => this.#jobs?.on(`n${id}`) ?? [],
+    });
+  }
+
+  #makeVisitor(name: string, random: Prng): Visitor {
+    const { scheduler, network, history, servers, clients } = this;
+    const nodes = servers.map((server) => server.name);
+    const uuid = () => random.pick(clients).uuid7();
+    return new Visitor(name, { nodes, random, scheduler, network, history, uuid });
+  }
+
+  #makeJobs(random: Prng): Jobs {
+    const { scheduler, trace, coverage, audience, report, servers, options } = this;
+    const isServing = ({ state, isWitness, raftId }: Server) =>
+      state === "up" &&
+      !isWitness &&
+      this.checkers.growth.newest?.servers.some((member) => member.raftId === raftId);
+    return new Jobs({
+      scheduler,
+      trace,
+      coverage,
+      audience,
+      report,
+      random,
+      visitor: this.#makeVisitor("sleepers", random.branch("visitor")),
+      visitGapUs: options.operationGapUs * OPERATIONS_PER_DEVICE,
+      mayRegister: () => this.#people.owner() !== undefined,
+      serving: () => servers.filter(isServing).map(({ name }) => name),
+      isOver: () => this.#isOver,
+      runUntil: (untilUs) => this.#runUntil(untilUs),
     });
   }
 

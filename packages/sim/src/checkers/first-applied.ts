@@ -8,7 +8,7 @@ import {
   STATE_VERSION_FIRST,
   timeAfter,
 } from "@parley/chat";
-import { Command } from "@parley/protocol";
+import { Command, type Message, SendResponse } from "@parley/protocol";
 
 export interface AppliedCommand {
   readonly command: Command;
@@ -33,6 +33,13 @@ export function commandOf(bytes: Uint8Array): Command {
   const command = Command.decode(bytes);
   decoded.set(bytes, command);
   return command;
+}
+
+/** The message that this entry has stored. A retry stores none. */
+export function sentBy({ command, applied }: AppliedCommand): Message | undefined {
+  if (command.op?.$case !== "send" || applied.outcome.kind !== "ok") return undefined;
+  const { message } = SendResponse.decode(applied.outcome.response);
+  return message?.id === applied.index ? message : undefined;
 }
 
 /** Stateful, so each checker needs its own. */

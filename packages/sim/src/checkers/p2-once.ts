@@ -5,6 +5,7 @@ import {
   type Account,
   type Codec,
   type Command,
+  CreatePushKeyResponse,
   EditResponse,
   encode,
   LoginResponse,
@@ -142,6 +143,9 @@ function comparable(command: Command, response: Uint8Array): string {
       return JSON.stringify({ ...RegisterResponse.decode(response), tokenExpiresAtMs: 0 });
     case "createSession":
       return JSON.stringify({ ...LoginResponse.decode(response), tokenExpiresAtMs: 0 });
+    case "createPushKey":
+      // It is idempotent, so a retry gets the same key at a revision of its own.
+      return CreatePushKeyResponse.decode(response).publicKey.join();
     case "edit":
       return String(EditResponse.decode(response).revision);
     default:

@@ -2,9 +2,15 @@
 import { CHAT_MUTANTS } from "./chat.ts";
 import { CLUSTER_MUTANTS } from "./cluster.ts";
 import { DISK_MUTANTS } from "./disks.ts";
+import { JOB_MUTANTS } from "./jobs.ts";
 import type { Mutant } from "./mutant.ts";
 
-export const MUTANTS: readonly Mutant[] = [...CLUSTER_MUTANTS, ...DISK_MUTANTS, ...CHAT_MUTANTS];
+export const MUTANTS: readonly Mutant[] = [
+  ...CLUSTER_MUTANTS,
+  ...DISK_MUTANTS,
+  ...CHAT_MUTANTS,
+  ...JOB_MUTANTS,
+];
 
 export function mutantNamed(name: string): Mutant {
   const mutant = MUTANTS.find((one) => one.name === name);

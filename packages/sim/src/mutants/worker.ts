@@ -9,4 +9,5 @@ const mutant = mutantNamed(name);
 const assertPlanted = mode === "control" ? () => {} : plant(mutant);
 const { serve } = await import("../serve.ts");
 assertPlanted();
-serve({ override: mutant.worlds });
+// Jobs would only lengthen the hunt for a bug that is not theirs.
+serve({ override: { hasJobs: false, ...mutant.worlds } });

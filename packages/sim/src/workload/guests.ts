@@ -1,48 +1,37 @@
 // Short-lived users. They register, post, sign a second device in and out, change their password
 // and delete the account. In between, their revoked credentials are tried on random nodes.
-import type { OperationName, Reason, RequestOf, ResponseOf } from "@parley/protocol";
-import { isCurable } from "../checkers/p7-no-errors.ts";
 import type { SignIns } from "../checkers/sign-ins.ts";
 import type { ClientHost } from "../client-host.ts";
 import type { Coverage } from "../coverage.ts";
-import type { History } from "../history.ts";
-import type { Network } from "../world/network.ts";
 import type { Prng } from "../world/prng.ts";
-import { VirtualProcess } from "../world/process.ts";
 import type { Scheduler } from "../world/scheduler.ts";
-import { type RawResult, rawRequest } from "./raw-session.ts";
+import { reasonOf, type Visitor } from "./visitor.ts";
 
-const NAME = "guest";
-/** Attempts per request, rotating through the nodes. */
-const TRIES_MAX = 20;
-const RETRY_US = 400_000;
 /** Attempts with each revoked credential. */
 const PROBES = 4;
 
 export class Guests {
   readonly #parts: GuestsParts;
-  readonly #process: VirtualProcess;
+  readonly #visitor: Visitor;
   #count = 0;
-  #stopped = false;
 
   constructor(parts: GuestsParts) {
     this.#parts = parts;
-    parts.network.addMachine(NAME);
-    this.#process = new VirtualProcess(NAME, parts.scheduler);
+    this.#visitor = parts.visitor;
   }
 
   start(): void {
     const { scheduler, random, gapUsMean } = this.#parts;
     scheduler.after(random.exponential(gapUsMean), () => {
-      if (this.#stopped) return;
-      this.#process.deliver(() => {
+      if (this.#visitor.isStopped) return;
+      this.#visitor.process.deliver(() => {
         this.#visit().finally(() => this.start());
       });
     });
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#visitor.isStopped = true;
   }
 
   async #visit(): Promise<void> {
@@ -51,7 +40,7 @@ export class Guests {
     this.#count += 1;
     const username = `guest-${this.#count}`;
     const password = `first password of ${username}`;
-    const made = await this.#ask("register", { username, password, displayName: "" });
+    const made = await this.#visitor.ask("register", { username, password, displayName: "" });
     if (made === undefined) return;
     let token: string | undefined = made.token;
     await this.#talk(token, made.account?.id ?? 0);
@@ -60,7 +49,7 @@ export class Guests {
     await this.#changePassword(token, username, password, newPassword);
     if (this.#parts.areDeactivated) token = await this.#deactivate(token, username, newPassword);
     if (token === undefined) return;
-    const gone = await this.#ask("deleteAccount", { password: newPassword }, token);
+    const gone = await this.#visitor.ask("deleteAccount", { password: newPassword }, token);
     if (gone === undefined) return;
     this.#parts.coverage.add("accounts-deleted");
     this.#parts.signIns.ended(token, gone.revision);
@@ -71,33 +60,28 @@ export class Guests {
 
   /** Only if there is a public room. */
   async #talk(token: string, accountId: number): Promise<void> {
-    const { rooms, random, history } = this.#parts;
+    const { rooms, random } = this.#parts;
     if (rooms().length === 0) return;
     const roomId = random.pick(rooms());
-    const joined = await this.#ask("joinRoom", { roomId }, token);
+    const joined = await this.#visitor.ask("joinRoom", { roomId }, token);
     if (joined === undefined) return;
-    const send = { roomId, clientMessageId: this.#uuid(), body: "just passing" };
-    const kind = { kind: "send", ...send, files: [], ordered: false } as const;
-    const operation = history.invoke(NAME, accountId, 0, kind);
-    const sent = await this.#ask("send", send, token);
-    history.complete(
-      operation,
-      sent?.message === undefined
-        ? { kind: "unknown", reason: "refused, or no answer" }
-        : { kind: "sent", message: sent.message, replicas: sent.replicas },
-    );
+    await this.#visitor.send({ id: accountId, token }, roomId, "just passing");
   }
 
   async #leaveOtherDevice(token: string, username: string, password: string): Promise<void> {
     const { signIns, coverage } = this.#parts;
-    const other = await this.#ask("login", { username, password, device: "a borrowed one" });
+    const other = await this.#visitor.ask("login", {
+      username,
+      password,
+      device: "a borrowed one",
+    });
     if (other === undefined) return;
     // Asked with its own token: a login whose answer was lost has left a session, too.
-    const listed = await this.#ask("listSessions", {}, other.token);
+    const listed = await this.#visitor.ask("listSessions", {}, other.token);
     const session = listed?.sessions.find(({ current }) => current);
     if (session === undefined) return;
     coverage.add("sessions-listed");
-    const ended = await this.#ask("revokeSession", { sessionId: session.id }, token);
+    const ended = await this.#visitor.ask("revokeSession", { sessionId: session.id }, token);
     if (ended === undefined) return;
     coverage.add("sessions-revoked");
     signIns.ended(other.token, ended.revision);
@@ -111,8 +95,8 @@ export class Guests {
     newPassword: string,
   ): Promise<void> {
     const { signIns, coverage } = this.#parts;
-    const other = await this.#ask("login", { username, password, device: "another one" });
-    const changed = await this.#ask("changePassword", { password, newPassword }, token);
+    const other = await this.#visitor.ask("login", { username, password, device: "another one" });
+    const changed = await this.#visitor.ask("changePassword", { password, newPassword }, token);
     if (changed === undefined) return;
     coverage.add("passwords-changed");
     signIns.ended(password, changed.revision);
@@ -131,7 +115,7 @@ export class Guests {
   ): Promise<string | undefined> {
     const { signIns, coverage, owner } = this.#parts;
     const setActive = (active: boolean) =>
-      this.#ask("setAccountActive", { username, active }, owner()?.token);
+      this.#visitor.ask("setAccountActive", { username, active }, owner()?.token);
     const deactivated = await setActive(false);
     if (deactivated === undefined) return token;
     signIns.ended(token, deactivated.revision);
@@ -141,7 +125,7 @@ export class Guests {
     if ((await setActive(true)) === undefined) return undefined;
     // Reactivation brings back the password, but no session.
     await this.#tryToken(token);
-    const back = await this.#ask("login", { username, password });
+    const back = await this.#visitor.ask("login", { username, password });
     if (back !== undefined) coverage.add("accounts-reactivated");
     return back?.token;
   }
@@ -153,8 +137,12 @@ export class Guests {
       const isWrite = random.chance(0.3);
       const consistency = random.chance(0.5) ? 2 : 1;
       const result = isWrite
-        ? await this.#once("updateProfile", { displayName: "X", requestId: this.#uuid() }, token)
-        : await this.#once("listRooms", { consistency }, token);
+        ? await this.#visitor.once(
+            "updateProfile",
+            { displayName: "X", requestId: this.#visitor.uuid() },
+            token,
+          )
+        : await this.#visitor.once("listRooms", { consistency }, token);
       if (result.kind === "ok") {
         signIns.answered(token, isWrite ? "a write" : "a read", result.response.revision);
       } else if (reasonOf(result) === "UNAUTHENTICATED") coverage.add("ended-tokens-refused");
@@ -164,50 +152,20 @@ export class Guests {
 
   async #tryPassword(username: string, password: string): Promise<void> {
     const { signIns, coverage } = this.#parts;
-    const result = await this.#once("login", { username, password, requestId: this.#uuid() }, "");
+    const result = await this.#visitor.once(
+      "login",
+      { username, password, requestId: this.#visitor.uuid() },
+      "",
+    );
     if (result.kind === "ok") signIns.answered(password, "a login", result.response.revision);
     else if (reasonOf(result) === "WRONG_CREDENTIALS") coverage.add("old-passwords-refused");
     else if (reasonOf(result) === "PERMISSION_DENIED") coverage.add("deactivated-logins-refused");
-  }
-
-  /** Retries with one request id. Returns undefined if refused or never answered. */
-  async #ask<N extends OperationName>(
-    name: N,
-    fields: Partial<RequestOf<N>>,
-    token = "",
-  ): Promise<ResponseOf<N> | undefined> {
-    const request = { requestId: this.#uuid(), ...fields };
-    for (let attempt = 0; attempt < TRIES_MAX && !this.#stopped; attempt += 1) {
-      const result = await this.#once(name, request, token);
-      if (result.kind === "ok") return result.response;
-      const reason = reasonOf(result);
-      if (reason !== undefined && reason !== "RATE_LIMITED" && !isCurable(reason)) return undefined;
-      await new Promise<void>((resolve) => {
-        this.#parts.scheduler.after(RETRY_US, () => this.#process.deliver(resolve));
-      });
-    }
-    return undefined;
-  }
-
-  #once<N extends OperationName>(
-    name: N,
-    fields: Partial<RequestOf<N>>,
-    token: string,
-  ): Promise<RawResult<N>> {
-    const { scheduler, network, nodes, random } = this.#parts;
-    const node = random.pick(nodes);
-    const options = { scheduler, network, process: this.#process, machine: NAME, node, token };
-    return rawRequest(options, name, fields);
-  }
-
-  #uuid(): string {
-    return this.#parts.random.pick(this.#parts.clients).uuid7();
   }
 }
 
 export interface GuestsParts {
   readonly clients: readonly ClientHost[];
-  readonly nodes: readonly string[];
+  readonly visitor: Visitor;
   /** The regular users' rooms. */
   readonly rooms: () => readonly number[];
   /** Whether the instance's owner deactivates each guest for a while. */
@@ -216,12 +174,6 @@ export interface GuestsParts {
   readonly random: Prng;
   readonly gapUsMean: number;
   readonly scheduler: Scheduler;
-  readonly network: Network;
-  readonly history: History;
   readonly coverage: Coverage;
   readonly signIns: SignIns;
-}
-
-function reasonOf(result: RawResult<OperationName>): Reason | undefined {
-  return result.kind === "error" ? result.error.reason : undefined;
 }

@@ -1,0 +1,159 @@
+// The background jobs of a world. Every server runs the real runner with three jobs: the real push
+// job, a relay that uses the replicated cursor, and a scheduled chore.
+import type { LeaderJob } from "@parley/jobs/job";
+import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
+import { type PushServices, pushJob } from "@parley/node/push-job";
+import type { Audience } from "../audience.ts";
+import { AT_LEAST_ONCE } from "../checkers/deliveries.ts";
+import { Pushes } from "../checkers/pushes.ts";
+import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
+import type { Coverage } from "../coverage.ts";
+import type { Report } from "../observer.ts";
+import { Sleepers } from "../workload/sleepers.ts";
+import type { Visitor } from "../workload/visitor.ts";
+import type { Prng } from "../world/prng.ts";
+import type { Scheduler } from "../world/scheduler.ts";
+import type { Trace } from "../world/trace.ts";
+import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
+import { Receivers } from "./receivers.ts";
+import { Relay } from "./relay.ts";
+
+const LOOK_US = 50_000;
+/** How long after the last fault all tasks must be done. */
+const DRAIN_US_MAX = 60_000_000;
+/** Clocks may be set back for half a minute more, and a run may be dated minutes ahead. */
+const PERIODS_US_MAX = 300_000_000;
+const PERIODS_JUDGED = 2;
+
+export interface JobsParts {
+  readonly scheduler: Scheduler;
+  readonly trace: Trace;
+  readonly coverage: Coverage;
+  readonly audience: Audience;
+  readonly random: Prng;
+  readonly report: Report;
+  /** The data nodes that are members and serve. */
+  serving(): readonly string[];
+  /** Where the people live who get pushes. */
+  readonly visitor: Visitor;
+  readonly visitGapUs: number;
+  mayRegister(): boolean;
+  isOver(): boolean;
+  runUntil(untilUs: number): Promise<void>;
+}
+
+export class Jobs {
+  readonly #pushes: Pushes;
+  /** Of the last process on each server. */
+  readonly #hosts = new Map<string, ChatJobHost>();
+  readonly #parts: JobsParts;
+  readonly #receivers: Receivers;
+  readonly #relay: Relay;
+  readonly #chore: Chore;
+  #calmSinceUs = 0;
+
+  constructor(parts: JobsParts) {
+    const { random, trace, coverage, report, audience } = parts;
+    this.#parts = parts;
+    this.#receivers = new Receivers(random.branch("receivers"), trace, coverage);
+    this.#pushes = new Pushes(report, coverage);
+    this.#relay = new Relay(this.#receivers, report, coverage);
+    this.#chore = new Chore(random.branch("chore"), report, coverage);
+    audience.add(this.#pushes, this.#relay);
+  }
+
+  /** The list of jobs for a server's next process. */
+  on(name: string): JobFactory[] {
+    return [
+      (host) => this.#pushOn(name, host),
+      (host) => this.#relay.jobOn(name, host),
+      (host) => {
+        this.#hosts.set(name, host);
+        return this.#chore.jobOn(name, host);
+      },
+    ];
+  }
+
+  start(): void {
+    const { visitor, random, visitGapUs: gapUsMean, mayRegister } = this.#parts;
+    const { sleeperByRoom } = this.#pushes;
+    const parts = { visitor, gapUsMean, mayRegister, sleeperByRoom };
+    const sleepers = new Sleepers({ ...parts, random: random.branch("sleepers") });
+    visitor.process.deliver(() => void sleepers.start());
+  }
+
+  /** Nobody causes new tasks, but the receivers are still unwell. */
+  stop(): void {
+    this.#parts.visitor.isStopped = true;
+  }
+
+  /** To be called often. */
+  sample(): void {
+    this.#pushes.sample(Math.max(0, ...this.#datesMs()));
+  }
+
+  /** The faults are over, for receivers too. */
+  calmDown(): void {
+    this.#receivers.isCalm = this.#chore.isCalm = true;
+    this.#calmSinceUs = this.#parts.scheduler.nowUs;
+  }
+
+  /** In a cluster that is well again, all tasks get done, and the chore once in each period. */
+  async finish(): Promise<void> {
+    const { scheduler, report } = this.#parts;
+    const { checker } = this.#chore;
+    const someOpen = () => {
+      const hasCursors = this.#serving().some(({ cursors }) => cursors.isAvailable);
+      return this.#pushes.someOpen ?? (hasCursors ? this.#relay.ledger.someOpen : undefined);
+    };
+    if (this.#serving().length < 2) this.#chore.brokenOn = undefined;
+    if (!(await this.#within(DRAIN_US_MAX, () => someOpen() === undefined))) {
+      report({ property: AT_LEAST_ONCE, detail: `${someOpen()} is never done` });
+    }
+    const isJudged = () => {
+      const hasRecovered = scheduler.nowUs - this.#calmSinceUs > CHORE_RECOVERY_MS * 1_000;
+      if (hasRecovered) checker.sample(this.#datesMs());
+      return checker.judged >= PERIODS_JUDGED;
+    };
+    if (!(await this.#within(PERIODS_US_MAX, isJudged))) {
+      report({ property: ONCE_A_PERIOD, detail: "the cluster's time never became steady" });
+    }
+  }
+
+  /** False if the time ran out first. */
+  async #within(us: number, isDone: () => boolean): Promise<boolean> {
+    const { scheduler, isOver, runUntil } = this.#parts;
+    const deadlineUs = scheduler.nowUs + us;
+    while (!isOver() && !isDone()) {
+      if (scheduler.nowUs >= deadlineUs) return false;
+      await runUntil(scheduler.nowUs + LOOK_US);
+    }
+    return true;
+  }
+
+  #datesMs(): number[] {
+    return this.#serving().map(({ clock }) => clock.wallMs());
+  }
+
+  #serving(): ChatJobHost[] {
+    return this.#parts.serving().flatMap((name) => this.#hosts.get(name) ?? []);
+  }
+
+  #pushOn(name: string, host: ChatJobHost): LeaderJob {
+    // Each turn connects once, so its services stand for it.
+    return pushJob(host, async () => {
+      const services: PushServices = {
+        probe: async () => undefined,
+        send: (push) => {
+          this.#pushes.onSent(services, host.appliedRevision, push);
+          const task = `push ${push.to.sessionId} ${push.notice ?? push.messageId}`;
+          return this.#receivers.request({ name, clock: host.clock }, task, ({ result }) => {
+            this.#parts.coverage.add("pushes");
+            this.#pushes.onFinished(services, push, result === "gone");
+          });
+        },
+      };
+      return services;
+    });
+  }
+}

@@ -1,0 +1,109 @@
+// Planted bugs of the background jobs.
+import { type Mutant, onlyFaults } from "./mutant.ts";
+
+const DELIVERIES = "packages/jobs/src/deliveries.ts";
+const ROTA = "packages/jobs/src/rota.ts";
+
+const FAILOVERS = {
+  ...onlyFaults({ "kill-leader": 2, "isolate-leader": 1, "pause-leader": 1 }, 8_000_000),
+  hasJobs: true,
+  upgradeAfterUs: undefined,
+};
+
+export const JOB_MUTANTS: readonly Mutant[] = [
+  {
+    name: "cursor-at-search",
+    what: "a job's cursor says how far it has searched, not how far it has got",
+    edits: [
+      {
+        file: DELIVERIES,
+        search: "new Recorder(progress, () => this.#settledRevision())",
+        replacement: "new Recorder(progress, () => this.#searchedRevision)",
+      },
+    ],
+    caughtBy: ["jobs: no cursor passes open work"],
+    seedsMax: 2,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "lane-newest-first",
+    what: "a lane goes on with its newest task",
+    edits: [
+      {
+        file: DELIVERIES,
+        search: "const next = lane.waiting.shift();",
+        replacement: "const next = lane.waiting.pop();",
+      },
+    ],
+    caughtBy: ["jobs: in order"],
+    seedsMax: 2,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "lanes-forgotten",
+    what: "a new leader does not skip what the lanes have behind them",
+    edits: [
+      {
+        file: DELIVERIES,
+        search: "if (!this.#progress.isSettled(task)) this.add(task);",
+        replacement: "this.add(task);",
+      },
+    ],
+    caughtBy: ["jobs: few repeats"],
+    seedsMax: 3,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "last-push-missing",
+    what: "nobody looks for devices whose sign-in has ended",
+    edits: [
+      {
+        file: "packages/node/src/push-job.ts",
+        search: "await addLastPushes(host, deliveries);",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["jobs: at least once"],
+    seedsMax: 10,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "push-read-early",
+    what: "a push is read when it is found, not just before it is sent",
+    edits: [
+      {
+        file: "packages/node/src/push-job.ts",
+        search: "pushes.map(taskOf)",
+        replacement: "pushes.map((push) => ({ ...taskOf(push), early: push }))",
+      },
+      {
+        file: "packages/node/src/push-job.ts",
+        search: "async attempt({ lane, revision }) {",
+        replacement: `async attempt({ lane, revision, early }) {
+      if (early) return { ...(await services.send(early)), push: early };`,
+      },
+    ],
+    caughtBy: ["jobs: no push after a sign-in's end"],
+    seedsMax: 5,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "rota-without-turns",
+    what: "every node takes itself for the next",
+    edits: [{ file: ROTA, search: "nextId === nodeId && !isTaken", replacement: "true" }],
+    caughtBy: ["jobs: once in each period"],
+    seedsMax: 3,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "rota-waits-for-the-broken",
+    what: "the node with the lowest id stays next, even while it can't do the work",
+    edits: [
+      { file: ROTA, search: "healthy && report?.ready ?", replacement: "healthy && report ?" },
+      { file: ROTA, search: "a.failures - b.failures || a.id - b.id", replacement: "a.id - b.id" },
+    ],
+    caughtBy: ["jobs: once in each period"],
+    seedsMax: 10,
+    worlds: FAILOVERS,
+  },
+];
