@@ -14,6 +14,7 @@ import type {
 } from "@parley/cluster";
 import { settingsOf } from "@parley/cluster/config";
 import { ChatNode, type NodeServices } from "@parley/node";
+import type { JobFactory } from "@parley/node/job-host";
 import { WitnessStore } from "@parley/store";
 import { MemoryChatDisk, MemoryChatStore, MemoryLogStore } from "@parley/store/memory";
 
@@ -122,6 +123,8 @@ export class LocalCluster {
   readonly disks = new Map<number, Disk>();
   readonly #ranBefore = new Set<number>();
   readonly nodes = new Map<number, ChatNode>();
+  /** Every node that starts from now on runs these. */
+  readonly jobs: JobFactory[] = [];
   readonly fatal: unknown[] = [];
   readonly #said = new Map<number, string[]>();
 
@@ -212,7 +215,7 @@ export class LocalCluster {
       },
     );
     this.nodes.set(id, node);
-    return node.start();
+    return node.start(this.jobs);
   }
 
   /** What a node said at the level of warnings and above, and events at any level. */
