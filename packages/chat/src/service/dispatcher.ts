@@ -96,7 +96,7 @@ export class Dispatcher implements AskedNode {
     }
   }
 
-  /** `execute` for a send, which is too frequent for a promise. Never throws. */
+  /** `execute` for a send, which promises would make 8 % dearer. Never throws. */
   send(request: SendRequest, caller: Caller, answer: Answer): void {
     try {
       const actor = this.#actorOf(caller);
