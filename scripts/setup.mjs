@@ -1,6 +1,7 @@
 // Makes a fresh clone ready: installs dependencies when the lock file is newer than the last
 // installation, and nothing otherwise. Runs before `npm start`, `npm test` and `npm run check`, on
-// any Node ≥ 20; the pinned Node comes with the dependencies.
+// any Node ≥ 20; the pinned Node comes with the dependencies. A shell remembers where it found
+// `node`, so whatever needs the pinned one must follow in an npm script of its own.
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
