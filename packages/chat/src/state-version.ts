@@ -27,6 +27,3 @@ export const STATE_VERSION_0_3_0 = 22;
 
 /** The newest state version that this program knows. */
 export const STATE_VERSION = STATE_VERSION_0_3_0;
-
-/** No state has a version between the first and this one, so none has a recorded log. */
-export const FULL_CHAT_SINCE = STATE_VERSION_0_1_0;

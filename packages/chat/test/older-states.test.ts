@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { raiseStateVersionCommand, versionNeeded } from "../src/commands.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
-import { FULL_CHAT_SINCE, STATE_VERSION } from "../src/state-version.ts";
+import { STATE_VERSION, STATE_VERSION_0_1_0 } from "../src/state-version.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
 
 /** By state version: the commands, and the hash of the state that they lead to. */
@@ -23,8 +23,9 @@ const LOGS_TRIED = 60;
 const BYTES_MAX = 1_000;
 
 const recorded = JSON.parse(readFileSync(FILE, "utf8")) as Recorded;
+/** No state stays between the first version and that of 0.1.0, so those have no recorded log. */
 const versions = Array.from({ length: STATE_VERSION }, (_, i) => i + 1).filter(
-  (version) => version === 1 || version >= FULL_CHAT_SINCE,
+  (version) => version === 1 || version >= STATE_VERSION_0_1_0,
 );
 
 function applied(commands: readonly Uint8Array[]) {

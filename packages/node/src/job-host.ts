@@ -1,6 +1,6 @@
 // What a node lends to its background jobs: what the runner needs, and access to the chat.
-import { type AccessCache, askStore, commandOf, NOBODY } from "@parley/chat";
-import { JOB_CURSORS_SINCE, jobCursor } from "@parley/chat/features/job-cursors";
+import { type AccessCache, askStore, commandOf, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
+import { jobCursor } from "@parley/chat/features/job-cursors";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
 import type { Replica } from "@parley/chat/service/replica";
 import type { ReplicatedLog } from "@parley/cluster";
@@ -43,7 +43,7 @@ export function jobHostOf(
     backups: backupSourceOf(log),
     cursors: {
       get isAvailable() {
-        return replica.accessCache.stateVersion >= JOB_CURSORS_SINCE;
+        return replica.accessCache.stateVersion >= STATE_VERSION_0_3_0;
       },
       read: (job) => host.ask(jobCursor, { job }),
       advance: (job, { revision, lanes }) =>

@@ -1,14 +1,13 @@
 // Jobs on whole nodes. packages/jobs/DESIGN.md offers the first test as a model.
-import { JOB_CURSORS_SINCE, jobCursor } from "@parley/chat/features/job-cursors";
+import { STATE_VERSION_0_3_0 } from "@parley/chat";
+import { jobCursor } from "@parley/chat/features/job-cursors";
 import type { JobFactory } from "@parley/node/job-host";
 import { expect, onTestFinished, test } from "vitest";
 import { LocalCluster } from "./local-cluster.ts";
 
 async function clusterWith(job: JobFactory): Promise<LocalCluster> {
-  const cluster = new LocalCluster(3);
+  const cluster = await LocalCluster.upgraded(job);
   onTestFinished(() => cluster.close());
-  cluster.jobs.push(job);
-  await Promise.all([1, 2, 3].map((id) => cluster.start(id)));
   return cluster;
 }
 
@@ -18,7 +17,7 @@ test("the next leader's job goes on from what the last one stored", async () => 
     kind: "leader",
     name: "count",
     plural: "counts",
-    hasWork: () => host.accessCache.stateVersion >= JOB_CURSORS_SINCE,
+    hasWork: () => host.accessCache.stateVersion >= STATE_VERSION_0_3_0,
     begin: () => ({
       async step() {
         const count = (await host.ask(jobCursor, { job: "count" })).revision + 1;

@@ -15,8 +15,21 @@ import type {
 import { settingsOf } from "@parley/cluster/config";
 import { ChatNode, type NodeServices } from "@parley/node";
 import type { JobFactory } from "@parley/node/job-host";
+import {
+  ClientFrame,
+  type Codec,
+  Hello,
+  messageOf,
+  OPERATIONS,
+  type OperationName,
+  PROTOCOL_VERSION,
+  type RequestOf,
+  type ResponseOf,
+  ServerFrame,
+} from "@parley/protocol";
 import { WitnessStore } from "@parley/store";
 import { MemoryChatDisk, MemoryChatStore, MemoryLogStore } from "@parley/store/memory";
+import { until } from "../../../tests/harness/until.ts";
 
 type Accept = (link: IncomingLink) => IncomingLinkEvents;
 
@@ -157,6 +170,16 @@ export class LocalCluster {
     }));
   }
 
+  /** Three running nodes with these jobs, once they take the newest commands. */
+  static async upgraded(...jobs: JobFactory[]): Promise<LocalCluster> {
+    const cluster = new LocalCluster(3);
+    cluster.jobs.push(...jobs);
+    await Promise.all(cluster.configured.map(({ id }) => cluster.start(id)));
+    const isNewest = (node: ChatNode) => node.replica?.accessCache.stateVersion === STATE_VERSION;
+    await until(() => [...cluster.nodes.values()].every(isNewest), "the newest state version");
+    return cluster;
+  }
+
   /** The disk is kept between starts. A joining node knows only the nodes in `join`. */
   start(id: number, join: readonly number[] = []): Promise<void> {
     const address = this.addressOf(id);
@@ -242,6 +265,39 @@ export class LocalCluster {
     const services = this.nodes.get(id)?.services;
     if (services === undefined) throw new Error(`node ${id} does not serve yet`);
     return services;
+  }
+
+  /** Asks a node as a client would. */
+  async call<N extends OperationName>(
+    id: number,
+    name: N,
+    fields: Partial<RequestOf<N>>,
+    token = "",
+  ): Promise<ResponseOf<N>> {
+    const request = OPERATIONS[name].request as Codec<object>;
+    const bytes = request.encode(messageOf(request, fields)).finish();
+    const deadlineMs = performance.now() + 20_000;
+    const context = { token, remote: "test", deadlineMs, signal: undefined };
+    const response = await this.services(id).chat.call(name, bytes, context);
+    return OPERATIONS[name].response.decode(response) as ResponseOf<N>;
+  }
+
+  /** Makes an account, and gives its token. */
+  async register(id: number, username: string): Promise<string> {
+    return (await this.call(id, "register", { username, password: "correct horse" })).token;
+  }
+
+  /** Subscribes at a node. From then on, `frames` gets all that the node sends. */
+  async listen(id: number, token: string) {
+    const frames: ServerFrame[] = [];
+    const send = (bytes: Uint8Array) => void frames.push(ServerFrame.decode(bytes));
+    const sink = { send, backlogBytes: () => 0, end() {} };
+    const session = this.services(id).chat.openSession(sink, "test");
+    const say = (frame: Partial<ClientFrame>) =>
+      session.onFrame(ClientFrame.encode(messageOf(ClientFrame, frame)).finish());
+    say({ hello: messageOf(Hello, { protocolVersion: PROTOCOL_VERSION, token, subscribe: true }) });
+    await until(() => frames.some(({ cursor }) => cursor > 0), "the subscription");
+    return { frames, say };
   }
 
   /** The id of the leader that a majority of the live nodes agrees on, once there is one. */

@@ -6,8 +6,6 @@ import { internalCommand, internalRead } from "../operation.ts";
 import { int, Table, text } from "../sql/table.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 
-export const JOB_CURSORS_SINCE = STATE_VERSION_0_3_0;
-
 const NAME_LENGTH_MAX = 64;
 const LANES_MAX = 1_000;
 /** The lane of the row that holds the whole job's revision. */
@@ -23,7 +21,7 @@ const LANES = JOB_CURSORS.where("job = ? AND lane > 0 ORDER BY lane");
 const LANES_UP_TO = JOB_CURSORS.where("job = ? AND lane > 0 AND revision <= ? ORDER BY lane");
 
 const advanceJobCursor = internalCommand("advanceJobCursor", {
-  since: JOB_CURSORS_SINCE,
+  since: STATE_VERSION_0_3_0,
   check({ job, revision, lanes }) {
     ensure(job !== "" && job.length <= NAME_LENGTH_MAX, "A job's name is empty or too long.");
     ensure(
