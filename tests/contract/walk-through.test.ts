@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
-const NOT_SOURCES = /(^|\/)(dist|node_modules|\.git|\.parley|.*\.tmp)$/;
+const NOT_SOURCES = /^node_modules$|^(apps|packages)\/[^/]+\/dist$|(^|\/)(\.git|\.parley|.*\.tmp)$/;
 /** A block of code belongs to the last file that the text has named. */
 const NAME_OR_BLOCK = /`([\w./-]+\/[\w.-]+\.(?:proto|tsx?))`|^```(\w+)\n([\s\S]*?)^```$/gm;
 
@@ -61,7 +61,7 @@ test("the walk-through's feature compiles and works", {
   await run("npm run generate");
   await run("npx tsc --noEmit");
   await run("npx tsc --noEmit -p apps/web");
-  await run("npx vitest run --maxWorkers=1 features/note service/operations");
+  await run("npx vitest run --maxWorkers=1 features/note service/operations test/catch-up");
   expect(await run("node apps/parley/bin/parley.mjs note --help")).toContain("private note");
   expect(fs.readFileSync(join(cwd, "docs/reference/api/note.md"), "utf8")).toContain("SetNote");
 });

@@ -193,7 +193,9 @@ class Subscriber {
         }
         return;
       default:
-        throw new Error("an empty event");
+        throw new Error(
+          `Give this subscriber a case for the event ${(it as EventView["event"])?.$case}`,
+        );
     }
   }
 
@@ -237,18 +239,6 @@ class Subscriber {
       }))
       .sort((x, y) => x.roomId - y.roomId);
   }
-
-  /** In an order that does not depend on how it came about. */
-  state(): unknown {
-    const byKey = <T>(map: Map<number, T>) => [...map].sort(([x], [y]) => x - y);
-    return byKey(this.rooms).map(([id, room]) => ({
-      id,
-      ...room,
-      threads: byKey(room.threads),
-      members: byKey(room.members),
-      messages: byKey(room.messages),
-    }));
-  }
 }
 
 /** What a live subscription of the account is sent for an entry. */
@@ -290,10 +280,7 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
         if (accessCache.account(accountId)?.deleted !== false) continue;
         const events = catchUp(reader, accountId, splitAt, bytesMax);
         for (const event of events) subscriber.see(event);
-        expect(subscriber.state()).toEqual(always[i]?.state());
-        expect(subscriber.blocked).toEqual(always[i]?.blocked);
-        expect(subscriber.saved).toEqual(always[i]?.saved);
-        expect(subscriber.profiles).toEqual(always[i]?.profiles);
+        expect(subscriber).toEqual(always[i]);
         const counted = reader.ask(unreadAtSignIn, { accountId });
         expect(counted.rooms).toEqual(always[i]?.counts());
         expect(subscriber.counts()).toEqual(always[i]?.counts());

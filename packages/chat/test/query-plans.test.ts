@@ -31,5 +31,5 @@ test("reading and applying scan no table: every step of every statement uses an 
       if (/SCAN (?!json_each)|TEMP B-TREE/.test(detail)) scans.push(`${detail}: ${sql}`);
     }
   }
-  expect(scans).toEqual([]);
+  expect(scans, "Give the table an index for each of these").toEqual([]);
 });
