@@ -7,13 +7,16 @@ import { runSeed } from "../src/run-seed.ts";
 const SEED = 11;
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 
-test("a seed gives the same trace hash in another process", async () => {
+test("a seed gives the same trace hash in another process", {
+  tags: "slow",
+  timeout: 480_000,
+}, async () => {
   const { traceHash } = await runSeed(SEED);
   const output = execFileSync(process.execPath, [MAIN, "--seed", String(SEED), "--quiet"], {
     encoding: "utf8",
   });
   expect(output).toContain(`trace hash ${traceHash}`);
-}, 480_000);
+});
 
 test("a seed gives the same trace twice in one process; no other seed does", {
   tags: "slow",

@@ -7,15 +7,16 @@ import { Coverage } from "../src/coverage.ts";
 import { runSeeds } from "../src/pool.ts";
 import type { SeedResult } from "../src/run-seed.ts";
 
-const SEEDS = IS_SOAK ? 500 : 6;
+const LAST_SEED = IS_SOAK ? 500 : 6;
 const FAILURES_SHOWN = 3;
 
-test(`every promise holds over ${SEEDS} seeds`, { timeout: SEEDS * 60_000 }, async () => {
+async function runWorlds(first: number, last: number): Promise<Coverage> {
+  const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
   const coverage = new Coverage();
   let passed = 0;
   const failures: SeedResult[] = [];
   await runSeeds({
-    seeds: Array.from({ length: SEEDS }, (_, i) => i + 1),
+    seeds,
     jobs: availableParallelism(),
     isEnough: () => failures.length >= FAILURES_SHOWN,
     onResult: (result) => {
@@ -29,7 +30,17 @@ test(`every promise holds over ${SEEDS} seeds`, { timeout: SEEDS * 60_000 }, asy
       `seed ${seed}: ${violation?.property}: ${violation?.detail}\n  replay: npm run sim -- --seed ${seed}`,
   );
   expect(told).toEqual([]);
-  expect(passed).toBe(SEEDS);
+  expect(passed).toBe(seeds.length);
+  return coverage;
+}
+
+test("every promise holds in two worlds", { timeout: 360_000 }, () => runWorlds(1, 2));
+
+test(`every promise holds up to seed ${LAST_SEED}`, {
+  tags: "slow",
+  timeout: LAST_SEED * 60_000,
+}, async () => {
+  const coverage = await runWorlds(3, LAST_SEED);
   // A run that never exercised something has shown nothing about it. Rare events need many seeds.
   if (IS_SOAK) expect(coverage.missing()).toEqual([]);
 });

@@ -80,7 +80,9 @@ describe("a torn tail of the write-ahead log", () => {
     expect(refused).toBeGreaterThan(30);
   });
 
-  test("P1: a tail that was never acknowledged may go, and nothing before it", () => {
+  test("P1: a tail that was never acknowledged may go, and nothing before it", {
+    tags: "slow",
+  }, () => {
     const counts = { opened: 0, refused: 0 };
     for (let round = 0; round < 80; round++) {
       // Half of the cuts fall into the last tenth, where the unacknowledged tail is.
@@ -128,7 +130,9 @@ describe("a flipped byte", () => {
     expect(refused).toBeGreaterThan(50);
   });
 
-  test("in the high-water record costs nothing: the other slot speaks, and the log is whole", () => {
+  test("in the high-water record costs nothing: the other slot speaks, and the log is whole", {
+    tags: "slow",
+  }, () => {
     for (let round = 0; round < 60; round++) {
       const at = random(image.record.byteLength);
       const damaged = withFlippedByte(image, "record", at, 1 << random(8));
