@@ -11,7 +11,7 @@ const EDITS: Readonly<
   Record<string, readonly (readonly [newer: string | RegExp, older: string])[]>
 > = {
   "chat/src/state-version.ts": [
-    [/export const STATE_VERSION = \d+;/, "export const STATE_VERSION = 1;"],
+    [/export const STATE_VERSION = \w+;/, "export const STATE_VERSION = 1;"],
   ],
   "chat/src/features/messages.ts": [
     ['write("edit", ', "Array.of("],

@@ -59,15 +59,18 @@ function contentTests(): void {
   });
 
   test.for([
-    ["command", COMMAND, "docs/reference/commands.md config/three.yaml", "](docs/using.md)"],
-    ["SDK", SDK, "docs/reference/commands.md", "](docs/ARCHITECTURE.md#the-promises)"],
+    [
+      "command",
+      COMMAND,
+      "CHANGELOG.md docs/reference/commands.md config/three.yaml",
+      "](docs/using.md)",
+    ],
+    ["SDK", SDK, "DESIGN.md docs/reference/errors.md", "](docs/ARCHITECTURE.md#the-promises)"],
   ] as const)(
     "the %s has its manual, with links that work",
     async ([name, tarball, files, link]) => {
       const shell = new Shell(`manual-${name}`);
-      const readme = await shell.run(
-        `tar xf ${tarball}; cd package; ls CHANGELOG.md ${files}; cat README.md`,
-      );
+      const readme = await shell.run(`tar xf ${tarball}; cd package; ls ${files}; cat README.md`);
       expect(readme).toContain(link);
       const targets = globSync(`${shell.dir}/**/*.md`).flatMap((page) => {
         const links = readFileSync(page, "utf8").matchAll(/\]\((?!\w+:)([^)#]+)/g);
