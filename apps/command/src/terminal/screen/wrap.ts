@@ -9,9 +9,18 @@ const COLUMNS_FOR_INDENT_MIN = 24;
 
 /** Graphemes and colour codes, each with its width. */
 function* cells(text: string): Generator<[string, number]> {
+  // Beyond ASCII the library is slow, and a text has few different letters.
+  const widths = new Map<string, number>();
   for (const [at, piece] of text.split(SGR).entries()) {
-    if (at % 2 === 1) yield [piece, 0];
-    else for (const one of graphemes(piece)) yield [one, stringWidth(one)];
+    if (at % 2 === 1) {
+      yield [piece, 0];
+      continue;
+    }
+    for (const one of graphemes(piece)) {
+      const width = widths.get(one) ?? stringWidth(one);
+      widths.set(one, width);
+      yield [one, width];
+    }
   }
 }
 
