@@ -176,7 +176,8 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
       },
       ...UNVERIFIED,
     ],
-    caughtBy: ["State Machine Safety", "files", LIVENESS, NODE_STOPS],
+    // A client may read the flipped byte, in a file or a message, before hashes are compared.
+    caughtBy: ["State Machine Safety", "files", "search", LIVENESS, NODE_STOPS],
     seedsMax: 3,
     worlds: { ...SLOW_SNAPSHOTS, ...onlyFaults({ kill: 2, "copy-damaged": 4 }, 700_000) },
   },
