@@ -32,7 +32,7 @@ const TYPES: Readonly<Record<string, string>> = {
   ".webmanifest": "application/manifest+json",
 };
 /** Routes that the page handles itself. */
-const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password)?$/;
+const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|activity|threads|catch-up|later|direct)?$/;
 
 export class WebApp {
   readonly #files: ReadonlyMap<string, WebFile>;

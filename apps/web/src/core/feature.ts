@@ -9,7 +9,7 @@ import type { Run } from "../ui/hooks.ts";
 import type { IconName } from "../ui/icon.tsx";
 import type { RoomDialogProps } from "../ui/modal.tsx";
 import type { OpenDialog } from "../ui/open-dialog.ts";
-import type { Route } from "../ui/route.ts";
+import type { Route, ViewName } from "../ui/route.ts";
 
 export interface Feature extends Additions {
   /** Runs once, before anything is drawn. */
@@ -38,6 +38,7 @@ export interface Entries {
   banners: Part;
   shortcuts: Shortcut;
   settings: Setting;
+  views: MainView;
 
   // The sidebar.
   /** Above the rooms. On a phone they are the bar at the bottom. */
@@ -97,6 +98,11 @@ export interface Setting extends Part<SettingProps> {
 export interface SettingProps {
   readonly run: Run;
   readonly onSignOut: () => void;
+}
+
+/** Takes the place of a room at the address `/NAME`. On a phone, the bar at the bottom stays. */
+export interface MainView extends Part {
+  readonly name: ViewName;
 }
 
 /** Stands beside the room for as long as the address asks for it. */

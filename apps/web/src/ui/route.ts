@@ -1,10 +1,16 @@
-// Routes are `/`, `/r/ROOM` and `/r/ROOM/SEQ`, optionally with `?thread=SEQ`. They name no node, so
-// links work on all of them.
+// Routes are `/`, `/VIEW`, `/r/ROOM` and `/r/ROOM/SEQ`, the last two optionally with `?thread=SEQ`.
+// They name no node, so links work on all of them.
 import { inviteSecretIn, type Message, passwordSecretIn, type Room } from "@parley/client/browser";
 import { type MouseEvent, useEffect, useEffectEvent, useSyncExternalStore } from "react";
 import { Store } from "../chat/store.ts";
 
+/** What the page can show in the place of a room. The server and the worker list them too. */
+const VIEWS = ["activity", "threads", "catch-up", "later", "direct"] as const;
+export type ViewName = (typeof VIEWS)[number];
+
 export interface Route {
+  /** Only without a room. */
+  readonly view?: ViewName;
   /** 0 = none. */
   readonly roomId: number;
   /** The message that a permalink points at; 0 = none. */
@@ -12,6 +18,8 @@ export interface Route {
   /** The root of the open thread, or 0. With a thread, `seq` is one of its replies. */
   readonly thread: number;
 }
+
+const NO_ROOM: Route = { roomId: 0, seq: 0, thread: 0 };
 
 const changes = new Store();
 let current = parse(here());
@@ -48,6 +56,8 @@ function here(): string {
 
 /** Invalid numbers become 0. */
 export function parse(path: string): Route {
+  const view = VIEWS.find((name) => `/${name}` === path.split("?", 1)[0]);
+  if (view !== undefined) return { ...NO_ROOM, view };
   const match = /^\/r\/(\d{1,15})(?:\/(\d{1,15}))?\/?(?:\?(.*))?$/.exec(path);
   const thread = new URLSearchParams(match?.[3] ?? "").get("thread") ?? "";
   return {
@@ -57,8 +67,8 @@ export function parse(path: string): Route {
   };
 }
 
-export function pathOf({ roomId, seq, thread }: Route): string {
-  if (roomId === 0) return "/";
+export function pathOf({ view, roomId, seq, thread }: Route): string {
+  if (roomId === 0) return `/${view ?? ""}`;
   const query = thread === 0 ? "" : `?thread=${thread}`;
   return (seq === 0 ? `/r/${roomId}` : `/r/${roomId}/${seq}`) + query;
 }
@@ -69,7 +79,15 @@ function changed(): void {
 }
 
 export function goTo(roomId: number, seq = 0, thread = 0): void {
-  const path = pathOf({ roomId, seq, thread });
+  navigate({ roomId, seq, thread });
+}
+
+export function goToView(view: ViewName): void {
+  navigate({ ...NO_ROOM, view });
+}
+
+function navigate(route: Route): void {
+  const path = pathOf(route);
   if (path === here()) return;
   history.pushState(++depth, "", path);
   changed();
@@ -107,12 +125,20 @@ export function useRoute(): Route {
 
 /** Props for an `<a>` that navigates within the page, unless a modifier key asks otherwise. */
 export function linkTo(roomId: number, seq = 0, thread = 0) {
+  return linkOf({ roomId, seq, thread });
+}
+
+export function linkToView(view: ViewName) {
+  return linkOf({ ...NO_ROOM, view });
+}
+
+function linkOf(route: Route) {
   const onClick = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    goTo(roomId, seq, thread);
+    navigate(route);
   };
-  return { href: pathOf({ roomId, seq, thread }), onClick };
+  return { href: pathOf(route), onClick };
 }
 
 /** Waits for a call that returns a room, then goes there. */

@@ -12,4 +12,4 @@ export { searchLocalDays } from "./search-days.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./status.ts";
 export { followedThread } from "./threads.ts";
 export { type RoomTypist, Typists, typingText } from "./typing.ts";
-export { mentionsAccount, unreadOf } from "./unread.ts";
+export { addressedIn, mentionsAccount, unreadOf } from "./unread.ts";

@@ -1,6 +1,6 @@
 // Unread messages and mentions. The servers' counts come with each read marker. Between two
 // markers, the client counts for itself.
-import type { FollowedThread, Message, Room } from "@parley/protocol";
+import { type FollowedThread, type Message, type Room, RoomVisibility } from "@parley/protocol";
 import type { RoomRules } from "./room-rules.ts";
 import { followedThread, withThread } from "./threads.ts";
 
@@ -32,6 +32,17 @@ export function unreadOf(room: Room): { readonly unread: number; readonly mentio
     mentions += mentionCount;
   }
   return { unread, mentions };
+}
+
+/**
+ * How many of a room's unread messages are addressed to the account: direct messages, mentions, and
+ * replies in the threads that it follows. In a muted room only mentions count.
+ */
+export function addressedIn(room: Room): number {
+  const { unread, mentions } = unreadOf(room);
+  if (room.muted) return mentions;
+  if (room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT) return unread;
+  return room.mentionCount + unread - room.unreadCount;
 }
 
 /** Adjusts the unread counts of the room or thread. */

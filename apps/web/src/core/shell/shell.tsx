@@ -8,7 +8,7 @@ import { fetchParts, lazyPart } from "../../ui/lazy.tsx";
 import { DialogContext } from "../../ui/open-dialog.ts";
 import { QuietButton } from "../../ui/parts.tsx";
 import { goTo, useRoute } from "../../ui/route.ts";
-import { Added, loadLaterAdditions } from "../additions.tsx";
+import { Added, loadLaterAdditions, useAdded } from "../additions.tsx";
 import { RoomPage } from "../room-page/room-page.tsx";
 import { Sidebar } from "../sidebar/sidebar.tsx";
 import { useDialogs } from "./dialogs.tsx";
@@ -28,6 +28,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
   const route = useRoute();
   const { roomId } = route;
   const room = useRooms().rooms.find(({ id }) => id === roomId);
+  const view = useAdded("views").find(({ name }) => name === route.view);
   const dialogs = useDialogs(room, onSignOut);
   const notice = useRoomRemoved(roomId, room, dialogs.closeOfRoom);
   useGlobalKeys(dialogs.open);
@@ -48,7 +49,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
   );
   return (
     <DialogContext value={dialogs.open}>
-      <div className="shell" data-in-room={room !== undefined}>
+      <div className="shell" data-in-room={room !== undefined} data-view={view?.name}>
         <Boundary instead={brokenSidebar}>
           <Sidebar openRoomId={room?.id ?? 0} />
         </Boundary>
@@ -57,8 +58,10 @@ export function Shell({ durability, onSignOut }: ShellProps) {
             <KeepingBanner outbox={durability} />
             <Added to="banners" />
           </Boundary>
-          <Boundary key={roomId} instead={brokenRoom}>
-            {room === undefined ? (
+          <Boundary key={route.view ?? roomId} instead={brokenRoom}>
+            {view !== undefined ? (
+              <view.View />
+            ) : room === undefined ? (
               <Welcome isMissing={roomId !== 0} notice={notice} />
             ) : (
               <RoomPage room={room} route={route} />
