@@ -83,7 +83,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await hasNoViolations(page, "a room that can't be shown");
       await page.getByRole("button", { name: "All rooms" }).click();
       await page.getByRole("heading", { name: "Welcome" }).waitFor();
-      await page.goBack();
+      await page.getByRole("link", { name: "belfry" }).click();
       await wentWrong(page).waitFor();
       await tryAgain(page);
       await expect.poll(() => composer(page).inputValue()).toBe("a draft");

@@ -41,8 +41,8 @@ export interface Entries {
   views: MainView;
 
   // The sidebar.
-  /** Above the rooms. On a phone they are the bar at the bottom. */
-  sidebarEntries: Part;
+  /** Above the rooms. On a phone, those with a `barRank` are in the bar, after Home and Direct. */
+  sidebarEntries: Part & { readonly barRank?: number };
   sidebarFooter: Part;
   underOwnName: Part;
 

@@ -1,8 +1,9 @@
 // The page's features, one line each. Their order means nothing: additions are sorted by rank.
 
-// Two parts of the core add commands and settings in the same way.
+// Some parts of the core add commands, settings and views in the same way.
 export { people } from "../core/people/feature.ts";
 export { rooms } from "../core/rooms/feature.tsx";
+export { sidebar } from "../core/sidebar/feature.ts";
 
 export { account } from "./account/feature.ts";
 export { administration } from "./administration/feature.ts";

@@ -5,6 +5,7 @@ export const { english, t, rich } = catalogue({
   "app.name": "Parley",
   "app.loading": "Loading…",
   "app.close": "Close",
+  "app.dismiss": "Dismiss",
   "app.cancel": "Cancel",
   "app.ok": "OK",
   "app.copy": "Copy",

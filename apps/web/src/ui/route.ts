@@ -27,8 +27,19 @@ let current = parse(here());
 let depth = Number(globalThis.history?.state ?? 0);
 /** Closes each open dialog, popup or panel, the topmost last. */
 const layers = new Set<() => void>();
+/** The routes of the history's entries, by depth. Those from before a reload are unknown. */
+const trail: (Route | undefined)[] = [];
+trail[depth] = current;
+/** The page itself is going back, and this makes the route to show there. */
+let onArrival: ((there: Route) => Route) | undefined;
+/** Browsers keep only about 50 entries, and ignore a step beyond them. */
+const STEPS_BACK_MAX = 30;
 
 globalThis.addEventListener?.("popstate", () => {
+  if (onArrival !== undefined) {
+    depth = Number(history.state);
+    return correct(onArrival(parse(here())));
+  }
   const stepsBack = depth - Number(history.state);
   const close = [...layers].at(-1);
   if (close !== undefined && stepsBack === 1) {
@@ -45,6 +56,7 @@ export function useCloseOnBack(onClose: () => void): void {
   useEffect(() => {
     // From the first entry, Back would leave the page without an event.
     if (depth === 0 && location.hash === "") history.pushState(++depth, "");
+    trail[depth] = current;
     layers.add(close);
     return () => void layers.delete(close);
   }, []);
@@ -75,7 +87,38 @@ export function pathOf({ view, roomId, seq, thread }: Route): string {
 
 function changed(): void {
   current = parse(here());
+  trail[depth] = current;
+  onArrival = undefined;
   changes.notify();
+}
+
+/** Closes what is beside the room. Like Back, it adds no history entry. */
+export function goUpToRoom(): void {
+  const { roomId } = current;
+  goBack(
+    (at) => trail[at - 1]?.roomId === roomId,
+    () => ({ ...NO_ROOM, roomId }),
+  );
+}
+
+/** Leaves the room for the list or view that led to it. Like Back, it adds no history entry. */
+export function goUpToList(): void {
+  goBack(
+    (at) => trail[at]?.roomId !== 0 && trail[at - 1] !== undefined,
+    (there) => (there.roomId === 0 ? there : NO_ROOM),
+  );
+}
+
+/** Steps back over the entries that `isLeft` names by their depth. */
+function goBack(isLeft: (at: number) => boolean, toShow: (there: Route) => Route): void {
+  if (onArrival !== undefined) return;
+  let steps = 0;
+  while (steps < STEPS_BACK_MAX && isLeft(depth - steps)) steps += 1;
+  if (steps === 0) correct(toShow(current));
+  else {
+    onArrival = toShow;
+    history.go(-steps);
+  }
 }
 
 export function goTo(roomId: number, seq = 0, thread = 0): void {

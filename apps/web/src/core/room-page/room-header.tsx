@@ -2,7 +2,7 @@ import { serverNowMs, useChat, usePresent } from "../../ui/chat-context.ts";
 import { isDirect, peerOf, plainName, presenceText, roomName } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { Menu } from "../../ui/menu.tsx";
-import { goTo } from "../../ui/route.ts";
+import { goUpToList } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { Handle } from "../people/names.tsx";
 import { StatusMark, useStatus } from "../people/status.tsx";
@@ -27,7 +27,7 @@ export function RoomHeader({
   } as const;
   return (
     <header>
-      <IconButton icon="back" label={t("room.back")} className="back" onClick={() => goTo(0)} />
+      <IconButton icon="back" label={t("room.back")} className="back" onClick={goUpToList} />
       <Title room={room} />
       <IconButton
         icon={muted ? "bellOff" : "bell"}

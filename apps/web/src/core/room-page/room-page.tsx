@@ -6,7 +6,7 @@ import { isDirect, roomName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
-import { goTo, type Route } from "../../ui/route.ts";
+import { correct, goUpToRoom, type Route } from "../../ui/route.ts";
 import { useAdded } from "../additions.tsx";
 import { Conversation } from "../messages/conversation.tsx";
 import { useTimeline } from "../messages/place.ts";
@@ -31,11 +31,11 @@ export function RoomPage({ room, route }: { readonly room: Room; readonly route:
   if (panel && tab !== undefined) setTab(undefined);
   const closeTab = () => setTab(undefined);
   const toggleTab = (wanted: PanelTab) => {
-    if (panel) goTo(room.id);
+    if (panel) correct({ roomId: room.id, seq: 0, thread: 0 });
     setTab(wanted === tab ? undefined : wanted);
   };
   const closePanel = () => {
-    goTo(room.id);
+    goUpToRoom();
     field.current?.focus();
   };
   const brokenPanel = (again: () => void) => (

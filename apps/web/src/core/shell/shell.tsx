@@ -7,7 +7,8 @@ import { Confirmations } from "../../ui/confirm.tsx";
 import { fetchParts, lazyPart } from "../../ui/lazy.tsx";
 import { DialogContext } from "../../ui/open-dialog.ts";
 import { QuietButton } from "../../ui/parts.tsx";
-import { goTo, useRoute } from "../../ui/route.ts";
+import { goUpToList, useRoute } from "../../ui/route.ts";
+import { Toasts } from "../../ui/toast.tsx";
 import { Added, loadLaterAdditions, useAdded } from "../additions.tsx";
 import { RoomPage } from "../room-page/room-page.tsx";
 import { Sidebar } from "../sidebar/sidebar.tsx";
@@ -43,7 +44,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
     <>
       <h1 className="sr-only">{t("wrong.title")}</h1>
       <WentWrong onAgain={again}>
-        {roomId > 0 && <QuietButton label={t("room.back")} onClick={() => goTo(0)} />}
+        {roomId > 0 && <QuietButton label={t("room.back")} onClick={goUpToList} />}
       </WentWrong>
     </>
   );
@@ -70,6 +71,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
         </main>
         {dialogs.element}
         <Confirmations />
+        <Toasts />
         <Added to="background" />
       </div>
     </DialogContext>

@@ -9,10 +9,11 @@ import { IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert } from "../../ui/parts.tsx";
-import { Added } from "../additions.tsx";
+import { Added, useAdded } from "../additions.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
 import { NewRoomDialog } from "../rooms/dialogs.ts";
+import { PhoneBar } from "./phone-bar.tsx";
 import { RoomLink } from "./room-link.tsx";
 import { t } from "./texts.ts";
 
@@ -44,13 +45,16 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
   useShown(rooms.flatMap((room) => peerOf(room)?.id ?? []));
   const hasUnread = rooms.some((room) => unreadOf(room) > 0 || room.markedSeq > 0);
   const common = { openRoomId, run, isPhone: useIsPhone() };
+  const entries = useAdded("sidebarEntries");
   return (
     <nav className="sidebar" aria-label={t("sidebar.label")}>
       <p className="brand">
         <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
       </p>
       <header>
-        <Added to="sidebarEntries" />
+        {entries.map(
+          ({ rank, barRank, View }) => !(common.isPhone && barRank) && <View key={rank} />,
+        )}
       </header>
       <div className="lists">
         <Section title={t("sidebar.starred")} rooms={starred} {...common} />
@@ -81,6 +85,7 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
         <Added to="sidebarFooter" />
         <Me />
       </footer>
+      {common.isPhone && <PhoneBar />}
     </nav>
   );
 });

@@ -4,6 +4,8 @@ import { english as shared } from "../../text/texts.ts";
 export const { english, t } = catalogue({
   ...shared,
   "sidebar.label": "Rooms and people",
+  "sidebar.home": "Home",
+  "sidebar.directTab": "Direct",
   "sidebar.starred": "Starred",
   "sidebar.rooms": "Rooms",
   "sidebar.newRoom": "New room",

@@ -10,7 +10,7 @@ import { t } from "./texts.ts";
 const KEYS = "Ctrl K";
 
 export const switcher: Feature = {
-  sidebarEntries: [{ rank: 10, View: SwitcherEntry }],
+  sidebarEntries: [{ rank: 10, barRank: 20, View: SwitcherEntry }],
   shortcuts: [
     {
       rank: 10,
