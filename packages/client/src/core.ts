@@ -3,7 +3,7 @@
 // So no part imports this file, and this is the one place that shows who hears of what.
 import { type ClusterView, ParleyError, type ServerFrame, type Welcome } from "@parley/protocol";
 import type { ClientOptions } from "./client.ts";
-import { AddressBook, parseSeeds } from "./connection/address-book.ts";
+import { AddressBook, parseSeeds, UNREACHED_MS_MAX } from "./connection/address-book.ts";
 import { ClusterTracker } from "./connection/cluster-tracker.ts";
 import { Connection, type ConnectionListener } from "./connection/connection.ts";
 import type { Phase } from "./connection/connection-machine.ts";
@@ -153,7 +153,11 @@ export class ClientCore implements ConnectionListener {
 
   onUnfit(address: string): void {
     this.calls.unfit(address);
-    this.#unreachedAlarm.set(TIMING.unreachedShownMs, this.changed);
+    // `unreached` changes by time alone: when this failure begins to count, and when it no longer does.
+    this.#unreachedAlarm.set(TIMING.unreachedShownMs, () => {
+      this.changed();
+      this.#unreachedAlarm.set(UNREACHED_MS_MAX - TIMING.unreachedShownMs, this.changed);
+    });
     this.subscribing.unfit(address);
   }
 

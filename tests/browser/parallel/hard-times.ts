@@ -97,7 +97,7 @@ describe.skipIf(CHROMIUM === undefined)(
       network.trouble = "refused";
       await hana.context.setOffline(true);
       for (const text of written.slice(4)) await say(page, text);
-      await page.getByText("Reconnecting…").waitFor();
+      await page.getByText("You're offline.").waitFor();
       await page.getByText(/messages will be sent later/).waitFor();
       // On a phone, too, where the rooms are out of sight.
       await page.setViewportSize({ width: 390, height: 780 });

@@ -17,7 +17,7 @@ export class Avatars {
     return this.#urls.get(`${accountId}:${version}`);
   }
 
-  /** Undefined after an error. The next call tries again. */
+  /** Undefined if the picture is gone. Rejects as `call` does, and then the next call tries again. */
   load(accountId: number, version: number): Promise<string | undefined> {
     const key = `${accountId}:${version}`;
     const load = this.#loads.get(key) ?? this.#fetch(accountId, key);
@@ -26,8 +26,11 @@ export class Avatars {
   }
 
   async #fetch(accountId: number, key: string): Promise<string | undefined> {
-    const found = await this.#client.call("getAvatar", { accountId }).catch(() => undefined);
-    if (!found?.version) return void this.#forget(key);
+    const found = await this.#client.call("getAvatar", { accountId }).catch((cause: unknown) => {
+      this.#forget(key);
+      throw cause;
+    });
+    if (!found.version) return void this.#forget(key);
     const url = URL.createObjectURL(new Blob([found.data.slice()], { type: found.mediaType }));
     const [oldest = key] = this.#urls.set(key, url).keys();
     if (this.#urls.size > KEPT_MAX) this.#forget(oldest);

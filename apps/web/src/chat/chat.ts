@@ -26,6 +26,7 @@ import { t } from "../text/texts.ts";
 import { arrivedStore, keptFiles } from "./arrived.ts";
 import { Avatars } from "./avatars.ts";
 import { cached } from "./cached.ts";
+import { KeptNames } from "./kept-names.ts";
 import {
   forgetDrafts,
   forgetKept,
@@ -35,6 +36,7 @@ import {
   saveSignIn,
   scopeOf,
 } from "./local-storage.ts";
+import { followNetwork, onComeback } from "./network.ts";
 import { NodesOfPage } from "./nodes-of-page.ts";
 import { ReadMarks } from "./read-marks.ts";
 import { Subjects } from "./subjects.ts";
@@ -68,6 +70,7 @@ export class Chat {
   readonly blocked: BlockedAccounts;
   readonly presences: Presences;
   readonly people: People;
+  readonly keptNames: KeptNames;
   readonly avatars: Avatars;
   readonly subjects = new Subjects();
   readonly #cache: IndexedDbCache;
@@ -96,6 +99,7 @@ export class Chat {
     this.blocked = this.own(new BlockedAccounts(client, sync));
     this.presences = this.own(new Presences(client));
     this.people = new People(client);
+    this.keptNames = new KeptNames(this.scope);
     this.avatars = this.own(new Avatars(client));
     const hasUnsent = () => kept.problem !== undefined && client.outbox().length > 0;
     this.own(new NodesOfPage(client, () => hasUnsent() || this.hasUnkept));
@@ -104,10 +108,15 @@ export class Chat {
     this.#stops.push(
       () => document.removeEventListener("visibilitychange", onVisibility),
       probeOnWake(client),
+      followNetwork(client),
+      onComeback(() => this.people.retry()),
       sync.onEvents((events) => {
         for (const event of events) {
           if (event.event?.$case === "roomRemoved") this.#purge(event.event.value.roomId);
           this.people.apply(event);
+          const changed = event.event?.$case === "accountChanged" && event.event.value;
+          if (changed && this.keptNames.of(changed.id))
+            this.keptNames.keep(changed.id, changed.displayName);
           for (const list of this.#timelines.values())
             if (roomOf(event) === list.roomId) list.apply(event);
         }
@@ -115,6 +124,7 @@ export class Chat {
       sync.onReset(() => {
         this.#purgeOthers();
         this.people.reset();
+        this.keptNames.forget();
         for (const list of this.#timelines.values()) list.reset();
       }),
       client.onOutbox((change) => {
@@ -207,6 +217,7 @@ export class Chat {
       saveSignIn(undefined);
       events.onSignedOut(why);
       await chat?.close();
+      chat?.keptNames.forget();
       await cache.wipe().catch(() => {});
     };
     const sync = new ChatSync({
@@ -255,6 +266,7 @@ export class Chat {
     await this.client.logout({ deadlineMs: 2_000 }).catch(() => {});
     await this.close();
     forgetKept(this.scope);
+    this.keptNames.forget();
     await this.#cache.wipe().catch(() => {});
     await deleteOutbox(outboxName(this.signIn.clusterId, this.accountId)).catch(() => {});
   }

@@ -7,6 +7,8 @@ const IDLE_MS = 12_000;
 let reloads = 0;
 let wouldLose = false;
 let phase = "online";
+let cluster: object | undefined;
+let onState = () => {};
 let posted: unknown[] = [];
 let pageDocument = new EventTarget();
 let pageWindow = new EventTarget();
@@ -28,6 +30,7 @@ beforeEach(() => {
   wouldLose = false;
   phase = "online";
   posted = [];
+  cluster = undefined;
   pageDocument = Object.assign(new EventTarget(), { hidden: false });
   pageWindow = new EventTarget();
   const active = { postMessage: (word: unknown) => posted.push(word) };
@@ -45,7 +48,13 @@ beforeEach(() => {
     get state() {
       return { phase, nodes: ["http://127.0.0.1:8401", "not a page"] };
     },
-    onState: () => () => {},
+    get cluster() {
+      return cluster;
+    },
+    onState: (listener: () => void) => {
+      onState = listener;
+      return () => {};
+    },
   } as unknown as ParleyClient;
   nodes = new NodesOfPage(client, () => wouldLose);
 });
@@ -60,7 +69,11 @@ function refuse(effectiveDirective = "connect-src"): void {
   pageDocument.dispatchEvent(event);
 }
 
-test("the worker is told where nodes serve the page", async () => {
+test("the worker is told where nodes serve the page, but not before a node has said so", async () => {
+  await vi.advanceTimersByTimeAsync(1);
+  expect(posted).toEqual([]);
+  cluster = {};
+  onState();
   await vi.advanceTimersByTimeAsync(1);
   expect(posted).toEqual([{ nodes: ["http://127.0.0.1:8401"] }]);
 });

@@ -41,7 +41,10 @@ export class NodesOfPage {
   #tell(): void {
     const nodes = this.#client.state.nodes.filter((node) => /^https?:/.test(node));
     const text = nodes.join();
-    if (nodes.length === 0 || text === this.#told) return;
+    // Before the first answer, a new browser knows only the page's own node. The worker would make
+    // that the whole policy of the next load, and shut out the other nodes.
+    const leastKnown = this.#client.cluster === undefined ? 2 : 1;
+    if (nodes.length < leastKnown || text === this.#told) return;
     this.#told = text;
     saveServers(nodes);
     navigator.serviceWorker?.ready

@@ -29,6 +29,8 @@ export abstract class PagedMessages extends Store {
   protected view = EMPTY;
   /** Counts full loads, to discard responses from before one. */
   protected generation = 0;
+  /** Repeats the last request, which may have been for a particular message. */
+  #again = () => {};
 
   readonly getSnapshot = (): TimelineView => this.view;
 
@@ -51,9 +53,7 @@ export abstract class PagedMessages extends Store {
   }
 
   retry(): void {
-    if (this.view.problem === "") return;
-    if (this.view.loaded) this.update({ problem: "" });
-    else void this.load();
+    if (this.view.problem !== "") this.#again();
   }
 
   /** `fetch` resolves with how to take in its page. */
@@ -61,6 +61,7 @@ export abstract class PagedMessages extends Store {
     const { generation } = this;
     const finish = (problem: string) =>
       generation === this.generation && this.update({ loading: false, problem });
+    this.#again = () => void this.page(fetch);
     this.update({ loading: true, problem: "" });
     try {
       const use = await fetch();

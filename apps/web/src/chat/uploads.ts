@@ -8,6 +8,7 @@ import {
   ParleyError,
 } from "@parley/client/browser";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
+import { isHopeless, onComeback } from "./network.ts";
 import { Store } from "./store.ts";
 
 export interface Upload {
@@ -190,6 +191,12 @@ export class Uploads extends Store {
       this.#change(id, { file });
     } catch (failure) {
       this.#change(id, { failure });
+      if (isHopeless(failure)) return;
+      const stop = onComeback(() => {
+        stop();
+        // It may have been removed or retried by now.
+        if (this.#uploads.some((one) => one.failure === failure)) this.retry(id);
+      });
     }
   }
 

@@ -1,7 +1,7 @@
 // Error texts load after the page, and an early error waits briefly for them. The fallback is the
 // server's own message.
 
-import type { Reason, Subject } from "@parley/client/browser";
+import { ObservableValue, type Reason, type Subject } from "@parley/client/browser";
 import { filledIn } from "./catalogue.ts";
 import type { Problem } from "./problems.ts";
 import { t } from "./texts.ts";
@@ -10,6 +10,9 @@ let texts: typeof import("./problems.ts") | undefined;
 
 /** A feature's texts for errors, by reason and subject. `english-problems.ts` names the slots. */
 export type ProblemTexts = Partial<Record<Reason, Partial<Record<Subject, string>>>>;
+
+/** Why no server is connected; empty while one is. It then explains the requests that fail. */
+export const outage = new ObservableValue<"" | "offline" | "unreachable">("");
 
 const ofFeatures: ProblemTexts[] = [];
 
@@ -41,7 +44,14 @@ export function sayProblem(cause: unknown, say: (text: string) => void): void {
 /** Takes a ParleyError, a stored copy of one, or anything else that was thrown. */
 export function problemText(cause: unknown): string {
   void loadProblemTexts();
-  const problem = isProblem(cause) ? cause : { reason: "INTERNAL", message: messageOf(cause) };
+  const problem: Problem = isProblem(cause)
+    ? cause
+    : { reason: "INTERNAL", message: messageOf(cause) };
+  const why = outage.getSnapshot();
+  if (why !== "" && ["NO_QUORUM", "DEADLINE_EXCEEDED"].includes(problem.reason)) {
+    const what = t(why === "offline" ? "outage.offline" : "outage.unreachable");
+    return t(problem.subject === "write" ? "outage.unsure" : "outage.again", { what });
+  }
   const saying = texts?.sayingOf(problem, ofFeatures);
   return saying === undefined ? inOwnWords(problem.message) : filledIn(saying.text, saying.values);
 }

@@ -17,6 +17,11 @@ export const { english, t, rich } = catalogue({
   "app.signedOut": "You were signed out. Unsent messages are saved.",
   "app.save": "Save",
 
+  "outage.offline": "You're offline.",
+  "outage.unreachable": "Can't reach the servers.",
+  "outage.again": "{what} Try again once you're connected.",
+  "outage.unsure": "{what} Once you're connected, check whether it went through.",
+
   "copy.done": "Copied.",
   "copy.selected": "Your browser blocked copying. The text is selected: press {keys}.",
   "copy.failed": "Your browser blocked copying.",

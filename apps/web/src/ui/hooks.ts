@@ -7,6 +7,7 @@ import {
   useState,
   useSyncExternalStore,
 } from "react";
+import { keepLoading } from "../chat/network.ts";
 import { hasProblemTexts, problemText, sayProblem } from "../text/problem-text.ts";
 
 export function useStore<T>(store: Observable<T>): T {
@@ -88,24 +89,36 @@ export function useAction() {
   return { run, isBusy, problem, status, dismiss: () => setProblem("") };
 }
 
-/** Loads on mount and when `key` changes. The latest load wins; a failure keeps the old value. */
+/**
+ * Loads on mount, when `key` changes, and after a failure once the connection is back. The latest
+ * load wins; a failure keeps the old value. `reload` never rejects.
+ */
 export function useLoaded<T>(load: () => Promise<T>, key?: unknown) {
   const [value, setValue] = useState<T>();
   const [problem, setProblem] = useState("");
-  const loads = useRef(0);
-  const reload = async () => {
-    const id = ++loads.current;
-    try {
-      const loaded = await load();
-      if (id !== loads.current) return;
-      setValue(() => loaded);
-      setProblem("");
-    } catch (cause) {
-      sayProblem(cause, (text) => id === loads.current && setProblem(text));
-    }
-  };
+  const stop = useRef(() => {});
+  const reload = () =>
+    new Promise<void>((resolve) => {
+      stop.current();
+      stop.current = keepLoading(
+        async (signal) => {
+          try {
+            const loaded = await load();
+            if (signal.aborted) return;
+            setValue(() => loaded);
+            setProblem("");
+          } finally {
+            resolve();
+          }
+        },
+        (cause, signal) => sayProblem(cause, (text) => signal.aborted || setProblem(text)),
+      );
+    });
   // biome-ignore lint/correctness/useExhaustiveDependencies: `key` stands for the inputs of `load`
-  useEffect(() => void reload(), [key]);
+  useEffect(() => {
+    void reload();
+    return () => stop.current();
+  }, [key]);
   return { value, problem, reload };
 }
 

@@ -6,7 +6,7 @@ export interface WakeSources {
   readonly document: EventTarget & { readonly visibilityState: DocumentVisibilityState };
 }
 
-/** Tests the link whenever the page wakes up. Returns how to stop it. */
+/** Tests the link whenever the page wakes up or the network changes. Returns how to stop it. */
 export function probeOnWake(
   client: Pick<ParleyClient, "probe">,
   sources: WakeSources = { window: globalThis.window, document: globalThis.document },
@@ -15,6 +15,7 @@ export function probeOnWake(
   const { signal } = listening;
   const probe = () => client.probe();
   sources.window.addEventListener("online", probe, { signal });
+  sources.window.addEventListener("offline", probe, { signal });
   sources.window.addEventListener("pageshow", probe, { signal });
   const probeIfVisible = () => sources.document.visibilityState === "visible" && probe();
   sources.document.addEventListener("visibilitychange", probeIfVisible, { signal });

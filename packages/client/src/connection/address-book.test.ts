@@ -186,6 +186,18 @@ describe("which nodes this device does not reach", () => {
     expect(known.unreached(10_000, 4_000)).toEqual([]);
   });
 
+  test("not one that was slow once, but one that is slow again without an answer between", () => {
+    const known = onOne();
+    known.failed("c:1", 1_000, 0, true);
+    expect(known.unreached(9_000, 4_000)).toEqual([2]);
+    known.failed("c:1", 2_000, 0, true);
+    expect(known.unreached(9_000, 4_000)).toEqual([2, 3]);
+    known.answered("c:1");
+    known.failed("c:1", 3_000, 0, true);
+    known.failed("c:1", 4_000, 0, true);
+    expect(known.unreached(9_000, 4_000)).toEqual([]);
+  });
+
   test("not one that is dead, nor one that is back from the dead", () => {
     const known = onOne();
     known.learn(heard(1, 3));

@@ -12,7 +12,9 @@ export const FAILURES_FADE_MS = 10_000;
 export const ADDRESSES_MAX = 64;
 
 /** An older failed dial says nothing about the node now. */
-export const UNREACHED_MS_MAX = 5 * 60_000;
+export const UNREACHED_MS_MAX = 60_000;
+/** A busy device times out on healthy nodes, so one slow dial says nothing either. */
+const SLOW_DIALS_MIN = 2;
 
 interface Entry {
   readonly address: string;
@@ -29,6 +31,8 @@ interface Entry {
   hasAnswered?: boolean;
   /** When a dial last failed. Cleared by an answer. */
   undialledAtMs?: number | undefined;
+  /** Dials that timed out since the last answer. */
+  slowDials: number;
   hasQuorum?: boolean | undefined;
 }
 
@@ -96,9 +100,11 @@ export class AddressBook {
     const entry = this.#entries.get(address);
     if (entry === undefined) return;
     entry.hasAnswered = true;
-    const wasUnreached = entry.undialledAtMs !== undefined;
+    const wasUnreached = entry.undialledAtMs !== undefined || entry.slowDials > 0;
     for (const one of this.#entries.values()) {
-      if (one === entry || wasUnreached) one.undialledAtMs = undefined;
+      if (one !== entry && !wasUnreached) continue;
+      one.undialledAtMs = undefined;
+      one.slowDials = 0;
     }
   }
 
@@ -140,11 +146,14 @@ export class AddressBook {
   }
 
   /** The node failed: the next dial waits, jittered and doubling, or longer if the node says so. */
-  failed(address: string, nowMs: number, retryAfterMs = 0): void {
+  failed(address: string, nowMs: number, retryAfterMs = 0, wasSlow = false): void {
     const entry = this.#entries.get(address);
     if (entry === undefined) return;
     entry.hasQuorum = undefined;
-    if (!entry.hasAnswered) entry.undialledAtMs = nowMs;
+    if (!entry.hasAnswered) {
+      if (wasSlow) entry.slowDials += 1;
+      if (!wasSlow || entry.slowDials >= SLOW_DIALS_MIN) entry.undialledAtMs = nowMs;
+    }
     entry.hasAnswered = false;
     if (entry.welcomedAtMs !== undefined && nowMs - entry.welcomedAtMs >= STABLE_MS) {
       entry.failures = 0;
@@ -211,7 +220,14 @@ export class AddressBook {
 
   #add(address: string, nodeId: number, seed: boolean): boolean {
     if (this.#entries.size >= ADDRESSES_MAX) return false;
-    this.#entries.set(address, { address, seed, nodeId, failures: 0, notBeforeMs: 0 });
+    this.#entries.set(address, {
+      address,
+      seed,
+      nodeId,
+      failures: 0,
+      slowDials: 0,
+      notBeforeMs: 0,
+    });
     return true;
   }
 }

@@ -100,7 +100,7 @@ export class Connection implements LinkListener {
     },
     penalise: () => {
       if (this.#address === undefined) return;
-      this.backOff(this.#address);
+      this.backOff(this.#address, this.trouble?.kind === "timeout");
       this.unfit(this.#address);
     },
     "dial-hedge": () => this.hedging.dial(this.#address ?? ""),
@@ -192,8 +192,8 @@ export class Connection implements LinkListener {
   }
 
   /** The node will be dialled later than others, and no sooner than it asked for. */
-  backOff(address: string): void {
-    this.#needs.book.failed(address, this.#needs.clock.monotonicMs(), this.#retryAfterMs);
+  backOff(address: string, wasSlow: boolean): void {
+    this.#needs.book.failed(address, this.#needs.clock.monotonicMs(), this.#retryAfterMs, wasSlow);
     this.#retryAfterMs = 0;
   }
 
@@ -243,7 +243,7 @@ export class Connection implements LinkListener {
     this.problem = problem;
     this.trouble = { kind, address: link.address };
     if (kind === "unauthenticated") this.#needs.signIn.refused(link.token);
-    if (link === hedging.link) hedging.failed(link);
+    if (link === hedging.link) hedging.failed(link, kind === "timeout");
     else this.dispatch(kind === "unauthenticated" || kind === "behind" ? "auth-rejected" : "lost");
   }
 

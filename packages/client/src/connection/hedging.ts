@@ -111,7 +111,7 @@ export class Hedging {
     } else {
       const link = this.#connection.dial(candidate.address, false);
       this.link = link;
-      this.#dialAlarm.set(2 * this.#connection.dialMs(link.address), () => this.failed(link));
+      this.#dialAlarm.set(2 * this.#connection.dialMs(link.address), () => this.failed(link, true));
     }
   }
 
@@ -129,8 +129,8 @@ export class Hedging {
     }
   }
 
-  failed(link: Link): void {
-    this.#connection.backOff(link.address);
+  failed(link: Link, wasSlow: boolean): void {
+    this.#connection.backOff(link.address, wasSlow);
     this.#tryNext(link);
   }
 

@@ -19,6 +19,7 @@ const NOBODY: readonly Account[] = [];
 export class People extends View {
   readonly #client: Pick<ParleyClient, "call">;
   #roomId = 0;
+  #hasFailed = false;
   #members = NOBODY;
   #membersById: ReadonlyMap<number, Account> = new Map();
   /** From events, so at least as new as anything loaded. */
@@ -40,14 +41,22 @@ export class People extends View {
   load(roomId = this.#roomId): void {
     if (roomId !== this.#roomId) this.#members = NOBODY;
     this.#roomId = roomId;
+    this.#hasFailed = false;
     if (roomId === 0) return;
     this.#client.call("listMembers", { roomId, pageSize: MEMBERS_MAX }).then(
       ({ members }) => {
         if (roomId !== this.#roomId) return;
         this.#show(members.flatMap(({ account }) => account ?? []));
       },
-      () => {},
+      () => {
+        this.#hasFailed ||= roomId === this.#roomId;
+      },
     );
+  }
+
+  /** Loads the open room's members if that has failed. Call it after reconnecting. */
+  retry(): void {
+    if (this.#hasFailed) this.load();
   }
 
   /** Takes an account from some reply. A known one stays, since an event may be newer. */

@@ -12,6 +12,7 @@ export const { english, t, rich } = catalogue({
   "files.queued": { one: "Sending {count} more file…", other: "Sending {count} more files…" },
   "files.wait": "Your message will be sent when the upload finishes.",
   "files.broken": "{name} failed to upload. Retry or remove it to send.",
+  "files.refused": "{name} can't be sent. Remove it to send the rest.",
 
   "composer.editLabel": "Edit message",
   "composer.editedElsewhere": "This message was edited elsewhere. Saving replaces: {now}",

@@ -1,5 +1,6 @@
 import { LIMITS } from "@parley/client/browser";
 import { memo, useEffect, useState } from "react";
+import { isHopeless } from "../../chat/network.ts";
 import { pictureOf } from "../../chat/pictures.ts";
 import type { Upload, Uploads } from "../../chat/uploads.ts";
 import { fileSize, plainName } from "../../ui/format.ts";
@@ -42,7 +43,8 @@ function statusOf(list: readonly Upload[], isAwaited: boolean): string {
   const count = list.filter(({ isQueued }) => isQueued).length;
   const messages = Math.ceil(list.length / LIMITS.filesPerMessageMax);
   if (failed && (isAwaited || count > 0 || messages > 1)) {
-    return t("files.broken", { name: plainName(failed.name) });
+    const name = plainName(failed.name);
+    return t(isHopeless(failed.failure) ? "files.refused" : "files.broken", { name });
   }
   if (isAwaited) return t("files.wait");
   if (count > 0) return t("files.queued", { count });
@@ -63,7 +65,7 @@ const OneUpload = memo(({ upload, uploads }: { upload: Upload; uploads: Uploads 
       {isStarted && file === undefined && failure === undefined && (
         <progress value={done} max={size} aria-label={t("files.uploading", { name })} />
       )}
-      {failure !== undefined && (
+      {failure !== undefined && !isHopeless(failure) && (
         <QuietButton label={t("files.retry")} onClick={() => uploads.retry(id)} />
       )}
       <IconButton

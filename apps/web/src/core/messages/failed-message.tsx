@@ -1,6 +1,7 @@
 import type { OutboxItem } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { savedDraft } from "../../chat/local-storage.ts";
+import { isHopeless } from "../../chat/network.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { useProblemText } from "../../ui/hooks.ts";
@@ -17,10 +18,12 @@ export function FailedActs({ item, onRewritten }: FailedActsProps) {
   const chat = useChat();
   return (
     <>
-      <Button
-        label={t("app.tryAgain")}
-        onClick={() => chat.client.retryFailed(item.clientMessageId)}
-      />
+      {!isHopeless(item.failure) && (
+        <Button
+          label={t("app.tryAgain")}
+          onClick={() => chat.client.retryFailed(item.clientMessageId)}
+        />
+      )}
       <Button
         label={t("message.edit")}
         onClick={() => {

@@ -1,6 +1,7 @@
 import type { Account } from "@parley/client/browser";
 import { useEffect, useState } from "react";
-import { useAccount, useChat, useHealth, usePresent } from "../../ui/chat-context.ts";
+import { keepLoading } from "../../chat/network.ts";
+import { useAccount, useChat, usePresent } from "../../ui/chat-context.ts";
 import { firstSign, personName, plainName } from "../../ui/format.ts";
 import { useIsOnScreen } from "../../ui/hooks.ts";
 
@@ -29,11 +30,9 @@ function Picture({ id, version }: { readonly id: number; readonly version: numbe
   // Servers check only the header.
   const [isBroken, setBroken] = useState(false);
   const { ref, isOnScreen } = useIsOnScreen();
-  const { kind } = useHealth();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: a new connection retries
   useEffect(() => {
-    if (isOnScreen) void avatars.load(id, version).then(setUrl);
-  }, [avatars, id, version, isOnScreen, kind]);
+    if (isOnScreen) return keepLoading(() => avatars.load(id, version).then(setUrl));
+  }, [avatars, id, version, isOnScreen]);
   if (url === undefined || isBroken) return <span ref={ref} />;
   return <img src={url} alt="" draggable={false} onError={() => setBroken(true)} />;
 }

@@ -1,17 +1,22 @@
 import type { Account } from "@parley/client/browser";
 import { useEffect } from "react";
-import { useAccount, useChat, useHealth } from "../../ui/chat-context.ts";
+import { keepLoading } from "../../chat/network.ts";
+import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { isSameName, personName, plainName } from "../../ui/format.ts";
 
-/** Anyone's display name. The username stands in until it is known. */
+/** Anyone's display name. Until it is known, the one last seen stands in, or else the username. */
 export function useName(accountId: number, username: string): string {
-  const { people } = useChat();
-  const isOnline = useHealth().kind === "online";
+  const { people, keptNames } = useChat();
   const account = useAccount(accountId);
   useEffect(() => {
-    if (isOnline && account === undefined) void people.lookUp(accountId);
-  }, [people, accountId, isOnline, account]);
-  return personName({ username, displayName: account?.displayName ?? "" });
+    if (account !== undefined) return keptNames.keep(accountId, account.displayName);
+    return keepLoading(async () => {
+      await people.lookUp(accountId);
+      if (people.accountOf(accountId) === undefined) throw new Error("the lookup failed");
+    });
+  }, [people, keptNames, accountId, account]);
+  const displayName = account?.displayName ?? keptNames.of(accountId) ?? "";
+  return personName({ username, displayName });
 }
 
 /** Anyone can take any display name, so the username follows one that does not start with it. */

@@ -1,6 +1,7 @@
 import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
 import { useState } from "react";
 import { keeping, type SavedSignIn } from "../../chat/local-storage.ts";
+import { outage } from "../../text/problem-text.ts";
 import { Field, PasswordField, type Submit } from "../../ui/form.tsx";
 import { useAction, useLoaded, useStore } from "../../ui/hooks.ts";
 import { Alert, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
@@ -20,7 +21,7 @@ interface SignInPageProps {
 
 export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps) {
   const { client, isOffline } = useVisitor();
-
+  const hasNoNetwork = useStore(outage) === "offline";
   const ask = async () => client?.call("getRegistration", { inviteSecret: invite });
   const { value: registration, reload } = useLoaded(ask, client);
   const { run, isBusy, problem, dismiss } = useAction();
@@ -57,7 +58,7 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
         <Field label={t("signIn.setupToken")} name="setup" required />
       )}
       <Alert text={problem} />
-      {isOffline && <Status text={t("signIn.offline")} />}
+      {isOffline && <Status text={t(hasNoNetwork ? "outage.offline" : "signIn.offline")} />}
       <PrimaryButton
         type="submit"
         label={t(isNew ? "signIn.create" : "signIn.enter")}

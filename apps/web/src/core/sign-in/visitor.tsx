@@ -2,6 +2,7 @@
 import { type CallResult, ParleyClient, webSocketTransport } from "@parley/client/browser";
 import { type PropsWithChildren, useEffect, useState } from "react";
 import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
+import { followNetwork } from "../../chat/network.ts";
 import { Form, type Submit } from "../../ui/form.tsx";
 import { t } from "./later-texts.ts";
 
@@ -11,10 +12,12 @@ export function useVisitor() {
   useEffect(() => {
     const visitor = new ParleyClient({ servers: savedServers(), transport: webSocketTransport() });
     const stop = visitor.onState((now) => setOffline(now.phase !== "online" && now.problem !== ""));
+    const stopFollowing = followNetwork(visitor);
     void visitor.start();
     setClient(visitor);
     return () => {
       stop();
+      stopFollowing();
       void visitor.close();
     };
   }, []);

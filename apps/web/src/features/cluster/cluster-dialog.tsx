@@ -4,7 +4,7 @@ import { clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { clusterWatchOf, troubleText } from "./cluster-watch.ts";
-import { healthText } from "./health-pill.tsx";
+import { useHealthText } from "./health-pill.tsx";
 import { t } from "./later-texts.ts";
 
 const SIZE = 260;
@@ -66,12 +66,13 @@ export function ClusterDialog({ onClose }: Closable) {
   const { ours, leaderId, term, hasQuorum, happenings } = useStore(clusterWatchOf(chat));
   const nodes = nodesOf(chat.client, ours);
   const health = useHealth();
+  const healthText = useHealthText();
   return (
     <Modal title={t("cluster.title")} onClose={onClose} className="wide cluster">
       <p className="soft">{t("cluster.what")}</p>
       <p role="status">
         {t(hasQuorum ? "cluster.quorum" : "cluster.noQuorum", {
-          health: healthText(health),
+          health: healthText,
           term: `${term}`,
         })}
       </p>

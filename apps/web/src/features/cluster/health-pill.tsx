@@ -1,12 +1,18 @@
 import type { Health } from "@parley/client/browser";
-import { useHealth } from "../../ui/chat-context.ts";
+import { outage } from "../../text/problem-text.ts";
+import { useClient, useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
+import { useStore } from "../../ui/hooks.ts";
 import { t } from "./texts.ts";
 
-export function healthText(health: Health): string {
+export function useHealthText(): string {
+  return healthText(useHealth(), useStore(outage) === "offline");
+}
+
+function healthText(health: Health, isOffline: boolean): string {
   switch (health.kind) {
     case "connecting":
-      return withWaiting(t("health.connecting"), health.waiting);
+      return withWaiting(t(isOffline ? "outage.offline" : "health.connecting"), health.waiting);
     case "online": {
       const [node, nodes] = [`${health.nodeId}`, health.unreached.join(", ")];
       const count = health.unreached.length;
@@ -15,7 +21,7 @@ export function healthText(health: Health): string {
         : t("health.onlineUnreached", { node, nodes, count });
     }
     case "reconnecting":
-      return withWaiting(t("health.reconnecting"), health.waiting);
+      return withWaiting(t(isOffline ? "outage.offline" : "health.reconnecting"), health.waiting);
     case "read-only":
       return withWaiting(t("health.readOnly", { time: clockTime(health.asOfMs) }), health.waiting);
     case "closed":
@@ -29,7 +35,10 @@ function withWaiting(status: string, count: number): string {
 
 export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
   const health = useHealth();
-  const isWell = health.kind === "online" && health.unreached.length === 0;
+  const text = useHealthText();
+  // The chat works without an unreached node, so only the owner is bothered with it.
+  const isOwner = useClient(({ account }) => account?.owner === true);
+  const isWell = health.kind === "online" && !(isOwner && health.unreached.length > 0);
   return (
     <button
       type="button"
@@ -41,7 +50,7 @@ export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
     >
       <span className="dot" aria-hidden="true" />
       <span role="status" className={isWell ? "sr-only" : undefined}>
-        {isWell ? t("health.well") : healthText(health)}
+        {isWell ? t("health.well") : text}
       </span>
     </button>
   );
