@@ -7,10 +7,9 @@ import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
 import { openAccount } from "../steps/shell.ts";
+import { hasUnread, unreadInSidebar } from "../steps/sidebar.ts";
 
 const icon = (page: Page) => page.locator('link[rel="icon"]').getAttribute("href");
-const hasTitle = (page: Page, title: string) =>
-  until(async () => (await page.title()) === title, `the title ${title}`);
 
 /** The sequence number below the "New" line, or 0 if the line is out of view. */
 const firstNew = (page: Page) =>
@@ -28,7 +27,7 @@ const mounted = (page: Page) =>
   page.locator(".message").evaluateAll((rows) => rows.map((row) => row.getAttribute("data-seq")));
 
 describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurrent: true }, () => {
-  test("unread stands in title and icon; a message is marked unread on all devices and waits over a reload; all is read at once", async ({
+  test("unread stands in the sidebar and the icon; a message is marked unread on all devices and waits over a reload; all is read at once", async ({
     expect,
   }) => {
     const device = await sdkPerson(stage.cluster, "lea");
@@ -39,26 +38,26 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       (await device.call("listRooms")).rooms.find(({ id }) => id === roomId)?.markedSeq;
     await lea.createRoom("lobby");
     const { page } = lea;
-    expect(await page.title()).toBe("Parley");
+    await expect.poll(() => page.title()).toBe("#lobby · Parley");
     await expect.poll(() => icon(page)).toBe("/icon.svg");
     for (let at = 1; at <= 3; at += 1) await max.send(roomId, `chapter ${at}`);
-    await hasTitle(page, "(3) Parley");
+    await hasUnread(page, 3);
     await expect.poll(() => icon(page)).toBe("/icon-unread.svg");
     expect((await fetch(`${stage.originOf(1)}/icon-unread.svg`)).status).toBe(200);
     const library = page.getByRole("navigation").getByRole("link", { name: "library" });
     await library.click();
     await page.getByText("chapter 3").waitFor();
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     // An unread mark counts as one, even after a reload.
     const second = page.locator(".message", { hasText: "chapter 2" });
     await actOn(second, "Mark unread");
-    await hasTitle(page, "(1) Parley");
+    await hasUnread(page, 1);
     await expect.poll(marked).toBe(2);
     await page.getByRole("navigation").getByRole("link", { name: "lobby" }).click();
     await composer(page).waitFor();
     await page.reload();
     await composer(page).waitFor();
-    await hasTitle(page, "(1) Parley");
+    await hasUnread(page, 1);
     await expect.poll(() => library.textContent()).toContain("marked unread");
     await library.click();
     await page.locator(".unread-line").waitFor();
@@ -70,22 +69,22 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
         return line !== null && line.compareDocumentPosition(row) === 4;
       });
     expect(below).toBe(true);
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     await expect.poll(marked).toBe(0);
     // "Mark all as read" also clears a mark set on another device.
     await page.getByRole("navigation").getByRole("link", { name: "lobby" }).click();
     await device.call("setRoomPreference", { roomId, markedSeq: 2 });
-    await hasTitle(page, "(1) Parley");
+    await hasUnread(page, 1);
     await max.send(roomId, "chapter 4");
-    // The mark already makes the title say 1, so wait for the badge.
+    // The mark already counts as one, so wait for the number.
     await library.getByText("1 unread").waitFor();
-    await hasTitle(page, "(1) Parley");
+    await hasUnread(page, 1);
     await page.getByRole("button", { name: "Mark all as read" }).click();
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     await expect.poll(() => icon(page)).toBe("/icon.svg");
     await page.reload();
     await composer(page).waitFor();
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     expect(lea.complaints).toEqual([]);
     await Promise.all([stage.dismiss(lea), device.close(), max.close()]);
   });
@@ -110,7 +109,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       await link(name).click();
       await page.getByRole("heading", { name }).waitFor();
     };
-    await hasTitle(page, "(200) Parley");
+    await hasUnread(page, 200);
     // Once from a stale timeline in memory, and once after a reload.
     for (const again of [false, true]) {
       if (again) await page.reload();
@@ -119,7 +118,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       // What is older comes in above it.
       await expect.poll(() => mounted(page)).toContain("58");
       await expect.poll(() => firstNew(page)).toBe(61);
-      expect(await page.title()).toBe("(200) Parley");
+      expect(await unreadInSidebar(page)).toBe(200);
       await to("porch");
     }
     await to("stacks");
@@ -166,7 +165,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     const uli = await stage.member("uli", { room: "balcony" });
     const { page } = uli;
     await page.getByText("before 3", { exact: true }).waitFor();
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     // Record every title and badge from now on.
     await page.evaluate(() => {
       const said = new Set<string>();
@@ -182,7 +181,9 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await page.getByText("watched 6", { exact: true }).waitFor();
     const said = () =>
       page.evaluate(() => [...(globalThis as unknown as { said: Set<string> }).said]);
-    expect((await said()).filter((text) => text !== "" && text !== "Parley")).toEqual([]);
+    expect((await said()).filter((text) => text !== "" && text !== "#balcony · Parley")).toEqual(
+      [],
+    );
     expect(await page.locator(".unread-line").count()).toBe(0);
 
     const setLookedAt = (isLookedAt: boolean) =>
@@ -192,9 +193,9 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       }, isLookedAt);
     await setLookedAt(false);
     await write("missed", 40);
-    await hasTitle(page, "(40) Parley");
+    await hasUnread(page, 40);
     await setLookedAt(true);
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     // The list stays at the end, and offers a way back.
     await page.getByText("missed 40", { exact: true }).waitFor();
     const up = page.getByRole("button", { name: "Where you left off", exact: true });
@@ -210,7 +211,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await uli.createRoom("terrace");
     await page.reload();
     await composer(page).waitFor();
-    await hasTitle(page, "Parley");
+    await hasUnread(page, 0);
     expect(uli.complaints).toEqual([]);
     await Promise.all([stage.dismiss(uli), author.close()]);
   });
@@ -246,7 +247,10 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     // The mention came second, so whoever shows it has heard of the first as well.
     await zebra.getByText("1 mention").waitFor();
     expect(await zebra.getByText("unread").count()).toBe(0);
-    await until(async () => (await other.page.title()) === "(1) Parley", "one in the title");
+    await until(
+      async () => (await other.page.title()) === "(1) #abacus · Parley",
+      "one in the title",
+    );
     // On all devices again, and after a reload too.
     await other.page.reload();
     await first(other.page, "zebra");
@@ -291,7 +295,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await say(ivy.page, "I see no land");
     await gil.page.getByText("I see no land", { exact: true }).waitFor();
     // It is stored that gil has read it, and ivy is not shown it.
-    await until(async () => (await gil.page.title()) === "Parley", "read");
+    await hasUnread(gil.page, 0);
     await ivy.page.reload();
     await ivy.page.getByText("I see no land", { exact: true }).waitFor();
     expect(await ivy.page.getByText(/^Seen/).count()).toBe(0);

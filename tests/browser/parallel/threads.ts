@@ -105,7 +105,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await delivered(panel(theo.page), "or at two");
     await reply(theo.page, "@thea?");
     await page.getByRole("link", { name: "kitchen" }).locator(".badge.mention").waitFor();
-    await expect.poll(() => page.title()).toBe("(1) Parley");
+    await expect.poll(() => page.title()).toMatch(/^\(1\) #.* · Parley$/);
     // One click reaches new replies, however old the root is.
     await page.getByRole("link", { name: "kitchen" }).click();
     const news = room(page).getByRole("button", { name: "1 new reply in a thread" });

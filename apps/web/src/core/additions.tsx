@@ -3,6 +3,7 @@
 import { useSyncExternalStore } from "react";
 import { Store } from "../chat/store.ts";
 import { addProblemTexts } from "../text/problem-text.ts";
+import { isPressed } from "../ui/keyboard.ts";
 import { retryImport } from "../ui/retry-import.ts";
 import type { Additions, Entries, Feature, Part } from "./feature.ts";
 
@@ -58,6 +59,11 @@ export function byRank<Entry extends { readonly rank: number }>(
 /** A list as it is now, by rank. */
 export function added<Name extends List>(name: Name): readonly Entries[Name][] {
   return (lists.get(name) ?? NOTHING) as readonly Entries[Name][];
+}
+
+/** The shortcut of that list which the key press stands for. */
+export function shortcutOf(name: "shortcuts" | "listShortcuts", event: KeyboardEvent) {
+  return added(name).find(({ keys, matches }) => matches?.(event) ?? isPressed(event, keys));
 }
 
 /** Like `added`, and renders again when the later additions arrive. */

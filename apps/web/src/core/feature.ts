@@ -83,10 +83,11 @@ export interface Part<Props = object> extends Ranked {
 }
 
 export interface Shortcut extends Ranked {
-  /** As the list of shortcuts writes them, such as "Ctrl K". */
+  /** As the list of shortcuts writes them, such as "Ctrl K". They work in every layout. */
   readonly keys: string;
   readonly about: string;
-  readonly matches: (event: KeyboardEvent) => boolean;
+  /** Only if `keys` do not say it all. Build it on `isPressed` from `ui/keyboard.ts`. */
+  readonly matches?: (event: KeyboardEvent) => boolean;
   readonly run: (open: OpenDialog, list?: ListPlace) => void;
 }
 

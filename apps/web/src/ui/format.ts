@@ -134,6 +134,11 @@ export function waitingIn(room: Room): number {
   return room.muted ? mentionsOf(room) : unreadOf(room);
 }
 
+/** Whether the room's row is bold. */
+export function isUnread(room: Room): boolean {
+  return waitingIn(room) > 0 || room.markedSeq > 0;
+}
+
 export function mutedText({ writeForbiddenUntilMs: untilMs }: Room, nowMs: number): string {
   if (untilMs === 0) return t("room.muted");
   return t("room.mutedUntil", { when: momentName(untilMs, nowMs) });

@@ -20,3 +20,35 @@ export function isComposing(event: KeyboardEvent | globalThis.KeyboardEvent): bo
 export function hasCtrl({ ctrlKey, metaKey }: globalThis.KeyboardEvent): boolean {
   return ctrlKey || metaKey;
 }
+
+type Press = Pick<
+  globalThis.KeyboardEvent,
+  "key" | "code" | "ctrlKey" | "metaKey" | "altKey" | "shiftKey"
+>;
+
+/**
+ * Whether these keys were pressed, whatever the keyboard's layout. They are written as in the list
+ * of shortcuts, such as "Ctrl Shift F" or "Alt ↓". Ctrl also stands for ⌘.
+ */
+export function isPressed(event: Press, keys: string): boolean {
+  const names = keys.split(" ");
+  const wanted = names.at(-1);
+  return (
+    names.includes("Ctrl") === (event.ctrlKey || event.metaKey) &&
+    names.includes("Alt") === event.altKey &&
+    // Many layouts need Shift for a slash.
+    (names.includes("Shift") === event.shiftKey || wanted === "/") &&
+    keyName(event) === wanted
+  );
+}
+
+/** A layout without Latin letters goes by where the key is on an English keyboard. */
+function keyName({ key = "", code = "", shiftKey }: Press): string {
+  if (/^[a-z]$/i.test(key)) return key.toUpperCase();
+  const isLatin = /^[ -~]+$/.test(key);
+  // With Shift, such layouts have ordinary punctuation on some letters.
+  if (code.startsWith("Key") && (!isLatin || shiftKey)) return code.slice(3);
+  // Russian and Hebrew have their full stop there.
+  if (code === "Slash" && (!isLatin || key === ".")) return "/";
+  return { ArrowUp: "↑", ArrowDown: "↓" }[key] ?? key;
+}

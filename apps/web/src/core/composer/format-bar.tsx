@@ -2,6 +2,7 @@ import { type KeyboardEvent, type MouseEvent, useState } from "react";
 import { keyNames } from "../../text/keys.ts";
 import { direction } from "../../text/locale.ts";
 import { IconButton } from "../../ui/icon.tsx";
+import { isPressed } from "../../ui/keyboard.ts";
 import { edit } from "./edits.ts";
 import { FORMATS } from "./formats.ts";
 import { t } from "./later-texts.ts";
@@ -23,13 +24,10 @@ export const keepFocus = (event: MouseEvent) => event.preventDefault();
 
 /** Returns whether it used the key. */
 export function onFormatKey(event: FieldKey): boolean {
-  const { key, code, shiftKey, currentTarget: field } = event;
+  const field = event.currentTarget;
   // On a Mac, Ctrl B moves the cursor.
-  if (!(keyNames("Ctrl") === "Ctrl" ? event.ctrlKey : event.metaKey) || event.altKey) return false;
-  // Layouts without Latin letters go by the key's position.
-  const letter = /^[ -~]+$/.test(key) ? key.toUpperCase() : code.replace("Key", "");
-  const pressed = `Ctrl ${shiftKey ? "Shift " : ""}${letter}`;
-  const [name] = BUTTONS.find(([, , keys]) => keys === pressed) ?? [];
+  if (!(keyNames("Ctrl") === "Ctrl" ? event.ctrlKey : event.metaKey)) return false;
+  const [name] = BUTTONS.find(([, , keys]) => keys && isPressed(event, keys)) ?? [];
   const opensSwitcher = name === "link" && field.selectionStart === field.selectionEnd;
   return name !== undefined && !opensSwitcher && edit(field, FORMATS[name]);
 }

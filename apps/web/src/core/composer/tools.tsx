@@ -3,6 +3,7 @@ import { memo, type Ref, useEffect, useImperativeHandle, useRef, useState } from
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { IconButton } from "../../ui/icon.tsx";
+import { isPressed } from "../../ui/keyboard.ts";
 import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
 import { tableOf } from "./cells.ts";
 import { useCompletion } from "./completion.tsx";
@@ -26,8 +27,8 @@ export const Tools = memo(({ handlers, field, roomId, hasCommands }: ToolsProps)
   useEffect(() => (field.current ? autoFormat(field.current) : undefined), [field]);
   useImperativeHandle(handlers, () => ({
     onKey: (event) => {
-      const { shiftKey, ctrlKey, metaKey, code } = event;
-      isPlainPaste.current = shiftKey && (ctrlKey || metaKey) && code === "KeyV";
+      isPlainPaste.current =
+        isPressed(event, "Ctrl Shift V") || isPressed(event, "Ctrl Alt Shift V");
       return completion.onKey(event) || onFormatKey(event);
     },
     onPaste: (data) => !isPlainPaste.current && edit(field.current, (now) => cells(now, data)),

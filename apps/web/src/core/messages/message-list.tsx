@@ -13,7 +13,7 @@ import { roomName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
-import { added } from "../additions.tsx";
+import { shortcutOf } from "../additions.tsx";
 import { Jumps } from "./jumps.tsx";
 import { ListedContext } from "./listed.ts";
 import type { MessageActs } from "./message-acts.ts";
@@ -63,7 +63,7 @@ export function MessageList(props: ListProps) {
   const items = list.getVirtualItems();
   const name = roomName(room, accountId);
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const shortcut = added("listShortcuts").find(({ matches }) => matches(event.nativeEvent));
+    const shortcut = shortcutOf("listShortcuts", event.nativeEvent);
     if (shortcut || stepsToMessage(event)) event.preventDefault();
     shortcut?.run(open, listed);
   };

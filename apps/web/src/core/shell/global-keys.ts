@@ -2,12 +2,12 @@ import { useWindowEvent } from "../../ui/hooks.ts";
 import { arrowStep, isComposing, isTyping } from "../../ui/keyboard.ts";
 import { isDialogOpen } from "../../ui/modal.tsx";
 import type { OpenDialog } from "../../ui/open-dialog.ts";
-import { added } from "../additions.tsx";
+import { shortcutOf } from "../additions.tsx";
 
 export function useGlobalKeys(open: OpenDialog): void {
   useWindowEvent("keydown", (event) => {
     if (isComposing(event) || event.defaultPrevented) return;
-    const shortcut = added("shortcuts").find(({ matches }) => matches(event));
+    const shortcut = shortcutOf("shortcuts", event);
     if (event.altKey && arrowStep(event) !== 0) {
       event.preventDefault();
       toNeighbour(arrowStep(event));

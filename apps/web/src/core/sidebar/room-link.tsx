@@ -99,7 +99,7 @@ function Badge({ room }: { readonly room: Room }) {
   if (count === 0 && room.markedSeq === 0) return null;
   const plain = t(count > 0 ? "sidebar.unreadOf" : "sidebar.markedWord");
   return (
-    <span className={mentions > 0 ? "badge mention" : "badge"}>
+    <span className={mentions > 0 ? "badge mention" : "badge"} data-count={count}>
       {mentions > 0 && "@"}
       {count > 99 ? "99+" : count || <span aria-hidden="true">•</span>}
       <span className="sr-only"> {mentions > 0 ? t("sidebar.mentionsOf", { count }) : plain}</span>

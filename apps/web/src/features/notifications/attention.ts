@@ -1,28 +1,57 @@
-// Shows unread messages in the tab's title and icon.
+// The tab's title and the installed app's badge count what is addressed to the user. The tab's icon
+// has a dot for anything unread.
+import { addressedIn, type Room } from "@parley/client/browser";
 import { useEffect } from "react";
-import { useRooms } from "../../ui/chat-context.ts";
-import { waitingIn } from "../../ui/format.ts";
+import { useChat, useRooms } from "../../ui/chat-context.ts";
+import { isDirect, isUnread, roomName } from "../../ui/format.ts";
+import { useRoute, type ViewName } from "../../ui/route.ts";
 import { t } from "./texts.ts";
 
 const SHOWN_MAX = 999;
-const ICON = "/icon.svg";
-const ICON_UNREAD = "/icon-unread.svg";
+
+const VIEW_TITLES = {
+  activity: "title.activity",
+  threads: "title.threads",
+  "catch-up": "title.catchUp",
+  later: "title.later",
+  direct: "title.direct",
+} as const satisfies Record<ViewName, string>;
 
 export function Attention() {
+  const { accountId } = useChat();
   const { rooms } = useRooms();
-  // An unread mark counts as one.
-  const waiting = rooms.reduce(
-    (sum, room) => sum + (waitingIn(room) || (room.markedSeq > 0 ? 1 : 0)),
-    0,
-  );
-  useEffect(() => show(waiting), [waiting]);
-  useEffect(() => () => show(0), []);
+  const { roomId, view } = useRoute();
+  const room = rooms.find(({ id }) => id === roomId);
+  const place = view ? t(VIEW_TITLES[view]) : room && titleOf(room, accountId);
+  const addressed = rooms.reduce((sum, one) => sum + addressedIn(one), 0);
+  const hasUnread = rooms.some(isUnread);
+  useEffect(() => {
+    const title = place ? t("title.place", { place }) : t("app.name");
+    const count = addressed > SHOWN_MAX ? `${SHOWN_MAX}+` : addressed;
+    document.title = addressed === 0 ? title : t("title.counted", { count, title });
+  }, [place, addressed]);
+  useEffect(() => showBadge(addressed), [addressed]);
+  useEffect(() => showIcon(hasUnread), [hasUnread]);
+  useEffect(() => clear, []);
   return null;
 }
 
-function show(waiting: number): void {
-  const count = waiting > SHOWN_MAX ? `${SHOWN_MAX}+` : waiting;
-  document.title = waiting === 0 ? t("app.name") : t("app.titleWaiting", { count });
+function titleOf(room: Room, ownId: number): string {
+  return (isDirect(room) ? "" : "#") + roomName(room, ownId);
+}
+
+/** Only some browsers have it, and Safari refuses without the permission to notify. 0 clears it. */
+function showBadge(count: number): void {
+  navigator.setAppBadge?.(count).catch(() => {});
+}
+
+function showIcon(hasUnread: boolean): void {
   const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
-  if (link !== null) link.href = waiting === 0 ? ICON : ICON_UNREAD;
+  if (link !== null) link.href = hasUnread ? "/icon-unread.svg" : "/icon.svg";
+}
+
+function clear(): void {
+  document.title = t("app.name");
+  showBadge(0);
+  showIcon(false);
 }

@@ -3,7 +3,13 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "app.titleWaiting": "({count}) Parley",
+  "title.counted": "({count}) {title}",
+  "title.place": "{place} · Parley",
+  "title.activity": "Activity",
+  "title.threads": "Threads",
+  "title.catchUp": "Catch up",
+  "title.later": "Later",
+  "title.direct": "Direct messages",
   "sidebar.quiet": "Do not disturb",
   "sidebar.quietUntil": "Do not disturb until {when}",
   "sidebar.quietEnd": "Turn off",

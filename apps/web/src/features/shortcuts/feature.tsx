@@ -2,7 +2,6 @@
 
 import type { Feature } from "../../core/feature.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { hasCtrl } from "../../ui/keyboard.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { t } from "./texts.ts";
@@ -17,7 +16,6 @@ export const shortcuts: Feature = {
       rank: 30,
       keys: "Ctrl /",
       about: t("keys.list"),
-      matches: (event) => hasCtrl(event) && event.key === "/",
       run: (open) => open(List),
     },
   ],
