@@ -57,6 +57,8 @@ export interface Entries {
   underMessages: Part<ListPlace>;
   /** They apply while the focus is in the list. */
   listShortcuts: Shortcut;
+  /** The menu of a date in a room's list. Each draws a `MenuEntry`. `atMs` lies in that day. */
+  dayMenu: Part<{ room: Room; atMs: number }>;
 
   // One message.
   attachments: Part<{ files: readonly (Attachment | OutboxFile)[] }>;

@@ -27,6 +27,11 @@ let current = parse(here());
 let depth = Number(globalThis.history?.state ?? 0);
 /** Closes each open dialog, popup or panel, the topmost last. */
 const layers = new Set<() => void>();
+const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+let isReturn = load?.type !== "navigate";
+
+/** Whether Back, Forward or a reload led to this address, rather than a link. */
+export const hasReturned = (): boolean => isReturn;
 /** The routes of the history's entries, by depth. Those from before a reload are unknown. */
 const trail: (Route | undefined)[] = [];
 trail[depth] = current;
@@ -47,6 +52,7 @@ globalThis.addEventListener?.("popstate", () => {
     return close();
   }
   depth -= stepsBack;
+  isReturn = true;
   changed();
 });
 
@@ -131,8 +137,9 @@ export function goToView(view: ViewName): void {
 
 function navigate(route: Route): void {
   const path = pathOf(route);
-  if (path === here()) return;
-  history.pushState(++depth, "", path);
+  if (path !== here()) history.pushState(++depth, "", path);
+  // Even the same address is a new route, so that a list goes to its message again.
+  isReturn = false;
   changed();
 }
 

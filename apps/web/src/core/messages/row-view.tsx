@@ -1,8 +1,8 @@
 import { useMemo } from "react";
 import { useServerNowMs } from "../../ui/chat-context.ts";
-import { dayName } from "../../ui/format.ts";
 import { linkTo } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
+import { Day } from "./day.tsx";
 import type { ListProps } from "./message-list.tsx";
 import { MessageRow } from "./message-row.tsx";
 import type { Place } from "./place.ts";
@@ -23,7 +23,11 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
     case "hidden":
       return <HiddenAbove {...list} />;
     case "day":
-      return <div className="day">{dayName(row.atMs, list.nowMs)}</div>;
+      return (
+        <div className="day">
+          <Day {...list} atMs={row.atMs} />
+        </div>
+      );
     case "unread":
       return <div className="unread-line">{t("list.new")}</div>;
     case "unsent":
