@@ -165,10 +165,12 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await ann("login", { username: "ben", password: "ben-password" });
     await asAnn("deleteAccount", { password: "ann-password" });
     await root("send", send);
+    await root("scheduleMessage", send);
     const other = await smallWorld();
     const direct = await other.asRoot("openDirect", { username: "ann" });
     await other.asRoot("setAccountActive", { username: "ann", active: false });
     await other.root("send", { ...send, roomId: direct.room?.id ?? 0 });
+    await other.root("scheduleMessage", { ...send, roomId: direct.room?.id ?? 0 });
   },
   async "somebody is blocked, or is invited to a full room"() {
     const { roomId, asRoot, asAnn, root } = await smallWorld();
@@ -218,6 +220,18 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await root("createAccount", { username: "\u0441\u043e\u0440", secret: SECRET });
     await ann("setAvatar", { accountId: id });
     await ann("setAvatar", { accountId: UNKNOWN });
+  },
+  async "a scheduled message's thread is deleted"() {
+    const { world, roomId, asRoot, root } = await smallWorld();
+    const dueAtMs = Math.floor(world.clock.wallMs()) + 60_000;
+    const { id } = await asRoot("scheduleMessage", {
+      roomId,
+      threadRootSeq: 1,
+      body: "a",
+      dueAtMs,
+    });
+    await asRoot("delete", { roomId, seqs: [1] });
+    await root("sendScheduled", { id });
   },
   async "push is turned off, and an upload has expired"() {
     const { root } = await smallWorld();

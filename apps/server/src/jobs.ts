@@ -6,6 +6,7 @@ import type { ClusterConfig, ServerNode } from "./config/load.ts";
 export async function loadJobs(config: ClusterConfig, self: ServerNode): Promise<JobFactory[]> {
   const { push, backup } = config;
   const jobs: (JobFactory | false | undefined)[] = [
+    !self.isWitness && (await import("@parley/node/later-job")).laterJob,
     push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),
     backup && (await import("./backup/job.ts")).backupJob(backup, self.dbPath),
   ];

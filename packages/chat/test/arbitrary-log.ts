@@ -1,5 +1,5 @@
 // Random logs for property tests: a prologue, then random commands, stories and garbage.
-import { Command } from "@parley/protocol";
+import { Command, messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import { raiseStateVersionCommand, rulesOf, stampCommand, versionOf } from "../src/commands.ts";
 import type { Op } from "../src/operation.ts";
@@ -119,7 +119,18 @@ export function prologue(): Uint8Array[] {
     $case: "createPasswordLink",
     value: { accountId: 3, secretHash: tokenHash(501), ttlMs: HOUR_MS },
   });
-  const later = [...replies, ...secrets, invite, link];
+  const dueAtMs = START_MS + 300;
+  const scheduled = (account: number, roomId: number, threadRootSeq: number): Uint8Array => {
+    const fields = { roomId, threadRootSeq, body: "soon", clientMessageId: "x", mentionIds: [1] };
+    const value = { dueAtMs, send: messageOf(SendCommand, fields) };
+    return made(account, n++, { $case: "scheduleMessage", value });
+  };
+  const reminder = made(1, n++, {
+    $case: "addReminder",
+    value: { dueAtMs, text: "", roomId: 5, seq: 2, requestId: "" },
+  });
+  const waiting = [scheduled(2, 9, 0), scheduled(3, 5, 1), reminder];
+  const later = [...replies, ...secrets, invite, link, ...waiting];
   return [...accounts, ...rooms, ...joins, ...talk, stampCommand(raise, START_MS), ...later];
 }
 

@@ -1,10 +1,10 @@
 // Random operations. Ids and names come from small pools, so most hit something. Some are absurd.
-import { LIMITS } from "@parley/protocol";
+import { LIMITS, messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
 import { SUBSCRIPTION } from "./stories.ts";
-import { HOUR_MS, TTL_MS, tokenHash } from "./world.ts";
+import { HOUR_MS, START_MS, TTL_MS, tokenHash } from "./world.ts";
 
 /** Ids are log indices, so small numbers name what the log has made. */
 export const someId = fc.oneof(
@@ -42,6 +42,9 @@ const maybeInvite = fc.oneof(
 );
 const clientId = text("m1", "m2", "m3", "m4", "m5", "constructor");
 const clientFileId = text("f1", "f2", "f3", "f4");
+const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0);
+/** Mostly what the prologue has left for later. */
+const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) }, someId);
 
 export const op: fc.Arbitrary<Op> = fc.oneof(
   {
@@ -172,6 +175,17 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     revision: someId,
     lanes: fc.array(fc.record({ lane: accountId, revision: someId }), { maxLength: 3 }),
   }),
+  op1("addReminder", { dueAtMs, text: text("", "Call"), roomId, seq, requestId: fc.constant("") }),
+  op1("scheduleMessage", {
+    dueAtMs,
+    send: fc
+      .record({ roomId, body: text("soon"), threadRootSeq, clientMessageId: clientId })
+      .map((fields) => messageOf(SendCommand, fields)),
+  }),
+  op1("rescheduleLater", { id: laterId, dueAtMs, requestId: fc.constant("") }),
+  op1("sendScheduled", { id: laterId, requestId: fc.constant("") }),
+  op1("removeLater", { id: laterId, requestId: fc.constant("") }),
+  { weight: 3, arbitrary: op1("fireLater", { id: laterId }) },
   op1("block", { accountId, blocked: fc.boolean() }),
   {
     weight: 8,

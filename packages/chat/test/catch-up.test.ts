@@ -82,6 +82,7 @@ class Subscriber {
   /** Whom the account has blocked. */
   blocked: readonly number[] = [];
   saved: readonly number[] = [];
+  later: unknown;
   readonly profiles = new Map<number, unknown>();
   readonly #gone = new Set<number>();
 
@@ -170,6 +171,9 @@ class Subscriber {
         return;
       case "blocked":
         this.blocked = it.value.accountIds;
+        return;
+      case "later":
+        this.later = it.value;
         return;
       case "roomPreference": {
         const { roomId, starred, muted, markedSeq } = it.value;

@@ -114,6 +114,8 @@ const IN_TABLES: Readonly<Record<string, string>> = {
   avatars: "SELECT 1 FROM avatars",
   statuses: "SELECT 1 FROM accounts WHERE status_until_ms > 0",
   "saved messages": "SELECT 1 FROM saved",
+  "scheduled messages sent": "SELECT 1 FROM messages WHERE client_message_id LIKE '#later-%'",
+  "reminders due": "SELECT 1 FROM later WHERE due_revision > 0",
   groups: "SELECT 1 FROM rooms WHERE group_key <> ''",
   "former names": "SELECT 1 FROM rooms WHERE former_names <> ''",
   "push subscriptions": "SELECT 1 FROM push_subscriptions",

@@ -16,6 +16,7 @@ export { ownPicture } from "./own-picture/feature.ts";
 export { pins } from "./pins/feature.tsx";
 export { receipts } from "./receipts/feature.tsx";
 export { saved } from "./saved/feature.tsx";
+export { schedule } from "./schedule/feature.ts";
 export { search } from "./search/feature.tsx";
 export { shortcuts } from "./shortcuts/feature.tsx";
 export { status } from "./status/feature.tsx";

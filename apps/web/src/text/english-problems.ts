@@ -66,6 +66,8 @@ export const englishProblems = {
   peerGone: "This person deleted their account.",
   roomGone: "That room doesn't exist, or you're not in it.",
   messageGone: "That message no longer exists.",
+  laterGone: "That was already sent or removed.",
+  notSent: "Couldn't send it. {message}",
   fileGone: "This file is no longer available. If it's yours, attach it again.",
   damagedFile: "This file is corrupted. Ask the sender to upload it again.",
   edited: "This message changed while you were editing. Check it and try again.",

@@ -96,6 +96,8 @@ export const PROBLEMS: Readonly<
   ROOM_NOT_FOUND: "roomGone",
   MESSAGE_NOT_FOUND: "messageGone",
   FILE_NOT_FOUND: "fileGone",
+  LATER_NOT_FOUND: "laterGone",
+  NOT_SENT: "notSent",
   VERSION_CONFLICT: "edited",
   SESSION_NOT_FOUND: "sessionGone",
   USERNAME_TAKEN: { other: "usernameTaken", look_alikes: "usernameLikeAnother" },

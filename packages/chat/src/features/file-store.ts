@@ -20,8 +20,9 @@ export const FILES = new Table("files", {
     createdAtMs: int,
     /** Bytes so far. */
     received: int,
-    /** 0 until a message attaches it. */
+    /** 0 until a message attaches it, or a scheduled one holds it. */
     roomId: int,
+    /** 0 until a message attaches it. */
     messageId: int,
     /** Deleted, and waiting for its chunks to be swept. */
     dropped: bool,

@@ -15,9 +15,9 @@ import { impersonal, keptAfterAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
-import { query, scalar } from "../sql/database.ts";
+import { type Connection, query, scalar } from "../sql/database.ts";
 import { canSeeMessage } from "../state/access.ts";
-import type { ApplyContext } from "../state/context.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
 import {
@@ -41,6 +41,8 @@ const BY_CLIENT_ID = FILES.where("account_id = ? AND client_file_id = ?");
 const OF_MESSAGE = FILES.where("message_id > 0 AND room_id = ? AND message_id = ?");
 const OF_ROOM = FILES.where("message_id > 0 AND room_id = ?");
 const UNSENT = FILES.where("message_id = 0 AND dropped = 0 AND account_id = ?");
+const LOOSE = FILES.where("message_id = 0 AND dropped = 0 AND account_id = ? AND room_id = 0");
+const NAME = scalar<string>("SELECT name FROM files WHERE account_id = ? AND client_file_id = ?");
 const ATTACHED = query<[roomId: number, size: number, seq: number]>(
   `SELECT f.room_id, f.size, m.seq FROM files f JOIN messages m ON m.id = f.message_id
    WHERE f.id = ? AND f.dropped = 0`,
@@ -108,10 +110,10 @@ function begin(context: ApplyContext, account: AccountRow, command: UploadComman
   if (command.offset > 0)
     throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
   const charge = chargeOf(command.size);
-  for (const old of unsentFiles(context, account)) {
+  for (const old of db.all(LOOSE, account.id)) {
     if (old.createdAtMs + LIMITS.unsentFileTtlMs < ageMs) files.drop(context, [old]);
   }
-  if (unsentFiles(context, account).length >= LIMITS.unsentFilesPerAccountMax) {
+  if (db.all(LOOSE, account.id).length >= LIMITS.unsentFilesPerAccountMax) {
     throw limitReached(
       `You can have at most ${LIMITS.unsentFilesPerAccountMax} unsent files. Send some first.`,
       "unsent_files",
@@ -196,11 +198,7 @@ export function attachFiles(
   account: AccountRow,
   { roomId, clientFileIds }: SendCommand,
 ): Uint8Array {
-  const files = clientFileIds.map((id) => {
-    const file = db.get(BY_CLIENT_ID, account.id, id);
-    if (file?.messageId === 0 && !file.dropped && file.received === file.size) return file;
-    throw new ParleyError("FILE_NOT_FOUND", "An attached file didn't finish uploading.");
-  });
+  const files = clientFileIds.map((id) => readyFile(db, account, id));
   for (const file of files) db.update(FILES, file, { roomId, messageId: revision });
   const attachments = files.map(({ id, name, size, sha256, preview }) => ({
     fileId: id,
@@ -212,8 +210,31 @@ export function attachFiles(
   return AttachmentList.encode({ attachments }).finish();
 }
 
-function unsentFiles({ db }: ApplyContext, account: AccountRow): FileRow[] {
-  return db.all(UNSENT, account.id);
+function readyFile(db: Connection, account: AccountRow, clientFileId: string): FileRow {
+  const file = db.get(BY_CLIENT_ID, account.id, clientFileId);
+  if (file?.messageId === 0 && !file.dropped && file.received === file.size) return file;
+  throw new ParleyError("FILE_NOT_FOUND", "An attached file didn't finish uploading.");
+}
+
+/** Keeps files for a scheduled message. They neither expire nor count as unsent. */
+export function holdFiles({ db }: ApplyContext, account: AccountRow, send: SendCommand): void {
+  const files = send.clientFileIds.map((id) => readyFile(db, account, id));
+  if (files.some(({ roomId }) => roomId !== 0))
+    throw new ParleyError("FILE_NOT_FOUND", "An attached file belongs to a scheduled message.");
+  for (const file of files) db.update(FILES, file, { roomId: send.roomId });
+}
+
+/** Spares those that the author has sent with another message meanwhile. */
+export function dropHeldFiles(context: ApplyContext, account: AccountRow, send: SendCommand): void {
+  const files = send.clientFileIds.flatMap((id) => {
+    const file = context.db.get(BY_CLIENT_ID, account.id, id);
+    return file?.messageId === 0 ? [file] : [];
+  });
+  dropFiles(context, files);
+}
+
+export function fileNamesOf({ db }: Rows, accountId: number, ids: readonly string[]): string[] {
+  return ids.flatMap((id) => db.get(NAME, accountId, id) ?? []);
 }
 
 function dropFiles(context: ApplyContext, files: readonly FileRow[]): void {
@@ -232,7 +253,7 @@ export const FILES_FEATURE: Feature = {
     const files = fileStoreOf(state);
     return () => files.sweep();
   },
-  onAccountDeleted: (context, account) => dropFiles(context, unsentFiles(context, account)),
+  onAccountDeleted: (context, { id }) => dropFiles(context, context.db.all(UNSENT, id)),
   // Nobody could delete a deleted room's files, and they would count against their senders.
   onRoomDeleted: (context, { id }) => dropFiles(context, context.db.all(OF_ROOM, id)),
   onMessageDeleted(context, { attachments, roomId, id }) {

@@ -7,6 +7,7 @@ import { DIRECT_FEATURE } from "./direct.ts";
 import { FILES_FEATURE } from "./files.ts";
 import { INVITES_FEATURE } from "./invites.ts";
 import { JOB_CURSORS_FEATURE } from "./job-cursors.ts";
+import { LATER_FEATURE } from "./later.ts";
 import { MEMBERS_FEATURE } from "./members.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
 import { MESSAGES_FEATURE } from "./messages.ts";
@@ -18,6 +19,7 @@ import { PUSH_FEATURE } from "./push.ts";
 import { PUSH_DUE_FEATURE } from "./push-due.ts";
 import { REACTIONS_FEATURE } from "./reactions.ts";
 import { REGISTRATION_FEATURE } from "./registration.ts";
+import { ROOM_EVENTS_FEATURE } from "./room-events.ts";
 import { ROOMS_FEATURE } from "./rooms.ts";
 import { SAVED_FEATURE } from "./saved.ts";
 import { SEARCH_FEATURE } from "./search.ts";
@@ -59,4 +61,6 @@ export const FEATURES: readonly Feature[] = [
   SEARCH_FEATURE,
   UPGRADES_FEATURE,
   JOB_CURSORS_FEATURE,
+  LATER_FEATURE,
+  ROOM_EVENTS_FEATURE,
 ];

@@ -142,7 +142,7 @@ const inviteMember = write("inviteMember", {
     }
     checkNotDeactivated(context, invited);
     checkRoomLimits(context, invited.id, room);
-    const member = admitMember(context, room, invited, ROOM_ROLE_MEMBER);
+    const member = admitMember(context, room, invited, ROOM_ROLE_MEMBER, account.id);
     return { member: memberView(invited, member) };
   },
 });

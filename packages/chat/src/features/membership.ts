@@ -86,11 +86,13 @@ export function admitMember(
   room: RoomRow,
   account: AccountRow,
   role: number,
+  byId = account.id,
 ): MemberRow {
   const { revision } = context;
   const member = enterRoom(context, room, account.id, role);
   context.toMember(member, roomResetEvent(revision, room, member, undefined));
   context.toRoom(room.id, membershipChangedEvent(revision, room, account, role), account.id);
+  context.tell("onMemberJoined", { member, byId });
   return member;
 }
 

@@ -11,6 +11,8 @@ import {
   type SendRequest,
   SendResponseFields,
 } from "@parley/protocol";
+import type { Actor } from "../actor.ts";
+import type { AskedNode } from "../asked-node.ts";
 import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
@@ -35,7 +37,7 @@ import type { ApplyContext, Rows } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { messageChangedEvent, messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
-import type { MemberRow } from "../state/tables.ts";
+import type { AccountRow, MemberRow } from "../state/tables.ts";
 import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
@@ -82,17 +84,10 @@ const send = write("send", {
     return sendResponse(encode(Message, ownMessage(context, row)));
   },
   apply(context, account, command) {
-    const { state, revision } = context;
-    const { roomId, threadRootSeq, afterClientMessageId: after } = command;
-    const membership = membershipOf(context, roomId, account);
+    const { revision } = context;
+    const { roomId, threadRootSeq } = command;
+    const membership = checkMaySend(context, account, command);
     const { room } = membership;
-    checkSomebodyReads(context, membership);
-    checkNotMuted(context, membership);
-    checkNotBlocked(context, membership);
-    if (command.replyToSeq > room.lastSeq)
-      throw new ParleyError("MESSAGE_NOT_FOUND", "The message you're replying to doesn't exist.");
-    if (after !== "" && !state.messages.isIn(roomId, account.id, after))
-      throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
     const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
     const attachments = hasFiles(command) ? attachFiles(context, account, command) : null;
     const mentions = hasMentions(command) ? mentionsOf(context, membership, command) : undefined;
@@ -105,6 +100,31 @@ const send = write("send", {
     return sendResponse(message);
   },
 });
+
+/** The steps of a send, which a scheduled message takes too. `write` has erased their types. */
+export const SEND = { ...send.command, prepare: send.prepare } as unknown as {
+  prepare(request: SendRequest, node: AskedNode, actor: Actor): SendCommand;
+  normalise(draft: SendCommand): SendCommand;
+  check(command: SendCommand): void;
+  apply(context: ApplyContext, account: AccountRow, command: SendCommand): Uint8Array;
+};
+
+/** All of a send's refusals but those for its thread and its files. */
+export function checkMaySend(
+  context: ApplyContext,
+  account: AccountRow,
+  { roomId, replyToSeq, afterClientMessageId: after }: SendCommand,
+): Membership {
+  const membership = membershipOf(context, roomId, account);
+  checkSomebodyReads(context, membership);
+  checkNotMuted(context, membership);
+  checkNotBlocked(context, membership);
+  if (replyToSeq > membership.room.lastSeq)
+    throw new ParleyError("MESSAGE_NOT_FOUND", "The message you're replying to doesn't exist.");
+  if (after !== "" && !context.state.messages.isIn(roomId, account.id, after))
+    throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
+  return membership;
+}
 
 /** Spelled out, because a spread that adds fields is slow. */
 export function sendDraft(request: SendRequest, mentions: Mentions): SendCommand {

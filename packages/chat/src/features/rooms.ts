@@ -129,10 +129,12 @@ const updateRoom = write("updateRoom", {
     const shown = ["name", "nameKey", "topic", "visibility", "historyOpen"] as const;
     if (shown.some((field) => next[field] !== room[field])) {
       const opened = isOpening && { historyOpenedRevision: revision, historySealed: false };
+      const before = { ...room };
       state.saveRoom(room, { ...next, ...opened, infoRevision: revision });
       context.roomActivity(room);
       if (isTurned || isOpening) context.changes.push(roomChange(room));
       publishRoom(context, room);
+      context.tell("onRoomChanged", { room, before, byId: account.id });
     }
     return { room: ownRoomView(context, room, account) };
   },

@@ -33,6 +33,7 @@ export const REASONS: Readonly<Record<string, string>> = {
   session: "SESSION_NOT_FOUND",
   link: "PASSWORD_LINK_NOT_FOUND",
   last: "LAST_OWNER",
+  later: "LATER_NOT_FOUND",
 };
 
 function rows<Column extends string>(columns: readonly Column[]) {
@@ -58,6 +59,7 @@ export const IN_ROOMS = [
   inRoom("history",           "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("thread",            "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, threadRootSeq: 2 })),
   inRoom("listPins",          "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
+  inRoom("listRoomEvents",    "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("listInvites",       "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("listMembers",       "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("listMembers",       "denied   banned  denied    denied    ok      ok     denied",  ({ roomId }) => ({ roomId, banned: true }), "list the banned"),
@@ -69,6 +71,8 @@ export const IN_ROOMS = [
   inRoom("saveMessage",       "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 2, saved: true })),
   inRoom("setRoomPreference", "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, starred: true })),
   inRoom("send",              "outside  banned  muted     ok        ok      ok     blocked", ({ roomId }) => ({ roomId, body: "hi", clientMessageId: "hi" })),
+  inRoom("scheduleMessage",   "outside  banned  muted     ok        ok      ok     blocked", ({ roomId, dueAtMs }) => ({ roomId, body: "hi", dueAtMs })),
+  inRoom("addReminder",       "ok       banned  ok        ok        ok      ok     ok",      ({ roomId, dueAtMs }) => ({ roomId, seq: 2, dueAtMs })),
   inRoom("react",             "outside  banned  muted     ok        ok      ok     blocked", ({ roomId }) => ({ roomId, seq: 2, emoji: "👍", add: true })),
   inRoom("edit",              "outside  banned  muted     denied    denied  ok     blocked", ({ roomId }) => ({ roomId, seq: 2, body: "hi" }), "edit a message by the room owner"),
   inRoom("delete",            "outside  banned  denied    denied    ok      ok     denied",  ({ roomId }) => ({ roomId, seqs: [2] }), "delete a message by the room owner"),
@@ -120,6 +124,10 @@ export const ELSEWHERE = [
   elsewhere("createPushKey",      "denied   denied",  () => ({})),
   elsewhere("block",              "ok       ok",      () => ({ username: "nina", blocked: true })),
   elsewhere("upload",             "ok       ok",      () => FILE),
+  elsewhere("listLater",          "ok       ok",      () => ({})),
+  elsewhere("rescheduleLater",    "later    later",   ({ laterId: id, dueAtMs }) => ({ id, dueAtMs }), "move what somebody else has scheduled"),
+  elsewhere("sendScheduled",      "later    later",   ({ laterId: id }) => ({ id }), "send what somebody else has scheduled"),
+  elsewhere("removeLater",        "later    later",   ({ laterId: id }) => ({ id }), "remove what somebody else has scheduled"),
   elsewhere("revokeSession",      "session  session", () => ({ sessionId: 2 })),
   elsewhere("revokeInvite",       "invite   ok",      ({ inviteId }) => ({ inviteId }), "revoke an invite that is neither theirs nor to a room of which they are an admin"),
   elsewhere("resetPassword",      "denied   ok",      () => ({ username: "nina", newPassword: password })),

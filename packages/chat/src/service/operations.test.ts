@@ -160,6 +160,14 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "saveMessage", { roomId, seq: 1, saved: true });
   await say("bob", "listSaved", {});
   for (const name of ["createPushKey", "setPush", "getPush"] as const) await say("bob", name, {});
+  const dueAtMs = Math.ceil((account?.status?.untilMs ?? 0) / 1e9) * 1e9;
+  const reminder = await say("bob", "addReminder", { roomId, seq: 1, dueAtMs });
+  await say("bob", "rescheduleLater", { id: reminder.id, dueAtMs: dueAtMs + 1 });
+  const scheduled = await say("bob", "scheduleMessage", { roomId, body: "soon", dueAtMs });
+  await say("bob", "listLater", {});
+  await say("bob", "sendScheduled", { id: scheduled.id });
+  await say("bob", "removeLater", { id: reminder.id });
+  await say("bob", "listRoomEvents", { roomId });
   await say("bob", "leaveRoom", { roomId });
   await say("ann", "listRooms", {});
   await say("ann", "deleteRoom", { roomId: secret.room?.id ?? 0 });

@@ -11,6 +11,10 @@ export interface HookSubjects {
   /** `isUnasked`: it expired or was displaced, so nobody meant to sign that device out. */
   onSignInEnded: { readonly signIn: SignInRow; readonly isUnasked: boolean };
   onRoomDeleted: RoomRow;
+  /** Its name, topic, visibility or history. `before` is a copy. */
+  onRoomChanged: { readonly room: RoomRow; readonly before: RoomRow; readonly byId: number };
+  /** Not called for those with whom a room begins. `byId` is the member, or who added them. */
+  onMemberJoined: { readonly member: MemberRow; readonly byId: number };
   /** Not called for the members of a room that its owner deletes. */
   onMemberLeft: MemberRow;
   onRoleChanged: MemberRow;

@@ -42,6 +42,9 @@ export interface Place {
   readonly visibility: RoomVisibility;
   readonly fileId: number;
   readonly inviteId: number;
+  /** A message that paul has scheduled, and its time. */
+  readonly laterId: number;
+  readonly dueAtMs: number;
 }
 
 /** Public, private, direct, direct with a block, and ids that don't exist. */
@@ -115,6 +118,7 @@ export class PermissionFixture {
       const sent = { roomId, body, clientMessageId: clientFileId, clientFileIds: [clientFileId] };
       return (await as(who, "send", sent)).message?.attachments[0]?.fileId ?? 0;
     };
+    const dueAtMs = Math.floor(world.clock.wallMs()) + 3_600_000;
     const furnish = async (name: string, visibility: 1 | 2, topic: string, words: string[]) => {
       const { room } = await as("owner", "createRoom", { name, visibility, topic });
       const roomId = room?.id ?? 0;
@@ -129,7 +133,8 @@ export class PermissionFixture {
       const fileId = await say("owner", roomId, words[1] ?? "");
       const invite = { roomId, secret: `${name}-`.padEnd(22, "x") };
       const inviteId = (await as("owner", "createInvite", invite)).invite?.id ?? 0;
-      return { roomId, visibility, fileId, inviteId };
+      const { id: laterId } = await as("paul", "scheduleMessage", { roomId, body: "hi", dueAtMs });
+      return { roomId, visibility, fileId, inviteId, laterId, dueAtMs };
     };
     const talk = async (one: Person, other: Person, text: string) => {
       const { room } = await as(one, "openDirect", { username: other });
@@ -140,6 +145,8 @@ export class PermissionFixture {
         visibility: ROOM_VISIBILITY_DIRECT,
         fileId: await say(other, roomId, text),
         inviteId: 0,
+        laterId: 0,
+        dueAtMs,
       };
     };
     const square = await furnish("Square", ROOM_VISIBILITY_PUBLIC, "all", ["hello", "hello again"]);
@@ -149,7 +156,7 @@ export class PermissionFixture {
     const apart = await talk("blocked", "blocker", "whisper of the blocked");
     await as("blocker", "block", { username: "blocked", blocked: true });
     // Numbers of the log that are an account's.
-    const nowhere = { roomId: 3, visibility: ROOM_VISIBILITY_PRIVATE, fileId: 3, inviteId: 3 };
+    const nowhere = { ...attic, roomId: 3, fileId: 3, inviteId: 3, laterId: 3 };
     const login = async () =>
       await world.call("login", { username: "member", password: "member-password" });
     tokens.set("no sign-in", "").set("garbage", "garbage");

@@ -55,6 +55,12 @@ export const LIMITS = {
   inviteTtlMsMax: 31536000000,
   /** The uses of an invite that counts them. */
   inviteUsesMax: 100000,
+  /** The reminders and scheduled messages of one account, together. */
+  laterPerAccountMax: 200,
+  /** How far ahead they can be. */
+  laterMsMax: 31536000000,
+  /** A reminder's text. */
+  reminderBytesMax: 500,
   /** The rooms that one account can be in. */
   roomsPerAccountMax: 5000,
   /** The members of one room. */
@@ -107,6 +113,10 @@ export const LIMITS = {
   reactionsPerMessageMax: 2000,
   /** The accounts that a message names for each emoji. The others are only counted. */
   reactionAccountsShownMax: 50,
+  /** The sequence numbers that one ListRoomEvents covers. */
+  roomEventSeqsMax: 200,
+  /** The people whom one room event names. */
+  roomEventPeopleMax: 3,
   /** A room's name. */
   roomNameBytesMax: 128,
   /** A room's topic. */

@@ -95,6 +95,10 @@ export const REASONS = {
   FILE_NOT_FOUND: 5,
   /** The invite is unknown, revoked, expired or used up, or its creator lost the right to invite. */
   INVITE_NOT_FOUND: 5,
+  /** There is no such reminder or scheduled message. It may have been sent or removed. */
+  LATER_NOT_FOUND: 5,
+  /** The scheduled message can't be sent now. `named` is the reason with which Send would fail. */
+  NOT_SENT: 9,
   /** The caller, or the account that `named` names, is not a member of the room. */
   NOT_A_MEMBER: 7,
   /** The account is already a member of the room. */
@@ -191,6 +195,12 @@ export const SUBJECTS = [
   "all_files",
   /** The invites of an account or a room. `limit` is their number. */
   "invites",
+  /** The caller's reminders and scheduled messages. `limit` is their number. */
+  "later",
+  /** The time of a reminder or a scheduled message. `limit` is how far ahead, in milliseconds. */
+  "due",
+  /** A reminder's text. `limit` is in bytes. */
+  "reminder",
   /** The rooms of one account. `limit` is their number. */
   "rooms",
   /** The members of one room. `limit` is their number. */

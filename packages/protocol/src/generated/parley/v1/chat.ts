@@ -60,6 +60,20 @@ import {
   RevokeInviteResponse,
 } from "./invites.ts";
 import {
+  AddReminderRequest,
+  AddReminderResponse,
+  ListLaterRequest,
+  ListLaterResponse,
+  RemoveLaterRequest,
+  RemoveLaterResponse,
+  RescheduleLaterRequest,
+  RescheduleLaterResponse,
+  ScheduleMessageRequest,
+  ScheduleMessageResponse,
+  SendScheduledRequest,
+  SendScheduledResponse,
+} from "./later.ts";
+import {
   InviteMemberRequest,
   InviteMemberResponse,
   JoinRoomRequest,
@@ -118,6 +132,7 @@ import {
   SetRegistrationRequest,
   SetRegistrationResponse,
 } from "./registration.ts";
+import { ListRoomEventsRequest, ListRoomEventsResponse } from "./room_events.ts";
 import {
   CreateRoomRequest,
   CreateRoomResponse,
@@ -352,6 +367,65 @@ export const ChatService = {
     responseSerialize: (value: RevokeInviteResponse): Buffer =>
       Buffer.from(RevokeInviteResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RevokeInviteResponse => RevokeInviteResponse.decode(value),
+  },
+  addReminder: {
+    path: "/parley.v1.Chat/AddReminder" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AddReminderRequest): Buffer => Buffer.from(AddReminderRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AddReminderRequest => AddReminderRequest.decode(value),
+    responseSerialize: (value: AddReminderResponse): Buffer => Buffer.from(AddReminderResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AddReminderResponse => AddReminderResponse.decode(value),
+  },
+  scheduleMessage: {
+    path: "/parley.v1.Chat/ScheduleMessage" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ScheduleMessageRequest): Buffer =>
+      Buffer.from(ScheduleMessageRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ScheduleMessageRequest => ScheduleMessageRequest.decode(value),
+    responseSerialize: (value: ScheduleMessageResponse): Buffer =>
+      Buffer.from(ScheduleMessageResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ScheduleMessageResponse => ScheduleMessageResponse.decode(value),
+  },
+  rescheduleLater: {
+    path: "/parley.v1.Chat/RescheduleLater" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RescheduleLaterRequest): Buffer =>
+      Buffer.from(RescheduleLaterRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RescheduleLaterRequest => RescheduleLaterRequest.decode(value),
+    responseSerialize: (value: RescheduleLaterResponse): Buffer =>
+      Buffer.from(RescheduleLaterResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RescheduleLaterResponse => RescheduleLaterResponse.decode(value),
+  },
+  sendScheduled: {
+    path: "/parley.v1.Chat/SendScheduled" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SendScheduledRequest): Buffer => Buffer.from(SendScheduledRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SendScheduledRequest => SendScheduledRequest.decode(value),
+    responseSerialize: (value: SendScheduledResponse): Buffer =>
+      Buffer.from(SendScheduledResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SendScheduledResponse => SendScheduledResponse.decode(value),
+  },
+  removeLater: {
+    path: "/parley.v1.Chat/RemoveLater" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveLaterRequest): Buffer => Buffer.from(RemoveLaterRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveLaterRequest => RemoveLaterRequest.decode(value),
+    responseSerialize: (value: RemoveLaterResponse): Buffer => Buffer.from(RemoveLaterResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveLaterResponse => RemoveLaterResponse.decode(value),
+  },
+  listLater: {
+    path: "/parley.v1.Chat/ListLater" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListLaterRequest): Buffer => Buffer.from(ListLaterRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListLaterRequest => ListLaterRequest.decode(value),
+    responseSerialize: (value: ListLaterResponse): Buffer => Buffer.from(ListLaterResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListLaterResponse => ListLaterResponse.decode(value),
   },
   joinRoom: {
     path: "/parley.v1.Chat/JoinRoom" as const,
@@ -605,6 +679,17 @@ export const ChatService = {
       Buffer.from(SetRegistrationResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetRegistrationResponse => SetRegistrationResponse.decode(value),
   },
+  listRoomEvents: {
+    path: "/parley.v1.Chat/ListRoomEvents" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListRoomEventsRequest): Buffer =>
+      Buffer.from(ListRoomEventsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListRoomEventsRequest => ListRoomEventsRequest.decode(value),
+    responseSerialize: (value: ListRoomEventsResponse): Buffer =>
+      Buffer.from(ListRoomEventsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListRoomEventsResponse => ListRoomEventsResponse.decode(value),
+  },
   createRoom: {
     path: "/parley.v1.Chat/CreateRoom" as const,
     requestStream: false as const,
@@ -777,6 +862,12 @@ export interface ChatServer extends UntypedServiceImplementation {
   createInvite: handleUnaryCall<CreateInviteRequest, CreateInviteResponse>;
   listInvites: handleUnaryCall<ListInvitesRequest, ListInvitesResponse>;
   revokeInvite: handleUnaryCall<RevokeInviteRequest, RevokeInviteResponse>;
+  addReminder: handleUnaryCall<AddReminderRequest, AddReminderResponse>;
+  scheduleMessage: handleUnaryCall<ScheduleMessageRequest, ScheduleMessageResponse>;
+  rescheduleLater: handleUnaryCall<RescheduleLaterRequest, RescheduleLaterResponse>;
+  sendScheduled: handleUnaryCall<SendScheduledRequest, SendScheduledResponse>;
+  removeLater: handleUnaryCall<RemoveLaterRequest, RemoveLaterResponse>;
+  listLater: handleUnaryCall<ListLaterRequest, ListLaterResponse>;
   joinRoom: handleUnaryCall<JoinRoomRequest, JoinRoomResponse>;
   leaveRoom: handleUnaryCall<LeaveRoomRequest, LeaveRoomResponse>;
   inviteMember: handleUnaryCall<InviteMemberRequest, InviteMemberResponse>;
@@ -803,6 +894,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   register: handleUnaryCall<RegisterRequest, RegisterResponse>;
   getRegistration: handleUnaryCall<GetRegistrationRequest, GetRegistrationResponse>;
   setRegistration: handleUnaryCall<SetRegistrationRequest, SetRegistrationResponse>;
+  listRoomEvents: handleUnaryCall<ListRoomEventsRequest, ListRoomEventsResponse>;
   createRoom: handleUnaryCall<CreateRoomRequest, CreateRoomResponse>;
   updateRoom: handleUnaryCall<UpdateRoomRequest, UpdateRoomResponse>;
   deleteRoom: handleUnaryCall<DeleteRoomRequest, DeleteRoomResponse>;
@@ -1116,6 +1208,96 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RevokeInviteResponse) => void,
+  ): ClientUnaryCall;
+  addReminder(
+    request: AddReminderRequest,
+    callback: (error: ServiceError | null, response: AddReminderResponse) => void,
+  ): ClientUnaryCall;
+  addReminder(
+    request: AddReminderRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AddReminderResponse) => void,
+  ): ClientUnaryCall;
+  addReminder(
+    request: AddReminderRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AddReminderResponse) => void,
+  ): ClientUnaryCall;
+  scheduleMessage(
+    request: ScheduleMessageRequest,
+    callback: (error: ServiceError | null, response: ScheduleMessageResponse) => void,
+  ): ClientUnaryCall;
+  scheduleMessage(
+    request: ScheduleMessageRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ScheduleMessageResponse) => void,
+  ): ClientUnaryCall;
+  scheduleMessage(
+    request: ScheduleMessageRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ScheduleMessageResponse) => void,
+  ): ClientUnaryCall;
+  rescheduleLater(
+    request: RescheduleLaterRequest,
+    callback: (error: ServiceError | null, response: RescheduleLaterResponse) => void,
+  ): ClientUnaryCall;
+  rescheduleLater(
+    request: RescheduleLaterRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RescheduleLaterResponse) => void,
+  ): ClientUnaryCall;
+  rescheduleLater(
+    request: RescheduleLaterRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RescheduleLaterResponse) => void,
+  ): ClientUnaryCall;
+  sendScheduled(
+    request: SendScheduledRequest,
+    callback: (error: ServiceError | null, response: SendScheduledResponse) => void,
+  ): ClientUnaryCall;
+  sendScheduled(
+    request: SendScheduledRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SendScheduledResponse) => void,
+  ): ClientUnaryCall;
+  sendScheduled(
+    request: SendScheduledRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SendScheduledResponse) => void,
+  ): ClientUnaryCall;
+  removeLater(
+    request: RemoveLaterRequest,
+    callback: (error: ServiceError | null, response: RemoveLaterResponse) => void,
+  ): ClientUnaryCall;
+  removeLater(
+    request: RemoveLaterRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveLaterResponse) => void,
+  ): ClientUnaryCall;
+  removeLater(
+    request: RemoveLaterRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveLaterResponse) => void,
+  ): ClientUnaryCall;
+  listLater(
+    request: ListLaterRequest,
+    callback: (error: ServiceError | null, response: ListLaterResponse) => void,
+  ): ClientUnaryCall;
+  listLater(
+    request: ListLaterRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListLaterResponse) => void,
+  ): ClientUnaryCall;
+  listLater(
+    request: ListLaterRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListLaterResponse) => void,
   ): ClientUnaryCall;
   joinRoom(
     request: JoinRoomRequest,
@@ -1497,6 +1679,21 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  listRoomEvents(
+    request: ListRoomEventsRequest,
+    callback: (error: ServiceError | null, response: ListRoomEventsResponse) => void,
+  ): ClientUnaryCall;
+  listRoomEvents(
+    request: ListRoomEventsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListRoomEventsResponse) => void,
+  ): ClientUnaryCall;
+  listRoomEvents(
+    request: ListRoomEventsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListRoomEventsResponse) => void,
   ): ClientUnaryCall;
   createRoom(
     request: CreateRoomRequest,

@@ -8,6 +8,7 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { BlockList } from "./blocks.ts";
+import { LaterCounts } from "./later.ts";
 import { MembershipChanged } from "./members.ts";
 import { RoomWriting } from "./muting.ts";
 import { RoomPreference } from "./preferences.ts";
@@ -50,6 +51,12 @@ export interface Event {
     | //
     /** The subscriber saved or removed a message from one of their devices. */
     { $case: "saved"; value: SavedList }
+    | //
+    /**
+     * One of the subscriber's reminders or scheduled messages came due, or was added, changed, sent
+     * or removed.
+     */
+    { $case: "later"; value: LaterCounts }
     | undefined;
 }
 
@@ -112,6 +119,9 @@ export const Event: MessageFns<Event> = {
         break;
       case "saved":
         SavedList.encode(message.event.value, writer.uint32(114).fork()).join();
+        break;
+      case "later":
+        LaterCounts.encode(message.event.value, writer.uint32(122).fork()).join();
         break;
     }
     return writer;
@@ -240,6 +250,14 @@ export const Event: MessageFns<Event> = {
             }
 
             message.event = { $case: "saved", value: SavedList.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.event = { $case: "later", value: LaterCounts.decode(reader, reader.uint32()) };
             continue;
           }
         }

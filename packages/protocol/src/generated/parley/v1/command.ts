@@ -16,6 +16,14 @@ import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
 import { AdvanceJobCursorCommand } from "./job_cursors.ts";
 import {
+  AddReminderRequest,
+  FireLaterCommand,
+  RemoveLaterRequest,
+  RescheduleLaterRequest,
+  ScheduleMessageCommand,
+  SendScheduledRequest,
+} from "./later.ts";
+import {
   InviteMemberCommand,
   JoinRoomCommand,
   LeaveRoomCommand,
@@ -100,6 +108,12 @@ export interface Command {
     | { $case: "createPushKey"; value: CreatePushKeyCommand }
     | { $case: "setPush"; value: SetPushCommand }
     | { $case: "advanceJobCursor"; value: AdvanceJobCursorCommand }
+    | { $case: "addReminder"; value: AddReminderRequest }
+    | { $case: "scheduleMessage"; value: ScheduleMessageCommand }
+    | { $case: "rescheduleLater"; value: RescheduleLaterRequest }
+    | { $case: "sendScheduled"; value: SendScheduledRequest }
+    | { $case: "removeLater"; value: RemoveLaterRequest }
+    | { $case: "fireLater"; value: FireLaterCommand }
     | undefined;
 }
 
@@ -262,6 +276,24 @@ export const Command: MessageFns<Command> = {
         break;
       case "advanceJobCursor":
         AdvanceJobCursorCommand.encode(message.op.value, writer.uint32(602).fork()).join();
+        break;
+      case "addReminder":
+        AddReminderRequest.encode(message.op.value, writer.uint32(610).fork()).join();
+        break;
+      case "scheduleMessage":
+        ScheduleMessageCommand.encode(message.op.value, writer.uint32(618).fork()).join();
+        break;
+      case "rescheduleLater":
+        RescheduleLaterRequest.encode(message.op.value, writer.uint32(626).fork()).join();
+        break;
+      case "sendScheduled":
+        SendScheduledRequest.encode(message.op.value, writer.uint32(634).fork()).join();
+        break;
+      case "removeLater":
+        RemoveLaterRequest.encode(message.op.value, writer.uint32(642).fork()).join();
+        break;
+      case "fireLater":
+        FireLaterCommand.encode(message.op.value, writer.uint32(666).fork()).join();
         break;
     }
     return writer;
@@ -698,6 +730,54 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "advanceJobCursor", value: AdvanceJobCursorCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 76: {
+            if (tag !== 610) {
+              break;
+            }
+
+            message.op = { $case: "addReminder", value: AddReminderRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 77: {
+            if (tag !== 618) {
+              break;
+            }
+
+            message.op = { $case: "scheduleMessage", value: ScheduleMessageCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 78: {
+            if (tag !== 626) {
+              break;
+            }
+
+            message.op = { $case: "rescheduleLater", value: RescheduleLaterRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 79: {
+            if (tag !== 634) {
+              break;
+            }
+
+            message.op = { $case: "sendScheduled", value: SendScheduledRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.op = { $case: "removeLater", value: RemoveLaterRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 83: {
+            if (tag !== 666) {
+              break;
+            }
+
+            message.op = { $case: "fireLater", value: FireLaterCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -48,6 +48,20 @@ import {
   RevokeInviteResponse,
 } from "./invites.ts";
 import {
+  AddReminderRequest,
+  AddReminderResponse,
+  ListLaterRequest,
+  ListLaterResponse,
+  RemoveLaterRequest,
+  RemoveLaterResponse,
+  RescheduleLaterRequest,
+  RescheduleLaterResponse,
+  ScheduleMessageRequest,
+  ScheduleMessageResponse,
+  SendScheduledRequest,
+  SendScheduledResponse,
+} from "./later.ts";
+import {
   InviteMemberRequest,
   InviteMemberResponse,
   JoinRoomRequest,
@@ -106,6 +120,7 @@ import {
   SetRegistrationRequest,
   SetRegistrationResponse,
 } from "./registration.ts";
+import { ListRoomEventsRequest, ListRoomEventsResponse } from "./room_events.ts";
 import {
   CreateRoomRequest,
   CreateRoomResponse,
@@ -271,6 +286,13 @@ export interface Request {
     | { $case: "getPush"; value: GetPushRequest }
     | { $case: "createPushKey"; value: CreatePushKeyRequest }
     | { $case: "setPush"; value: SetPushRequest }
+    | { $case: "addReminder"; value: AddReminderRequest }
+    | { $case: "scheduleMessage"; value: ScheduleMessageRequest }
+    | { $case: "rescheduleLater"; value: RescheduleLaterRequest }
+    | { $case: "sendScheduled"; value: SendScheduledRequest }
+    | { $case: "removeLater"; value: RemoveLaterRequest }
+    | { $case: "listLater"; value: ListLaterRequest }
+    | { $case: "listRoomEvents"; value: ListRoomEventsRequest }
     | undefined;
 }
 
@@ -341,6 +363,13 @@ export interface Reply {
     | { $case: "getPush"; value: GetPushResponse }
     | { $case: "createPushKey"; value: CreatePushKeyResponse }
     | { $case: "setPush"; value: SetPushResponse }
+    | { $case: "addReminder"; value: AddReminderResponse }
+    | { $case: "scheduleMessage"; value: ScheduleMessageResponse }
+    | { $case: "rescheduleLater"; value: RescheduleLaterResponse }
+    | { $case: "sendScheduled"; value: SendScheduledResponse }
+    | { $case: "removeLater"; value: RemoveLaterResponse }
+    | { $case: "listLater"; value: ListLaterResponse }
+    | { $case: "listRoomEvents"; value: ListRoomEventsResponse }
     | undefined;
 }
 
@@ -1149,6 +1178,27 @@ export const Request: MessageFns<Request> = {
       case "setPush":
         SetPushRequest.encode(message.op.value, writer.uint32(594).fork()).join();
         break;
+      case "addReminder":
+        AddReminderRequest.encode(message.op.value, writer.uint32(610).fork()).join();
+        break;
+      case "scheduleMessage":
+        ScheduleMessageRequest.encode(message.op.value, writer.uint32(618).fork()).join();
+        break;
+      case "rescheduleLater":
+        RescheduleLaterRequest.encode(message.op.value, writer.uint32(626).fork()).join();
+        break;
+      case "sendScheduled":
+        SendScheduledRequest.encode(message.op.value, writer.uint32(634).fork()).join();
+        break;
+      case "removeLater":
+        RemoveLaterRequest.encode(message.op.value, writer.uint32(642).fork()).join();
+        break;
+      case "listLater":
+        ListLaterRequest.encode(message.op.value, writer.uint32(650).fork()).join();
+        break;
+      case "listRoomEvents":
+        ListRoomEventsRequest.encode(message.op.value, writer.uint32(658).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1679,6 +1729,62 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "setPush", value: SetPushRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 76: {
+            if (tag !== 610) {
+              break;
+            }
+
+            message.op = { $case: "addReminder", value: AddReminderRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 77: {
+            if (tag !== 618) {
+              break;
+            }
+
+            message.op = { $case: "scheduleMessage", value: ScheduleMessageRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 78: {
+            if (tag !== 626) {
+              break;
+            }
+
+            message.op = { $case: "rescheduleLater", value: RescheduleLaterRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 79: {
+            if (tag !== 634) {
+              break;
+            }
+
+            message.op = { $case: "sendScheduled", value: SendScheduledRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.op = { $case: "removeLater", value: RemoveLaterRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 81: {
+            if (tag !== 650) {
+              break;
+            }
+
+            message.op = { $case: "listLater", value: ListLaterRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 82: {
+            if (tag !== 658) {
+              break;
+            }
+
+            message.op = { $case: "listRoomEvents", value: ListRoomEventsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1887,6 +1993,27 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "setPush":
         SetPushResponse.encode(message.result.value, writer.uint32(594).fork()).join();
+        break;
+      case "addReminder":
+        AddReminderResponse.encode(message.result.value, writer.uint32(610).fork()).join();
+        break;
+      case "scheduleMessage":
+        ScheduleMessageResponse.encode(message.result.value, writer.uint32(618).fork()).join();
+        break;
+      case "rescheduleLater":
+        RescheduleLaterResponse.encode(message.result.value, writer.uint32(626).fork()).join();
+        break;
+      case "sendScheduled":
+        SendScheduledResponse.encode(message.result.value, writer.uint32(634).fork()).join();
+        break;
+      case "removeLater":
+        RemoveLaterResponse.encode(message.result.value, writer.uint32(642).fork()).join();
+        break;
+      case "listLater":
+        ListLaterResponse.encode(message.result.value, writer.uint32(650).fork()).join();
+        break;
+      case "listRoomEvents":
+        ListRoomEventsResponse.encode(message.result.value, writer.uint32(658).fork()).join();
         break;
     }
     return writer;
@@ -2431,6 +2558,68 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "setPush", value: SetPushResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 76: {
+            if (tag !== 610) {
+              break;
+            }
+
+            message.result = { $case: "addReminder", value: AddReminderResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 77: {
+            if (tag !== 618) {
+              break;
+            }
+
+            message.result = {
+              $case: "scheduleMessage",
+              value: ScheduleMessageResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 78: {
+            if (tag !== 626) {
+              break;
+            }
+
+            message.result = {
+              $case: "rescheduleLater",
+              value: RescheduleLaterResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 79: {
+            if (tag !== 634) {
+              break;
+            }
+
+            message.result = { $case: "sendScheduled", value: SendScheduledResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.result = { $case: "removeLater", value: RemoveLaterResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 81: {
+            if (tag !== 650) {
+              break;
+            }
+
+            message.result = { $case: "listLater", value: ListLaterResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 82: {
+            if (tag !== 658) {
+              break;
+            }
+
+            message.result = { $case: "listRoomEvents", value: ListRoomEventsResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }
