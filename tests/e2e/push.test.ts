@@ -98,7 +98,7 @@ test("a device gets a bounded number of pushes, also across a failover", SLOW, a
   expect([...new Set(service.texts)].slice(48)).toEqual([
     "49",
     "50",
-    "Until you read one, you'll only be notified of mentions and direct messages.",
+    "Until you read one, you'll only be notified of messages meant for you.",
     "@bob still",
   ]);
   await bob.call("markRead", { roomId, seq: 1 });

@@ -270,6 +270,26 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
       durationMs: fc.constantFrom(0, 1, 60_000),
     }),
   },
+  op1("setNotifications", {
+    level: fc.constantFrom(undefined, 0, 1, 4, 5),
+    keywords: fc.array(text("hello", "outage"), { maxLength: 2 }),
+    clearKeywords: fc.boolean(),
+    quietHours: fc.constantFrom(
+      undefined,
+      { startMinute: 1_320, endMinute: 420, timeZone: "Europe/Berlin" },
+      { startMinute: 0, endMinute: 1_440, timeZone: "" },
+    ),
+    clearQuietHours: fc.boolean(),
+    requestId: fc.constant(""),
+  }),
+  {
+    weight: 2,
+    arbitrary: op1("setRoomNotifications", {
+      roomId,
+      level: fc.constantFrom(0, 1, 2, 3, 4, 5),
+      requestId: fc.constant(""),
+    }),
+  },
   op1("setReadReceipts", { shown: fc.boolean() }),
   op1("raiseStateVersion", {
     stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.constantFrom(0, 1, 19)),

@@ -83,6 +83,9 @@ class Subscriber {
   blocked: readonly number[] = [];
   saved: readonly number[] = [];
   later: unknown;
+  notifications: unknown;
+  /** By room: who added the account, and the replies that have quoted it since. */
+  readonly addressed = new Map<number, unknown[]>();
   readonly profiles = new Map<number, unknown>();
   readonly #gone = new Set<number>();
 
@@ -98,6 +101,7 @@ class Subscriber {
         if (room === undefined) throw new Error("a reset without its room");
         const { name, topic, visibility, readSeq, lastSeq, unreadCount, mentionCount } = room;
         const { starred, muted, markedSeq, writeForbidden, writeForbiddenUntilMs } = room;
+        this.addressed.set(room.id, [it.value.added]);
         const members = new Map([[this.accountId, room.role as number]]);
         const messages = new Map();
         const counts = { readSeq, lastSeq, unreadCount, mentionCount };
@@ -121,6 +125,7 @@ class Subscriber {
       }
       case "roomRemoved":
         this.rooms.delete(it.value.roomId);
+        this.addressed.delete(it.value.roomId);
         return;
       case "roomChanged": {
         const { id, name, topic, visibility, former } = it.value;
@@ -174,6 +179,12 @@ class Subscriber {
         return;
       case "later":
         this.later = it.value;
+        return;
+      case "notificationSettings":
+        this.notifications = it.value;
+        return;
+      case "quoted":
+        this.addressed.get(it.value.roomId)?.push(it.value.seq);
         return;
       case "roomPreference": {
         const { roomId, starred, muted, markedSeq } = it.value;

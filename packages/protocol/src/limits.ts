@@ -5,6 +5,8 @@ import { LIMITS } from "./generated/limits.ts";
 export const PROTOCOL_VERSION = 1;
 /** The state version that brought avatars, status, saved messages, groups and Web Push. */
 export const PEOPLE_SINCE = 21;
+/** The state version that brought notification settings to the account. */
+export const NOTIFICATIONS_SINCE = 22;
 
 /** What a client's frame or unary request may cost to decode. */
 export const CLIENT_FRAME_BOUNDS = {

@@ -1,25 +1,117 @@
-// The one rule for which messages somebody is told of, whether by an open client or by a server.
-import type { Message } from "./generated/messages.ts";
+// The one rule for who is told of what. The page, the terminal chat and the servers' pushes all ask
+// `whyTold`. They add only what is theirs to know: what was read, and what is on screen.
+import {
+  type Message,
+  NotificationLevel,
+  type NotificationSettings,
+} from "./generated/messages.ts";
+import { hasKeyword } from "./keywords.ts";
+import { isQuietAt } from "./quiet-hours.ts";
 
-/** A member of the message's room, and what they have chosen. */
+/** The levels by short names. A higher one is quieter. */
+export const LEVELS = {
+  default: NotificationLevel.NOTIFICATION_LEVEL_UNSPECIFIED,
+  all: NotificationLevel.NOTIFICATION_LEVEL_ALL,
+  personal: NotificationLevel.NOTIFICATION_LEVEL_PERSONAL,
+  mentions: NotificationLevel.NOTIFICATION_LEVEL_MENTIONS,
+  nothing: NotificationLevel.NOTIFICATION_LEVEL_NOTHING,
+} as const;
+
+/** Of an account that has chosen nothing. */
+export const NO_NOTIFICATION_SETTINGS: NotificationSettings = {
+  level: LEVELS.default,
+  keywords: [],
+  quietHours: undefined,
+  rooms: [],
+};
+
+/** Something that happened in a room. Times are in milliseconds since the Unix epoch. */
+export type Occasion = {
+  readonly roomId: number;
+  /** Who did it. */
+  readonly actorId: number;
+  readonly atMs: number;
+} & (
+  | {
+      readonly kind: "message";
+      readonly message: Message;
+      /** The author of the message that it quotes; 0 = none, or not the recipient. */
+      readonly quotedId: number;
+    }
+  /** The recipient was added to the room. */
+  | { readonly kind: "added" }
+);
+
+/** A member of the occasion's room, at one device. */
 export interface Recipient {
   readonly accountId: number;
-  /** Otherwise they want only mentions and direct messages. */
-  readonly wantsAll: boolean;
+  readonly settings: Pick<NotificationSettings, "keywords" | "quietHours">;
+  /** From `levelIn`. */
+  readonly level: NotificationLevel;
   readonly isDirect: boolean;
-  readonly isMuted: boolean;
+  /** The end of the device's "do not disturb". */
+  readonly pausedUntilMs: number;
+  readonly hasBlocked: (accountId: number) => boolean;
   /** Asked only if the answer matters, since a server must look it up. */
-  readonly followsThread: () => boolean;
+  readonly follows: (threadRootSeq: number) => boolean;
 }
 
-/**
- * A mention by name always counts. Otherwise a muted room needs a mention of the whole room, and a
- * reply needs its thread to be followed. Callers add what only they know, such as what was read.
- */
-export function isNotable(message: Message, recipient: Recipient): boolean {
-  const { accountId, wantsAll, isDirect, isMuted } = recipient;
-  if (message.authorId === accountId) return false;
-  if (message.mentions.includes(accountId)) return true;
-  const isWanted = message.mentionsRoom || (!isMuted && (wantsAll || isDirect));
-  return isWanted && (message.threadRootSeq === 0 || recipient.followsThread());
+/** All but "all" are meant for the recipient in person. */
+export type WhyTold = "mention" | "direct" | "answer" | "keyword" | "added" | "all";
+
+export function occasionOf(message: Message, quotedId = 0): Occasion {
+  const { roomId, authorId: actorId, sentAtMs: atMs } = message;
+  return { kind: "message", roomId, actorId, atMs, message, quotedId };
+}
+
+/** The account's level. Until it has chosen one, a device can ask for all messages by itself. */
+export function defaultLevel(
+  { level }: NotificationSettings,
+  deviceWantsAll: boolean,
+): NotificationLevel {
+  return level || (deviceWantsAll ? LEVELS.all : LEVELS.personal);
+}
+
+/** The level that holds in a room. Muting never makes a room louder. */
+export function levelIn(
+  room: { readonly id: number; readonly muted: boolean },
+  settings: NotificationSettings,
+  deviceWantsAll: boolean,
+): NotificationLevel {
+  const own = settings.rooms.find(({ roomId }) => roomId === room.id);
+  const level = own?.level ?? defaultLevel(settings, deviceWantsAll);
+  return room.muted && level < LEVELS.mentions ? LEVELS.mentions : level;
+}
+
+/** Whether the recipient is not to be disturbed at that time, whatever happens. */
+export function isResting(
+  { settings, pausedUntilMs }: Pick<Recipient, "settings" | "pausedUntilMs">,
+  atMs: number,
+): boolean {
+  return atMs < pausedUntilMs || isQuietAt(settings.quietHours, atMs);
+}
+
+/** Why the recipient is told, or undefined if they are not. */
+export function whyTold(occasion: Occasion, recipient: Recipient): WhyTold | undefined {
+  const { actorId, atMs } = occasion;
+  if (actorId === recipient.accountId || recipient.level >= LEVELS.nothing) return undefined;
+  const why = reasonFor(occasion, recipient);
+  if (why === undefined || recipient.hasBlocked(actorId)) return undefined;
+  return isResting(recipient, atMs) ? undefined : why;
+}
+
+function reasonFor(occasion: Occasion, recipient: Recipient): WhyTold | undefined {
+  const { accountId, level } = recipient;
+  if (occasion.kind === "added") return level < LEVELS.mentions ? "added" : undefined;
+  const { deleted, mentions, mentionsRoom, threadRootSeq, body } = occasion.message;
+  if (deleted) return undefined;
+  if (mentions.includes(accountId)) return "mention";
+  // A reply in a thread is for its followers, even with `@room` or in a direct room.
+  const isHeard = threadRootSeq === 0 || recipient.follows(threadRootSeq);
+  if (isHeard && mentionsRoom) return "mention";
+  if (level === LEVELS.mentions) return undefined;
+  if (isHeard && recipient.isDirect) return "direct";
+  if (occasion.quotedId === accountId || (isHeard && threadRootSeq > 0)) return "answer";
+  if (hasKeyword(body, recipient.settings.keywords)) return "keyword";
+  return isHeard && level === LEVELS.all ? "all" : undefined;
 }

@@ -1,5 +1,6 @@
 import type { Feature } from "../feature.ts";
 import { ACCOUNTS_FEATURE } from "./accounts.ts";
+import { ADDITIONS_FEATURE } from "./additions.ts";
 import { ADMINISTRATION_FEATURE } from "./administration.ts";
 import { AVATARS_FEATURE } from "./avatars.ts";
 import { BLOCKS_FEATURE } from "./blocks.ts";
@@ -12,6 +13,7 @@ import { MEMBERS_FEATURE } from "./members.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
 import { MESSAGES_FEATURE } from "./messages.ts";
 import { MUTING_FEATURE } from "./muting.ts";
+import { NOTIFICATIONS_FEATURE } from "./notifications.ts";
 import { PASSWORDS_FEATURE } from "./passwords.ts";
 import { PINS_FEATURE } from "./pins.ts";
 import { PREFERENCES_FEATURE } from "./preferences.ts";
@@ -63,4 +65,6 @@ export const FEATURES: readonly Feature[] = [
   JOB_CURSORS_FEATURE,
   LATER_FEATURE,
   ROOM_EVENTS_FEATURE,
+  ADDITIONS_FEATURE,
+  NOTIFICATIONS_FEATURE,
 ];

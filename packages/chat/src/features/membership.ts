@@ -1,5 +1,6 @@
 // How accounts enter and leave rooms, and how rooms end. Several features build on these steps.
 import {
+  type Addition,
   EventFields,
   envelope,
   LIMITS,
@@ -27,6 +28,7 @@ import type { AccountRow, MemberRow, RoomRow } from "../state/tables.ts";
 import { MEMBERS } from "../state/tables.ts";
 import { accountView, type Counts, roomView } from "../state/views.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
+import { additionOf } from "./additions.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
 export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {
@@ -88,11 +90,12 @@ export function admitMember(
   role: number,
   byId = account.id,
 ): MemberRow {
-  const { revision } = context;
+  const { state, revision } = context;
   const member = enterRoom(context, room, account.id, role);
-  context.toMember(member, roomResetEvent(revision, room, member, undefined));
-  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role), account.id);
   context.tell("onMemberJoined", { member, byId });
+  const added = additionOf(state, member);
+  context.toMember(member, roomResetEvent(revision, room, member, undefined, undefined, added));
+  context.toRoom(room.id, membershipChangedEvent(revision, room, account, role), account.id);
   return member;
 }
 
@@ -182,9 +185,14 @@ export function roomResetEvent(
   viewer: MemberRow,
   others: Others,
   counts?: Counts,
+  added?: Addition,
 ): Uint8Array {
   const view = roomView(room, viewer, others, counts);
-  return envelope(revision, EventFields.roomReset, RoomReset.encode({ room: view }).finish());
+  return envelope(
+    revision,
+    EventFields.roomReset,
+    RoomReset.encode({ room: view, added }).finish(),
+  );
 }
 
 export function roomRemovedEvent(

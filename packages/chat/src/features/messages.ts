@@ -44,6 +44,7 @@ import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, checkFileIds } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsIn, mentionsOf } from "./mentions.ts";
+import { quotedBy, quotedEvent, tellQuoted } from "./quoted.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
 import { readMarker, repliesUpTo } from "./unread-counts.ts";
 
@@ -93,6 +94,7 @@ const send = write("send", {
     const mentions = hasMentions(command) ? mentionsOf(context, membership, command) : undefined;
     const row = append(context, membership, command, attachments, mentions?.said);
     const message = encode(Message, messageView(row, account.username));
+    if (row.replyToSeq > 0) tellQuoted(context, row);
     context.toRoom(roomId, messageEvent(revision, message));
     if (mentions) addMentions(context, row, mentions.called);
     if (root) addReply(context, membership, root, row, mentions?.called.accountIds ?? []);
@@ -366,6 +368,8 @@ function* newMessages(rows: Rows, membership: Membership, base: number): Source 
   let seq = lastSeqAt(rows, room, base);
   for (const { row, message } of chunked(rows, NEW_MESSAGES, () => [room.id, seq])) {
     seq = row.seq;
+    if (quotedBy(rows, row) === member.accountId)
+      yield pending(row.id, (at) => quotedEvent(at, row));
     yield pending(row.id, (at) => messageEvent(at, encode(Message, message)));
     if (isSilentFor(member, row)) yield readMarker(rows, membership, row.id);
   }

@@ -1,38 +1,34 @@
-// Finds the pushes that are due. It reads stored messages, so a send does no work for it.
+// Finds the pushes that are due. It reads stored rows, so a send does no work for it.
 
-import { isNotable, type Message } from "@parley/protocol";
+import {
+  LEVELS,
+  levelIn,
+  type Message,
+  type Occasion,
+  occasionOf,
+  type Recipient,
+  whyTold,
+} from "@parley/protocol";
 import type { Feature } from "../feature.ts";
 import { internalRead } from "../operation.ts";
-import { blockedIds, isDirect, isGroup } from "../state/access.ts";
+import { blockedIds, isDirect } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
-import { MEMBERS } from "../state/tables.ts";
-import {
-  isSignedIn,
-  PUSH_KEY,
-  PUSH_SUBSCRIPTIONS,
-  type PushRow,
-  UNREAD_PUSHES_MAX,
-} from "./push.ts";
+import { MEMBERS, type MemberRow, type RoomRow } from "../state/tables.ts";
+import { ADDITIONS } from "./additions.ts";
+import { notificationSettingsOf } from "./notifications.ts";
+import { isSignedIn, PUSH_KEY, PUSH_SUBSCRIPTIONS, type PushRow } from "./push.ts";
+import { type DuePush, noticeOf, pushOf } from "./push-content.ts";
+import { quotedBy } from "./quoted.ts";
 import { activeFollow } from "./threads.ts";
 
-export interface DuePush {
-  readonly to: PushRow;
-  /** For the notice of a sign-out, the revision that was read. */
-  readonly messageId: number;
-  /** Set if it tells why pushes stop, instead of a message. */
-  readonly notice?: keyof typeof NOTICES;
-  /** While the device is offline, a push replaces the earlier one with this topic. */
-  readonly topic: string;
-  /** JSON for the web app's service worker. */
-  readonly payload: string;
-}
+export type { DuePush };
 
-/** Asks for one page of the pushes that are due for the messages in a range of revisions. */
+/** Asks for one page of the pushes that are due for a range of revisions. */
 export interface PushRange {
   readonly afterRevision: number;
   readonly upToRevision: number;
-  /** Messages from before this date are skipped. */
+  /** What happened before this date is skipped. */
   readonly sinceMs: number;
   /** 0 = for all sign-ins. For one that has ended, the answer is its last push. */
   readonly sessionId: number;
@@ -47,31 +43,32 @@ export interface DuePushes {
   readonly services?: readonly string[];
 }
 
-type Subscriber = ReturnType<typeof subscribersOf>[number];
+/** A device of a room's member. */
+interface Subscriber {
+  readonly to: PushRow;
+  readonly member: MemberRow;
+  readonly room: RoomRow;
+  readonly recipient: Recipient;
+  /** What happened up to here is done, or happened under other settings. */
+  readonly afterRevision: number;
+}
 
 /** A page ends with the message that reaches one of these limits. */
 const PAGE_REVISIONS = 5_000;
 const PAGE_PUSHES = 500;
-/** Messages times their rooms' subscribers, of whom none may want a push. */
+/** Messages times their rooms' subscribers and keywords, of which none may lead to a push. */
 const PAGE_CHECKS = 1_000_000;
-/** Keeps a push under 2.5 KB, which every service accepts. */
-const TEXT_LENGTH_MAX = 300;
-
-const NOTICES = {
-  "only-personal": [
-    "Many unread messages in Parley",
-    "Until you read one, you'll only be notified of mentions and direct messages.",
-  ],
-  paused: ["Many unread messages in Parley", "Notifications are paused until you read one."],
-  "signed-out": ["You were signed out of Parley", "Sign in again to get notifications."],
-} as const;
+/** A reply in a thread costs a query for each subscriber, which counts as this many checks. */
+const THREAD_CHECKS = 20;
 
 const SENT = messagesWhere(
   "m.id > ? AND m.id <= ? AND m.sent_at_ms >= ? AND m.deleted = 0 ORDER BY m.id",
 );
+const ADDED = ADDITIONS.where("id > ? AND id <= ? ORDER BY id");
 const IN_ROOM = "ON p.account_id = m.account_id WHERE m.room_id = ? AND m.role <> 0";
 const ALL_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, IN_ROOM);
 const ONE_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, `${IN_ROOM} AND p.session_id = ?`);
+const OF_MEMBER = MEMBERS.join(PUSH_SUBSCRIPTIONS, `${IN_ROOM} AND m.account_id = ?`);
 const NEWEST = PUSH_SUBSCRIPTIONS.where("session_id > 0 ORDER BY session_id DESC LIMIT 1000");
 
 /** The origins of the four push services that the most people use. */
@@ -88,110 +85,109 @@ export const duePushes = internalRead("duePushes", findDue);
 
 function findDue(context: ReadContext, query: PushRange): DuePushes {
   const { db, revision } = context;
-  const { afterRevision, sinceMs, sessionId } = query;
-  const upToRevision = Math.min(query.upToRevision, afterRevision + PAGE_REVISIONS, revision);
+  const end = Math.min(query.upToRevision, query.afterRevision + PAGE_REVISIONS, revision);
   const keys = db.get(PUSH_KEY.byKey, 1) ?? PUSH_KEY.blank;
-  const byRoom = new Map<number, Subscriber[]>();
-  const pushes: DuePush[] = [];
-  if (upToRevision === 0) return { keys, pushes, upToRevision, services: commonServices(context) };
-  const asked = db.get(PUSH_SUBSCRIPTIONS.byKey, sessionId);
+  if (end === 0) return { keys, pushes: [], upToRevision: 0, services: commonServices(context) };
+  const asked = db.get(PUSH_SUBSCRIPTIONS.byKey, query.sessionId);
   if (asked !== undefined && !isSignedIn(context, asked)) {
-    return { keys, pushes: [noticeOf(context, asked, "signed-out", revision)], upToRevision };
+    return { keys, pushes: [noticeOf(context, asked, "signed-out", revision)], upToRevision: end };
   }
+  // Only messages can fill a page. Whatever else is pushed concerns one account for each revision.
+  const { pushes, upToRevision } = ofMessages(context, { ...query, upToRevision: end });
+  const all = [...pushes, ...ofAdditions(context, { ...query, upToRevision })];
+  return { keys, pushes: all.sort((x, y) => x.messageId - y.messageId), upToRevision };
+}
+
+function ofMessages(context: ReadContext, range: PushRange): Omit<DuePushes, "keys"> {
+  const { db } = context;
+  const { afterRevision, upToRevision, sinceMs, sessionId } = range;
+  const byRoom = new Map<number, Subscriber[]>();
+  const inRoom = (roomId: number) =>
+    sessionId ? db.all(ONE_IN_ROOM, roomId, sessionId) : db.all(ALL_IN_ROOM, roomId);
+  const pushes: DuePush[] = [];
   let checks = 0;
   for (const { row, message } of db.iterate(SENT, afterRevision, upToRevision, sinceMs)) {
-    const subscribers = byRoom.get(row.roomId) ?? subscribersOf(context, row.roomId, sessionId);
-    byRoom.set(row.roomId, subscribers);
+    const { id, roomId } = row;
+    const subscribers = byRoom.get(roomId) ?? subscribersOf(context, roomId, inRoom(roomId));
+    byRoom.set(roomId, subscribers);
+    if (subscribers.length === 0) continue;
+    const occasion = occasionOf(message, quotedBy(context, row));
     for (const one of subscribers) {
-      if (row.id <= one.afterRevision || !wants(context, one, message)) continue;
-      const push = pushOf(context, one, message);
+      const push = pushFor(context, one, id, occasion);
       if (push !== undefined) pushes.push(push);
+      checks +=
+        (row.threadRootSeq === 0 ? 1 : THREAD_CHECKS) + one.recipient.settings.keywords.length;
     }
-    checks += subscribers.length;
-    if (pushes.length >= PAGE_PUSHES || checks >= PAGE_CHECKS)
-      return { keys, pushes, upToRevision: row.id };
+    if (pushes.length >= PAGE_PUSHES || checks >= PAGE_CHECKS) return { pushes, upToRevision: id };
   }
-  return { keys, pushes, upToRevision };
+  return { pushes, upToRevision };
 }
 
-function subscribersOf(context: ReadContext, roomId: number, sessionId: number) {
+function ofAdditions(context: ReadContext, range: PushRange): DuePush[] {
   const { db } = context;
+  const { afterRevision, upToRevision, sinceMs, sessionId } = range;
+  return db.all(ADDED, afterRevision, upToRevision).flatMap((row) => {
+    const { id, roomId, accountId, byAccountId: actorId } = row;
+    return subscribersOf(context, roomId, db.all(OF_MEMBER, roomId, accountId)).flatMap((one) => {
+      const atMs = one.member.joinedAtMs;
+      if (atMs < sinceMs || (sessionId !== 0 && sessionId !== one.to.sessionId)) return [];
+      return pushFor(context, one, id, { kind: "added", roomId, actorId, atMs }) ?? [];
+    });
+  });
+}
+
+function subscribersOf(
+  context: ReadContext,
+  roomId: number,
+  devices: readonly [MemberRow, PushRow][],
+): Subscriber[] {
   const room = context.room(roomId);
   if (room === undefined || room.deleted) return [];
-  const rows = sessionId ? db.all(ONE_IN_ROOM, roomId, sessionId) : db.all(ALL_IN_ROOM, roomId);
-  return rows.flatMap(([member, to]) => {
+  return devices.flatMap(([member, to]) => {
     const account = context.account(to.accountId);
     if (account === undefined || !isSignedIn(context, to)) return [];
-    // Earlier messages are done, or were sent under other settings.
-    const afterRevision = Math.max(to.doneRevision, member.joinedRevision, account.blockedRevision);
-    return { to, member, room, blocked: blockedIds(account), afterRevision };
+    const { settings, revision } = notificationSettingsOf(context, account.id);
+    const blocked = blockedIds(account);
+    const recipient: Recipient = {
+      accountId: account.id,
+      settings,
+      level: levelIn({ id: roomId, muted: member.muted }, settings, to.allMessages),
+      isDirect: isDirect(room),
+      pausedUntilMs: to.quietUntilMs,
+      hasBlocked: (accountId) => blocked.includes(accountId),
+      follows: (rootSeq) => activeFollow(context, member, rootSeq) !== undefined,
+    };
+    const beforeJoining = member.joinedRevision - 1;
+    const afterRevision = Math.max(
+      to.doneRevision,
+      beforeJoining,
+      account.blockedRevision,
+      revision,
+    );
+    return { to, member, room, recipient, afterRevision };
   });
 }
 
-/** A message that was read on any device needs no push. */
-function wants(context: ReadContext, subscriber: Subscriber, message: Message): boolean {
-  const { to, member, room, blocked } = subscriber;
-  const { authorId, seq, threadRootSeq } = message;
-  if (blocked.includes(authorId)) return false;
-  if (message.sentAtMs < to.quietUntilMs) return false;
+function pushFor(
+  context: ReadContext,
+  { to, member, room, recipient, afterRevision }: Subscriber,
+  revision: number,
+  occasion: Occasion,
+): DuePush | undefined {
+  if (revision <= afterRevision) return undefined;
   // Unmuting a room moves both revisions. Starring it moves only one.
-  const wasMuted = message.id < Math.min(member.preferenceRevision, to.unmutedRevision);
-  const follow = () => activeFollow(context, member, threadRootSeq);
-  const recipient = {
-    accountId: to.accountId,
-    wantsAll: to.allMessages,
-    isDirect: isDirect(room),
-    isMuted: member.muted || wasMuted,
-    followsThread: () => follow() !== undefined,
-  };
-  if (!isNotable(message, recipient)) return false;
-  return seq > (threadRootSeq === 0 ? member.readSeq : (follow()?.readSeq ?? 0));
+  const wasMuted = revision < Math.min(member.preferenceRevision, to.unmutedRevision);
+  const isLouder = wasMuted && recipient.level < LEVELS.mentions;
+  const why = whyTold(occasion, isLouder ? { ...recipient, level: LEVELS.mentions } : recipient);
+  if (why === undefined) return undefined;
+  if (occasion.kind === "message" && isRead(context, member, occasion.message)) return undefined;
+  return pushOf(context, { to, room, revision, occasion, isPersonal: why !== "all" });
 }
 
-/** The first message beyond a bound is replaced by a notice, and the others by nothing. */
-function pushOf(context: ReadContext, one: Subscriber, message: Message): DuePush | undefined {
-  const { to, room } = one;
-  const isPersonal =
-    isDirect(room) || message.mentionsRoom || message.mentions.includes(to.accountId);
-  if (to.unreadPushes < (isPersonal ? UNREAD_PUSHES_MAX.personal : UNREAD_PUSHES_MAX.others)) {
-    // Later talk in the room must not replace a mention.
-    const topic = `${room.id} ${isPersonal ? "personal" : "others"}`;
-    return { to, messageId: message.id, topic, payload: payloadOf(context, one, message) };
-  }
-  const isPaused = to.unreadPushes >= UNREAD_PUSHES_MAX.personal;
-  const bound = isPaused ? UNREAD_PUSHES_MAX.personal : UNREAD_PUSHES_MAX.others;
-  if (to.noticeAfterPushes >= bound) return undefined;
-  return noticeOf(context, to, isPaused ? "paused" : "only-personal", message.id);
-}
-
-/** It has the form of a direct message in room 0, which older service workers can show too. */
-function noticeOf(
-  { time }: ReadContext,
-  to: PushRow,
-  notice: keyof typeof NOTICES,
-  messageId: number,
-): DuePush {
-  const [author, text] = NOTICES[notice];
-  // Workers show a repeat silently, and know it by this number.
-  const seq = notice === "signed-out" ? to.sessionId : messageId;
-  const shown = { roomId: 0, seq, threadRootSeq: 0, author, room: "", isGroup: false, text };
-  const payload = JSON.stringify({ ...shown, isQuiet: time.dateMs < to.quietUntilMs });
-  return { to, messageId, notice, topic: "notice", payload };
-}
-
-function payloadOf(context: ReadContext, { to, room }: Subscriber, message: Message): string {
-  const { roomId, seq, threadRootSeq, body, attachments } = message;
-  const text = to.hideText ? "" : body || attachments.map(({ name }) => name).join(", ");
-  const start = text.slice(0, TEXT_LENGTH_MAX).replace(/\p{Surrogate}$/u, "");
-  return JSON.stringify({
-    roomId,
-    seq,
-    threadRootSeq,
-    author: context.account(message.authorId)?.displayName || message.author,
-    room: isDirect(room) ? "" : room.name,
-    isGroup: isGroup(room),
-    text: start === text ? text : `${start}…`,
-  });
+/** On any device. */
+function isRead(context: ReadContext, member: MemberRow, { seq, threadRootSeq }: Message): boolean {
+  const place = threadRootSeq === 0 ? member : activeFollow(context, member, threadRootSeq);
+  return seq <= (place?.readSeq ?? 0);
 }
 
 export const PUSH_DUE_FEATURE: Feature = {

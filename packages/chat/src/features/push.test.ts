@@ -1,5 +1,11 @@
 // Who gets a push for what, and how long a subscription lasts.
-import { LIMITS, messageOf, PushSubscription } from "@parley/protocol";
+import {
+  LEVELS,
+  LIMITS,
+  messageOf,
+  PushSubscription,
+  SetNotificationsRequest,
+} from "@parley/protocol";
 import { expect, test } from "vitest";
 import { joinRoomCommand } from "../../test/commands.ts";
 import { TTL_MS, World } from "../../test/world.ts";
@@ -49,10 +55,12 @@ function pair(settings: Partial<PushSubscription> = {}, stateVersion = STATE_VER
     return push.notice ?? "message";
   };
   const notices = () => due({ sessionId: bob.sessionId }).pushes.map(({ notice }) => notice);
+  const choose = (fields: Partial<SetNotificationsRequest>) =>
+    run(bob, "setNotifications", messageOf(SetNotificationsRequest, fields));
   run(bob, "createPushKey", { publicKey: bytes(65), privateKey: bytes(32) });
   say("@bob before subscribing");
   subscribe(settings);
-  return { world, anna, bob, roomId, run, subscribe, say, due, texts, deliver, notices };
+  return { world, anna, bob, roomId, run, subscribe, say, due, texts, deliver, notices, choose };
 }
 
 test("mentions, direct messages and group messages are pushed by default", () => {
@@ -69,6 +77,50 @@ test("mentions, direct messages and group messages are pushed by default", () =>
   world.send(anna, group, "blocked");
   say("@bob blocked");
   expect(texts()).toEqual([]);
+});
+
+test("answers and being added to a room are pushed by default, in their order", () => {
+  const { world, anna, bob, roomId, run, say, due, texts } = pair();
+  const { seq } = world.send(bob, roomId, "a question");
+  say("in my thread", seq);
+  const attic = world.room(anna, "attic");
+  const addedAt = run(anna, "inviteMember", { roomId: attic, accountId: bob.accountId });
+  world.send(anna, roomId, "quotes me", { replyToSeq: seq });
+  world.send(anna, roomId, "quotes herself", { replyToSeq: 1 });
+  expect(texts()).toEqual(["in my thread", "Added you to this room", "quotes me"]);
+  const again = { afterRevision: addedAt - 1, upToRevision: addedAt, sessionId: bob.sessionId };
+  expect(due(again).pushes.map(({ payload }) => JSON.parse(payload))).toMatchObject([
+    { roomId: attic, seq: 0, author: "anna", room: "attic", tag: `added:${addedAt}` },
+  ]);
+  expect(due({ ...again, sessionId: anna.sessionId }).pushes).toEqual([]);
+  expect(due({ sinceMs: world.nowMs + 1 }).pushes).toEqual([]);
+  run(bob, "leaveRoom", { roomId: attic });
+  expect(texts()).toEqual(["in my thread", "quotes me"]);
+});
+
+test("the account's settings decide, and a change pushes nothing from before it", () => {
+  const { world, bob, roomId, run, say, texts, choose } = pair({ allMessages: true });
+  const pushedNow = () => {
+    for (const body of ["chatter", "an OUTAGE", "@bob hi"]) say(body);
+    return texts();
+  };
+  choose({ level: LEVELS.personal });
+  expect(pushedNow()).toEqual(["@bob hi"]);
+  choose({ keywords: ["outage"] });
+  expect(pushedNow()).toEqual(["an OUTAGE", "@bob hi"]);
+  run(bob, "setRoomNotifications", { roomId, level: LEVELS.nothing, requestId: "" });
+  expect(pushedNow()).toEqual([]);
+  run(bob, "setRoomPreference", { roomId, muted: false });
+  expect(texts()).toEqual([]);
+  run(bob, "setRoomNotifications", { roomId, level: LEVELS.all, requestId: "" });
+  expect(pushedNow()).toEqual(["chatter", "an OUTAGE", "@bob hi"]);
+  // India is five and a half hours ahead.
+  const startMinute = (Math.floor(world.nowMs / 60_000) + 330) % 1_440;
+  const endMinute = (startMinute + 60) % 1_440;
+  choose({ quietHours: { startMinute, endMinute, timeZone: "Asia/Kolkata" } });
+  expect(pushedNow()).toEqual([]);
+  world.nowMs += 60 * 60_000;
+  expect(pushedNow()).toHaveLength(3);
 });
 
 test("P11: a page ends early in a room with many subscribers, even if nothing is due", () => {

@@ -50,6 +50,7 @@ import {
   validateRoomName,
   validateTopic,
 } from "../text.ts";
+import { additionOf } from "./additions.ts";
 import {
   checkRoomLimits,
   closeRoom,
@@ -294,6 +295,7 @@ function reset(rows: Rows, { room, member }: Membership): Pending {
       viewer,
       othersIn(rows, room, member.accountId),
       counts,
+      additionOf(rows, member),
     );
   });
 }

@@ -70,6 +70,7 @@ export const IN_ROOMS = [
   inRoom("followThread",      "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 2, follow: true })),
   inRoom("saveMessage",       "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 2, saved: true })),
   inRoom("setRoomPreference", "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, starred: true })),
+  inRoom("setRoomNotifications", "outside banned ok       ok        ok      ok     ok",      ({ roomId }) => ({ roomId, level: 1 as const })),
   inRoom("send",              "outside  banned  muted     ok        ok      ok     blocked", ({ roomId }) => ({ roomId, body: "hi", clientMessageId: "hi" })),
   inRoom("scheduleMessage",   "outside  banned  muted     ok        ok      ok     blocked", ({ roomId, dueAtMs }) => ({ roomId, body: "hi", dueAtMs })),
   inRoom("addReminder",       "ok       banned  ok        ok        ok      ok     ok",      ({ roomId, dueAtMs }) => ({ roomId, seq: 2, dueAtMs })),
@@ -118,6 +119,8 @@ export const ELSEWHERE = [
   elsewhere("openGroup",          "ok       ok",      () => ({ usernames: ["nina", "paul"] })),
   elsewhere("setStatus",          "ok       ok",      () => ({ emoji: "🌴", durationMs: 1_000 })),
   elsewhere("setAvatar",          "ok       ok",      () => ({})),
+  elsewhere("getNotifications",   "ok       ok",      () => ({})),
+  elsewhere("setNotifications",   "ok       ok",      () => ({ keywords: ["outage"] })),
   elsewhere("getPush",            "ok       ok",      () => ({})),
   elsewhere("setPush",            "ok       ok",      () => ({})),
   // Push is turned off in the fixture.

@@ -120,6 +120,9 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "react", { roomId, seq: 1, emoji: "not one word", add: true });
   await say("bob", "setRoomPreference", { roomId, starred: true, muted: true });
   await say("bob", "setRoomPreference", { roomId, markedSeq: 4 });
+  await say("bob", "setRoomNotifications", { roomId, level: 4 });
+  await say("bob", "setNotifications", { keywords: ["outage"] });
+  await say("bob", "getNotifications", {});
   await say("bob", "setReadReceipts", { shown: false });
   await say("bob", "setReadReceipts", { shown: true });
   await say("eve", "setRoomPreference", { roomId, starred: true, muted: true });

@@ -1,7 +1,15 @@
 // The features of the SDK, one line each, with what they give to applications.
 export { BlockedAccounts } from "./blocking.ts";
 export { bannedFrom, mayNotWrite } from "./moderation.ts";
-export { isToldOf, type Noticed, type Notify } from "./notifications.ts";
+export {
+  isToldOf,
+  type Listening,
+  type Noticed,
+  type Notify,
+  Occasions,
+  OwnNotifications,
+  whyToldHere,
+} from "./notifications.ts";
 export { People } from "./people.ts";
 export { type Presence, Presences } from "./presence.ts";
 export { type QuoteSource, Quotes } from "./quotes.ts";

@@ -85,6 +85,10 @@ export const LIMITS = {
   historyPageDefault: 50,
   /** A mute that ends by itself. */
   muteMsMax: 31536000000,
+  /** The keywords of one account. */
+  keywordsMax: 50,
+  /** A keyword. */
+  keywordBytesMax: 64,
   /** The shortest password. */
   passwordBytesMin: 8,
   /** The longest password. */

@@ -15,6 +15,7 @@ export * from "./parley/v1/later.ts";
 export * from "./parley/v1/members.ts";
 export * from "./parley/v1/messages.ts";
 export * from "./parley/v1/muting.ts";
+export * from "./parley/v1/notifications.ts";
 export * from "./parley/v1/passwords.ts";
 export * from "./parley/v1/pins.ts";
 export * from "./parley/v1/preferences.ts";

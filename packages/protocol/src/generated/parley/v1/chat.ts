@@ -99,6 +99,14 @@ import {
 } from "./messages.ts";
 import { MuteMemberRequest, MuteMemberResponse } from "./muting.ts";
 import {
+  GetNotificationsRequest,
+  GetNotificationsResponse,
+  SetNotificationsRequest,
+  SetNotificationsResponse,
+  SetRoomNotificationsRequest,
+  SetRoomNotificationsResponse,
+} from "./notifications.ts";
+import {
   ChangePasswordRequest,
   ChangePasswordResponse,
   CreatePasswordLinkRequest,
@@ -528,6 +536,39 @@ export const ChatService = {
     responseSerialize: (value: MuteMemberResponse): Buffer => Buffer.from(MuteMemberResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): MuteMemberResponse => MuteMemberResponse.decode(value),
   },
+  getNotifications: {
+    path: "/parley.v1.Chat/GetNotifications" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetNotificationsRequest): Buffer =>
+      Buffer.from(GetNotificationsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetNotificationsRequest => GetNotificationsRequest.decode(value),
+    responseSerialize: (value: GetNotificationsResponse): Buffer =>
+      Buffer.from(GetNotificationsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetNotificationsResponse => GetNotificationsResponse.decode(value),
+  },
+  setNotifications: {
+    path: "/parley.v1.Chat/SetNotifications" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetNotificationsRequest): Buffer =>
+      Buffer.from(SetNotificationsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetNotificationsRequest => SetNotificationsRequest.decode(value),
+    responseSerialize: (value: SetNotificationsResponse): Buffer =>
+      Buffer.from(SetNotificationsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetNotificationsResponse => SetNotificationsResponse.decode(value),
+  },
+  setRoomNotifications: {
+    path: "/parley.v1.Chat/SetRoomNotifications" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetRoomNotificationsRequest): Buffer =>
+      Buffer.from(SetRoomNotificationsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetRoomNotificationsRequest => SetRoomNotificationsRequest.decode(value),
+    responseSerialize: (value: SetRoomNotificationsResponse): Buffer =>
+      Buffer.from(SetRoomNotificationsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetRoomNotificationsResponse => SetRoomNotificationsResponse.decode(value),
+  },
   changePassword: {
     path: "/parley.v1.Chat/ChangePassword" as const,
     requestStream: false as const,
@@ -879,6 +920,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   delete: handleUnaryCall<DeleteRequest, DeleteResponse>;
   history: handleUnaryCall<HistoryRequest, HistoryResponse>;
   muteMember: handleUnaryCall<MuteMemberRequest, MuteMemberResponse>;
+  getNotifications: handleUnaryCall<GetNotificationsRequest, GetNotificationsResponse>;
+  setNotifications: handleUnaryCall<SetNotificationsRequest, SetNotificationsResponse>;
+  setRoomNotifications: handleUnaryCall<SetRoomNotificationsRequest, SetRoomNotificationsResponse>;
   changePassword: handleUnaryCall<ChangePasswordRequest, ChangePasswordResponse>;
   resetPassword: handleUnaryCall<ResetPasswordRequest, ResetPasswordResponse>;
   createPasswordLink: handleUnaryCall<CreatePasswordLinkRequest, CreatePasswordLinkResponse>;
@@ -1457,6 +1501,51 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: MuteMemberResponse) => void,
+  ): ClientUnaryCall;
+  getNotifications(
+    request: GetNotificationsRequest,
+    callback: (error: ServiceError | null, response: GetNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  getNotifications(
+    request: GetNotificationsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  getNotifications(
+    request: GetNotificationsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  setNotifications(
+    request: SetNotificationsRequest,
+    callback: (error: ServiceError | null, response: SetNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  setNotifications(
+    request: SetNotificationsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  setNotifications(
+    request: SetNotificationsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  setRoomNotifications(
+    request: SetRoomNotificationsRequest,
+    callback: (error: ServiceError | null, response: SetRoomNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  setRoomNotifications(
+    request: SetRoomNotificationsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetRoomNotificationsResponse) => void,
+  ): ClientUnaryCall;
+  setRoomNotifications(
+    request: SetRoomNotificationsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetRoomNotificationsResponse) => void,
   ): ClientUnaryCall;
   changePassword(
     request: ChangePasswordRequest,

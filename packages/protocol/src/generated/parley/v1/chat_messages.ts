@@ -11,6 +11,7 @@ import { BlockList } from "./blocks.ts";
 import { LaterCounts } from "./later.ts";
 import { MembershipChanged } from "./members.ts";
 import { RoomWriting } from "./muting.ts";
+import { NotificationSettings, Quoted } from "./notifications.ts";
 import { RoomPreference } from "./preferences.ts";
 import { RoomRemoved, RoomReset } from "./rooms.ts";
 import { SavedList } from "./saved.ts";
@@ -57,6 +58,12 @@ export interface Event {
      * or removed.
      */
     { $case: "later"; value: LaterCounts }
+    | //
+    /** They were changed on one of the subscriber's devices. */
+    { $case: "notificationSettings"; value: NotificationSettings }
+    | //
+    /** It comes just before that reply, in the same revision. */
+    { $case: "quoted"; value: Quoted }
     | undefined;
 }
 
@@ -122,6 +129,12 @@ export const Event: MessageFns<Event> = {
         break;
       case "later":
         LaterCounts.encode(message.event.value, writer.uint32(122).fork()).join();
+        break;
+      case "notificationSettings":
+        NotificationSettings.encode(message.event.value, writer.uint32(130).fork()).join();
+        break;
+      case "quoted":
+        Quoted.encode(message.event.value, writer.uint32(138).fork()).join();
         break;
     }
     return writer;
@@ -258,6 +271,25 @@ export const Event: MessageFns<Event> = {
             }
 
             message.event = { $case: "later", value: LaterCounts.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 16: {
+            if (tag !== 130) {
+              break;
+            }
+
+            message.event = {
+              $case: "notificationSettings",
+              value: NotificationSettings.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 17: {
+            if (tag !== 138) {
+              break;
+            }
+
+            message.event = { $case: "quoted", value: Quoted.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -32,6 +32,7 @@ import {
 } from "./members.ts";
 import { DeleteCommand, EditCommand, SendCommand } from "./messages.ts";
 import { MuteMemberCommand } from "./muting.ts";
+import { SetNotificationsRequest, SetRoomNotificationsRequest } from "./notifications.ts";
 import { CreatePasswordLinkCommand, SetPasswordCommand, UsePasswordLinkCommand } from "./passwords.ts";
 import { PinCommand } from "./pins.ts";
 import { SetReadReceiptsCommand, SetRoomPreferenceCommand } from "./preferences.ts";
@@ -114,6 +115,8 @@ export interface Command {
     | { $case: "sendScheduled"; value: SendScheduledRequest }
     | { $case: "removeLater"; value: RemoveLaterRequest }
     | { $case: "fireLater"; value: FireLaterCommand }
+    | { $case: "setNotifications"; value: SetNotificationsRequest }
+    | { $case: "setRoomNotifications"; value: SetRoomNotificationsRequest }
     | undefined;
 }
 
@@ -294,6 +297,12 @@ export const Command: MessageFns<Command> = {
         break;
       case "fireLater":
         FireLaterCommand.encode(message.op.value, writer.uint32(666).fork()).join();
+        break;
+      case "setNotifications":
+        SetNotificationsRequest.encode(message.op.value, writer.uint32(682).fork()).join();
+        break;
+      case "setRoomNotifications":
+        SetRoomNotificationsRequest.encode(message.op.value, writer.uint32(690).fork()).join();
         break;
     }
     return writer;
@@ -778,6 +787,25 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "fireLater", value: FireLaterCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 85: {
+            if (tag !== 682) {
+              break;
+            }
+
+            message.op = { $case: "setNotifications", value: SetNotificationsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 86: {
+            if (tag !== 690) {
+              break;
+            }
+
+            message.op = {
+              $case: "setRoomNotifications",
+              value: SetRoomNotificationsRequest.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

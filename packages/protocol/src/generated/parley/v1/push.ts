@@ -17,7 +17,10 @@ export interface PushSubscription {
   p256dh: Uint8Array;
   /** The browser's secret, 16 bytes. */
   auth: Uint8Array;
-  /** False = mentions and direct messages only. */
+  /**
+   * The device's level until the account chooses one: ALL if true, otherwise PERSONAL. See
+   * NotificationLevel.
+   */
   allMessages: boolean;
   /** Send only who wrote and where. */
   hideText: boolean;

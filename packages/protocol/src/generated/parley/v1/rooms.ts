@@ -144,7 +144,18 @@ export interface ListRoomsResponse {
  * earlier messages with History. Its later events follow.
  */
 export interface RoomReset {
-  room: Room | undefined;
+  room:
+    | Room
+    | undefined;
+  /** Present if another member added the subscriber. */
+  added?: Addition | undefined;
+}
+
+/** How somebody came into a room by InviteMember. */
+export interface Addition {
+  byAccountId: number;
+  /** Milliseconds since the Unix epoch. */
+  atMs: number;
 }
 
 /** A room was removed from the subscriber's list. It gets no more events until a RoomReset. */
@@ -981,13 +992,16 @@ export const ListRoomsResponse: MessageFns<ListRoomsResponse> = {
 };
 
 function createBaseRoomReset(): RoomReset {
-  return { room: undefined };
+  return { room: undefined, added: undefined };
 }
 
 export const RoomReset: MessageFns<RoomReset> = {
   encode(message: RoomReset, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.room !== undefined) {
       Room.encode(message.room, writer.uint32(10).fork()).join();
+    }
+    if (message.added !== undefined) {
+      Addition.encode(message.added, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -1011,6 +1025,71 @@ export const RoomReset: MessageFns<RoomReset> = {
             }
 
             message.room = Room.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.added = Addition.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAddition(): Addition {
+  return { byAccountId: 0, atMs: 0 };
+}
+
+export const Addition: MessageFns<Addition> = {
+  encode(message: Addition, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.byAccountId !== 0) {
+      writeUint64(writer.uint32(8), message.byAccountId);
+    }
+    if (message.atMs !== 0) {
+      writeUint64(writer.uint32(16), message.atMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Addition {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAddition();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.byAccountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.atMs = readUint64(reader);
             continue;
           }
         }

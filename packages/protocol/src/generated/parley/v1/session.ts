@@ -87,6 +87,14 @@ import {
 } from "./messages.ts";
 import { MuteMemberRequest, MuteMemberResponse } from "./muting.ts";
 import {
+  GetNotificationsRequest,
+  GetNotificationsResponse,
+  SetNotificationsRequest,
+  SetNotificationsResponse,
+  SetRoomNotificationsRequest,
+  SetRoomNotificationsResponse,
+} from "./notifications.ts";
+import {
   ChangePasswordRequest,
   ChangePasswordResponse,
   CreatePasswordLinkRequest,
@@ -293,6 +301,9 @@ export interface Request {
     | { $case: "removeLater"; value: RemoveLaterRequest }
     | { $case: "listLater"; value: ListLaterRequest }
     | { $case: "listRoomEvents"; value: ListRoomEventsRequest }
+    | { $case: "getNotifications"; value: GetNotificationsRequest }
+    | { $case: "setNotifications"; value: SetNotificationsRequest }
+    | { $case: "setRoomNotifications"; value: SetRoomNotificationsRequest }
     | undefined;
 }
 
@@ -370,6 +381,9 @@ export interface Reply {
     | { $case: "removeLater"; value: RemoveLaterResponse }
     | { $case: "listLater"; value: ListLaterResponse }
     | { $case: "listRoomEvents"; value: ListRoomEventsResponse }
+    | { $case: "getNotifications"; value: GetNotificationsResponse }
+    | { $case: "setNotifications"; value: SetNotificationsResponse }
+    | { $case: "setRoomNotifications"; value: SetRoomNotificationsResponse }
     | undefined;
 }
 
@@ -1199,6 +1213,15 @@ export const Request: MessageFns<Request> = {
       case "listRoomEvents":
         ListRoomEventsRequest.encode(message.op.value, writer.uint32(658).fork()).join();
         break;
+      case "getNotifications":
+        GetNotificationsRequest.encode(message.op.value, writer.uint32(674).fork()).join();
+        break;
+      case "setNotifications":
+        SetNotificationsRequest.encode(message.op.value, writer.uint32(682).fork()).join();
+        break;
+      case "setRoomNotifications":
+        SetRoomNotificationsRequest.encode(message.op.value, writer.uint32(690).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1785,6 +1808,33 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "listRoomEvents", value: ListRoomEventsRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 84: {
+            if (tag !== 674) {
+              break;
+            }
+
+            message.op = { $case: "getNotifications", value: GetNotificationsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 85: {
+            if (tag !== 682) {
+              break;
+            }
+
+            message.op = { $case: "setNotifications", value: SetNotificationsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 86: {
+            if (tag !== 690) {
+              break;
+            }
+
+            message.op = {
+              $case: "setRoomNotifications",
+              value: SetRoomNotificationsRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2014,6 +2064,15 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "listRoomEvents":
         ListRoomEventsResponse.encode(message.result.value, writer.uint32(658).fork()).join();
+        break;
+      case "getNotifications":
+        GetNotificationsResponse.encode(message.result.value, writer.uint32(674).fork()).join();
+        break;
+      case "setNotifications":
+        SetNotificationsResponse.encode(message.result.value, writer.uint32(682).fork()).join();
+        break;
+      case "setRoomNotifications":
+        SetRoomNotificationsResponse.encode(message.result.value, writer.uint32(690).fork()).join();
         break;
     }
     return writer;
@@ -2620,6 +2679,39 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "listRoomEvents", value: ListRoomEventsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 84: {
+            if (tag !== 674) {
+              break;
+            }
+
+            message.result = {
+              $case: "getNotifications",
+              value: GetNotificationsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 85: {
+            if (tag !== 682) {
+              break;
+            }
+
+            message.result = {
+              $case: "setNotifications",
+              value: SetNotificationsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 86: {
+            if (tag !== 690) {
+              break;
+            }
+
+            message.result = {
+              $case: "setRoomNotifications",
+              value: SetRoomNotificationsResponse.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

@@ -1,0 +1,132 @@
+import { expect, test } from "vitest";
+import { Message, type NotificationLevel } from "./generated/messages.ts";
+import { hasKeyword, isTooShortKeyword, keywordKey, keywordsIn } from "./keywords.ts";
+import { messageOf } from "./message-of.ts";
+import {
+  LEVELS,
+  levelIn,
+  NO_NOTIFICATION_SETTINGS,
+  type Occasion,
+  occasionOf,
+  type Recipient,
+  whyTold,
+} from "./notifications.ts";
+import { isQuietAt, minuteOfDay, timeOfDay } from "./quiet-hours.ts";
+
+const [ME, ANN, BLOCKED] = [1, 2, 3];
+const [FOLLOWED, OTHER_THREAD] = [5, 6];
+const said = (fields: Partial<Message>, quotedId = 0) =>
+  occasionOf(messageOf(Message, { authorId: ANN, body: "hello", ...fields }), quotedId);
+const RECIPIENT: Recipient = {
+  accountId: ME,
+  settings: { keywords: ["outage"], quietHours: undefined },
+  level: LEVELS.personal,
+  isDirect: false,
+  pausedUntilMs: 0,
+  hasBlocked: (id) => id === BLOCKED,
+  follows: (rootSeq) => rootSeq === FOLLOWED,
+};
+
+// biome-ignore format: a table
+test.each<[string, Occasion, string, Partial<Recipient>?]>([
+  //                                                                                         all     personal mentions
+  ["talk",                       said({}),                                                  "all     -        -"],
+  ["a name",                     said({ mentions: [ME], threadRootSeq: OTHER_THREAD }),     "mention mention  mention"],
+  ["@room",                      said({ mentionsRoom: true }),                              "mention mention  mention"],
+  ["@room in another thread",    said({ mentionsRoom: true, threadRootSeq: OTHER_THREAD }), "-       -        -"],
+  ["a direct message",           said({}),                                                  "direct  direct   -", { isDirect: true }],
+  ["a reply in my thread",       said({ threadRootSeq: FOLLOWED }),                         "answer  answer   -"],
+  ["a reply in another thread",  said({ threadRootSeq: OTHER_THREAD }),                     "-       -        -"],
+  ["a quote of mine",            said({ threadRootSeq: OTHER_THREAD }, ME),                 "answer  answer   -"],
+  ["a quote of somebody else's", said({}, BLOCKED),                                         "all     -        -"],
+  ["a keyword",                  said({ body: "Outage!", threadRootSeq: OTHER_THREAD }),    "keyword keyword  -"],
+  ["being added",                { kind: "added", roomId: 1, actorId: ANN, atMs: 0 },       "added   added    -"],
+  ["my own",                     said({ authorId: ME, mentions: [ME] }),                    "-       -        -"],
+  ["somebody blocked",           said({ authorId: BLOCKED, mentions: [ME] }),               "-       -        -"],
+  ["what is deleted",            said({ deleted: true, mentions: [ME] }),                   "-       -        -"],
+  ["a name during a pause",      said({ mentions: [ME] }),                                  "-       -        -", { pausedUntilMs: 1 }],
+])("at each level: %s", (_, occasion, expected, more = {}) => {
+  const levels = [LEVELS.all, LEVELS.personal, LEVELS.mentions, LEVELS.nothing];
+  const told = levels.map((level) => whyTold(occasion, { ...RECIPIENT, ...more, level }) ?? "-");
+  expect(told).toEqual([...expected.split(/ +/), "-"]);
+});
+
+test("a room's level goes before the account's, and that before the device's", () => {
+  const at = (level: NotificationLevel, own: NotificationLevel, muted: boolean) => {
+    const rooms = own === LEVELS.default ? [] : [{ roomId: 1, level: own }];
+    return levelIn({ id: 1, muted }, { ...NO_NOTIFICATION_SETTINGS, level, rooms }, true);
+  };
+  expect(at(LEVELS.default, LEVELS.default, false)).toBe(LEVELS.all);
+  expect(at(LEVELS.personal, LEVELS.default, false)).toBe(LEVELS.personal);
+  expect(at(LEVELS.nothing, LEVELS.all, false)).toBe(LEVELS.all);
+  expect(at(LEVELS.personal, LEVELS.all, true)).toBe(LEVELS.mentions);
+  expect(at(LEVELS.nothing, LEVELS.default, true)).toBe(LEVELS.nothing);
+});
+
+test.each([
+  ["deploy", "**Deploy**'s done", "redeployed"],
+  ["on call", "who is ON\n call?", "on the call"],
+  ["C++", "c++17 or so", "c + d +"],
+  ["straße", "STRASSE 5", "Hauptstraße"],
+  ["οδός", "ΟΔΌΣ", "οδόστρωμα"],
+  ["İzmir", "izmir'de", "izmirli"],
+  ["сбой", "СБОЙ!", "сбои"],
+  ["café", "cafe\u0301", "cafe"],
+  ["障害", "本番で障害が起きた", "障子の害"],
+  ["장애", "장애가 났어요", "장에"],
+  ["api", "ＡＰＩが落ちた", "rapid"],
+  ["काम", "यह काम है", "कामना"],
+  ["parley", "Par\u00adley™", "parleys"],
+  ["🔥", "on fire🔥", "on fire"],
+])("the keyword %s is in %j, and not in %j", (keyword, yes, no) => {
+  expect([hasKeyword(yes, [keyword]), hasKeyword(no, [keyword])]).toEqual([true, false]);
+});
+
+test("one letter is too short, unless it is a word", () => {
+  const keywords = keywordsIn("a, e\u0301،я、5，,火, 🔥, go");
+  expect(keywords.filter(isTooShortKeyword)).toEqual(["a", "e\u0301", "я", "5"]);
+  expect(keywords).toHaveLength(7);
+});
+
+test("any text is its own keyword, between any others", () => {
+  const pieces = [..."aZß İı.'+-火のก🔥™5", "e\u0301", "\u200d", "\ud800"];
+  let seed = 35;
+  const random = (below: number) => {
+    seed = (seed * 48_271) % 2_147_483_647;
+    return seed % below;
+  };
+  const text = () =>
+    Array.from({ length: random(8) }, () => pieces[random(pieces.length)]).join("");
+  for (let round = 0; round < 2_000; round += 1) {
+    const keyword = text();
+    const body = `${text()} ${keyword} ${text()}`;
+    expect(hasKeyword(body, [keyword]), body).toBe(keywordKey(keyword) !== "");
+  }
+});
+
+test.each([
+  ["22:00", "7:00", "2026-01-10T20:59Z", false],
+  ["22:00", "7:00", "2026-01-10T21:00Z", true],
+  ["22:00", "7:00", "2026-01-10T23:00Z", true],
+  ["22:00", "7:00", "2026-01-11T05:59Z", true],
+  ["22:00", "7:00", "2026-01-11T06:00Z", false],
+  ["12:00", "13:00", "2026-01-10T11:30Z", true],
+  ["12:00", "13:00", "2026-01-10T23:30Z", false],
+  // The night in which summer time begins has no 2:30.
+  ["22:00", "2:30", "2026-03-29T00:59Z", true],
+  ["22:00", "2:30", "2026-03-29T01:00Z", false],
+  ["22:00", "7:00", "2026-03-29T05:00Z", false],
+  ["22:00", "7:00", "2026-10-25T05:30Z", true],
+])("from %s to %s in Berlin, %s is quiet: %s", (start, end, at, isQuiet) => {
+  const [startMinute = 0, endMinute = 0] = [start, end].map(minuteOfDay);
+  const hours = { startMinute, endMinute, timeZone: "Europe/Berlin" };
+  expect(isQuietAt(hours, Date.parse(at))).toBe(isQuiet);
+  expect(isQuietAt({ ...hours, timeZone: "Mars/Olympus" }, Date.parse(at))).toBe(false);
+});
+
+test("every time of day is read as it is written, and nothing else", () => {
+  for (let minute = 0; minute < 1_440; minute += 1)
+    expect(minuteOfDay(timeOfDay(minute))).toBe(minute);
+  for (const bad of ["", "24:00", "7:60", "7:5", "-1", "7pm"])
+    expect(minuteOfDay(bad)).toBeUndefined();
+});

@@ -1,0 +1,45 @@
+// Quiet hours follow the clock on the wall in their time zone, so they move with summer time. This
+// needs the platform's tables of time zones, so apply must not use it.
+import type { QuietHours } from "./generated/messages.ts";
+
+export const DAY_MINUTES = 24 * 60;
+/** More than there are zones, but a name can be spelled in any case. */
+const CLOCKS_MAX = 1_000;
+
+const clocks = new Map<string, Intl.DateTimeFormat | undefined>();
+
+function clockIn(timeZone: string): Intl.DateTimeFormat | undefined {
+  if (clocks.has(timeZone)) return clocks.get(timeZone);
+  if (clocks.size >= CLOCKS_MAX) clocks.clear();
+  try {
+    const shown = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
+    clocks.set(timeZone, new Intl.DateTimeFormat("en-GB", { ...shown, timeZone }));
+  } catch {
+    clocks.set(timeZone, undefined);
+  }
+  return clocks.get(timeZone);
+}
+
+export function isTimeZone(name: string): boolean {
+  return clockIn(name) !== undefined;
+}
+
+/** In a zone that this platform doesn't know it is never quiet, so that nothing is missed. */
+export function isQuietAt(hours: QuietHours | undefined, atMs: number): boolean {
+  if (hours === undefined) return false;
+  const minute = minuteOfDay(clockIn(hours.timeZone)?.format(atMs) ?? "");
+  if (minute === undefined) return false;
+  const sinceStart = (one: number) => (one - hours.startMinute + DAY_MINUTES) % DAY_MINUTES;
+  return sinceStart(minute) < sinceStart(hours.endMinute);
+}
+
+/** Reads "22:30", "7:00" or "7" as minutes after midnight. */
+export function minuteOfDay(time: string): number | undefined {
+  const [, hour, minute = 0] = /^([01]?\d|2[0-3])(?::([0-5]\d))?$/.exec(time) ?? [];
+  return hour === undefined ? undefined : Number(hour) * 60 + Number(minute);
+}
+
+/** Writes minutes after midnight as "07:00". */
+export function timeOfDay(minute: number): string {
+  return [Math.floor(minute / 60), minute % 60].map((one) => `${one}`.padStart(2, "0")).join(":");
+}
