@@ -121,14 +121,15 @@ async function comeBack(page: Page, home: string, times: Times, unread: number):
 async function search(page: Page, at: number, times: Times): Promise<void> {
   await page.keyboard.press("Control+Shift+F");
   await page.getByRole("dialog").waitFor();
-  // The dialog remembers the last search, whose hits must not count.
+  // The panel remembers the last search, whose hits must not count.
   await page.getByRole("dialog").getByRole("combobox").fill("");
-  await page.locator(".modal mark").first().waitFor({ state: "detached" });
+  await page.locator(".hits mark").first().waitFor({ state: "detached" });
   // In quotes nothing is found before the last key.
   const words = `"${at % 2 === 0 ? RARE : "news"}"`;
   await page.keyboard.type(words.slice(0, -1));
-  const found = await fromKey(page, words.at(-1) ?? "", ".modal mark");
+  const found = await fromKey(page, words.at(-1) ?? "", ".hits mark");
   const there = await fromKey(page, "Enter", ".message.target");
   times.note("search: the last key → hits", 300, found);
   times.note("search: the last key → hits, and Enter → the message", 300, found + there);
+  await page.keyboard.press("Escape");
 }

@@ -7,6 +7,7 @@ import { createRooms, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
 import { composer, say } from "./steps/composer.ts";
 import { delivered } from "./steps/messages.ts";
+import { openDirectory } from "./steps/search.ts";
 
 const stage = sharedStage();
 
@@ -153,7 +154,8 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await page.keyboard.press("Control+k");
     await page.getByRole("dialog").waitFor();
     for (const key of "0777") await page.keyboard.press(key);
-    await until(async () => (await page.getByRole("option").count()) === 1, "one that fits");
+    const fitting = page.getByRole("option", { name: "room 0" });
+    await until(async () => (await fitting.count()) === 1, "one that fits");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "room 0777" }).waitFor();
     expect(await longest()).toBeLessThan(TASK_MS_MAX);
@@ -164,7 +166,7 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await say(page, "meanwhile");
     await delivered(page, "meanwhile");
     await told;
-    await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
+    await openDirectory(page);
     await page.getByPlaceholder("Search by name").fill("room 09");
     await page.getByText("No rooms found").waitFor();
     expect(await longest()).toBeLessThan(TASK_MS_MAX);

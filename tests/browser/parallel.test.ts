@@ -8,6 +8,7 @@ import "./parallel/device.ts";
 import "./parallel/dialogs.ts";
 import "./parallel/everyday.ts";
 import "./parallel/files.ts";
+import "./parallel/finding.ts";
 import "./parallel/moderation.ts";
 import "./parallel/hard-times.ts";
 import "./parallel/keyboard.ts";

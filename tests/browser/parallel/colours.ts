@@ -8,6 +8,7 @@ import { stage } from "../parallel.ts";
 import { createRooms, OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer, editor } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
+import { openDirectory } from "../steps/search.ts";
 import {
   confirming,
   openAccount,
@@ -234,10 +235,10 @@ describe.skipIf(CHROMIUM === undefined)(
       };
       const open = (name: string, exact = true) => nav.getByRole("button", { name, exact }).click();
 
-      await open("Jump to", false);
+      await open("Search", false);
       await dialog.getByRole("option").first().waitFor();
       await look("the switcher");
-      await open("Search messages", false);
+      await page.keyboard.press("Control+Shift+F");
       await dialog.getByRole("combobox").waitFor();
       await isReadable(page, "what a search can be");
       await dialog.getByRole("combobox").fill("look");
@@ -248,7 +249,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await dialog.getByRole("button", { name: "Create room" }).click();
       await dialog.getByRole("alert").waitFor();
       await look("a new room that is refused");
-      await open("Find rooms", false);
+      await openDirectory(page);
       await dialog.getByPlaceholder("Search by name").fill("otto");
       await dialog.getByText("ottoman").waitFor();
       await dialog.getByText("@otto").waitFor();

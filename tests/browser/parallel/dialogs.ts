@@ -65,10 +65,10 @@ describe.skipIf(CHROMIUM === undefined)("dialogs", SLOW, () => {
       selectionStart: 2,
       selectionEnd: 2,
     });
-    await page.getByRole("dialog").locator(".empty").waitFor();
+    await page.getByRole("option", { name: "かな" }).waitFor();
     await page.keyboard.press("Escape");
     await session.send("Input.insertText", { text: "仮名" });
-    await page.keyboard.press("Enter");
+    await page.getByRole("button", { name: "Browse rooms and people" }).press("Enter");
     expect(await page.getByPlaceholder("Search by name").inputValue()).toBe("仮名");
     await page.keyboard.press("Escape");
     await page.locator(".composer textarea:focus").waitFor();

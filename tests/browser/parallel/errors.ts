@@ -88,7 +88,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await tryAgain(page);
       await expect.poll(() => composer(page).inputValue()).toBe("a draft");
 
-      await reloadBroken(page, "Jump to…");
+      await reloadBroken(page, "Direct messages");
       await expect.poll(() => composer(page).inputValue()).toBe("a draft");
       await tryAgain(page);
       await page.getByRole("navigation").getByText("belfry").waitFor();

@@ -90,6 +90,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await page.getByRole("button", { name: "Pins" }).click();
     await page.getByRole("dialog").getByText("first").click();
     await page.locator(".message.target", { hasText: "first" }).waitFor();
+    await page.keyboard.press("Escape");
     await actOn(page.locator(".message"), "Reply");
     await say(page, "an answer");
     await delivered(page, "an answer");

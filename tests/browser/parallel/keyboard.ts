@@ -6,6 +6,7 @@ import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { say } from "../steps/composer.ts";
 import { delivered } from "../steps/messages.ts";
+import { listPanel } from "../steps/search.ts";
 
 /** Anything further away does not count as reachable. */
 const TABS_MAX = 40;
@@ -161,13 +162,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await say(page, "a word");
       await delivered(page, "a word");
       for (const [opener, title] of [
-        ["Jump to", "Jump to"],
-        ["Search messages", "Search messages"],
+        ["Search Ctrl", "Search"],
+        ["Search this room", "Search messages"],
         ["Saved", "Saved"],
         ["New room", "New room"],
         ["New conversation", "New conversation"],
         ["Set a status", /status/],
-        ["Find rooms and people", /./],
         ["Connected", "Cluster status"],
         ["Account", /./],
         ["Sign out", /./],
@@ -180,9 +180,10 @@ describe.skipIf(CHROMIUM === undefined)(
         const dialog = page.getByRole("dialog", { name: title });
         await dialog.waitFor();
         await hasNoViolations(page);
-        // Tab goes around in it, and does not reach the page behind.
+        // Tab goes around in it, and does not reach the page behind. A panel has nothing behind it.
+        const pressesMax = (await listPanel(page).count()) > 0 ? 1 : 6;
         const isInside = () => dialog.evaluate((it) => it.contains(document.activeElement));
-        for (let presses = 0; presses < 6; presses += 1) {
+        for (let presses = 0; presses < pressesMax; presses += 1) {
           await keyboard.press("Tab");
           expect(await isInside(), `${before}: inside`).toBe(true);
         }
@@ -200,7 +201,13 @@ describe.skipIf(CHROMIUM === undefined)(
 
       // One way around the whole page passes all of it, and ends.
       const names = await wayAround(page);
-      for (const name of ["Jump to", "jetty", "Account", "Messages in jetty", "Message #jetty"]) {
+      for (const name of [
+        "Search Ctrl",
+        "jetty",
+        "Account",
+        "Messages in jetty",
+        "Message #jetty",
+      ]) {
         expect(
           names.some((one) => one.startsWith(name) || one === name),
           `${name} in ${names}`,

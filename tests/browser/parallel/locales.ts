@@ -189,10 +189,14 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
     }
   };
   await look("a room");
-  await inDialog("jump", () => atTheSide("sidebar.jump").click());
-  await inDialog("search", () => nav(page).locator(".switch [data-icon=search]").click());
+  await inDialog("jump", () => atTheSide("switcher.title").click());
+  await inDialog("search", () => page.keyboard.press("Control+Shift+F"));
   await inDialog("new room", () => atTheSide("sidebar.newRoom").click());
-  await inDialog("directory", () => atTheSide("sidebar.find").click());
+  await inDialog("directory", async () => {
+    await atTheSide("switcher.title").click();
+    await dialog.getByRole("button", { name: said("switcher.browse") }).click();
+    await dialog.getByLabel(said("directory.name")).waitFor();
+  });
   for (const key of ["saved.mark", "status.set", "group.new"] as const)
     await inDialog(key, () => atTheSide(key).click());
   await inDialog("cluster", () => openCluster(page));
@@ -201,7 +205,7 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
     await tabs();
   });
   await inDialog("sign out", () => atTheSide("sidebar.signOut").click());
-  await inDialog("search here", () => inHeader(said("room.search")).click());
+  await inDialog("search here", () => inHeader(said("room.searchHere")).click());
   await inDialog("pins", () => inHeader(said("room.pins")).click());
   await inDialog("members", async () => {
     await page.locator(".room-page > header .members").click();
@@ -341,6 +345,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await page.getByRole("button", { name: said("signIn.enter") }).click();
     await nav(page).locator(".switch [data-icon=search]").click();
     await page.locator(".modal input").fill("before:monday");
+    await page.keyboard.press("Enter");
     await isTold(texts["search.badDay"]);
     expect(lars.complaints).toEqual([]);
     await stage.dismiss(lars);

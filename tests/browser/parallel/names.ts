@@ -5,6 +5,7 @@ import { stage } from "../parallel.ts";
 import { createRooms, sdkPerson } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { actOn, delivered } from "../steps/messages.ts";
+import { openDirectory } from "../steps/search.ts";
 import { openMembers } from "../steps/shell.ts";
 
 /** Where a piece of an element's text begins on the screen, pixels from the left. */
@@ -80,7 +81,7 @@ describe.skipIf(CHROMIUM === undefined)("names", { timeout: 300_000, concurrent:
     await author.waitFor();
     await expect.poll(() => author.textContent()).toBe("ann");
     await page.locator(".message header small", { hasText: "@eve" }).waitFor();
-    await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
+    await openDirectory(page);
     await page.getByPlaceholder("Search by name").fill("eve");
     await page.getByRole("dialog").getByText("@eve").waitFor();
     await page.keyboard.press("Escape");

@@ -7,6 +7,7 @@ import { stage } from "../parallel.ts";
 import { createRooms, inTurns, OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
+import { listPanel, lookFor } from "../steps/search.ts";
 import {
   chooseOption,
   choosePicture,
@@ -348,13 +349,13 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       await page.getByRole("heading", { name: "Stroke, Oar 1" }).waitFor();
       await button(page, "Send").click();
       await page.locator(".message a.time").waitFor();
-      await button(page, "Search").click();
+      await button(page, "Search this room").click();
       await field.fill(`${await field.inputValue()}regatta`);
       await group.locator("mark").waitFor();
       expect(await page.getByRole("option").count()).toBe(1);
       await group.click();
-      await page.getByRole("button", { name: "Jump to…" }).click();
-      await field.fill("oar 5 stroke");
+      await button(listPanel(page), "Close").click();
+      await lookFor(page, "oar 5 stroke");
       await group.locator(".pair").waitFor();
       expect(cox.complaints).toEqual([]);
       await Promise.all([stage.dismiss(cox), closeAll(...others)]);

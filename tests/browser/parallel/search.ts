@@ -5,6 +5,7 @@ import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
+import { lookFor } from "../steps/search.ts";
 
 describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurrent: true }, () => {
   test("words and filters lead to a message in its place, within two clicks and by keyboard alone", async ({
@@ -33,8 +34,8 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     const field = page.getByRole("combobox", { name: "Search terms" });
     const hits = page.getByRole("dialog").getByRole("option");
 
-    // The first click opens the search and its help.
-    await page.getByRole("button", { name: "Search messages" }).click();
+    // An empty search shows its help.
+    await page.keyboard.press("Control+Shift+F");
     await page.getByText("Use quotes for an exact phrase").waitFor();
     await hasNoViolations(page);
     // A partial word matches, and hits show no Markdown.
@@ -49,7 +50,9 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
       .poll(() => hits.first().textContent())
       .toMatch(/#old papers · Today.*ova which treaty\?/);
     await hasNoViolations(page);
-    await field.fill("treaty from:@noah");
+    await page.keyboard.press("Escape");
+    await lookFor(page, "treaty from:@noah");
+    await page.keyboard.press("Enter");
     await until(async () => (await hits.count()) === 1, "noah's");
     // The second click.
     await hits.first().click();
@@ -59,15 +62,17 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     // By keyboard, with a filter half typed in between.
     await page.keyboard.press("Control+Shift+F");
     await page.keyboard.type("pap");
-    await until(async () => (await hits.count()) === 20, "something");
+    await until(async () => (await hits.count()) === 50, "something");
     await page.keyboard.type(" from:");
-    await page.getByText("Add a value right after from:").waitFor();
-    expect(await hits.count()).toBe(0);
-    // Insert it whole, because a partial name finds no one.
-    await page.keyboard.insertText("@noah");
-    await until(async () => (await hits.count()) === 20, "a page");
+    await page.getByRole("listbox", { name: "Suggestions" }).getByText("ova").waitFor();
+    await page.keyboard.type("noa");
+    await expect.poll(() => hits.allTextContents()).toEqual([expect.stringContaining("noah")]);
+    await page.keyboard.press("Enter");
+    expect(await field.inputValue()).toBe("pap from:@noah ");
+    await page.getByText("50+ results").waitFor();
     await page.getByRole("button", { name: "Show older" }).click();
-    await until(async () => (await hits.count()) === 40, "two pages");
+    await page.getByText("60 results").waitFor();
+    expect(await hits.count()).toBe(60);
     await field.focus();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
@@ -80,11 +85,11 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await page.keyboard.press("Enter");
     const thread = page.getByRole("complementary");
     await thread.locator(".message.target", { hasText: "a footnote to it" }).waitFor();
-    await page.keyboard.press("Escape");
+    await thread.locator("textarea").press("Escape");
     await thread.waitFor({ state: "detached" });
 
     // Search one room. Deleted messages are not found.
-    await page.getByRole("button", { name: "Search", exact: true }).click();
+    await page.getByRole("button", { name: "Search this room" }).click();
     await expect.poll(() => field.inputValue()).toBe('in:"old papers" ');
     await page.keyboard.type("which");
     await until(async () => (await hits.count()) === 1, "ova's");

@@ -150,11 +150,14 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
       ["Control+Shift+F", "lens"],
     ] as const) {
       await page.keyboard.press(keys);
-      await page.getByRole("dialog", { name: text === "lens" ? "Search" : "Jump" }).waitFor();
+      await page
+        .getByRole("dialog", { name: text === "lens" ? "Search messages" : "Search" })
+        .waitFor();
       await field.fill(text);
       await page.getByRole("option").first().waitFor();
       await compose(field);
       expect(await field.count()).toBe(1);
+      if (text === "loupe") await page.keyboard.press("Escape");
     }
     await page.getByRole("option", { name: "Zed Oomer lens one" }).click();
     await page.keyboard.press("Control+Shift+F");
@@ -280,8 +283,8 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await tap("All rooms");
     await page.getByRole("link", { name: "map.txt" }).locator("[data-icon=attach]").waitFor();
 
-    await tap("Search messages");
-    await page.getByRole("combobox").fill("teapot");
+    await tap("Search");
+    await pick("teapot");
     await page.getByRole("option", { name: "#gazebo" }).tap();
     await page.locator(".message.target").waitFor();
     await tap("Room options");
@@ -290,7 +293,9 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await tap("Save");
     await page.getByText("Room updated.").waitFor();
     await tap("Close");
+    // The way back leads over the hits.
     await tap("All rooms");
+    await tap("Close");
 
     await tap("Sign out");
     await page.getByText("This removes Tara Pohl's data").waitFor();

@@ -5,6 +5,7 @@ import { stage } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
 import { delivered } from "../steps/messages.ts";
+import { openDirectory } from "../steps/search.ts";
 import { openAccount, servingNode } from "../steps/shell.ts";
 
 const line = (page: Page) => page.locator(".typing bdi");
@@ -92,7 +93,7 @@ describe.skipIf(CHROMIUM === undefined)(
         sdkPerson(stage.cluster, "dan"),
       ]);
       const nav = cleo.page.getByRole("navigation");
-      await nav.getByRole("button", { name: "Find rooms" }).click();
+      await openDirectory(cleo.page);
       await cleo.page.getByPlaceholder("Search by name").fill("dan");
       await cleo.page.getByRole("button", { name: "@dan, online" }).waitFor();
       await cleo.page.keyboard.press("Enter");

@@ -1,5 +1,6 @@
 import type { Locator, Page } from "playwright-core";
 import { composer } from "./composer.ts";
+import { lookFor } from "./search.ts";
 
 export async function fillSignUp(page: Page, username: string): Promise<void> {
   await page.getByLabel("Username").fill(username);
@@ -42,11 +43,9 @@ export async function createRoom(page: Page, name: string, topic = ""): Promise<
 }
 
 export async function joinRoom(page: Page, name: string): Promise<void> {
-  await page.getByRole("navigation").getByRole("button", { name: "Find rooms" }).click();
-  await page.getByPlaceholder("Search by name").fill(name);
+  await lookFor(page, name);
   await page
-    .getByRole("dialog")
-    .getByRole("button", { name: `${name} ` })
+    .getByRole("option", { name: `${name} Not joined` })
     .first()
     .click();
   // The previous room's composer may still be there.

@@ -127,6 +127,10 @@ export function saveServers(servers: readonly string[]): void {
   write(SERVERS, JSON.stringify(servers.slice(0, SERVERS_MAX)));
 }
 
+export function recentKey(scope: string): string {
+  return `parley:recent:${scope}`;
+}
+
 export function draftKey(scope: string, roomId: number, threadRootSeq: number): string {
   const thread = threadRootSeq === 0 ? "" : `:${threadRootSeq}`;
   return `${DRAFT}${scope}:${roomId}${thread}`;
@@ -204,6 +208,7 @@ function keysOfOthers(scope: string): readonly string[] {
 }
 
 export function forgetKept(scope: string): void {
+  write(recentKey(scope), undefined);
   for (const key of keptKeys(`${DRAFT}${scope}:`)) write(key, undefined);
 }
 

@@ -2,7 +2,7 @@
 
 // Some parts of the core add commands, settings and views in the same way.
 export { people } from "../core/people/feature.ts";
-export { rooms } from "../core/rooms/feature.tsx";
+export { rooms } from "../core/rooms/feature.ts";
 export { sidebar } from "../core/sidebar/feature.ts";
 
 export { account } from "./account/feature.ts";

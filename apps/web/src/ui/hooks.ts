@@ -14,7 +14,7 @@ export function useStore<T>(store: Observable<T>): T {
   return useSyncExternalStore(store.subscribe, store.getSnapshot);
 }
 
-function onResize(listener: () => void): () => void {
+export function onResize(listener: () => void): () => void {
   window.addEventListener("resize", listener);
   return () => window.removeEventListener("resize", listener);
 }

@@ -1,18 +1,16 @@
-import type { FC, ReactNode } from "react";
+import type { ReactNode } from "react";
 import { Icon, type IconName } from "./icon.tsx";
-import { type DialogProps, useOpenDialog } from "./open-dialog.ts";
 import { linkToView, useRoute, type ViewName } from "./route.ts";
 
 interface SidebarEntryProps {
   readonly icon: IconName;
   readonly label: string;
-  readonly dialog: FC<DialogProps>;
+  readonly onClick: () => void;
 }
 
-export function SidebarEntry({ icon, label, dialog }: SidebarEntryProps) {
-  const open = useOpenDialog();
+export function SidebarEntry({ icon, label, onClick }: SidebarEntryProps) {
   return (
-    <button type="button" className="switch" onClick={() => open(dialog)}>
+    <button type="button" className="switch" onClick={onClick}>
       <Icon name={icon} /> <span>{label}</span>
     </button>
   );

@@ -5,8 +5,8 @@ import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { clockTime, dayName, isDirect, roomName } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { summaryOf } from "../../ui/markdown/markdown.tsx";
-import type { Closable } from "../../ui/modal.tsx";
-import { goToMessage } from "../../ui/route.ts";
+import { showFromPanel } from "../../ui/open-panel.ts";
+import { useRoute } from "../../ui/route.ts";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
 import { t } from "./later-texts.ts";
@@ -33,13 +33,12 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
   );
 }
 
-export function ExcerptButton({ message, onClose }: Closable & { readonly message: Message }) {
-  const open = () => {
-    onClose();
-    goToMessage(message);
-  };
+export function ExcerptButton({ message }: { readonly message: Message }) {
+  const { roomId, seq } = useRoute();
+  const isShown = roomId === message.roomId && seq === message.seq;
+  const open = () => showFromPanel(message);
   return (
-    <button type="button" className="pick" onClick={open}>
+    <button type="button" className="pick" aria-current={isShown} onClick={open}>
       <Excerpt message={message}>{summaryOf(message)}</Excerpt>
     </button>
   );

@@ -52,7 +52,7 @@ export const { english, t } = catalogue({
   "newRoom.private": "Private (invite only)",
   "newRoom.create": "Create room",
 
-  "directory.title": "Find rooms and people",
+  "directory.title": "Rooms and people",
   "directory.name": "Name",
   "directory.hint": "Search by name",
   "directory.rooms": "Rooms you can join",

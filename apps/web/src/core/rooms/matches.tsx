@@ -1,47 +1,83 @@
 // Finds one's rooms by a part of their name, for lists to pick from.
-import type { Account, Room } from "@parley/client/browser";
+import { type Account, addressedIn, type Room } from "@parley/client/browser";
 import { useChat } from "../../ui/chat-context.ts";
-import { compareNames, folded, peerOf, roomName, talkName, unreadOf } from "../../ui/format.ts";
+import {
+  compareNames,
+  folded,
+  isDirect,
+  peerOf,
+  roomName,
+  talkName,
+  waitingIn,
+} from "../../ui/format.ts";
 import { Face } from "../people/avatar.tsx";
 import { Handle } from "../people/names.tsx";
 import { StatusMark } from "../people/status.tsx";
 import { RoomMark } from "./room-mark.tsx";
+import { t } from "./texts.ts";
 
 const SHOWN_MAX = 12;
 
-/** Ranks name prefixes, then word prefixes, then the rest. Groups lose ties; unread rooms win. */
-export function matches(rooms: readonly Room[], text: string, ownId: number): readonly Room[] {
+/**
+ * Ranks whole names, then their beginnings, then those of words, then the rest. Among equals, what
+ * is addressed to the user comes first, then what is unread, then what is early in `recentIds`.
+ */
+export function matches(
+  rooms: readonly Room[],
+  text: string,
+  ownId: number,
+  recentIds: readonly number[] = [],
+): readonly Room[] {
   const wanted = folded(text.trim());
   const words = wanted.split(/[\s,]+/);
   const ranked = rooms.flatMap((room) => {
     const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`.trim());
     const at = name.indexOf(wanted);
     if (at < 0 && !(room.group && words.every((word) => name.includes(word)))) return [];
-    const rank = at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
-    return [{ room, rank, name, isUnread: unreadOf(room) > 0 }];
+    const fit = name === wanted ? -1 : at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
+    const ranks = [
+      fit,
+      // A typed name means the person rather than a group with them.
+      Number(wanted !== "" && !!room.group),
+      urgencyOf(room),
+      recentIds.indexOf(room.id) + 1 || recentIds.length + 1,
+      wanted === "" ? Number(!room.starred) : name.length,
+    ];
+    return [{ room, name, ranks }];
   });
   ranked.sort(
     (one, other) =>
-      one.rank - other.rank ||
-      Number(!!one.room.group) - Number(!!other.room.group) ||
-      Number(other.isUnread) - Number(one.isUnread) ||
-      one.name.length - other.name.length ||
+      one.ranks.reduce((order, rank, at) => order || rank - (other.ranks[at] ?? 0), 0) ||
       compareNames(one.name, other.name),
   );
   return ranked.slice(0, SHOWN_MAX).map(({ room }) => room);
 }
 
-export function Match({ one }: { readonly one: Room | Account }) {
+/** The lower, the more urgent. */
+function urgencyOf(room: Room): number {
+  if (addressedIn(room) > 0) return isDirect(room) ? 0 : 1;
+  return waitingIn(room) > 0 || room.markedSeq > 0 ? 2 : 3;
+}
+
+/** Unless it stands for an author, one's own account is the conversation with oneself. */
+export function Match({ one, isAuthor }: { one: Room | Account; isAuthor?: boolean }) {
   const { accountId } = useChat();
   const isPerson = "username" in one;
   const person = isPerson ? one : peerOf(one);
   return (
     <>
       {isPerson ? <Face account={one} /> : <RoomMark room={one} />}
-      <bdi>{isPerson ? talkName(one, accountId) : roomName(one, accountId)}</bdi>
+      <bdi>{isPerson ? talkName(one, isAuthor ? 0 : accountId) : roomName(one, accountId)}</bdi>
       <Handle account={person} />
       <StatusMark account={person} />
-      {!isPerson && unreadOf(one) > 0 && <span className="badge">{unreadOf(one)}</span>}
+      {!isPerson && <Standing room={one} />}
     </>
   );
+}
+
+function Standing({ room }: { readonly room: Room }) {
+  if (room.role === 0) return <small className="not-joined">{t("room.notJoined")}</small>;
+  const addressed = addressedIn(room);
+  const count = addressed || waitingIn(room);
+  return count > 0 && <span className={addressed > 0 ? "badge mention" : "badge"}>{count}</span>;
 }

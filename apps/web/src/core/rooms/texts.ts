@@ -4,7 +4,7 @@ import { english as shared } from "../../text/texts.ts";
 export const { english, t } = catalogue({
   ...shared,
   "room.unmute": "Unmute this room",
-  "sidebar.find": "Find rooms and people",
+  "room.notJoined": "Not joined",
   "sidebar.starOn": "Remove from starred",
   "sidebar.starOff": "Add to starred",
 });

@@ -15,6 +15,7 @@ import { Sidebar } from "../sidebar/sidebar.tsx";
 import { useDialogs } from "./dialogs.tsx";
 import { useGlobalKeys } from "./global-keys.ts";
 import { KeepingBanner } from "./keeping-notice.tsx";
+import { PanelBeside } from "./panel-beside.tsx";
 import { useRoomRemoved } from "./room-removed.ts";
 import { t } from "./texts.ts";
 
@@ -68,6 +69,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
               <RoomPage room={room} route={route} />
             )}
           </Boundary>
+          <PanelBeside room={room} />
         </main>
         {dialogs.element}
         <Confirmations />

@@ -5,11 +5,11 @@ import type { Feature } from "../../core/feature.ts";
 import { MessageMark } from "../../core/messages/message-mark.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
-import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { showPanel } from "../../ui/open-panel.ts";
 import { PIN } from "./icon.ts";
 import { t } from "./texts.ts";
 
-const Pins = lazyPart(async () => (await import("./pins-dialog.tsx")).PinsDialog);
+const Pins = lazyPart(async () => (await import("./pins-panel.tsx")).PinsPanel);
 
 export const pins: Feature = {
   roomButtons: [{ rank: 20, View: PinsButton }],
@@ -18,13 +18,12 @@ export const pins: Feature = {
 };
 
 function PinsButton() {
-  const open = useOpenDialog();
   return (
     <IconButton
       icon={PIN}
       label={t("room.pins")}
       className="for-keyboards"
-      onClick={() => open(Pins, { isOfRoom: true })}
+      onClick={() => showPanel(Pins)}
     />
   );
 }

@@ -2,12 +2,12 @@ import type { LaterAdditions, MessageMenuProps } from "../../core/feature.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { isDirect, isRoomAdmin } from "../../ui/format.ts";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
-import { type OpenDialog, useOpenDialog } from "../../ui/open-dialog.ts";
+import { showPanel } from "../../ui/open-panel.ts";
 import { PIN } from "./icon.ts";
 import { english, t } from "./later-texts.ts";
-import { PinsDialog } from "./pins-dialog.tsx";
+import { PinsPanel } from "./pins-panel.tsx";
 
-const showPins = (open: OpenDialog) => open(PinsDialog, { isOfRoom: true });
+const showPins = () => showPanel(PinsPanel);
 
 export const additions: LaterAdditions = {
   roomMenu: [{ rank: 10, View: PinsItem }],
@@ -18,7 +18,7 @@ export const additions: LaterAdditions = {
       name: "pins",
       syntax: "none",
       about: t("command.pins"),
-      run: ({ open }) => showPins(open),
+      run: showPins,
     },
   ],
   problems: {
@@ -27,8 +27,7 @@ export const additions: LaterAdditions = {
 };
 
 function PinsItem() {
-  const open = useOpenDialog();
-  return <MenuEntry icon={PIN} label={t("room.pins")} onSelect={() => showPins(open)} />;
+  return <MenuEntry icon={PIN} label={t("room.pins")} onSelect={showPins} />;
 }
 
 function PinItem({ message: { roomId, seq, pinned }, room, run }: MessageMenuProps) {

@@ -5,13 +5,14 @@ import type { Feature } from "../../core/feature.ts";
 import { MessageMark } from "../../core/messages/message-mark.tsx";
 import { useIsUpgraded } from "../../releases/0.1.0.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
+import { showPanel } from "../../ui/open-panel.ts";
 import { SidebarEntry } from "../../ui/sidebar-entry.tsx";
 import { BOOKMARK } from "./icon.ts";
 import { savedOf, useIsSaved } from "./state.ts";
 import { t } from "./texts.ts";
 import "./saved.css";
 
-const Saved = lazyPart(async () => (await import("./saved-dialog.tsx")).SavedDialog);
+const Saved = lazyPart(async () => (await import("./saved-panel.tsx")).SavedPanel);
 
 export const saved: Feature = {
   onChat: savedOf,
@@ -21,7 +22,8 @@ export const saved: Feature = {
 };
 
 function SavedEntry() {
-  return useIsUpgraded() && <SidebarEntry icon={BOOKMARK} label={t("saved.mark")} dialog={Saved} />;
+  const show = () => showPanel(Saved);
+  return useIsUpgraded() && <SidebarEntry icon={BOOKMARK} label={t("saved.mark")} onClick={show} />;
 }
 
 function SavedMark({ message }: { readonly message: Message }) {

@@ -2,9 +2,10 @@ import type { LaterAdditions, MessageMenuProps } from "../../core/feature.ts";
 import { useIsUpgraded } from "../../releases/0.1.0.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
+import { showPanel } from "../../ui/open-panel.ts";
 import { BOOKMARK } from "./icon.ts";
 import { english, t } from "./later-texts.ts";
-import { SavedDialog } from "./saved-dialog.tsx";
+import { SavedPanel } from "./saved-panel.tsx";
 import { useIsSaved } from "./state.ts";
 
 export const additions: LaterAdditions = {
@@ -15,7 +16,7 @@ export const additions: LaterAdditions = {
       name: "saved",
       syntax: "none",
       about: t("command.savedList"),
-      run: ({ open }) => open(SavedDialog),
+      run: () => showPanel(SavedPanel),
     },
   ],
   problems: {

@@ -1,6 +1,6 @@
 import type { LaterAdditions } from "../../core/feature.ts";
 import { english, t } from "./later-texts.ts";
-import { SearchDialog } from "./search-dialog.tsx";
+import { searchFor } from "./open.ts";
 
 export const additions: LaterAdditions = {
   commands: [
@@ -9,7 +9,7 @@ export const additions: LaterAdditions = {
       name: "search",
       syntax: "text",
       about: t("command.search"),
-      run: ({ open }, text) => open(SearchDialog, { text }),
+      run: (_, text) => searchFor(text),
     },
   ],
   problems: {

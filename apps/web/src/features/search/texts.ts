@@ -3,8 +3,6 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "room.search": "Search",
   "room.searchHere": "Search this room",
   "keys.search": "Search messages",
-  "sidebar.search": "Search messages",
 });

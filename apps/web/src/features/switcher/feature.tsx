@@ -1,16 +1,20 @@
-// Jumps to a room or a person. It is in the first download, so that no typed key is lost.
+// The one search field, for rooms, people and messages. It is in the first download, so that no
+// typed key is lost.
 import type { Feature } from "../../core/feature.ts";
+import { NoteVisits } from "../../core/rooms/recent-rooms.ts";
 import { keyNames } from "../../text/keys.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { hasCtrl } from "../../ui/keyboard.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { QuickSwitcher } from "./quick-switcher.tsx";
 import { t } from "./texts.ts";
+import "./switcher.css";
 
 const KEYS = "Ctrl K";
 
 export const switcher: Feature = {
   sidebarEntries: [{ rank: 10, barRank: 20, View: SwitcherEntry }],
+  background: [{ rank: 70, View: NoteVisits }],
   shortcuts: [
     {
       rank: 10,
@@ -25,8 +29,13 @@ export const switcher: Feature = {
 function SwitcherEntry() {
   const open = useOpenDialog();
   return (
-    <button type="button" className="switch field" onClick={() => open(QuickSwitcher)}>
-      <Icon name="forward" /> <span>{t("sidebar.jump")}</span> <kbd>{keyNames(KEYS)}</kbd>
+    <button
+      type="button"
+      className="switch field"
+      data-view="search"
+      onClick={() => open(QuickSwitcher)}
+    >
+      <Icon name="search" /> <span>{t("switcher.title")}</span> <kbd>{keyNames(KEYS)}</kbd>
     </button>
   );
 }

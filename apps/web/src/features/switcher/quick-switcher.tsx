@@ -1,53 +1,95 @@
-import type { Account, Room } from "@parley/client/browser";
 import { type ReactNode, useState } from "react";
-import { usePeopleNamed } from "../../core/people/find-people.ts";
 import { DirectoryDialog } from "../../core/rooms/dialogs.ts";
-import { Match, matches } from "../../core/rooms/matches.tsx";
-import { useChat, useRooms } from "../../ui/chat-context.ts";
+import { Match } from "../../core/rooms/matches.tsx";
+import { useChat } from "../../ui/chat-context.ts";
 import { useAction } from "../../ui/hooks.ts";
+import { Icon } from "../../ui/icon.tsx";
 import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, Button } from "../../ui/parts.tsx";
 import { enterRoom, goTo } from "../../ui/route.ts";
-import { t } from "./texts.ts";
+import { filterOf, openFilterOf } from "../search/filters.ts";
+import { type Named, offeredFor, useNamed } from "../search/names.ts";
+import { searchFor } from "../search/open.ts";
+import { rich, t } from "./texts.ts";
+
+/** A text stands for the search for it in messages. */
+type Option = Named | string;
 
 export function QuickSwitcher({ onClose }: Closable): ReactNode {
-  const { client, accountId } = useChat();
-  const { rooms } = useRooms();
+  const { client } = useChat();
   const open = useOpenDialog();
   const { run, problem } = useAction();
   const [text, setText] = useState("");
-  const { people, whenFound } = usePeopleNamed(text);
-  const known = new Set(rooms.map(({ peer }) => peer?.id));
-  const isOffered = ({ id }: Account) => !known.has(id);
-  // Rooms come first, so that nothing moves when the people arrive.
-  const list = useListbox([...matches(rooms, text, accountId), ...people.filter(isOffered)]);
-  const pick = (one: Room | Account | undefined) => {
-    if (one === undefined) open(DirectoryDialog, { text });
+  const filter = openFilterOf(text);
+  const { named, whenFound } = useNamed(filter?.value ?? text, filter?.kind);
+  const offered = filter ? offeredFor(filter, named) : named;
+  const list = useListbox<Option>(text.trim() === "" ? offered : [text, ...offered]);
+  // The search in messages keeps its place at the top, but the best name is what Enter takes.
+  const change = (next: string) => {
+    setText(next);
+    list.reset(next.trim() === "" ? 0 : 1);
+  };
+  const pick = (one: Option) => {
+    if (typeof one === "string") {
+      onClose();
+      searchFor(one);
+    } else if (filter) change(filter.before + filterOf(filter.kind, one));
     else if ("username" in one) {
       void run(() => enterRoom(client.call("openDirect", { username: one.username }), onClose));
+    } else if (one.role === 0) {
+      void run(() => enterRoom(client.call("joinRoom", { roomId: one.id }), onClose));
     } else {
       onClose();
       goTo(one.id);
     }
   };
+  const onEnter = async () => {
+    const isAwaited = offered.length === 0 && !filter;
+    pick((isAwaited ? await whenFound() : list.active) ?? text);
+  };
   return (
-    <Modal title={t("switcher.title")} onClose={onClose}>
+    <Modal title={t("switcher.title")} onClose={onClose} className="switcher">
       <Combobox
         list={list}
         aria-label={t("switcher.field")}
         placeholder={t("switcher.field")}
         value={text}
-        onText={setText}
-        onEnter={async () => pick(list.active ?? (await whenFound())?.[0])}
+        onText={change}
+        onEnter={onEnter}
+        spellCheck="false"
+        enterKeyHint="search"
       />
       <Alert text={problem} />
-      {list.items.length === 0 && <p className="empty">{t("switcher.nothing")}</p>}
-      <Listbox list={list} className="picks" label={t("switcher.matches")} onPick={pick}>
-        {(one) => <Match one={one} />}
-      </Listbox>
-      <Button label={t("switcher.find")} onClick={() => open(DirectoryDialog, { text })} />
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: it only keeps the focus in the field */}
+      <div onMouseDown={(event) => event.preventDefault()}>
+        <Listbox list={list} className="picks" label={t("switcher.matches")} onPick={pick}>
+          {(one) =>
+            typeof one === "string" ? (
+              <InMessages text={one} />
+            ) : (
+              <Match one={one} isAuthor={!!filter} />
+            )
+          }
+        </Listbox>
+      </div>
+      <Button
+        icon="browse"
+        label={t("switcher.browse")}
+        onClick={() => open(DirectoryDialog, { text: filter ? "" : text })}
+      />
     </Modal>
+  );
+}
+
+function InMessages({ text }: { readonly text: string }) {
+  return (
+    <>
+      <span className="mark">
+        <Icon name="search" />
+      </span>
+      <span>{rich("switcher.messages", { text: <bdi>{text.trim()}</bdi> })}</span>
+    </>
   );
 }

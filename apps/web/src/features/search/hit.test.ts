@@ -1,6 +1,6 @@
 import { Message, messageOf, type SearchHit } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { wordsOfHit } from "./search-dialog.tsx";
+import { wordsOfHit } from "./hit.tsx";
 
 function shown(body: string, ...matches: readonly string[]): string {
   const ranges = matches.map((match) => {

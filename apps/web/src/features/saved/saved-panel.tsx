@@ -5,13 +5,13 @@ import { ExcerptButton } from "../../core/messages/excerpt.tsx";
 import { useChat } from "../../ui/chat-context.ts";
 import { useAction, useLoaded, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { type Closable, Modal } from "../../ui/modal.tsx";
+import { ListPanel } from "../../ui/list-panel.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import { BOOKMARK } from "./icon.ts";
 import { t } from "./later-texts.ts";
 import { savedOf } from "./state.ts";
 
-export function SavedDialog({ onClose }: Closable) {
+export function SavedPanel() {
   const chat = useChat();
   const { client, sync } = chat;
   const { run, problem } = useAction();
@@ -30,21 +30,27 @@ export function SavedDialog({ onClose }: Closable) {
     void run(() => client.call("saveMessage", { roomId, seq, saved: false }));
   };
   return (
-    <Modal title={t("saved.title")} className="wide" onClose={onClose}>
-      <Alert text={problem || failure} />
-      {!value && !failure && <Status className="empty" text={t("app.loading")} />}
-      {messages?.length === 0 && <Status className="empty" text={t("saved.empty")} />}
-      <ul ref={list} className="saved-list" tabIndex={-1}>
-        {messages?.map((message) => (
-          <li key={message.id}>
-            <ExcerptButton message={message} onClose={onClose} />
-            <IconButton icon={BOOKMARK} label={t("saved.remove")} onClick={() => remove(message)} />
-          </li>
-        ))}
-      </ul>
-      {value?.at(-1)?.nextPageToken && (
-        <QuietButton label={t("saved.more")} onClick={() => setPages(pages + 1)} />
-      )}
-    </Modal>
+    <ListPanel title={t("saved.title")}>
+      <div className="listed">
+        <Alert text={problem || failure} />
+        {!value && !failure && <Status className="empty" text={t("app.loading")} />}
+        {messages?.length === 0 && <Status className="empty" text={t("saved.empty")} />}
+        <ul ref={list} className="saved-list" tabIndex={-1}>
+          {messages?.map((message) => (
+            <li key={message.id}>
+              <ExcerptButton message={message} />
+              <IconButton
+                icon={BOOKMARK}
+                label={t("saved.remove")}
+                onClick={() => remove(message)}
+              />
+            </li>
+          ))}
+        </ul>
+        {value?.at(-1)?.nextPageToken && (
+          <QuietButton label={t("saved.more")} onClick={() => setPages(pages + 1)} />
+        )}
+      </div>
+    </ListPanel>
   );
 }

@@ -1,0 +1,32 @@
+// One hit in the list, with its matches marked.
+import { type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
+import { memo } from "react";
+import { Excerpt } from "../../core/messages/excerpt.tsx";
+import { lineOf } from "../../ui/markdown/blocks.ts";
+
+export const Hit = memo(function Hit({ hit }: { readonly hit: SearchHit }) {
+  if (hit.message === undefined) return null;
+  return (
+    <Excerpt message={hit.message}>
+      {wordsOfHit(hit).map(({ text, isMatch }, at) =>
+        // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
+        isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
+      )}
+    </Excerpt>
+  );
+});
+
+/**
+ * Noncharacters that bracket matches while formatting is stripped. Markdown treats them as letters.
+ */
+const [OPEN, CLOSE] = ["\ufdd0", "\ufdd1"];
+const MATCH = /\ufdd0([^\ufdd0\ufdd1]*)\ufdd1/;
+
+export function wordsOfHit(hit: SearchHit): readonly SnippetPart[] {
+  const written = snippetOf(hit);
+  const marked = written.map(({ text, isMatch }) => (isMatch ? OPEN + text + CLOSE : text));
+  const pieces = lineOf(marked.join("")).split(MATCH);
+  // The match may be in hidden text, such as a link's address.
+  if (pieces.length === 1 && hit.ranges.length > 0) return written;
+  return pieces.map((text, at) => ({ text, isMatch: at % 2 === 1 }));
+}
