@@ -82,6 +82,7 @@ const LAYERS = {
   "apps/web": [
     "@parley/client/browser",
     "@parley/client/files",
+    "@parley/protocol/text",
     "react",
     "react-dom",
     "@radix-ui/react-dialog",

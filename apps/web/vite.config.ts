@@ -38,8 +38,11 @@ function standaloneWorker(): Plugin {
   return {
     name: "parley-standalone-worker",
     enforce: "pre",
-    resolveId: (source, importer = "") =>
-      OF_WORKER.test(importer) ? `${join(importer, "..", source)}?sw` : null,
+    async resolveId(source, importer = "") {
+      if (!OF_WORKER.test(importer)) return null;
+      const resolved = await this.resolve(source, importer.replace(/\?sw$/, ""));
+      return resolved && `${resolved.id}?sw`;
+    },
   };
 }
 

@@ -12,8 +12,11 @@ import {
   withoutUnseen,
   withoutVariants,
 } from "@parley/protocol";
+import { foldName } from "@parley/protocol/text";
 import { ensure, invalid, tooLarge } from "./checks.ts";
 import { mixesConfusables, stacksMarks } from "./confusables.ts";
+
+export { foldName };
 
 function longerThan(text: string, bytesMax: number): boolean {
   if (text.length > bytesMax) return true;
@@ -57,16 +60,6 @@ export function checkLine({ what, subject, bytesMax }: Line, text: string, bytes
   if (longerThan(text, bytesMax))
     throw tooLarge(`${what} is longer than ${bytesMax} bytes.`, subject, bytesMax);
   if (CONTROL.test(text)) throw invalid(`${what} contains a control character.`, subject);
-}
-
-/** Case folding as near as JavaScript's tables come to it: equal for names that read the same. */
-function fold(text: string): string {
-  return text.normalize("NFKC").toUpperCase().toLowerCase().replaceAll("ς", "σ").normalize("NFKC");
-}
-
-/** The form in which names are unique. The first round can leave work for a second. */
-export function foldName(text: string): string {
-  return fold(fold(text));
 }
 
 /** The form in which the names of rooms are unique, and are looked up. */

@@ -82,7 +82,7 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     await field.pressSequentially("tea");
     await page.keyboard.press("Control+a");
     await press("Control+b", "**tea**");
-    await press("Control+i", "***tea***");
+    await press("Control+i", "**_tea_**");
     await press("Control+z", "**tea**");
     await press("Control+z", "tea");
     await page.keyboard.press("Control+a");
@@ -97,7 +97,7 @@ describe.skipIf(CHROMIUM === undefined)("the composer", SUITE, () => {
     await press("Shift+Enter", "1. teas\n2. ");
     await press("Shift+Enter", "1. teas\n\n");
     for (const key of ["Tab", "ArrowRight"]) await page.keyboard.press(key);
-    await press("Enter", "1. teas\n\n**");
+    await press("Enter", "1. teas\n\n__");
     await page.keyboard.press("Control+k");
     await page.getByRole("dialog").getByRole("combobox").waitFor();
   });

@@ -120,7 +120,7 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       const { page } = reader;
       const typed = "2*3*4\n\nin C:\\Users\\ann\\.ssh\n4. onions\n7. salt";
       const cells = "City\tQ1\t=Q2\nMünchen\t\t85";
-      const names = "@mada. @everyone `@mada` a@mada.example @room: #tea nook, not #fff";
+      const names = "@mada. @nobody `@mada` a@mada.example @room: #tea nook, not #fff";
       for (const text of [typed, cells, "🎉", names]) await client.send(roomId, text);
       await row(page, "not #fff").waitFor();
       await actOn(row(page, "onions"), "React with 👍");

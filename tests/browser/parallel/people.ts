@@ -193,9 +193,12 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       await actOn(page.locator(".message"), "Forward");
       await page.getByRole("option", { name: "gideon" }).click();
       await expect.poll(() => composer(page).inputValue()).toMatch(/\n> one\n> two\n> three\n$/);
+      await page.locator(".composer").getByText("gideon is deactivated").waitFor();
+      await composer(page).press("Enter");
+      expect(await button(page, "Send").isDisabled()).toBe(true);
+      await owner.call("setAccountActive", { username: "gideon", active: true });
       await button(page, "Send").click();
-      await page.locator(".message").getByText("The account gideon is deactivated.").waitFor();
-      expect(await composer(page).inputValue()).toBe("");
+      await expect.poll(() => page.locator(".message[data-seq] blockquote").count()).toBe(1);
       await Promise.all([stage.dismiss(person), closeAll(owner, fatima, gideon)]);
     },
   );

@@ -1,7 +1,14 @@
-// A draft's uploaded files outlive the page, like its text. Each page stores them under an id whose
-// Web Lock it holds. Another page adopts them once that lock is free.
-import { LIMITS, newSecret, type OutboxFile } from "@parley/client/browser";
-import { draftKey, keptKeys, keptValue, roomsOfDrafts, write } from "./local-storage.ts";
+// A draft's uploaded files, which all tabs share like its text. Each has a key of its own, so that
+// two tabs can add at once. The value is a list, because pages up to 0.2.0 kept one list per tab.
+import { LIMITS, type OutboxFile } from "@parley/client/browser";
+import {
+  draftKey,
+  keptKeys,
+  keptValue,
+  onKeptElsewhere,
+  roomsOfDrafts,
+  write,
+} from "./local-storage.ts";
 
 export interface ArrivedFile extends OutboxFile {
   /** When the upload began. Servers drop unsent files a day later. */
@@ -9,75 +16,38 @@ export interface ArrivedFile extends OutboxFile {
 }
 
 export interface ArrivedStore {
-  /** Calls `take`, now or shortly, with the files that closed pages left behind. */
-  load(take: (files: readonly ArrivedFile[]) => void): void;
-  save(files: readonly ArrivedFile[]): void;
+  /** In the order in which they were picked. */
+  load(): readonly ArrivedFile[];
+  add(file: ArrivedFile): void;
+  remove(clientFileId: string): void;
+  /** Calls `listener` when another tab changes them. Returns how to stop it. */
+  watch(listener: () => void): () => void;
 }
 
-interface LoadedPage {
-  readonly id: string;
-  /** Undefined over plain HTTP. Then every page takes whatever it finds. */
-  readonly locks: LockManager | undefined;
-}
-
-/** On a reload, the old page releases its lock only after the new one has started. */
-const GOING_MS = 2_000;
-
-let ownPage: LoadedPage | undefined;
-
-/** Holds a lock for the page's lifetime, so that other pages know it is open. */
-export function loadedPage(locks: LockManager | undefined): LoadedPage {
-  const id = newSecret();
-  locks?.request(lockOf(id), () => new Promise(() => {})).catch(() => {});
-  return { id, locks };
-}
-
-function lockOf(pageId: string): string {
-  return `parley:page:${pageId}`;
-}
-
-/** Asks without a timeout first: on a busy page, the timer can beat the grant of a free lock. */
-async function ifGone(locks: LockManager, pageId: string, claim: () => void): Promise<void> {
-  const name = lockOf(pageId);
-  await locks.request(name, { ifAvailable: true }, (lock) =>
-    lock === null ? locks.request(name, { signal: AbortSignal.timeout(GOING_MS) }, claim) : claim(),
-  );
-}
-
-function thisPage(): LoadedPage {
-  ownPage ??= loadedPage(globalThis.navigator?.locks);
-  return ownPage;
-}
-
-export function arrivedStore(
-  scope: string,
-  roomId: number,
-  threadRootSeq: number,
-  page: LoadedPage = thisPage(),
-): ArrivedStore {
+export function arrivedStore(scope: string, roomId: number, threadRootSeq: number): ArrivedStore {
   const prefix = `${draftKey(scope, roomId, threadRootSeq)}:files:`;
+  const save = (key: string, files: readonly ArrivedFile[]) =>
+    write(key, files.length === 0 ? undefined : JSON.stringify(files));
+  const freshAt = (key: string) => {
+    const files = freshFiles(keptValue(key));
+    if (files.length === 0) save(key, files);
+    return files;
+  };
   return {
-    load: (take) => {
+    load() {
+      const files = keptKeys(prefix).flatMap(freshAt);
+      const byId = new Map(files.map((file) => [file.clientFileId, file]));
+      return [...byId.values()].sort((one, other) => one.atMs - other.atMs);
+    },
+    add: (file) => save(prefix + file.clientFileId, [file]),
+    remove(id) {
       for (const key of keptKeys(prefix)) {
-        const claim = () => {
-          const files = freshFiles(keptValue(key));
-          write(key, undefined);
-          if (files.length > 0) take(files);
-        };
-        const { id, locks } = page;
-        const ownerId = key.slice(prefix.length);
-        if (locks === undefined || ownerId === id) claim();
-        else {
-          ifGone(locks, ownerId, claim).catch((cause: unknown) => {
-            // If the browser blocks locks, no page holds one.
-            if (cause instanceof Error && cause.name === "SecurityError") claim();
-          });
-        }
+        const files = freshAt(key);
+        const others = files.filter(({ clientFileId }) => clientFileId !== id);
+        if (others.length < files.length) save(key, others);
       }
     },
-    save: (files) => {
-      write(`${prefix}${page.id}`, files.length === 0 ? undefined : JSON.stringify(files));
-    },
+    watch: (listener) => onKeptElsewhere(prefix, listener),
   };
 }
 

@@ -156,6 +156,7 @@ export class Chat {
     for (const [key, uploads] of [...this.#uploads]) {
       if (!isOfRoom(key)) continue;
       uploads.drop();
+      uploads.close();
       this.#uploads.delete(key);
     }
     this.subjects.forget(roomId);
@@ -273,6 +274,7 @@ export class Chat {
 
   async close(): Promise<void> {
     for (const stop of this.#stops) stop();
+    for (const uploads of this.#uploads.values()) uploads.close();
     await this.sync.close();
     await this.client.close();
   }

@@ -136,7 +136,17 @@ export function draftKey(scope: string, roomId: number, threadRootSeq: number): 
   return `${DRAFT}${scope}:${roomId}${thread}`;
 }
 
-/** A composer's text. `aside` is an oversized paste, which stays out of the field. */
+/** Calls `listener` when another tab changes a key with this prefix. Returns how to stop it. */
+export function onKeptElsewhere(prefix: string, listener: () => void): () => void {
+  const onStorage = ({ key }: StorageEvent) => key?.startsWith(prefix) && listener();
+  globalThis.addEventListener?.("storage", onStorage);
+  return () => globalThis.removeEventListener?.("storage", onStorage);
+}
+
+/**
+ * A composer's text, which all tabs share. `aside` is an oversized paste, which stays out of the
+ * field. `replyTo` is the number of the message that it answers, or 0.
+ */
 export function savedDraft(scope: string, roomId: number, threadRootSeq: number) {
   const key = draftKey(scope, roomId, threadRootSeq);
   const textAt = (at: string) => ({
@@ -146,7 +156,11 @@ export function savedDraft(scope: string, roomId: number, threadRootSeq: number)
   });
   const { get, set } = textAt(key);
   const prepend = (text: string) => set([text, get()].filter(Boolean).join("\n\n"));
-  return { get, set, prepend, aside: textAt(`${key}:aside`) };
+  const replyTo = {
+    get: () => Number(/^\d{1,15}$/.exec(read(`${key}:reply`) ?? "") ?? 0),
+    set: (seq: number) => write(`${key}:reply`, seq > 0 ? `${seq}` : undefined),
+  };
+  return { key, get, set, prepend, replyTo, aside: textAt(`${key}:aside`) };
 }
 
 /** Includes the room's threads. */
@@ -195,7 +209,7 @@ export function draftsOfOthers(scope: string): readonly string[] {
 }
 
 function textsAt(keys: readonly string[]): readonly string[] {
-  return keys.filter((key) => !key.includes(":files:")).map((key) => read(key) ?? "");
+  return keys.filter((key) => !/:files:|:reply$/.test(key)).map((key) => read(key) ?? "");
 }
 
 /** Deletes those drafts and their files. */

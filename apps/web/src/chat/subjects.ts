@@ -1,4 +1,4 @@
-// Unsaved edits, and the message that each draft replies to. They survive switching rooms.
+// Unsaved edits. They survive switching rooms.
 import type { Message } from "@parley/client/browser";
 
 /** Unsaved changes to a message. */
@@ -9,8 +9,6 @@ export interface Edit {
 }
 
 export class Subjects {
-  /** By room, and by thread of it. */
-  readonly #replies = new Map<number, Map<number, Message | undefined>>();
   /** By room and message. */
   readonly #edits = new Map<number, Map<number, Edit>>();
 
@@ -25,17 +23,7 @@ export class Subjects {
     else room.set(seq, edit);
   }
 
-  replyOf(roomId: number, threadRootSeq: number): Message | undefined {
-    return this.#replies.get(roomId)?.get(threadRootSeq);
-  }
-
-  setReply(roomId: number, threadRootSeq: number, message: Message | undefined): void {
-    const room = this.#replies.get(roomId) ?? new Map<number, Message | undefined>();
-    this.#replies.set(roomId, room.set(threadRootSeq, message));
-  }
-
   forget(roomId: number): void {
-    this.#replies.delete(roomId);
     this.#edits.delete(roomId);
   }
 

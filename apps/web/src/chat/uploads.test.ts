@@ -20,16 +20,23 @@ function server(refuse: () => ParleyError | undefined = () => undefined) {
     if (refusal !== undefined) throw refusal;
     return { received: fields.offset + fields.data.length };
   };
-  let kept: readonly ArrivedFile[] = [];
+  const kept = new Map<string, ArrivedFile>();
+  const listeners: (() => void)[] = [];
   const store: ArrivedStore = {
-    load: (take) => take(kept),
-    save: (files) => {
-      kept = files;
+    load: () => [...kept.values()].sort((one, other) => one.atMs - other.atMs),
+    add: (file) => kept.set(file.clientFileId, file),
+    remove: (id) => kept.delete(id),
+    watch(listener) {
+      listeners.push(listener);
+      return () => {};
     },
+  };
+  const tellTabs = () => {
+    for (const listener of listeners) listener();
   };
   /** As a page that is loaded now sees them. */
   const load = () => new Uploads({ call } as unknown as ParleyClient, store);
-  return { asked, load, uploads: load() };
+  return { asked, load, tellTabs, uploads: load() };
 }
 
 const bytes = Uint8Array.from({ length: LIMITS.fileChunkBytesMax + 9 }, (_, at) => at & 0xff);
@@ -115,29 +122,23 @@ test("what has arrived outlives the page; what is on its way would be lost with 
   expect(load().getSnapshot()).toEqual([]);
 });
 
-test("what another page has left comes later, and takes no place of what was chosen meanwhile", async () => {
-  let take: (files: readonly ArrivedFile[]) => void = () => {};
-  const store: ArrivedStore = {
-    load: (taker) => {
-      take = taker;
-    },
-    save: () => {},
-  };
-  const call = async (_name: string, { offset, data }: Asked) => ({
-    received: offset + data.length,
-  });
-  const uploads = new Uploads({ call } as unknown as ParleyClient, store);
+test("what another tab adds or removes follows, and takes no place of what was chosen here", async () => {
+  const { load, tellTabs, uploads } = server();
+  const other = load();
+  other.add([new File(["a"], "theirs 1"), new File(["a"], "theirs 2")]);
+  await settled(other);
   const chosen = Array.from(
     { length: DRAFT_FILES_MAX - 1 },
     (_, at) => new File(["a"], `mine ${at}`),
   );
   uploads.add(chosen);
-  const left = (name: string) => ({ clientFileId: name, name, size: 1, atMs: Date.now() });
-  take([left("left 1"), left("left 2")]);
-  expect(uploads.getSnapshot().map(({ name }) => name)).toEqual([
-    "left 1",
-    ...chosen.map(({ name }) => name),
-  ]);
+  const names = () => uploads.getSnapshot().map(({ name }) => name);
+  tellTabs();
+  expect(names()).toHaveLength(DRAFT_FILES_MAX);
+  expect(names()).toEqual(expect.arrayContaining(["theirs 1", ...chosen.map(({ name }) => name)]));
+  other.drop();
+  tellTabs();
+  expect(names()).toEqual(chosen.map(({ name }) => name));
   uploads.drop();
 });
 

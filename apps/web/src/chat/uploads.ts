@@ -55,18 +55,31 @@ export class Uploads extends Store {
     super();
     this.#client = client;
     this.#store = store;
-    store.load((left) => this.restore(left));
+    this.#follow();
+    this.onClose.push(store.watch(() => this.#follow()));
   }
 
-  /** Adopts files that are already uploaded, as many as fit. */
+  /** Takes over what other tabs have added and removed. */
+  #follow(): void {
+    const stored = this.#store.load();
+    const ids = new Set(stored.map(({ clientFileId }) => clientFileId));
+    const kept = this.#uploads.filter(({ id, file }) => file === undefined || ids.has(id));
+    const added = stored
+      .filter(({ clientFileId }) => !kept.some(({ id }) => id === clientFileId))
+      // Files picked here take priority.
+      .slice(0, DRAFT_FILES_MAX - kept.length)
+      .map(({ atMs, ...file }) => {
+        const { clientFileId: id, name, size } = file;
+        return { id, name, size, done: size, atMs, file, failure: undefined, isStarted: true };
+      });
+    this.#set([...kept, ...added].sort((one, other) => one.atMs - other.atMs));
+  }
+
+  /** Adopts files that are already uploaded. */
   restore(files: readonly ArrivedFile[]): void {
-    const taken = files.map(({ atMs, ...file }) => {
-      const { clientFileId: id, name, size } = file;
-      return { id, name, size, done: size, atMs, file, failure: undefined, isStarted: true };
-    });
-    // Files picked here take priority.
-    const room = DRAFT_FILES_MAX - this.#uploads.length;
-    this.#set([...taken.slice(0, room), ...this.#uploads]);
+    for (const [at, file] of files.entries())
+      this.#store.add({ ...file, atMs: inOrder(file.atMs, at) });
+    this.#follow();
   }
 
   readonly getSnapshot = (): readonly Upload[] => this.#uploads;
@@ -88,12 +101,14 @@ export class Uploads extends Store {
         limit: DRAFT_FILES_MAX,
       });
     }
-    const fresh = { done: 0, atMs: Date.now(), file: undefined, failure: undefined };
-    const added = sources.map((source) => {
+    const nowMs = Math.max(Date.now(), (this.#uploads.at(-1)?.atMs ?? 0) + 1);
+    const fresh = { done: 0, file: undefined, failure: undefined };
+    const added = sources.map((source, at) => {
       // `crypto.randomUUID` needs HTTPS.
       return {
         ...fresh,
         id: newSecret(),
+        atMs: inOrder(nowMs, at),
         name: fileNameOf(source.name),
         size: source.size,
         source,
@@ -109,6 +124,7 @@ export class Uploads extends Store {
   remove(id: string): void {
     this.#running.get(id)?.abort();
     this.#running.delete(id);
+    this.#store.remove(id);
     this.#set(this.#uploads.filter((upload) => upload.id !== id));
   }
 
@@ -188,6 +204,8 @@ export class Uploads extends Store {
         signal: abort.signal,
         onProgress: ({ done, size }) => this.#change(id, { done, size }),
       });
+      const upload = this.#uploads.find((one) => one.id === id);
+      if (upload) this.#store.add({ ...file, atMs: upload.atMs });
       this.#change(id, { file });
     } catch (failure) {
       this.#change(id, { failure });
@@ -207,10 +225,7 @@ export class Uploads extends Store {
   }
 
   #set(uploads: readonly Upload[]): void {
-    const before = arrived(this.#uploads);
     this.#uploads = uploads;
-    const now = arrived(uploads);
-    if (now.length !== before.length) this.#store.save(now);
     this.notify();
     this.#advance();
     this.#sendPending();
@@ -225,6 +240,7 @@ export class Uploads extends Store {
   }
 }
 
-function arrived(uploads: readonly Upload[]): readonly ArrivedFile[] {
-  return uploads.flatMap(({ file, atMs }) => (file === undefined ? [] : [{ ...file, atMs }]));
+/** Files that were picked together keep their order in other tabs, and over a reload. */
+function inOrder(atMs: number, at: number): number {
+  return atMs + at / DRAFT_FILES_MAX;
 }

@@ -81,14 +81,7 @@ export function firstSign(text: string): string {
   return graphemes?.segment(text).containing(0)?.segment ?? SIGN.exec(text)?.[0] ?? "";
 }
 
-/** Letters that Unicode does not split into a base and an accent. */
-const PLAIN: Record<string, string> = { ß: "ss", ø: "o", ł: "l", đ: "d", ı: "i", æ: "ae", ς: "σ" };
-
-/** Ignores case and accents. */
-export function folded(name: string): string {
-  const bare = name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
-  return bare.replace(/[^ -~]/g, (letter) => PLAIN[letter] ?? letter);
-}
+export { looseName as folded } from "@parley/protocol/text";
 
 /** Much faster than `localeCompare`. */
 export const compareNames = new Intl.Collator().compare;

@@ -10,6 +10,7 @@ import { INVITES_FEATURE } from "./invites.ts";
 import { JOB_CURSORS_FEATURE } from "./job-cursors.ts";
 import { LATER_FEATURE } from "./later.ts";
 import { MEMBERS_FEATURE } from "./members.ts";
+import { MENTION_HELP_FEATURE } from "./mention-help.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
 import { MESSAGES_FEATURE } from "./messages.ts";
 import { MUTING_FEATURE } from "./muting.ts";
@@ -67,4 +68,5 @@ export const FEATURES: readonly Feature[] = [
   ROOM_EVENTS_FEATURE,
   ADDITIONS_FEATURE,
   NOTIFICATIONS_FEATURE,
+  MENTION_HELP_FEATURE,
 ];

@@ -68,9 +68,11 @@ test("names are found as people write them: any case, before a full stop, not in
   expect(found("@bob, @ANNA: look, @bob")).toBe("ba");
   expect(found("ask @carol.c. Or (@Bob)…")).toBe("cb");
   expect(found("@ａｎｎａ in wide letters")).toBe("a");
-  expect(found("mail bob@anna.example or x.@bob")).toBe("");
+  expect(found("mail bob@anna.example or x@bob")).toBe("");
   expect(found("@bobby @bo @ @@nobody bob")).toBe("");
   expect(found("@room! and @Room-")).toBe("!");
+  expect(found("ok...@bob 请＠anna看 `@room`\n> @carol.c")).toBe("ba");
+  expect(found("@here")).toBe("!");
   expect(found("@@bob")).toBe("b");
   expect(found(`@${"b".repeat(10_000)} @bob`)).toBe("b");
   expect(found(`${"@nobody ".repeat(250)}@bob`)).toBe("");

@@ -1,7 +1,9 @@
-// `@name` mentions an account, and `@room` everybody. The asked node resolves the names, because
-// that depends on Unicode's tables. Apply keeps those who are members. A message shows the same
-// mentions whether or not somebody has blocked its author, so nobody can tell.
+// In the author's own prose, `@name` mentions an account, and `@room` everybody. The asked node
+// resolves the names, because that depends on Unicode's tables. They are no part of what a retry
+// must repeat (P2), so nodes of two versions may differ in them. Apply keeps those who are members.
+// A message shows the same mentions whether or not somebody has blocked its author.
 import { LIMITS, MentionList, type SendCommand } from "@parley/protocol";
+import { hasMentionSign, namedIn, ROOM_WORDS } from "@parley/protocol/text";
 import type { AccessCache } from "../access-cache.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
@@ -9,9 +11,8 @@ import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { int, Table } from "../sql/table.ts";
 import { isAdmin, type Membership } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
-import type { MessageRow, RoomRow } from "../state/tables.ts";
+import type { MemberRow, MessageRow, RoomRow } from "../state/tables.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
-import { foldName } from "../text.ts";
 import { activeFollow, changeFollow } from "./threads.ts";
 import { readMarkerEvent, unreadInRoom } from "./unread-counts.ts";
 
@@ -33,36 +34,24 @@ export interface Mentions {
 }
 
 export const NO_MENTIONS: Mentions = { mentionIds: [], mentionsRoom: false };
-/** Not inside a word, so email addresses don't count. */
-const MENTION = /(?<![\p{L}\p{M}\p{N}._-])@([\p{L}\p{M}\p{N}._-]+)/gu;
-const ROOM_WORD = "room";
-/** Names that are looked up in one text. */
-const LOOKED_UP_MAX = 200;
-
-/** The folded name, then that without the dots and hyphens that may end the sentence instead. */
-function* readings(word: string): Generator<string> {
-  const key = foldName(word);
-  yield key;
-  for (let cut = 1; /[._-]/.test(word.charAt(word.length - cut)); cut++) yield key.slice(0, -cut);
-}
 
 /** Finds nobody until the state version has mentions. */
 export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
-  if (!body.includes("@") || accessCache.stateVersion < STATE_VERSION_0_1_0) return NO_MENTIONS;
-  const mentionIds = new Set<number>();
-  let mentionsRoom = false;
-  let lookedUp = 0;
-  for (const [, word = ""] of body.matchAll(MENTION)) {
-    for (const key of readings(word.slice(0, LIMITS.usernameBytesMax + 1))) {
-      const id = key === ROOM_WORD ? 0 : accessCache.accountByKey(key)?.accountId;
-      lookedUp += 1;
-      if (id === 0) mentionsRoom = true;
-      else if (id !== undefined && mentionIds.size < LIMITS.mentionsMax) mentionIds.add(id);
-      if (id !== undefined || lookedUp >= LOOKED_UP_MAX) break;
-    }
-    if (lookedUp >= LOOKED_UP_MAX) break;
-  }
-  return { mentionIds: [...mentionIds], mentionsRoom };
+  if (!hasMentionSign(body) || accessCache.stateVersion < STATE_VERSION_0_1_0) return NO_MENTIONS;
+  const { people, isRoom } = namedIn(body, (key) => accessCache.accountByKey(key)?.accountId);
+  return { mentionIds: [...new Set(people)].slice(0, LIMITS.mentionsMax), mentionsRoom: isRoom };
+}
+
+const ROOM_CALL = new RegExp(`[@＠](?:${ROOM_WORDS.join("|")}|[^ -~])`, "i");
+
+/** Without parsing, for weighing a send. Letters beyond ASCII may fold to a word for the room. */
+export function mostCalledBy(body: string): number {
+  if (ROOM_CALL.test(body)) return LIMITS.roomMentionMembersMax;
+  return body.split(/[@＠]/, LIMITS.mentionsMax + 1).length - 1;
+}
+
+export function mayCallRoom(room: RoomRow, member: Pick<MemberRow, "role">): boolean {
+  return room.memberCount <= LIMITS.roomMentionMembersMax || isAdmin(member);
 }
 
 /**
@@ -75,7 +64,7 @@ export function mentionsOf(
   command: SendCommand,
 ): { said: MentionList | undefined; called: MentionList } {
   const isSmall = room.memberCount <= LIMITS.roomMentionMembersMax;
-  const toAll = command.mentionsRoom && (isSmall || isAdmin(member));
+  const toAll = command.mentionsRoom && mayCallRoom(room, member);
   const isReached = (accountId: number) => !state.blockedBy(accountId).has(member.accountId);
   const named = [...new Set(command.mentionIds)].filter((id) => state.member(room.id, id));
   let called: MentionList = { accountIds: named.filter(isReached), room: toAll, silentIds: [] };

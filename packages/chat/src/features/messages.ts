@@ -43,7 +43,7 @@ import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, checkFileIds } from "./files.ts";
-import { addMentions, correctCounts, type Mentions, mentionsIn, mentionsOf } from "./mentions.ts";
+import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
 import { quotedBy, quotedEvent, tellQuoted } from "./quoted.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
 import { readMarker, repliesUpTo } from "./unread-counts.ts";
@@ -56,7 +56,8 @@ const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
 const send = write("send", {
   since: VERSIONS_0_1_0.send,
   isRateLimited: true,
-  prepare: (request, node) => sendDraft(request, mentionsIn(request.body, node.accessCache)),
+  // The mentions are filled in just before it is proposed; see service/writes.ts.
+  prepare: (request) => sendDraft(request, NO_MENTIONS),
   normalise(draft) {
     if (draft.body !== "" || !hasFiles(draft)) validateBody(draft.body);
     return draft;

@@ -1,9 +1,17 @@
 // Proposes commands, each account's in the order in which they came (P3). Apply follows the log, so
 // it can only be shared fairly here, before a command enters the log.
-import { type Command, joinBytes, LIMITS, ParleyError, SendResponseFields } from "@parley/protocol";
+import {
+  type Command,
+  joinBytes,
+  ParleyError,
+  type SendCommand,
+  SendResponseFields,
+} from "@parley/protocol";
+import { hasMentionSign } from "@parley/protocol/text";
 import type { AccessCache } from "../access-cache.ts";
-import { rulesOf } from "../commands.ts";
+import { rulesOf, versionOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
+import { mentionsIn, mostCalledBy } from "../features/mentions.ts";
 import type { NodeTuning } from "./config.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
 import type { Clock } from "./ports.ts";
@@ -25,9 +33,8 @@ export interface Answer {
 function costOf({ op }: Command, accessCache: AccessCache): number {
   switch (op?.$case) {
     case "send": {
-      const { body, mentionIds, mentionsRoom, threadRootSeq } = op.value;
-      const called = mentionsRoom ? LIMITS.roomMentionMembersMax : mentionIds.length;
-      return 20 + costOfText(body) + (threadRootSeq > 0 ? 200 + 200 * called : 20 * called);
+      const { body, threadRootSeq } = op.value;
+      return 20 + costOfText(body) + (threadRootSeq > 0 ? 200 : 0);
     }
     case "edit":
       return 2_000 + 2 * costOfText(op.value.body);
@@ -51,6 +58,18 @@ function costOf({ op }: Command, accessCache: AccessCache): number {
 function costOfText(text: string): number {
   const bytes = Buffer.byteLength(text);
   return bytes === text.length ? bytes >> 5 : bytes >> 1;
+}
+
+/** The message, sent now or later, whose mentions are yet to be found. */
+function unparsedIn({ op }: Command): SendCommand | undefined {
+  const send =
+    op?.$case === "send" ? op.value : op?.$case === "scheduleMessage" ? op.value.send : undefined;
+  return send !== undefined && hasMentionSign(send.body) ? send : undefined;
+}
+
+/** Parsing it, and telling those whom it calls. */
+function costOfMentions({ body, threadRootSeq }: SendCommand): number {
+  return 2 * body.length + (threadRootSeq > 0 ? 200 : 20) * mostCalledBy(body);
 }
 
 interface Parts {
@@ -99,6 +118,8 @@ class Write implements Job, Proposer {
   readonly #parts: Parts;
   readonly #queue: FairQueue;
   readonly #isSend: boolean;
+  /** Its mentions are found when its turn comes, so that a flood of long texts stalls nobody. */
+  readonly #unparsed: SendCommand | undefined;
   readonly #answer: Answer;
   /** Until it is proposed. */
   #command: Command | undefined;
@@ -111,7 +132,9 @@ class Write implements Job, Proposer {
     answer: Answer,
   ) {
     this.owner = command.accountId;
+    this.#unparsed = unparsedIn(command);
     this.cost = costOf(command, parts.replica.accessCache);
+    if (this.#unparsed) this.cost += costOfMentions(this.#unparsed);
     this.deadlineMs = caller.deadlineMs;
     this.signal = caller.signal;
     this.#parts = parts;
@@ -124,7 +147,12 @@ class Write implements Job, Proposer {
   start(): void {
     const command = this.#command as Command;
     this.#command = undefined;
-    this.#parts.replica.propose(command, this);
+    const { replica } = this.#parts;
+    if (this.#unparsed && command.op) {
+      Object.assign(this.#unparsed, mentionsIn(this.#unparsed.body, replica.accessCache));
+      command.version = versionOf(command.op);
+    }
+    replica.propose(command, this);
   }
 
   drop(reason: DropReason): void {

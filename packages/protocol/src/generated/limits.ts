@@ -69,6 +69,8 @@ export const LIMITS = {
   membersPageMax: 200,
   /** That page, if the request names no size. */
   membersPageDefault: 50,
+  /** The people of one SuggestPeople. */
+  suggestedPeopleMax: 8,
   /** A message's text. */
   bodyBytesMax: 16384,
   /** The id that a sender gives a message. */

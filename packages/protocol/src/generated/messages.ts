@@ -13,6 +13,7 @@ export * from "./parley/v1/invites.ts";
 export * from "./parley/v1/job_cursors.ts";
 export * from "./parley/v1/later.ts";
 export * from "./parley/v1/members.ts";
+export * from "./parley/v1/mentions.ts";
 export * from "./parley/v1/messages.ts";
 export * from "./parley/v1/muting.ts";
 export * from "./parley/v1/notifications.ts";

@@ -35,6 +35,8 @@ export const OPERATIONS = {
   removeMember: operation(28, "RemoveMember", "write", "account", v1.RemoveMemberRequest, v1.RemoveMemberResponse),
   setRole: operation(29, "SetRole", "write", "account", v1.SetRoleRequest, v1.SetRoleResponse),
   listMembers: operation(30, "ListMembers", "read", "account", v1.ListMembersRequest, v1.ListMembersResponse),
+  suggestPeople: operation(87, "SuggestPeople", "read", "account", v1.SuggestPeopleRequest, v1.SuggestPeopleResponse),
+  checkMentions: operation(88, "CheckMentions", "read", "account", v1.CheckMentionsRequest, v1.CheckMentionsResponse),
   send: operation(32, "Send", "write", "account", v1.SendRequest, v1.SendResponse),
   edit: operation(37, "Edit", "write", "account", v1.EditRequest, v1.EditResponse),
   delete: operation(33, "Delete", "write", "account", v1.DeleteRequest, v1.DeleteResponse),

@@ -22,10 +22,10 @@ interface ComposerProps {
 }
 
 export function Composer({ writing, onEditLast }: ComposerProps) {
-  const { room, threadRootSeq, field, replying, acts } = writing;
+  const { room, threadRootSeq, field, replyToSeq, acts } = writing;
   const chat = useChat();
   const draft = useDraft(writing);
-  const { submit, canSubmit, isMuted } = useSubmit(writing, draft);
+  const { submit, canSubmit, whyNot } = useSubmit(writing, draft);
   useDroppedFiles(field, draft.attach);
   useEffect(() => {
     // Whoever goes from hit to hit keeps the keys in their list.
@@ -42,14 +42,14 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
     void submit();
   };
   const onKey = ({ key, altKey }: FieldKey) => {
-    if (key === "Escape" && replying) acts.cancel();
+    if (key === "Escape" && replyToSeq > 0) acts.cancel();
     else if (key === "ArrowUp" && !altKey && draft.text === "") onEditLast();
     else return false;
     return true;
   };
   return (
     <form className="composer" onSubmit={onSubmit}>
-      <Notices writing={writing} draft={draft} isMuted={isMuted} />
+      <Notices writing={writing} draft={draft} whyNot={whyNot} />
       <UploadList uploads={draft.uploads} isAwaited={draft.awaitsFiles} />
       <TextField
         field={field}
@@ -60,7 +60,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         placeholder={short || label}
         onChange={({ target }) => {
           draft.change(target.value);
-          if (isMuted || !/^\s*[^\s/]/.test(target.value)) return;
+          if (whyNot || !/^\s*[^\s/]/.test(target.value)) return;
           for (const { onType } of installedFeatures()) onType?.(chat, room.id);
         }}
         onKey={onKey}

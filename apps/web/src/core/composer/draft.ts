@@ -1,6 +1,6 @@
 import { LIMITS } from "@parley/client/browser";
-import { useState } from "react";
-import { savedDraft } from "../../chat/local-storage.ts";
+import { useEffect, useEffectEvent, useState } from "react";
+import { onKeptElsewhere } from "../../chat/local-storage.ts";
 import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { useChat } from "../../ui/chat-context.ts";
@@ -16,10 +16,9 @@ export interface Note {
   readonly text: string;
 }
 
-/** The text and files in a composer. The text is saved on every key. */
-export function useDraft({ room, threadRootSeq, field }: Writing) {
+/** The text and files in a composer. The text is saved on every key, and follows other tabs. */
+export function useDraft({ room, threadRootSeq, field, saved }: Writing) {
   const chat = useChat();
-  const saved = savedDraft(chat.scope, room.id, threadRootSeq);
   const [text, setText] = useState(saved.get);
   /** A paste that is too long for the field. */
   const [aside, showAside] = useState(saved.aside.get);
@@ -31,12 +30,20 @@ export function useDraft({ room, threadRootSeq, field }: Writing) {
   const fail = (cause: unknown) => sayProblem(cause, warn);
   /** Still right after the user has left the room. */
   const current = () => field.current?.value ?? saved.get();
-  const change = (next: string) => {
+  const show = (next: string) => {
     setText(next);
     setNote(undefined);
     setAwaitsFiles(false);
+  };
+  const change = (next: string) => {
+    show(next);
     saved.set(next);
   };
+  const follow = useEffectEvent(() => {
+    if (saved.get() !== current()) show(saved.get());
+    showAside(saved.aside.get());
+  });
+  useEffect(() => onKeptElsewhere(saved.key, follow), [saved]);
   const setAside = (next: string) => {
     saved.aside.set(next);
     showAside(next);

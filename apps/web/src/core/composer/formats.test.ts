@@ -15,7 +15,7 @@ function after(editing: Editing, marked: string): string | undefined {
 test.each([
   ["bold", "a ‹b› c", "a **‹b›** c"],
   ["bold", "a ‹›", "a **‹›**"],
-  ["italic", "**‹b›**", "***‹b›***"],
+  ["italic", "**‹b›**", "**_‹b›_**"],
   ["strike", "‹- a\n\n- b›", "‹- ~~a~~\n\n- ~~b~~›"],
   ["code", "‹a›", "`‹a›`"],
   ["list", "‹›", "- ‹›"],
@@ -30,6 +30,9 @@ test.each([
   ["bold", "‹a ›b", "**‹a›** b"],
   ["bold", "**a‹›**", "**a**‹›"],
   ["bold", "‹**a**›", "‹a›"],
+  ["bold", "*‹a›*", "‹a›"],
+  ["strike", "‹~a~›", "‹a›"],
+  ["bold", "**_‹a›_**", "_‹a›_"],
   ["link", "‹docs›", "[docs](‹url›)"],
   ["link", "‹https://example.org›", "[‹›](https://example.org)"],
   ["numberedList", "- a‹›", "1. a‹›"],

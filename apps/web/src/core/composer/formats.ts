@@ -1,5 +1,5 @@
 // Markdown formatting. Applying a format twice removes it.
-import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
+import { isCodeOpen } from "@parley/protocol/text";
 import { asBlock, type Change, type Editing, type Selected } from "./edits.ts";
 
 const ITEM = /^([ \t]*)(?:(\d{1,9})([.)])|([-*+>])) (\[[ x]\] )?/;
@@ -17,11 +17,11 @@ function selecting(from: number, to: number, insert: string, margin = 0): Change
   return { from, to, insert, select: [margin, insert.length - margin] };
 }
 
-function isMarked(text: string, mark: string): boolean {
+/** How many of the marks around `text` to remove. A single star or tilde counts like two. */
+function marksAround(text: string, mark: string): number {
   let run = 0;
   while (2 * run + 1 < text.length && text[run] === mark[0] && text.at(-1 - run) === mark[0]) run++;
-  // Two stars are bold, and three are bold and italic.
-  return mark === "*" ? run % 2 === 1 : run >= mark.length;
+  return Math.min(run, mark.length);
 }
 
 /** Leaves the line's indentation and list marker outside. */
@@ -29,7 +29,8 @@ function toggled(line: string, mark: string): string {
   const words = line.replace(ITEM, "").trim();
   if (words === "") return line;
   const at = line.lastIndexOf(words);
-  const next = isMarked(words, mark) ? words.slice(mark.length, -mark.length) : mark + words + mark;
+  const run = marksAround(words, mark);
+  const next = run > 0 ? words.slice(run, -run) : mark + words + mark;
   return line.slice(0, at) + next + line.slice(at + words.length);
 }
 
@@ -37,16 +38,22 @@ function inline(mark: string): Editing {
   return (now) => {
     const { text } = now;
     const { from, to, inner } = trimmed(now);
+    const pairAt = (step: number) =>
+      (text[from - 1 - step] === text[to + step] && text[to + step]) || " ";
+    // Other formats may lie between the selection and these marks.
+    let others = 0;
+    while (pairAt(others) !== mark[0] && "*_~".includes(pairAt(others))) others++;
     let run = 0;
-    while (text[from - 1 - run] === mark[0] && text[to + run] === mark[0]) run++;
-    if (run >= mark.length && isMarked(text.slice(from - run, to + run), mark)) {
-      return selecting(from - mark.length, to + mark.length, inner);
+    while (run < mark.length && pairAt(others + run) === mark[0]) run++;
+    if (run > 0) {
+      const [start, end] = [from - others, to + others];
+      return selecting(start - run, end + run, text.slice(start, end), others);
     }
     // Ctrl B, a word, Ctrl B: the cursor steps out of the marks.
-    if (inner === "" && run === 0 && text.startsWith(mark, to) && /\S/.test(text[to - 1] ?? "")) {
+    if (inner === "" && text.startsWith(mark, to) && /\S/.test(text[to - 1] ?? "")) {
       return { from, to: to + mark.length, insert: mark };
     }
-    if (!inner.includes("\n") && !ITEM.test(inner) && !isMarked(inner, mark)) {
+    if (!inner.includes("\n") && !ITEM.test(inner) && marksAround(inner, mark) === 0) {
       return selecting(from, to, mark + inner + mark, mark.length);
     }
     const lines = inner.split("\n").map((line) => toggled(line, mark));
@@ -87,7 +94,7 @@ const code: Editing = (now) => {
 
 export const FORMATS = {
   bold: inline("**"),
-  italic: inline("*"),
+  italic: inline("_"),
   strike: inline("~~"),
   link,
   list: prefixed(/^[-*+] /, LIST_MARKER, () => "- "),

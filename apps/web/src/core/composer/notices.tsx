@@ -1,5 +1,6 @@
-import { serverNowMs, useAuthor, useChat } from "../../ui/chat-context.ts";
-import { mutedText, plainName } from "../../ui/format.ts";
+import { useEffect, useMemo, useSyncExternalStore } from "react";
+import { useAuthor, useChat } from "../../ui/chat-context.ts";
+import { plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { summaryOf } from "../../ui/markdown/markdown.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
@@ -15,15 +16,11 @@ const LongText = lazyPart(
 interface NoticesProps {
   readonly writing: Writing;
   readonly draft: Draft;
-  readonly isMuted: boolean;
+  readonly whyNot: string;
 }
 
-export function Notices({ writing: { room, replying, acts }, draft, isMuted }: NoticesProps) {
-  const chat = useChat();
+export function Notices({ writing, draft, whyNot }: NoticesProps) {
   const { kind, text = "" } = draft.note ?? {};
-  const username = useAuthor(replying);
-  const author = <bdi>{plainName(chat.people.nameOf(replying?.authorId ?? 0) || username)}</bdi>;
-  const muted = isMuted ? t("composer.muted", { why: mutedText(room, serverNowMs(chat)) }) : "";
   const sendAnyway = () => {
     draft.change(`/${draft.text.trimStart()}`);
     draft.setAwaitsFiles(true);
@@ -31,13 +28,8 @@ export function Notices({ writing: { room, replying, acts }, draft, isMuted }: N
   };
   return (
     <>
-      {replying && (
-        <p className="note">
-          {rich("composer.answering", { author, excerpt: <bdi>{summaryOf(replying)}</bdi> })}{" "}
-          <QuietButton label={t("app.cancel")} onClick={acts.cancel} />
-        </p>
-      )}
-      <Status className="note" text={muted} />
+      {writing.replyToSeq > 0 && <Replying writing={writing} />}
+      <Status className="note" text={whyNot && t("composer.muted", { why: whyNot })} />
       <Status className="note" text={kind === "done" ? text : ""} />
       <Alert text={kind === "done" ? "" : text}>
         {kind === "unknownCommand" && (
@@ -46,5 +38,31 @@ export function Notices({ writing: { room, replying, acts }, draft, isMuted }: N
       </Alert>
       {(draft.tooLong || draft.aside) && <LongText draft={draft} />}
     </>
+  );
+}
+
+/** After a reload, or in another tab, the list may lack the message. It is then fetched. */
+function Replying({
+  writing: { room, replyToSeq, replying, acts },
+}: {
+  readonly writing: Writing;
+}) {
+  const chat = useChat();
+  const { quotes } = useMemo(() => chat.timeline(room.id), [chat, room.id]);
+  const fetched = useSyncExternalStore(quotes.subscribe, () => quotes.of(replyToSeq));
+  const message = replying ?? fetched ?? undefined;
+  const isMissing = replying === undefined && fetched === undefined;
+  useEffect(() => {
+    if (isMissing) quotes.want(replyToSeq);
+  }, [quotes, replyToSeq, isMissing]);
+  const username = useAuthor(message);
+  const author = <bdi>{plainName(chat.people.nameOf(message?.authorId ?? 0) || username)}</bdi>;
+  return (
+    <p className="note">
+      {message?.deleted === false
+        ? rich("composer.answering", { author, excerpt: <bdi>{summaryOf(message)}</bdi> })
+        : t("composer.answeringEarlier")}{" "}
+      <QuietButton label={t("app.cancel")} onClick={acts.cancel} />
+    </p>
   );
 }

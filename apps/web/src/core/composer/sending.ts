@@ -3,11 +3,12 @@ import type { OutboxFile } from "@parley/client/browser";
 import { useEffect, useEffectEvent, useLayoutEffect, useRef } from "react";
 import { flushSync } from "react-dom";
 import { persistIfSlow } from "../../chat/local-storage.ts";
-import { useChat, useMayNotWrite } from "../../ui/chat-context.ts";
-import { withEmoji } from "../../ui/emoji/with-emoji.ts";
+import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { bodyOf } from "./body.ts";
 import type { Draft } from "./draft.ts";
+import { useWhyNot } from "./why-not.ts";
 import type { Writing } from "./writing.ts";
 
 /** Paths such as `/etc/hosts` and code comments are not commands. */
@@ -18,7 +19,7 @@ const unescaped = (text: string) =>
   text.startsWith("//") && isCommand(text.slice(1)) ? text.slice(1) : text;
 
 export function useSubmit(writing: Writing, draft: Draft) {
-  const isMuted = useMayNotWrite(writing.room);
+  const whyNot = useWhyNot(writing.room);
   useStore(draft.uploads);
   const { next } = draft.uploads;
   const files = next.flatMap(({ file }) => file ?? []);
@@ -27,7 +28,7 @@ export function useSubmit(writing: Writing, draft: Draft) {
   const sender = useSender(writing, draft);
   const isMessage = !isCommand(draft.text);
   const isEmpty = draft.text.trim() === "" && next.length === 0;
-  const isRefused = (isMuted && isMessage) || draft.tooLong !== "";
+  const isRefused = (whyNot !== "" && isMessage) || draft.tooLong !== "";
   const submit = async () => {
     if (isRefused) return;
     if (isStoring.current) return sender.queue();
@@ -44,7 +45,7 @@ export function useSubmit(writing: Writing, draft: Draft) {
     void submit();
   }, [draft.awaitsFiles, isUploading]);
   useHandOver(draft, sender.send);
-  return { submit, isMuted, canSubmit: !isRefused && !isEmpty };
+  return { submit, whyNot, canSubmit: !isRefused && !isEmpty };
 }
 
 /** While the composer is closed, the uploads send the message that is waiting for them. */
@@ -63,7 +64,7 @@ function useHandOver(draft: Draft, store: (files: OutboxFile[]) => Promise<void>
 }
 
 /** Fast typists press Enter again while a message is being stored. Each Enter ends a message. */
-function useSender({ room, threadRootSeq, replying, acts }: Writing, draft: Draft) {
+function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Draft) {
   const chat = useChat();
   const open = useOpenDialog();
   const { field, text, uploads } = draft;
@@ -99,7 +100,7 @@ function useSender({ room, threadRootSeq, replying, acts }: Writing, draft: Draf
   };
   const store = async (typed: string, files: OutboxFile[], replyToSeq?: number) => {
     if (isCommand(typed)) return await run(typed);
-    const body = await withEmoji(unescaped(files.length > 0 ? typed.trim() : typed));
+    const body = await bodyOf(chat, room, unescaped(files.length > 0 ? typed.trim() : typed));
     const { stored, committed } = post(files, body, replyToSeq);
     await stored;
     remove(typed);
@@ -111,7 +112,7 @@ function useSender({ room, threadRootSeq, replying, acts }: Writing, draft: Draf
     // Keeps shortcodes from being replaced in text that `remove` has yet to find.
     field.current?.toggleAttribute("data-sending", true);
     try {
-      await store(text, files, replying?.seq);
+      await store(text, files, writing.replyToSeq);
       for (let end = enters.current.shift(); end !== undefined; end = enters.current.shift()) {
         const next = draft.current().slice(0, end);
         if (next.trim() !== "") await store(next, []);

@@ -1,7 +1,7 @@
 // What is being typed at the cursor, and which names fit it.
 import { completableAt } from "@parley/client/browser";
+import { isCodeOpen } from "@parley/protocol/text";
 import { folded } from "../../ui/format.ts";
-import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
 
 const SHOWN_MAX = 8;
 /** Longer than any pattern can match. */

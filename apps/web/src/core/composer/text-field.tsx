@@ -1,5 +1,6 @@
 // The field of the composer and the editor. Typing and sending work before its tools have loaded.
 import { LIMITS } from "@parley/client/browser";
+import { isCodeOpen } from "@parley/protocol/text";
 import {
   type ClipboardEvent,
   type ComponentProps,
@@ -10,7 +11,6 @@ import {
 } from "react";
 import { isComposing } from "../../ui/keyboard.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
-import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
 
 const Tools = lazyPart(async () => (await import("./tools.tsx")).Tools);
 

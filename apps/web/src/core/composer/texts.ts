@@ -11,6 +11,10 @@ export const { english, t, rich } = catalogue({
   "composer.threadShort": "Reply",
   "composer.answering": "Replying to {author}: {excerpt}",
   "composer.muted": "{why} Your draft is saved.",
+  "composer.deactivated": "{name} is deactivated, and can't get messages.",
+  "composer.peerDeleted": "This person deleted their account.",
+  "composer.allGone": "No one else here can get messages.",
+  "composer.answeringEarlier": "Replying to an earlier message.",
   "composer.send": "Send",
   "command.sendAnyway": "Send as message",
 });

@@ -1,10 +1,11 @@
 // Everything that helps with typing. It listens to the field, so a plain key renders none of it.
+
+import { isCodeOpen } from "@parley/protocol/text";
 import { memo, type Ref, useEffect, useImperativeHandle, useRef, useState } from "react";
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isPressed } from "../../ui/keyboard.ts";
-import { isCodeOpen } from "../../ui/markdown/markdown.tsx";
 import { tableOf } from "./cells.ts";
 import { useCompletion } from "./completion.tsx";
 import { asBlock, type Change, edit, type Selected } from "./edits.ts";

@@ -1,7 +1,7 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { type RefObject, useEffect, useMemo, useState } from "react";
-import { savedDraft } from "../../chat/local-storage.ts";
-import type { PagedMessages, TimelineView } from "../../chat/paged-messages.ts";
+import { onKeptElsewhere, savedDraft } from "../../chat/local-storage.ts";
+import type { TimelineView } from "../../chat/paged-messages.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import type { ListPlace } from "../feature.ts";
 
@@ -9,31 +9,35 @@ export type Writing = ReturnType<typeof useWriting>;
 
 /** The list of messages above the composer. */
 interface WrittenTo extends ListPlace {
-  readonly source: PagedMessages;
   readonly view: TimelineView;
 }
 
 /** What a composer is replying to, and the `acts` that change it. */
 export function useWriting(place: WrittenTo, field: RefObject<HTMLTextAreaElement | null>) {
-  const { room, threadRootSeq, source } = place;
+  const { room, threadRootSeq } = place;
   const { subjects, scope } = useChat();
-  const [replying, show] = useState(() => subjects.replyOf(room.id, threadRootSeq));
+  const saved = useMemo(
+    () => savedDraft(scope, room.id, threadRootSeq),
+    [scope, room.id, threadRootSeq],
+  );
+  const [replyToSeq, show] = useState(saved.replyTo.get);
+  useEffect(() => onKeptElsewhere(`${saved.key}:reply`, () => show(saved.replyTo.get())), [saved]);
   const [sends, setSends] = useState(0);
   const [rewrites, setRewrites] = useState(0);
   const acts = useMemo(() => {
-    const set = (next?: Message) => {
-      subjects.setReply(room.id, threadRootSeq, next);
-      show(next);
+    const set = (seq = 0) => {
+      saved.replyTo.set(seq);
+      show(seq);
     };
     return {
       cancel: () => set(),
       reply: (message: Message) => {
-        set(message);
+        set(message.seq);
         field.current?.focus();
       },
       /** A failed message was put back into the saved draft. */
-      rewritten: ({ replyToSeq }: OutboxItem) => {
-        set(source.getSnapshot().messages.find(({ seq }) => seq === replyToSeq));
+      rewritten: (item: OutboxItem) => {
+        set(item.replyToSeq);
         setRewrites((count) => count + 1);
       },
       sent: () => {
@@ -41,18 +45,20 @@ export function useWriting(place: WrittenTo, field: RefObject<HTMLTextAreaElemen
         setSends((count) => count + 1);
       },
     };
-  }, [subjects, room.id, threadRootSeq, source, field]);
+  }, [saved, field]);
   // If a message is deleted while it is being edited, the new text moves to the draft.
   const { messages } = place.view;
   useEffect(() => {
     for (const message of messages) {
       const edit = message.deleted && subjects.editOf(message);
       if (!edit) continue;
-      savedDraft(scope, room.id, threadRootSeq).prepend(edit.body);
+      saved.prepend(edit.body);
       subjects.setEdit(message, undefined);
       setRewrites((count) => count + 1);
     }
-  }, [messages, subjects, scope, room.id, threadRootSeq]);
+  }, [messages, subjects, saved]);
+  /** Undefined also if the list has not loaded it. */
+  const replying = replyToSeq > 0 ? messages.find(({ seq }) => seq === replyToSeq) : undefined;
   // A new key remounts the composer, which then reads its text again.
-  return { room, threadRootSeq, field, replying, sends, key: rewrites, acts };
+  return { room, threadRootSeq, field, saved, replyToSeq, replying, sends, key: rewrites, acts };
 }

@@ -1,40 +1,41 @@
 // Turns @names and #rooms in a message into links.
-import type { Message, Room } from "@parley/client/browser";
-import {
-  createElement,
-  Fragment,
-  type MouseEvent,
-  type ReactNode,
-  useSyncExternalStore,
-} from "react";
+import type { Account, Message, Room } from "@parley/client/browser";
+import { beginsWithName, foldName, NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
+import { type MouseEvent, useSyncExternalStore } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
+import type { Prose } from "../../ui/markdown/markdown.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
 import { DirectoryDialog } from "../rooms/dialogs.ts";
 import { publicRooms } from "../rooms/public-rooms.ts";
-import { findRoom, foldName } from "./room-names.ts";
+import { findRoom } from "./room-names.ts";
 
-/** Neither counts inside a word. For @, this is the servers' rule. */
-const START = /(?<![\p{L}\p{M}\p{N}._-])(?=@)|(?<![\p{LC}\p{N}&/#])(?=#[^\s#])/u;
-const USERNAME = /^@[\p{L}\p{M}\p{N}._-]{1,128}/u;
-const REFERENCES_MAX = 200;
+/** It does not count inside a word. */
+const ROOM_SIGN = /(?<![\p{LC}\p{N}&/#])#(?=[^\s#])/gu;
 const DIRECTORY_PAUSE_MS = 5_000;
 const FRESH_MS = 60_000;
 
 /** Renders the message's pieces of prose, in their order. Further references stay text (P11). */
-export function referencesIn(message: Message): (text: string) => ReactNode {
-  let left = REFERENCES_MAX;
-  return (text) =>
-    text.split(START).map((piece, at) => {
-      const Reference = piece[0] === "@" ? Mention : piece[0] === "#" && RoomLink;
-      if (!Reference || left-- <= 0) return piece;
-      // biome-ignore lint/suspicious/noArrayIndexKey: pieces never move
-      return <Reference key={at} text={piece} message={message} />;
+export function referencesIn(message: Message): Prose {
+  let [namesLeft, roomsLeft] = [NAMINGS_MAX, NAMINGS_MAX];
+  const hasMentions = message.mentionsRoom || message.mentions.length > 0;
+  return (text, isQuoted) => {
+    const names = hasMentions && !isQuoted ? [...namingsIn(text)] : [];
+    const rooms = [...text.matchAll(ROOM_SIGN)].map(({ index }) => ({ at: index, word: "" }));
+    const signs = [
+      ...names.filter(() => namesLeft-- > 0),
+      ...rooms.filter(() => roomsLeft-- > 0),
+    ].sort((one, other) => one.at - other.at);
+    const references = signs.map(({ at, word }, index) => {
+      const props = { text: text.slice(at, signs[index + 1]?.at), message };
+      return word ? <Mention key={at} word={word} {...props} /> : <RoomLink key={at} {...props} />;
     });
+    return [text.slice(0, signs[0]?.at), ...references];
+  };
 }
 
 interface Directory {
@@ -69,35 +70,43 @@ interface ReferenceProps {
   readonly message: Message;
 }
 
-/** In the order of `mentions`. People who left, or are in a very large room, are looked up. */
-function useMentioned({ roomId, mentions }: Message): readonly string[] {
+/** By folded username. People who left, or are in a very large room, are looked up. */
+function useMentioned({ roomId, mentions }: Message): ReadonlyMap<string, Account | undefined> {
   const { people } = useChat();
   const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
   const lookUp = async () =>
     members.length > 0 && Promise.all(mentions.map((id) => people.lookUp(id)));
   useLoaded(lookUp, members);
-  return mentions.map((id) => people.usernameOf(id));
+  return new Map(mentions.map((id) => [foldName(people.usernameOf(id)), people.accountOf(id)]));
 }
 
 /** Marks only those whom the servers notified. */
-function Mention({ text, message }: ReferenceProps) {
-  const names = useMentioned(message).map(foldName);
-  let word = USERNAME.exec(text)?.[0] ?? "";
-  // A final dot or dash may belong to the sentence.
-  for (let name = foldName(word.slice(1)); name !== ""; name = name.slice(0, -1)) {
-    const accountId = message.mentions[names.indexOf(name)];
-    const mark = accountId ? (
-      <PersonLink className="mentioned" title={word} accountId={accountId} username={word.slice(1)}>
+function Mention({ text, word, message }: ReferenceProps & { readonly word: string }) {
+  const mentioned = useMentioned(message);
+  const { key, person } = whoIs(word, (name) => mentioned.get(name)) ?? {};
+  if (key === undefined || !(person || message.mentionsRoom)) return text;
+  // Folding can change a name's length.
+  let length = word.length;
+  while (length > 1 && foldName(word.slice(0, length)) !== key) length -= 1;
+  const typed = text.slice(0, 1 + length);
+  if (person === undefined)
+    return [
+      <span key="all" className="mentioned">
+        {typed}
+      </span>,
+      text.slice(typed.length),
+    ];
+  // The link shows the display name. Whoever typed that out must not see it twice.
+  const { id, username, displayName } = person;
+  if (beginsWithName(text.slice(1), displayName)) length = Math.max(length, displayName.length);
+  return (
+    <>
+      <PersonLink className="mentioned" title={`@${username}`} accountId={id} username={username}>
         @
       </PersonLink>
-    ) : (
-      name === "room" && message.mentionsRoom && <span className="mentioned">{word}</span>
-    );
-    if (mark) return createElement(Fragment, null, mark, text.slice(word.length));
-    if (!/[._-]$/.test(word)) break;
-    word = word.slice(0, -1);
-  }
-  return text;
+      {text.slice(1 + length)}
+    </>
+  );
 }
 
 /** Shows the room's current name. A room that the user is not in opens in the directory. */

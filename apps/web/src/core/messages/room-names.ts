@@ -1,10 +1,10 @@
 // Finds the room that `#name` means, by its current or a former name.
 import { type Room, visibleOnly } from "@parley/client/browser";
+import { foldName } from "@parley/protocol/text";
 
 const NAME_CHARACTERS_MAX = 128;
 const WORD_END = /(?<=\S)(?![\p{M}\p{N}\p{LC}_]|-[\p{L}\p{N}])/gu;
 
-export const foldName = (name: string) => name.normalize("NFKC").toUpperCase().toLowerCase();
 const keyOf = (name: string) => foldName(visibleOnly(name)).replaceAll(" ", "-");
 
 type Index = Map<string, { readonly room: Room; readonly untilMs: number }[]>;

@@ -1,6 +1,6 @@
 // What the service worker does for notifications: it shows pushes, and handles clicks on them.
 
-import { lineOf } from "../../ui/markdown/blocks.ts";
+import { lineOf } from "@parley/protocol/text";
 import { inTurn, STOPPED_TAG } from "./notified.ts";
 import { english as texts } from "./worker-texts.ts";
 

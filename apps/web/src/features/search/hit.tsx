@@ -1,8 +1,8 @@
 // One hit in the list, with its matches marked.
 import { type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
+import { lineOf } from "@parley/protocol/text";
 import { memo } from "react";
 import { Excerpt } from "../../core/messages/excerpt.tsx";
-import { lineOf } from "../../ui/markdown/blocks.ts";
 
 export const Hit = memo(function Hit({ hit }: { readonly hit: SearchHit }) {
   if (hit.message === undefined) return null;

@@ -1,8 +1,7 @@
+import { parse, type Syntax } from "@parley/protocol/text";
 import fc from "fast-check";
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
-import { parse } from "./blocks.ts";
-import type { Syntax } from "./inline.ts";
 import { Markdown } from "./markdown.tsx";
 
 const html = (text: string) => renderToStaticMarkup(<Markdown text={text} />);
@@ -31,10 +30,16 @@ test.each(["\r\n", "\r", "\u2028"])("%j ends a line as LF does", (end) => {
 test.each([
   ["**「テスト」**です", "<strong>「テスト」</strong>です"],
   ["重要：**注意（必读）。**请看", "：<strong>注意（必读）。</strong>请看"],
-  ["*so sad :(* _sorry :-(_ *oh :( no*", "<em>so sad :(</em> <em>sorry :-(</em> <em>oh :( no</em>"],
+  [
+    "*so sad :(* _sorry :-(_ ~oh :( no~",
+    "<strong>so sad :(</strong> <em>sorry :-(</em> <del>oh :( no</del>",
+  ],
   ["**API**를", "<strong>API</strong>를"],
-  ["(*a*), _b_c_.", "(<em>a</em>), <em>b_c</em>."],
-  ["***a** b* **c *d***", "<em><strong>a</strong> b</em> <strong>c <em>d</em></strong>"],
+  ["(*a*), _b_c_.", "(<strong>a</strong>), <em>b_c</em>."],
+  ["***a*** **c _d_**", "<em><strong>a</strong></em> <strong>c <em>d</em></strong>"],
+  ["***a** b*", "<strong><strong>a</strong> b</strong>"],
+  ["at ~3pm~ 4pm", "at <del>3pm</del> 4pm"],
+  ["write \\@room", "write <span>@</span>room"],
   ["**_a_**/~~`*b*`~~", "<strong><em>a</em></strong>/<del><code>*b*</code></del>"],
   ["\\*plain\\*", "<p>*plain*</p>"],
   ["4. a\n7. b\nc", '<li value="4"><p>a</p></li><li value="7"><p>b</p></li></ol><p>c</p>'],

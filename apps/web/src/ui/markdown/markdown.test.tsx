@@ -1,7 +1,7 @@
+import { isCodeOpen, parseInline } from "@parley/protocol/text";
 import { renderToStaticMarkup } from "react-dom/server";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { parseInline } from "./inline.ts";
-import { excerptOf, isCodeOpen, Markdown } from "./markdown.tsx";
+import { excerptOf, Markdown } from "./markdown.tsx";
 
 const html = (text: string) => renderToStaticMarkup(<Markdown text={text} />);
 

@@ -1,14 +1,11 @@
 // Renders the syntax tree as React elements. No HTML is ever built, so user text can't run.
 import type { Message } from "@parley/client/browser";
+import { lineOf, parse, type Syntax } from "@parley/protocol/text";
 import { createElement, Fragment, memo, type ReactNode } from "react";
 import { plainName } from "../format.ts";
 import { Icon } from "../icon.tsx";
 import { linkTo, parse as parseRoute } from "../route.ts";
-import { lineOf, parse } from "./blocks.ts";
 import { CodeBlock } from "./code-block.tsx";
-import type { Syntax } from "./inline.ts";
-
-export { isCodeOpen } from "./blocks.ts";
 
 const EXCERPT_CHARACTERS_MAX = 120;
 /** Only this much is parsed for an excerpt. */
@@ -18,7 +15,7 @@ const ONLY_EMOJI =
   /^(?:(?:\p{RI}{2}|[\d#*]\ufe0f\u20e3|(?=\p{EPres}|.\ufe0f|.\p{EMod})\p{ExtPict}(?:\p{EMod}|\ufe0f|[\u{e0020}-\u{e007f}]|\u200d\p{ExtPict})*) ?){1,3}$/u;
 
 /** Renders text that is outside code and links. */
-type Prose = (text: string) => ReactNode;
+export type Prose = (text: string, isQuoted?: boolean) => ReactNode;
 
 interface MarkdownProps {
   readonly text: string;
@@ -35,9 +32,14 @@ function elementsOf(nodes: readonly Syntax[], prose?: Prose): ReactNode {
   return createElement(Fragment, null, ...nodes.map((node) => elementOf(node, prose)));
 }
 
+function proseWithin(kind: string, prose?: Prose): Prose | undefined {
+  if (kind === "blockquote") return (text) => prose?.(text, true);
+  return ["a", "code", "pre"].includes(kind) ? undefined : prose;
+}
+
 function elementOf(node: Syntax, prose?: Prose): ReactNode {
   if (typeof node === "string") return prose?.(node) ?? node;
-  const inside = elementsOf(node.children, ["a", "code"].includes(node.kind) ? undefined : prose);
+  const inside = elementsOf(node.children, proseWithin(node.kind, prose));
   switch (node.kind) {
     case "pre":
       return <CodeBlock code={node.children[0]} language={node.language} />;

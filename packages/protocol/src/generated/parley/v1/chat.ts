@@ -88,6 +88,12 @@ import {
   SetRoleResponse,
 } from "./members.ts";
 import {
+  CheckMentionsRequest,
+  CheckMentionsResponse,
+  SuggestPeopleRequest,
+  SuggestPeopleResponse,
+} from "./mentions.ts";
+import {
   DeleteRequest,
   DeleteResponse,
   EditRequest,
@@ -490,6 +496,26 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): ListMembersRequest => ListMembersRequest.decode(value),
     responseSerialize: (value: ListMembersResponse): Buffer => Buffer.from(ListMembersResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListMembersResponse => ListMembersResponse.decode(value),
+  },
+  suggestPeople: {
+    path: "/parley.v1.Chat/SuggestPeople" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SuggestPeopleRequest): Buffer => Buffer.from(SuggestPeopleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SuggestPeopleRequest => SuggestPeopleRequest.decode(value),
+    responseSerialize: (value: SuggestPeopleResponse): Buffer =>
+      Buffer.from(SuggestPeopleResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SuggestPeopleResponse => SuggestPeopleResponse.decode(value),
+  },
+  checkMentions: {
+    path: "/parley.v1.Chat/CheckMentions" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CheckMentionsRequest): Buffer => Buffer.from(CheckMentionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CheckMentionsRequest => CheckMentionsRequest.decode(value),
+    responseSerialize: (value: CheckMentionsResponse): Buffer =>
+      Buffer.from(CheckMentionsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CheckMentionsResponse => CheckMentionsResponse.decode(value),
   },
   send: {
     path: "/parley.v1.Chat/Send" as const,
@@ -915,6 +941,8 @@ export interface ChatServer extends UntypedServiceImplementation {
   removeMember: handleUnaryCall<RemoveMemberRequest, RemoveMemberResponse>;
   setRole: handleUnaryCall<SetRoleRequest, SetRoleResponse>;
   listMembers: handleUnaryCall<ListMembersRequest, ListMembersResponse>;
+  suggestPeople: handleUnaryCall<SuggestPeopleRequest, SuggestPeopleResponse>;
+  checkMentions: handleUnaryCall<CheckMentionsRequest, CheckMentionsResponse>;
   send: handleUnaryCall<SendRequest, SendResponse>;
   edit: handleUnaryCall<EditRequest, EditResponse>;
   delete: handleUnaryCall<DeleteRequest, DeleteResponse>;
@@ -1432,6 +1460,36 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListMembersResponse) => void,
+  ): ClientUnaryCall;
+  suggestPeople(
+    request: SuggestPeopleRequest,
+    callback: (error: ServiceError | null, response: SuggestPeopleResponse) => void,
+  ): ClientUnaryCall;
+  suggestPeople(
+    request: SuggestPeopleRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SuggestPeopleResponse) => void,
+  ): ClientUnaryCall;
+  suggestPeople(
+    request: SuggestPeopleRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SuggestPeopleResponse) => void,
+  ): ClientUnaryCall;
+  checkMentions(
+    request: CheckMentionsRequest,
+    callback: (error: ServiceError | null, response: CheckMentionsResponse) => void,
+  ): ClientUnaryCall;
+  checkMentions(
+    request: CheckMentionsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CheckMentionsResponse) => void,
+  ): ClientUnaryCall;
+  checkMentions(
+    request: CheckMentionsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CheckMentionsResponse) => void,
   ): ClientUnaryCall;
   send(request: SendRequest, callback: (error: ServiceError | null, response: SendResponse) => void): ClientUnaryCall;
   send(

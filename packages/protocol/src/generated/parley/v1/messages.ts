@@ -11,7 +11,8 @@ import { Consistency, Message } from "./types.ts";
 
 /**
  * Adds a message to a room. It is answered once a majority has it on disk (P1). `@name` in the body
- * mentions a member, and `@room` all of them.
+ * mentions a member, and `@room` all of them, except in code, quotations and links. `@here`,
+ * `@channel`, `@all` and `@everyone` mean `@room`, unless an account has that name.
  */
 export interface SendRequest {
   roomId: number;

@@ -76,6 +76,12 @@ import {
   SetRoleResponse,
 } from "./members.ts";
 import {
+  CheckMentionsRequest,
+  CheckMentionsResponse,
+  SuggestPeopleRequest,
+  SuggestPeopleResponse,
+} from "./mentions.ts";
+import {
   DeleteRequest,
   DeleteResponse,
   EditRequest,
@@ -304,6 +310,8 @@ export interface Request {
     | { $case: "getNotifications"; value: GetNotificationsRequest }
     | { $case: "setNotifications"; value: SetNotificationsRequest }
     | { $case: "setRoomNotifications"; value: SetRoomNotificationsRequest }
+    | { $case: "suggestPeople"; value: SuggestPeopleRequest }
+    | { $case: "checkMentions"; value: CheckMentionsRequest }
     | undefined;
 }
 
@@ -384,6 +392,8 @@ export interface Reply {
     | { $case: "getNotifications"; value: GetNotificationsResponse }
     | { $case: "setNotifications"; value: SetNotificationsResponse }
     | { $case: "setRoomNotifications"; value: SetRoomNotificationsResponse }
+    | { $case: "suggestPeople"; value: SuggestPeopleResponse }
+    | { $case: "checkMentions"; value: CheckMentionsResponse }
     | undefined;
 }
 
@@ -1222,6 +1232,12 @@ export const Request: MessageFns<Request> = {
       case "setRoomNotifications":
         SetRoomNotificationsRequest.encode(message.op.value, writer.uint32(690).fork()).join();
         break;
+      case "suggestPeople":
+        SuggestPeopleRequest.encode(message.op.value, writer.uint32(698).fork()).join();
+        break;
+      case "checkMentions":
+        CheckMentionsRequest.encode(message.op.value, writer.uint32(706).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1835,6 +1851,22 @@ export const Request: MessageFns<Request> = {
             };
             continue;
           }
+          case 87: {
+            if (tag !== 698) {
+              break;
+            }
+
+            message.op = { $case: "suggestPeople", value: SuggestPeopleRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 88: {
+            if (tag !== 706) {
+              break;
+            }
+
+            message.op = { $case: "checkMentions", value: CheckMentionsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2073,6 +2105,12 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "setRoomNotifications":
         SetRoomNotificationsResponse.encode(message.result.value, writer.uint32(690).fork()).join();
+        break;
+      case "suggestPeople":
+        SuggestPeopleResponse.encode(message.result.value, writer.uint32(698).fork()).join();
+        break;
+      case "checkMentions":
+        CheckMentionsResponse.encode(message.result.value, writer.uint32(706).fork()).join();
         break;
     }
     return writer;
@@ -2712,6 +2750,22 @@ export const Reply: MessageFns<Reply> = {
               $case: "setRoomNotifications",
               value: SetRoomNotificationsResponse.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 87: {
+            if (tag !== 698) {
+              break;
+            }
+
+            message.result = { $case: "suggestPeople", value: SuggestPeopleResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 88: {
+            if (tag !== 706) {
+              break;
+            }
+
+            message.result = { $case: "checkMentions", value: CheckMentionsResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -8,7 +8,7 @@ type Rule = (lines: Lines, at: number, depth: number) => [Syntax, number] | unde
 
 const FENCE = /^ {0,3}(`{3,}|~{3}(?=\w*$))([^`]*)$/;
 /** Not `>5` or `>_<`. */
-const QUOTE = /^>(?: |$|(?=\p{L}{2}|> ))/u;
+const QUOTE = /^>(?: |$|(?=[\p{L}@＠]\p{L}|> ))/u;
 /** Not `# of users`. */
 const HEADING = /^(?:#{2,6} |# (?!\p{Ll}))(?=\S)/u;
 /** Longer numbers are years. */
@@ -17,13 +17,26 @@ const ITEM = /^( {0,3}(?:[-*]|(0|[1-9]\d{0,2})\.) )(?:\[([ xX])\] )?(?= *[^\s*]|
 /** Every reader has to lay a message out. Beyond these, it is shown as typed (P11). */
 const ELEMENTS_MAX = 3_000;
 const COLUMNS_MAX = 64;
-/** As in the SDK's `splitLines`. The service worker shares this file, and can't import packages. */
+/** As in the SDK's `splitLines`. */
 const LINE_END = /\r\n|[\n-\r\u0085\u2028\u2029]/;
+
+const NOT_PROSE = ["a", "code", "pre", "blockquote"];
 
 export function parse(text: string): Syntax[] {
   const lines = text.split(LINE_END);
   const blocks = blocksOf(lines, 0);
   return weightOf(blocks) <= ELEMENTS_MAX ? blocks : [{ kind: "p", children: [lines.join("\n")] }];
+}
+
+/** What the author says in their own words, in pieces: no code, quotations or links. */
+export function proseOf(text: string): string[] {
+  const pieces: string[] = [];
+  const collect = (node: Syntax) => {
+    if (typeof node === "string") pieces.push(node);
+    else if (!NOT_PROSE.includes(node.kind)) node.children.forEach(collect);
+  };
+  blocksOf(text.split(LINE_END), 0).forEach(collect);
+  return pieces;
 }
 
 function weightOf(nodes: readonly (Syntax | string)[]): number {
@@ -46,7 +59,8 @@ function blocksOf(lines: Lines, depth: number): Syntax[] {
   for (let at = 0; at < lines.length; ) {
     const line = lines[at] ?? "";
     let found: ReturnType<Rule>;
-    if (depth < DEPTH_MAX) for (const rule of RULES) found ??= rule(lines, at, depth + 1);
+    if (depth < DEPTH_MAX && line !== "")
+      for (const rule of RULES) found ??= rule(lines, at, depth + 1);
     if (found || line.trim() === "") endParagraph();
     else paragraph.push(line);
     if (found) blocks.push(found[0]);
@@ -63,9 +77,18 @@ function endOf(lines: Lines, at: number, belongs: (line: string) => boolean): nu
   return end;
 }
 
+const lastTildes = new WeakMap<Lines, number>();
+
+/** Remembered, because a search from each unclosed fence would take quadratic time. */
+function lastTildesIn(lines: Lines): number {
+  const last = lastTildes.get(lines) ?? lines.lastIndexOf("~~~");
+  lastTildes.set(lines, last);
+  return last;
+}
+
 const code: Rule = (lines, at) => {
   const [, fence, rest = ""] = FENCE.exec(lines[at] ?? "") ?? [];
-  if (fence === undefined || (fence === "~~~" && !lines.includes(fence, at + 1))) return;
+  if (fence === undefined || (fence === "~~~" && lastTildesIn(lines) <= at)) return;
   const end = endOf(lines, at + 1, (line) => !line.trimEnd().endsWith(fence));
   // People also write code on the lines of the fences.
   const inside = lines.slice(at + 1, end);

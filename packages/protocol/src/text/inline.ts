@@ -1,7 +1,7 @@
 // Formatting within a line. Marks count only in pairs around whole words, so sums, paths and
-// emoticons stay as typed.
+// emoticons stay as typed. Servers run this on outside input, so its time must stay linear (P11).
 
-type Wrapper = "p" | "strong" | "em" | "del" | "code" | "blockquote" | "ul" | "ol" | "hr";
+type Wrapper = "p" | "strong" | "em" | "del" | "code" | "blockquote" | "ul" | "ol" | "hr" | "span";
 type TablePart = "table" | "thead" | "tbody" | "tr" | "th" | "td";
 
 /** Each kind is named after the element that shows it. */
@@ -16,7 +16,7 @@ export type Syntax =
 export const DEPTH_MAX = 12;
 
 /** Scripts in which no space sets a word apart from what follows. */
-const UNSPACED =
+export const UNSPACED =
   /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}]/u;
 
 const IN_ADDRESS = /[!#-;=?-_a-~\p{L}\p{M}\p{N}]/uy;
@@ -24,12 +24,13 @@ const IN_ADDRESS = /[!#-;=?-_a-~\p{L}\p{M}\p{N}]/uy;
 /** Repetitions are bounded where a failed match would be retried at every position. */
 const TOKEN = new RegExp(
   [
-    /(?<![`\\a-z\d])(?<ticks>`+)(?<code>[^`].*?)(?<!`)\k<ticks>(?!`)/u,
+    /(?<![`\\a-z\d])(?<ticks>`{1,8})(?<code>[^`].*?)(?<!`)\k<ticks>(?!`)/u,
     /(?<!\S)(?<escape>(?:\\[*_~`]){1,3})(?<escaped>[\p{L}\p{N}][^\n\\]*)\k<escape>/u,
+    /(?<![\w\\:])\\(?<sign>[@＠])(?=[\p{L}\p{N}])/u,
     /!?\[(?<label>(?:[^[\]]|\[[^[\]]*\]){0,999})\]\((?<url>(?:https?:\/\/|mailto:|\/r\/\d)(?:[^\s()]|\([^\s()]*\)){0,2000})\)/u,
     /<(?<bracketed>(?:https?:\/\/|mailto:)[^\s<>]+)>/u,
-    /(?<![a-z\d/@])(?<bare>(?:https?:\/\/|www\.)(?=[\p{L}\p{N}[]))/u,
-    /(?<![\p{sc=Latn}\d.+/@-])(?<mail>[a-z\d][\w.+-]{0,63}@(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24})(?![a-z\d]|:\S)/u,
+    /(?<![a-z\d/@＠])(?<bare>(?:https?:\/\/|www\.)(?=[\p{L}\p{N}[]))/u,
+    /(?<![\p{sc=Latn}\d.+/@＠-]|[a-z\d]_)(?<mail>[a-z\d][\w.+-]{0,63}(?<!\.)@(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24})(?![a-z\d]|:\S)/u,
     /(?<marks>\*+|_+|~+)/u,
   ]
     .map(({ source }) => source)
@@ -37,9 +38,10 @@ const TOKEN = new RegExp(
   "gisu",
 );
 
-/** `__` and `~` are missing on purpose: `__init__`, `~5 minutes`. */
+/** Single marks mean what they do in other chats. `__` is missing on purpose: `__init__`. */
 const STYLES: Readonly<Record<string, readonly Wrapper[]>> = {
-  "*": ["em"],
+  "*": ["strong"],
+  "~": ["del"],
   _: ["em"],
   "**": ["strong"],
   "***": ["strong", "em"],
@@ -80,9 +82,11 @@ export function parseInline(text: string, isLabel = false): Syntax[] {
 }
 
 function atomOf(source: string, { groups = {} }: RegExpExecArray, isLabel: boolean): Syntax {
-  const { code, escaped, label, url, bracketed, mail } = groups;
+  const { code, escaped, sign, label, url, bracketed, mail } = groups;
   if (code) return { kind: "code", children: [code.replace(/^ (.+) $/, "$1")] };
   if (escaped) return source.replaceAll("\\", "");
+  // Apart from the name that follows, the sign mentions nobody.
+  if (sign) return { kind: "span", children: [sign] };
   if (isLabel) return source;
   // Images become links: loading one would tell its server who is reading, and when.
   if (url) return { kind: "a", url, children: parseInline(label?.trim() || url, true) };
@@ -113,6 +117,7 @@ function addressAt(text: string, start: number, openers: readonly Opener[]): str
 
 function canOpen(marks: string, before: string, after: string): boolean {
   if (!(marks in STYLES) || !/^[^\s\p{Pe},;]/u.test(after)) return false;
+  if (marks === "~" && after[0] === "/") return false;
   if (marks.length > 1 && (UNSPACED.test(before + after) || /[:,]$/.test(before))) return true;
   // A mark between twins is quoted, or a face: "*", -_-.
   if (before.at(-1) === after[0]) return false;

@@ -1,0 +1,56 @@
+// The page shows a mention as "@Tom Okafor", so people type it that way. It is sent with the
+// username, which is unique and never changes.
+import type { Account, Room } from "@parley/client/browser";
+import {
+  beginsWithName,
+  foldName,
+  NAMINGS_MAX,
+  namingsIn,
+  proseOf,
+  whoIs,
+} from "@parley/protocol/text";
+import type { Chat } from "../../chat/chat.ts";
+
+type Person = Pick<Account, "id" | "username" | "displayName" | "deactivated">;
+
+/** Names that are looked up for one message, in a room whose members the page does not all know. */
+const ASKED_MAX = 10;
+const DEADLINE = { deadlineMs: 2_000 };
+const NAME_CHARACTERS_MAX = 128;
+
+export async function withNamesOf({ client, people }: Chat, room: Room, text: string) {
+  const members = new Map(people.of(room.id).map((one) => [one.id, one]));
+  if (members.size < room.memberCount && client.state.phase === "online") {
+    const typed = proseOf(text).flatMap((prose) =>
+      [...namingsIn(prose)].map(({ at }) => prose.slice(at + 1, at + 1 + NAME_CHARACTERS_MAX)),
+    );
+    const ask = async (begun: string) => {
+      const found = await client.call("suggestPeople", { roomId: room.id, text: begun }, DEADLINE);
+      for (const one of found.members) members.set(one.id, one);
+    };
+    await Promise.allSettled(typed.slice(0, ASKED_MAX).map(ask));
+  }
+  return withUsernames(text, [...members.values()], [...people.known]);
+}
+
+/** Replaces the display name of one of `members` after each sign. `others` only keep their names. */
+export function withUsernames(text: string, members: readonly Person[], others: readonly Person[]) {
+  const byKey = new Map([...others, ...members].map((one) => [foldName(one.username), one]));
+  let result = text;
+  for (const { at, word } of [...namingsIn(text)].slice(0, NAMINGS_MAX).reverse()) {
+    const rest = result.slice(at + 1);
+    const [person, second] = members
+      .filter(({ displayName, deactivated }) => !deactivated && beginsWithName(rest, displayName))
+      .sort((one, other) => other.displayName.length - one.displayName.length);
+    if (person === undefined || second?.displayName.length === person.displayName.length) continue;
+    const typed = rest.slice(0, person.displayName.length);
+    // Anyone can take any display name. "ann" or "ann please" must not catch what is meant for ann.
+    const meant = whoIs(word, (key) => byKey.get(key));
+    if (meant && meant.person?.id !== person.id && !/ \p{Lu}\S*$/u.test(typed)) continue;
+    if (foldName(typed) === foldName(person.username)) continue;
+    const next = result.slice(0, at + 1) + person.username + rest.slice(typed.length);
+    // Code and quotations stay as they were typed.
+    if (proseOf(next).join() !== proseOf(result).join()) result = next;
+  }
+  return result;
+}

@@ -1,0 +1,101 @@
+// Whom a text names. Servers ask this to count mentions, and the page to highlight them.
+import { proseOf } from "./blocks.ts";
+import { UNSPACED } from "./inline.ts";
+import { foldName } from "./names.ts";
+
+/** `@room` always calls everybody. The others do unless an account has that name. */
+export const ROOM_WORDS: readonly string[] = ["room", "here", "channel", "all", "everyone"];
+
+/** The signs that are looked at in one message, and the names that are looked up for them (P11). */
+export const NAMINGS_MAX = 200;
+const LOOKUPS_MAX = 1_000;
+
+/** Not inside a word, as in an email address, unless its script has no spaces. */
+export const MENTION_SIGN = new RegExp(
+  String.raw`[@＠](?:(?<![\p{L}\p{N}]\p{M}{0,3}.|\\.)|(?<=${UNSPACED.source}.))`,
+  "u",
+);
+/** The word is longer than any username, so that a cut one matches none. */
+const NAMING = new RegExp(String.raw`${MENTION_SIGN.source}([\p{L}\p{M}\p{N}._-]{1,66})`, "gu");
+/** The start of a package's name, or of an address in another network. */
+const GOES_ON = /^(?:\/[a-z\d]|@[\w-]+\.\w)/i;
+/** Where a name may end within its word: at the sentence's marks, or beside an unspaced script. */
+const NAME_END = new RegExp(
+  String.raw`(?<=.)(?!\p{M})(?:(?=[._-]{2}|[._-]?(?:$|${UNSPACED.source}))|(?<=${UNSPACED.source}))`,
+  "gu",
+);
+const AROUND_MAX = 80;
+
+/** A sign, and the word after it. A name is that word, or a beginning of it. */
+export interface Naming {
+  readonly at: number;
+  readonly word: string;
+}
+
+/** Without a sign, a text needs no parsing. */
+export function hasMentionSign(text: string): boolean {
+  return text.includes("@") || text.includes("＠");
+}
+
+/** `prose` is one piece of `proseOf`. */
+export function* namingsIn(prose: string): Generator<Naming> {
+  for (const { index: at, 1: word = "" } of prose.matchAll(NAMING)) {
+    const end = at + 1 + word.length;
+    if (!isInPath(prose, at) && !GOES_ON.test(prose.slice(end, end + AROUND_MAX)))
+      yield { at, word };
+  }
+}
+
+/** As in `social.example/@ann`, but not in `@bob/@ann`. */
+function isInPath(prose: string, at: number): boolean {
+  if (prose[at - 1] !== "/") return false;
+  const before = prose.slice(Math.max(0, at - AROUND_MAX), at - 1);
+  const word = before.split(/\s/).at(-1) ?? "";
+  return /[./]/.test(word) && !hasMentionSign(word);
+}
+
+/** Looks a username up by its `foldName`. */
+export type FindPerson<Person> = (key: string) => Person | undefined;
+
+/** The longest name that `word` begins with, folded. Without a `person`, it calls everybody. */
+export function whoIs<Person>(
+  word: string,
+  find: FindPerson<Person>,
+): { readonly key: string; readonly person?: Person } | undefined {
+  const folded = foldName(word).slice(0, word.length + AROUND_MAX);
+  for (const { index: end } of [...folded.matchAll(NAME_END)].reverse()) {
+    const key = folded.slice(0, end);
+    const person = key === ROOM_WORDS[0] ? undefined : find(key);
+    if (person !== undefined) return { key, person };
+    if (ROOM_WORDS.includes(key)) return { key };
+  }
+  return undefined;
+}
+
+/** Whether `text` begins with the whole of `name`, in any case. A display name may have spaces. */
+export function beginsWithName(text: string, name: string): boolean {
+  if (name === "" || foldName(text.slice(0, name.length)) !== foldName(name)) return false;
+  const [after] = /^[\p{L}\p{M}\p{N}._-]*/u.exec(text.slice(name.length, name.length + 3)) ?? [];
+  return `${[...name].at(-1)}${after}`.search(NAME_END) === [...name].at(-1)?.length;
+}
+
+export interface Named<Person> {
+  /** In the order of the text, and as often as it names them. */
+  readonly people: Person[];
+  readonly isRoom: boolean;
+}
+
+/** Whom the author's own prose names. It takes linear time. */
+export function namedIn<Person>(body: string, find: FindPerson<Person>): Named<Person> {
+  const named = { people: [] as Person[], isRoom: false };
+  let [namings, lookups] = [0, 0];
+  const bounded = (key: string) => (lookups++ < LOOKUPS_MAX ? find(key) : undefined);
+  for (const { word } of namingsIn(proseOf(body).filter(hasMentionSign).join("\n"))) {
+    const found = whoIs(word, bounded);
+    if (lookups > LOOKUPS_MAX) break;
+    if (found?.person !== undefined) named.people.push(found.person);
+    else if (found) named.isRoom = true;
+    if (++namings === NAMINGS_MAX) break;
+  }
+  return named;
+}
