@@ -5,6 +5,8 @@ import { LIMITS } from "./generated/limits.ts";
 export const PROTOCOL_VERSION = 1;
 /** The state version that brought avatars, status, saved messages, groups and Web Push. */
 export const PEOPLE_SINCE = 21;
+/** The state version that brought reminders, scheduled messages and room events. */
+export const LATER_SINCE = 22;
 /** The state version that brought notification settings to the account. */
 export const NOTIFICATIONS_SINCE = 22;
 

@@ -176,6 +176,10 @@ export const COVERAGE = [
   "job-periods-judged",
   "pushes",
   "last-pushes",
+  "later-sent",
+  "later-kept",
+  "later-reminded",
+  "later-fired-in-vain",
 ] as const;
 export type CoverageName = (typeof COVERAGE)[number];
 

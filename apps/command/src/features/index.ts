@@ -32,6 +32,7 @@ export const FEATURES: Catalog<Feature> = {
     ["search", () => import("./search.ts")],
     ["pin pins", () => import("./pins.ts")],
     ["bookmark saved", () => import("./saved.ts")],
+    ["remind later", () => import("./later.ts")],
     ["save", () => import("./files.ts")],
   ],
   "Manage a room": [

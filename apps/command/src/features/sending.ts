@@ -3,11 +3,18 @@
 import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import type { OutboxFile, OutboxItem, ParleyClient, SendOptions } from "@parley/client";
+import { whenOf } from "@parley/client/when";
 import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
-import { LIMITS, ParleyError, type Room, StatusCode } from "@parley/protocol";
+import {
+  LIMITS,
+  ParleyError,
+  type Room,
+  type ScheduleMessageRequest,
+  StatusCode,
+} from "@parley/protocol";
 import { givenPath } from "@parley/server/config/paths";
-import type { Connected } from "../connect/connection.ts";
+import { type Connected, serverTime } from "../connect/connection.ts";
 import { unconnected } from "../connect/kinds.ts";
 import { destination } from "../connect/lookups.ts";
 import { ROOM } from "../connect/options.ts";
@@ -19,6 +26,7 @@ import type { Names } from "../terminal/completion.ts";
 import { slash } from "../terminal/slash.ts";
 import { typedFile } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
+import { type Due, dueOf, WHEN_HELP } from "../text/later.ts";
 import { absencesIn, roomTitle } from "../text/rooms.ts";
 import { uploadPath } from "./file-transfer.ts";
 
@@ -36,6 +44,7 @@ export const commands: Commands = {
       replyToSeq: option("--reply-to <n>", "reply to this message", fromOne),
       threadRootSeq: option("--thread <n>", "post in this message's thread", fromOne),
       id: ID,
+      at: option("--at <when>", `send it later, ${WHEN_HELP}`),
       paths: option("--file <path>", "attach a file; repeat for up to 8", addPath),
       cameraData: flag(
         "--no-camera-data",
@@ -43,7 +52,7 @@ export const commands: Commands = {
       ),
       stdin: flag("--stdin", "send each line of standard input as a message"),
     },
-    async run({ to, words, replyToSeq, threadRootSeq, id, paths = [], stdin, ...flags }) {
+    async run({ to, words, replyToSeq, threadRootSeq, id, at, paths = [], stdin, ...flags }) {
       if (!stdin && words.length === 0 && paths.length === 0) {
         throw new UsageError("Nothing to send. Add some text or a file.");
       }
@@ -56,15 +65,30 @@ export const commands: Commands = {
       if (stdin && id !== undefined) {
         throw new UsageError("--id can't be used with --stdin.");
       }
+      if (at !== undefined && (stdin || id !== undefined)) {
+        throw new UsageError("--at can't be used with --stdin or --id.");
+      }
       const body = stdin ? "" : await textOf(words);
       await withAccount(flags, async (connected) => {
         const { client } = connected;
+        const due = at === undefined ? undefined : dueOf(whenOf(at, serverTime(client)));
         const room = await destination(connected, to);
         const clientMessageId = id ?? (paths.length > 0 ? randomUUID() : undefined);
         const files: OutboxFile[] = [];
         for (const path of paths) {
           const key = `${clientMessageId}/${files.length}`;
           files.push(await uploadPath(client, path, { key, keepsCameraData: flags.cameraData }));
+        }
+        if (due !== undefined) {
+          const clientFileIds = files.map(({ clientFileId }) => clientFileId);
+          const message = {
+            roomId: room.id,
+            body,
+            clientFileIds,
+            replyToSeq: replyToSeq ?? 0,
+            threadRootSeq: threadRootSeq ?? 0,
+          };
+          return await schedule(connected, message, due);
         }
         const options = { replyToSeq, threadRootSeq, clientMessageId, files };
         const send = (text: string) => sendOne(connected, room, text, options);
@@ -136,6 +160,15 @@ export async function sendOne(
       `No answer within ${deadlineMs / 1_000} s${why}. Retry with --id ${queued.clientMessageId}, and it won't be sent twice.`,
     );
   }
+}
+
+async function schedule(
+  { call, print }: Connected,
+  message: Partial<ScheduleMessageRequest>,
+  { dueAtMs, said }: Due,
+): Promise<void> {
+  const reply = await call("scheduleMessage", { ...message, dueAtMs });
+  print(reply, `Message ${reply.id} is scheduled for ${said}. \`parley later\` lists it.`);
 }
 
 /** A lone `-` stands for all of standard input. */

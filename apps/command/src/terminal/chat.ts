@@ -16,6 +16,7 @@ import { explainOldServer } from "../connect/connection.ts";
 import { withEmoji } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
 import { Cursors } from "./cursors.ts";
+import { DueItems } from "./due.ts";
 import { greet } from "./greeting.ts";
 import { Incoming } from "./incoming.ts";
 import { parseInput } from "./input.ts";
@@ -66,6 +67,7 @@ export class Chat {
   readonly #parts: ChatParts;
   readonly #waiting: WaitingSends;
   readonly #incoming: Incoming;
+  readonly #due: DueItems;
   readonly #typists: Typists;
   readonly #outbox: OutboxSlot;
   readonly #begun = Promise.withResolvers<void>();
@@ -123,12 +125,14 @@ export class Chat {
     };
     this.names = new TabNames({ ...this.#parts, people: this.people, commands: options.commands });
     this.#waiting = new WaitingSends(this.#parts);
+    this.#due = new DueItems({ ...this.#parts, screen });
     this.#incoming = new Incoming({
       ...this.#parts,
       screen,
       people: this.people,
       names: this.names,
       waiting: this.#waiting,
+      due: this.#due,
       isHandling: () => this.#isHandling,
       onChange: this.#showStatus,
     });
@@ -223,6 +227,7 @@ export class Chat {
       await this.#incoming.loadBlocked().catch(() => {});
       if (!this.#options.isPlain) await this.people.loadAll(this.client);
       await greet(this.#parts);
+      await this.#due.show();
     } catch (cause) {
       const { reason, message } = ParleyError.from(cause);
       if (reason !== "CANCELLED" && reason !== "UNAUTHENTICATED") this.#out.warn(message);

@@ -7,6 +7,7 @@ import { clockTime, printable } from "../text/format.ts";
 import { messageLine } from "../text/messages.ts";
 import { mutedText } from "../text/people.ts";
 import { changeLines } from "./changes.ts";
+import type { DueItems } from "./due.ts";
 import type { ChatParts } from "./parts.ts";
 import type { TerminalPeople } from "./people.ts";
 import type { ChatScreen } from "./screen/screen.ts";
@@ -21,6 +22,7 @@ interface Parts
   readonly people: TerminalPeople;
   readonly names: Pick<TabNames, "see" | "people">;
   readonly waiting: Pick<WaitingSends, "arrived">;
+  readonly due: DueItems;
   /** Whether a typed line is being handled. */
   readonly isHandling: () => boolean;
   /** An event has been taken, so the status line may be out of date. */
@@ -69,6 +71,7 @@ export class Incoming {
     out.note("rooms reloaded");
     await book.reload(client);
     await people.loadAll(client);
+    void this.#parts.due.show();
     const room = book.get(open.id);
     if (room !== undefined && room.unreadCount > 0) await open.open(room);
   }
@@ -91,6 +94,9 @@ export class Incoming {
       }
       case "blocked":
         this.#setBlocked(event.value.accountIds, revision);
+        return;
+      case "later":
+        if (event.value.dueCount > 0) void this.#parts.due.show();
         return;
       case "roomReset": {
         const { room } = event.value;

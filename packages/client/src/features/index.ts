@@ -1,5 +1,6 @@
 // The features of the SDK, one line each, with what they give to applications.
 export { BlockedAccounts } from "./blocking.ts";
+export { LaterList } from "./later.ts";
 export { bannedFrom, mayNotWrite } from "./moderation.ts";
 export {
   isToldOf,

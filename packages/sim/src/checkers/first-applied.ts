@@ -13,8 +13,9 @@ import { Command, type Message, SendResponse } from "@parley/protocol";
 export interface AppliedCommand {
   readonly command: Command;
   readonly applied: AppliedEntry;
-  /** The chat's age then. */
+  /** The chat's age then, and its date. */
   readonly ageMs: number;
+  readonly dateMs: number;
   /** The state's version after it. */
   readonly stateVersion: number;
   /** The clocks jumped, so the ends of timed mutes are announced again. */
@@ -68,7 +69,7 @@ export class FirstApplied {
       const { dateMs, ageMs } = this.#time;
       const isClockSet = dateMs - ageMs !== before.dateMs - before.ageMs;
       const [stateVersion, endedStatuses] = [this.#stateVersion, ended.length];
-      yield { command: decoded, applied, ageMs, stateVersion, isClockSet, endedStatuses };
+      yield { command: decoded, applied, ageMs, dateMs, stateVersion, isClockSet, endedStatuses };
     }
   }
 }

@@ -1,14 +1,17 @@
-// The background jobs of a world. Every server runs the real runner with three jobs: the real push
-// job, a relay that uses the replicated cursor, and a scheduled chore.
+// The background jobs of a world. Every server runs the real runner with four jobs: the real ones
+// for pushes and for later, a relay that uses the replicated cursor, and a scheduled chore.
 import type { LeaderJob } from "@parley/jobs/job";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
+import { laterJob } from "@parley/node/later-job";
 import { type PushServices, pushJob } from "@parley/node/push-job";
 import type { Audience } from "../audience.ts";
 import { AT_LEAST_ONCE } from "../checkers/deliveries.ts";
+import { LATER_ONCE, Later } from "../checkers/later.ts";
 import { Pushes } from "../checkers/pushes.ts";
 import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Report } from "../observer.ts";
+import { Planner } from "../workload/planner.ts";
 import { Sleepers } from "../workload/sleepers.ts";
 import type { Visitor } from "../workload/visitor.ts";
 import type { Prng } from "../world/prng.ts";
@@ -24,6 +27,12 @@ const DRAIN_US_MAX = 60_000_000;
 /** Clocks may be set back for half a minute more, and a run may be dated minutes ahead. */
 const PERIODS_US_MAX = 300_000_000;
 const PERIODS_JUDGED = 2;
+/** What is due this soon would be a write among the final checks, so it is waited for. */
+const SOON_MS = 120_000;
+/** Plans lie minutes ahead once the clocks were set back. */
+const PLANS_US_MAX = 900_000_000;
+/** The planner's gaps are this much shorter than the sleepers'. */
+const PLANS_PER_VISIT = 5;
 
 export interface JobsParts {
   readonly scheduler: Scheduler;
@@ -34,7 +43,7 @@ export interface JobsParts {
   readonly report: Report;
   /** The data nodes that are members and serve. */
   serving(): readonly string[];
-  /** Where the people live who get pushes. */
+  /** Where the people live who get pushes, and the planner. */
   readonly visitor: Visitor;
   readonly visitGapUs: number;
   mayRegister(): boolean;
@@ -44,6 +53,7 @@ export interface JobsParts {
 
 export class Jobs {
   readonly #pushes: Pushes;
+  readonly #later: Later;
   /** Of the last process on each server. */
   readonly #hosts = new Map<string, ChatJobHost>();
   readonly #parts: JobsParts;
@@ -59,13 +69,15 @@ export class Jobs {
     this.#pushes = new Pushes(report, coverage);
     this.#relay = new Relay(this.#receivers, report, coverage);
     this.#chore = new Chore(random.branch("chore"), report, coverage);
-    audience.add(this.#pushes, this.#relay);
+    this.#later = new Later(report, coverage);
+    audience.add(this.#pushes, this.#relay, this.#later);
   }
 
   /** The list of jobs for a server's next process. */
   on(name: string): JobFactory[] {
     return [
       (host) => this.#pushOn(name, host),
+      laterJob,
       (host) => this.#relay.jobOn(name, host),
       (host) => {
         this.#hosts.set(name, host);
@@ -80,6 +92,14 @@ export class Jobs {
     const parts = { visitor, gapUsMean, mayRegister, sleeperByRoom };
     const sleepers = new Sleepers({ ...parts, random: random.branch("sleepers") });
     visitor.process.deliver(() => void sleepers.start());
+    const planner = new Planner({
+      visitor,
+      mayRegister,
+      random: random.branch("planner"),
+      gapUsMean: gapUsMean / PLANS_PER_VISIT,
+      dateMs: () => this.#dateMs(),
+    });
+    visitor.process.deliver(() => void planner.start());
   }
 
   /** Nobody causes new tasks, but the receivers are still unwell. */
@@ -89,7 +109,7 @@ export class Jobs {
 
   /** To be called often. */
   sample(): void {
-    this.#pushes.sample(Math.max(0, ...this.#datesMs()));
+    this.#pushes.sample(this.#dateMs());
   }
 
   /** The faults are over, for receivers too. */
@@ -118,6 +138,12 @@ export class Jobs {
     if (!(await this.#within(PERIODS_US_MAX, isJudged))) {
       report({ property: ONCE_A_PERIOD, detail: "the cluster's time never became steady" });
     }
+    const waiting = (aheadMs: number) => this.#later.someWaiting(this.#dateMs() + aheadMs);
+    const overdue = () => waiting(-DRAIN_US_MAX / 1_000);
+    const startUs = scheduler.nowUs;
+    const isStuck = () => scheduler.nowUs - startUs > DRAIN_US_MAX && overdue() !== undefined;
+    await this.#within(PLANS_US_MAX, () => waiting(SOON_MS) === undefined || isStuck());
+    if (isStuck()) report({ property: LATER_ONCE, detail: `item ${overdue()} never comes due` });
   }
 
   /** False if the time ran out first. */
@@ -129,6 +155,11 @@ export class Jobs {
       await runUntil(scheduler.nowUs + LOOK_US);
     }
     return true;
+  }
+
+  /** The latest date that any node takes for the cluster's. */
+  #dateMs(): number {
+    return Math.max(0, ...this.#datesMs());
   }
 
   #datesMs(): number[] {

@@ -3,6 +3,7 @@ import { type Mutant, onlyFaults } from "./mutant.ts";
 
 const DELIVERIES = "packages/jobs/src/deliveries.ts";
 const ROTA = "packages/jobs/src/rota.ts";
+const LATER = "packages/chat/src/features/later.ts";
 
 const FAILOVERS = {
   ...onlyFaults({ "kill-leader": 2, "isolate-leader": 1, "pause-leader": 1 }, 8_000_000),
@@ -85,6 +86,28 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     ],
     caughtBy: ["jobs: no push after a sign-in's end"],
     seedsMax: 5,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "later-time-not-checked",
+    what: "apply trusts the leader that an item is due, though it was moved meanwhile",
+    edits: [{ file: LATER, search: " || row.dueAtMs > context.dateMs", replacement: "" }],
+    caughtBy: ["later: not early"],
+    seedsMax: 10,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "later-kept-when-hurried",
+    what: "a message that was sent ahead of its time still waits for it",
+    edits: [
+      {
+        file: LATER,
+        search: 'if (typeof sent === "number") return { seq: sent };',
+        replacement: 'if (typeof sent === "number") return changeLater(context, row, {});',
+      },
+    ],
+    caughtBy: ["later: exactly once"],
+    seedsMax: 2,
     worlds: FAILOVERS,
   },
   {

@@ -1,0 +1,63 @@
+// How reminders and scheduled messages look on a terminal, and how their times are read.
+import type { When } from "@parley/client/when";
+import { pc } from "@parley/platform/colours";
+import { type LaterItem, ParleyError } from "@parley/protocol";
+import { printable, shortTime } from "./format.ts";
+import { messageLine } from "./messages.ts";
+
+export const WHEN_HELP = 'such as 20m, 14:30, "tomorrow 9am", monday or "2027-03-01 14:30"';
+
+const FLAWS: Readonly<Record<Exclude<When["kind"], "at">, string>> = {
+  unknown: `Name a time, ${WHEN_HELP}.`,
+  invalid: "There is no such date or time.",
+  skipped: "The clocks skip that time when summer time begins. Choose an earlier or later one.",
+  past: "That time has passed.",
+  far: "Choose a time in the next 365 days.",
+};
+
+const FAILURES: Readonly<Record<string, string>> = {
+  ROOM_NOT_FOUND: "you left the room, or it was deleted",
+  NOT_A_MEMBER: "you left the room",
+  BANNED: "you are banned from the room",
+  MUTED: "an admin muted you",
+  BLOCKED: "you can't send direct messages to this person",
+  MESSAGE_NOT_FOUND: "its thread was deleted",
+  ACCOUNT_NOT_FOUND: "the other account was deleted",
+  PERMISSION_DENIED: "an account was deactivated",
+  FILE_NOT_FOUND: "one of its files is gone",
+};
+
+export interface Due {
+  readonly dueAtMs: number;
+  /** The time as it was understood. */
+  readonly said: string;
+}
+
+/** Throws what is wrong with it. */
+export function dueOf(when: When): Due {
+  if (when.kind !== "at") throw new ParleyError("INVALID_ARGUMENT", FLAWS[when.kind]);
+  const first = when.isRepeated ? " (the first time, before the clocks go back)" : "";
+  return { dueAtMs: when.atMs, said: shortTime(when.atMs) + first };
+}
+
+/** `room`: its title, if that is known. */
+export function laterLine(item: LaterItem, room: string | undefined): string {
+  const { id, dueAtMs, text, about, fileNames, threadRootSeq } = item;
+  const thread = threadRootSeq > 0 ? ` thread #${threadRootSeq}` : "";
+  const place = item.roomId !== 0 && pc.dim(`[${printable(room ?? "?")}${thread}]`);
+  const isGone = !item.isMessage && item.roomId !== 0 && about === undefined;
+  const words = [
+    place,
+    printable(text).replaceAll("\n", "\n    "),
+    ...fileNames.map((name) => `📎 ${printable(name)}`),
+    about && messageLine(about),
+    isGone && pc.dim("(the message was deleted, or you left its room)"),
+  ];
+  return `${id}  ${shortTime(dueAtMs)}  ${stateOf(item)}: ${words.filter(Boolean).join(" ")}`;
+}
+
+function stateOf({ isMessage, dueRevision, failure }: LaterItem): string {
+  if (dueRevision === 0) return isMessage ? "to send" : "reminder";
+  if (!isMessage) return pc.yellow("reminder, due");
+  return pc.red(`not sent, because ${FAILURES[failure] ?? printable(failure)}`);
+}

@@ -1,0 +1,88 @@
+// Somebody who sets reminders and schedules messages for the next few seconds, and often changes
+// their mind just as one comes due. The messages go to private rooms in which nobody else writes,
+// because the other checkers account only for what a client has sent.
+import { RoomVisibility } from "@parley/protocol";
+import type { Prng } from "../world/prng.ts";
+import type { Visitor } from "./visitor.ts";
+
+const ACCOUNT = { username: "planner", password: "the password of a planner" };
+const AHEAD_MS_MAX = 3_000;
+/** The job looks once a second, so the moment of firing is within this time of being due. */
+const STEP_US = 1_000_000;
+
+export interface PlannerParts {
+  readonly visitor: Visitor;
+  readonly random: Prng;
+  /** Between two plans. */
+  readonly gapUsMean: number;
+  /** The cluster's date. */
+  dateMs(): number;
+  /** Whoever came first would own the instance. */
+  mayRegister(): boolean;
+}
+
+export class Planner {
+  readonly #parts: PlannerParts;
+  #token = "";
+  #roomId = 0;
+  #plans = 0;
+
+  constructor(parts: PlannerParts) {
+    this.#parts = parts;
+  }
+
+  /** Lives until the visitor is stopped. */
+  async start(): Promise<void> {
+    const { visitor, random, gapUsMean, mayRegister } = this.#parts;
+    while (!visitor.isStopped) {
+      await visitor.pause(random.exponential(gapUsMean));
+      if (this.#token === "") {
+        if (mayRegister()) await this.#signIn();
+      } else if (this.#roomId === 0) await this.#openRoom();
+      else if (random.chance(0.05)) await this.#deleteRoom();
+      else void this.#plan();
+    }
+  }
+
+  async #signIn(): Promise<void> {
+    const { visitor } = this.#parts;
+    // The answer to an earlier registration may have been lost.
+    const made = (await visitor.ask("register", ACCOUNT)) ?? (await visitor.ask("login", ACCOUNT));
+    this.#token = made?.token ?? "";
+  }
+
+  async #openRoom(): Promise<void> {
+    const room = { name: "plans", visibility: RoomVisibility.ROOM_VISIBILITY_PRIVATE };
+    const made = await this.#parts.visitor.ask("createRoom", room, this.#token);
+    this.#roomId = made?.room?.id ?? 0;
+    if (made === undefined) this.#token = "";
+  }
+
+  /** What still waits for it can't be sent. */
+  async #deleteRoom(): Promise<void> {
+    await this.#parts.visitor.ask("deleteRoom", { roomId: this.#roomId }, this.#token);
+    this.#roomId = 0;
+  }
+
+  async #plan(): Promise<void> {
+    const { visitor, random } = this.#parts;
+    const [token, roomId, text] = [this.#token, this.#roomId, `plan ${this.#plans++}`];
+    const aheadMs = random.int(AHEAD_MS_MAX);
+    const dueAtMs = this.#inMs(aheadMs);
+    const made = await (random.chance(0.6)
+      ? visitor.ask("scheduleMessage", { roomId, body: text, dueAtMs }, token)
+      : visitor.ask("addReminder", { text, dueAtMs }, token));
+    if (made === undefined || random.chance(0.3)) return;
+    const { id } = made;
+    await visitor.pause(aheadMs * 1_000 + random.int(STEP_US));
+    await random.pick([
+      () => visitor.ask("rescheduleLater", { id, dueAtMs: this.#inMs(AHEAD_MS_MAX) }, token),
+      () => visitor.ask("sendScheduled", { id }, token),
+      () => visitor.ask("removeLater", { id }, token),
+    ])();
+  }
+
+  #inMs(ms: number): number {
+    return Math.floor(this.#parts.dateMs()) + ms;
+  }
+}
