@@ -124,10 +124,10 @@ async function search(page: Page, at: number, times: Times): Promise<void> {
   // The panel remembers the last search, whose hits must not count.
   await page.getByRole("dialog").getByRole("combobox").fill("");
   await page.locator(".hits mark").first().waitFor({ state: "detached" });
-  // In quotes nothing is found before the last key.
-  const words = `"${at % 2 === 0 ? RARE : "news"}"`;
-  await page.keyboard.type(words.slice(0, -1));
-  const found = await fromKey(page, words.at(-1) ?? "", ".hits mark");
+  // Nothing is found before the last key, which takes back a letter too many.
+  await page.keyboard.insertText(`${at % 2 === 0 ? RARE : "news"}q`);
+  await page.getByRole("button", { name: "instead" }).waitFor();
+  const found = await fromKey(page, "Backspace", ".hits mark");
   const there = await fromKey(page, "Enter", ".message.target");
   times.note("search: the last key → hits", 300, found);
   times.note("search: the last key → hits, and Enter → the message", 300, found + there);

@@ -251,6 +251,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     arbitrary: op1("react", { roomId, seq, emoji: text("+1", "\u2764\ufe0f"), add: fc.boolean() }),
   },
   { weight: 3, arbitrary: op1("pin", { roomId, seq, pinned: fc.boolean() }) },
+  op1("setPinning", { roomId, membersPin: fc.boolean(), requestId: fc.constant("") }),
   { weight: 2, arbitrary: op1("followThread", { roomId, seq, follow: fc.boolean() }) },
   {
     weight: 2,

@@ -58,6 +58,7 @@ function catchUp(reader: ChatReader, accountId: number, after: number, bytesMax:
 interface SeenRoom {
   name: string;
   former: unknown;
+  membersPin: boolean | undefined;
   topic: string;
   visibility: number;
   readSeq: number;
@@ -110,6 +111,7 @@ class Subscriber {
           ...{
             name,
             former: room.former,
+            membersPin: room.membersPin,
             topic,
             visibility,
             starred,
@@ -128,8 +130,8 @@ class Subscriber {
         this.addressed.delete(it.value.roomId);
         return;
       case "roomChanged": {
-        const { id, name, topic, visibility, former } = it.value;
-        Object.assign(this.#room(id), { name, topic, visibility, former });
+        const { id, name, topic, visibility, former, membersPin } = it.value;
+        Object.assign(this.#room(id), { name, topic, visibility, former, membersPin });
         return;
       }
       case "membershipChanged": {

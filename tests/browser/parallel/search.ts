@@ -97,7 +97,7 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await field.fill("treaty");
     await until(async () => (await hits.count()) === 1, "what is left");
     await field.fill("treaty in:nowhere");
-    await page.getByText("You're not in a room called “nowhere”").waitFor();
+    await page.getByText("Can't find a room called “nowhere”").waitFor();
     await page.keyboard.press("Escape");
     await composer(page).waitFor();
     expect(noah.complaints).toEqual([]);

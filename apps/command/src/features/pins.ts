@@ -1,10 +1,12 @@
 // Pinned messages.
 import { inRoom } from "../connect/kinds.ts";
 import { MESSAGE } from "../connect/options.ts";
-import { type Commands, flag } from "../framework/entry.ts";
+import { argument, type Commands, flag } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
 import { staleRemark } from "../text/format.ts";
 import { linesOf, messageLine } from "../text/messages.ts";
+
+const PINNERS = ["members", "admins"] as const;
 
 export const commands: Commands = {
   pin: inRoom({
@@ -23,6 +25,17 @@ export const commands: Commands = {
       print(reply, staleRemark(reply.staleMs), linesOf(reply.messages));
     },
   }),
+
+  pinning: inRoom({
+    help: "show who may pin in a room, or change it (admins)",
+    takes: { who: argument("[who]", "all members, or only admins and owners").oneOf(PINNERS) },
+    async run({ who }, { call, print, room, title }) {
+      const membersPin = who === undefined ? room.membersPin === true : who === "members";
+      if (who !== undefined) await call("setPinning", { roomId: room.id, membersPin });
+      const line = membersPin ? "All members" : "Only admins and owners";
+      print({ membersPin }, `${line} can pin in ${title}.`);
+    },
+  }),
 };
 
 export const slashCommands = [
@@ -35,4 +48,14 @@ export const slashCommands = [
     if (messages.length === 0) out.note("no pinned messages");
     for (const message of messages) out.print(messageLine(named(message)));
   }),
+
+  slash(
+    "/pinning members|admins",
+    "choose who may pin here (admins)",
+    async ({ out, open }, args) => {
+      const membersPin = (args.choice(PINNERS) ?? args.fail()) === "members";
+      await open.call("setPinning", { membersPin });
+      out.note(membersPin ? "all members can pin" : "only admins and owners can pin");
+    },
+  ),
 ];

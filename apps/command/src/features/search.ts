@@ -1,16 +1,23 @@
 // Searching messages.
-import { type SearchFields, searchLocalDays } from "@parley/client";
-import { LIMITS, type SearchResponse } from "@parley/protocol";
+import {
+  type ParleyClient,
+  type SearchFields,
+  searchLocalDays,
+  shorterSearch,
+} from "@parley/client";
+import { LIMITS, type SearchHit, type SearchResponse } from "@parley/protocol";
 import { signedIn } from "../connect/kinds.ts";
-import { listRooms } from "../connect/lookups.ts";
+import { listRooms, readableRooms } from "../connect/lookups.ts";
 import { limitOption, TOKEN } from "../connect/options.ts";
-import { type Commands, rest } from "../framework/entry.ts";
+import { type Commands, flag, rest } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
-import { staleRemark } from "../text/format.ts";
+import { printable, staleRemark } from "../text/format.ts";
 import { searchLine } from "../text/messages.ts";
 import { roomTitle, titlesOf } from "../text/rooms.ts";
 
 const SEARCH_PAGE = 10;
+
+type Search = (page: SearchFields) => Promise<SearchResponse>;
 
 export const commands: Commands = {
   search: signedIn({
@@ -18,19 +25,28 @@ export const commands: Commands = {
     takes: {
       words: rest(
         "<query...>",
-        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (local days; UTC if piped or with --json) has:link|mention|reaction|pin',
+        'words, "exact phrases", prefixes* and filters: from:@name from:me in:#room before:2026-01-31 after:2026-01-31 on:2026-01-31 (local days; UTC if piped or with --json) is:thread has:link|file|mention|reaction|pin',
       ),
+      publicRooms: flag("--public", "also search the public rooms that you're not in"),
+      hasFiles: flag("--file-names", "also search the names of files (default on a terminal)"),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
     },
-    async run({ words, pageSize, pageToken, json }, { client, deadlineMs, call, print }) {
+    async run(given, { client, deadlineMs, call, print }) {
+      const { words, publicRooms, hasFiles, pageSize, pageToken, json } = given;
       const query = words.join(" ");
-      const search = (page: SearchFields) => client.search({ ...page, pageSize }, { deadlineMs });
+      // Programs get the API's days and its strict reading, wherever they run.
+      const isForPerson = process.stdout.isTTY === true && !json;
+      const fileNames = hasFiles || isForPerson;
+      const how = { pageSize, publicRooms, fileNames, lenient: isForPerson };
+      const search: Search = (page) => client.search({ ...page, ...how }, { deadlineMs });
       const local = () => searchLocalDays(search, query, pageToken);
-      // Programs get the API's days, wherever they run.
-      const reply = await (process.stdout.isTTY && !json ? local() : search({ query, pageToken }));
-      const titles = titlesOf(json ? [] : (await listRooms({ call })).rooms);
-      print(reply, searchLines(reply, titles, process.stdout.isTTY));
+      const reply = await (isForPerson ? local() : search({ query, pageToken }));
+      const named = async () =>
+        publicRooms ? readableRooms({ call }) : (await listRooms({ call })).rooms;
+      const titles = titlesOf(json ? [] : await named());
+      const advice = isForPerson && !pageToken ? await adviceOn(reply, query, search) : [];
+      print(reply, searchLines(reply, titles, process.stdout.isTTY, fileNames), advice);
     },
   }),
 };
@@ -38,37 +54,64 @@ export const commands: Commands = {
 export const slashCommands = [
   slash(
     "/search WORDS",
-    "filters: from:@name in:#room before: after: has:link",
+    "filters: from:@name in:#room on: before: after: is:thread has:link",
     async ({ client, book, cursors, named, out }, args) => {
       const page =
         args.all === ""
           ? (cursors.of("search") ?? args.fail())
           : { query: args.all, pageToken: "" };
-      const search = (one: SearchFields) => client.search({ ...one, pageSize: SEARCH_PAGE });
-      const { hits, nextPageToken } = await searchLocalDays(search, page.query, page.pageToken);
+      const how = { pageSize: SEARCH_PAGE, publicRooms: true, fileNames: true, lenient: true };
+      const search: Search = (one) => client.search({ ...one, ...how });
+      const reply = await searchLocalDays(search, page.query, page.pageToken);
+      const { hits, nextPageToken } = reply;
       cursors.set("search", nextPageToken, page.query);
+      const others = await otherTitles(client, hits, (roomId) => book.get(roomId) !== undefined);
       if (hits.length === 0) out.note("no results");
       // The newest hit comes last, next to the input.
       for (const hit of hits.toReversed()) {
-        const room = book.get(hit.message?.roomId ?? 0);
-        const message = hit.message && named(hit.message);
-        out.print(searchLine({ ...hit, message }, room === undefined ? "" : roomTitle(room)));
+        const roomId = hit.message?.roomId ?? 0;
+        const room = book.get(roomId);
+        const title = room ? roomTitle(room) : (others.get(roomId) ?? "");
+        out.print(searchLine({ ...hit, message: hit.message && named(hit.message) }, title, true));
       }
+      if (args.all !== "")
+        for (const line of await adviceOn(reply, args.all, search)) out.note(line);
       if (nextPageToken !== "") out.note("type /search for older results");
     },
   ),
 ];
+
+/** Of the hits' public rooms that the account is not in. */
+async function otherTitles(
+  client: ParleyClient,
+  hits: readonly SearchHit[],
+  isOwn: (roomId: number) => boolean,
+): Promise<ReadonlyMap<number, string>> {
+  const roomIds = hits.flatMap(({ message }) => message?.roomId ?? []).filter((id) => !isOwn(id));
+  if (roomIds.length === 0) return new Map();
+  return titlesOf((await client.call("listRooms", { public: true, roomIds })).rooms);
+}
+
+/** What a person may want to know about a first page. */
+async function adviceOn(reply: SearchResponse, query: string, search: Search): Promise<string[]> {
+  if (reply.note) return [printable(reply.note.message)];
+  if (reply.hits.length > 0 || reply.nextPageToken !== "") return [];
+  const hasHits = async (one: string) => (await searchLocalDays(search, one)).hits.length > 0;
+  const shorter = await shorterSearch(query, hasHits).catch(() => undefined);
+  return shorter === undefined ? [] : [`There are results for: ${printable(shorter)}`];
+}
 
 /** Scripts expect no output when nothing is found. */
 export function searchLines(
   { hits, nextPageToken, staleMs }: SearchResponse,
   titles: ReadonlyMap<number, string>,
   isTerminal: boolean,
+  hasFileNames = false,
 ): readonly string[] {
   const isNothing = hits.length === 0 && nextPageToken === "";
   return [
     ...staleRemark(staleMs),
-    ...hits.map((hit) => searchLine(hit, titles.get(hit.message?.roomId ?? 0) ?? "")),
+    ...hits.map((hit) => searchLine(hit, titles.get(hit.message?.roomId ?? 0) ?? "", hasFileNames)),
     ...(isNothing && isTerminal ? ["No results."] : []),
     ...(nextPageToken === "" ? [] : [`More with --token ${nextPageToken}`]),
   ];

@@ -1,5 +1,5 @@
 // How messages look on a terminal.
-import { snippetOf } from "@parley/client";
+import { fileNamesOf, type SnippetPart, snippetOf } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { Message, Reaction, SearchHit } from "@parley/protocol";
 import { clockTime, printable, shortTime, size } from "./format.ts";
@@ -75,15 +75,19 @@ export function linesOf(messages: readonly (Message | undefined)[]): readonly st
 }
 
 /** `room`: its title; empty where it is not known. */
-export function searchLine(hit: SearchHit, room: string): string {
+export function searchLine(hit: SearchHit, room: string, hasFileNames = false): string {
   const { message } = hit;
   if (message === undefined) return "";
   const where = room === "" ? `[room ${message.roomId}]` : `[${printable(room)}]`;
-  const snippet = snippetOf(hit).map(({ text, isMatch }) => {
-    const safe = printable(text);
-    return isMatch ? pc.bold(pc.yellow(safe)) : safe;
-  });
+  const files = hasFileNames ? fileNamesOf(hit).map((name) => `📎 ${marked(name)}`) : [];
+  const snippet = [marked(snippetOf(hit)), ...files].filter((part) => part !== "");
   const author = authorText(message.authorId, message.author);
   const place = `${pc.dim(shortTime(message.sentAtMs))} ${where} ${pc.dim(`#${message.seq}`)}`;
-  return `${place} ${author}: ${snippet.join("")}`;
+  return `${place} ${author}: ${snippet.join("  ")}`;
+}
+
+function marked(parts: readonly SnippetPart[]): string {
+  return parts
+    .map(({ text, isMatch }) => (isMatch ? pc.bold(pc.yellow(printable(text))) : printable(text)))
+    .join("");
 }

@@ -4,6 +4,7 @@ import { ADDITIONS_FEATURE } from "./additions.ts";
 import { ADMINISTRATION_FEATURE } from "./administration.ts";
 import { AVATARS_FEATURE } from "./avatars.ts";
 import { BLOCKS_FEATURE } from "./blocks.ts";
+import { DATES_FEATURE } from "./dates.ts";
 import { DIRECT_FEATURE } from "./direct.ts";
 import { FILES_FEATURE } from "./files.ts";
 import { INVITES_FEATURE } from "./invites.ts";
@@ -69,4 +70,5 @@ export const FEATURES: readonly Feature[] = [
   ADDITIONS_FEATURE,
   NOTIFICATIONS_FEATURE,
   MENTION_HELP_FEATURE,
+  DATES_FEATURE,
 ];

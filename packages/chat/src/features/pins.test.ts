@@ -8,6 +8,7 @@ import {
   pinCommand,
   setRoleCommand,
 } from "../../test/commands.ts";
+import { team } from "../../test/support/team.ts";
 import { World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
 
@@ -89,4 +90,22 @@ test("P11: a room has at most 50", () => {
   expect(world.reason(pin(anna, LIMITS.pinsPerRoomMax + 1))).toBe("LIMIT_REACHED");
   world.ok(pin(anna, 1, false));
   expect(world.reason(pin(anna, LIMITS.pinsPerRoomMax + 1))).toBe("ok");
+});
+
+test("ordinary members pin once the room allows it, unless they are muted", async () => {
+  const { ann, bob, cy } = await team();
+  const roomId = await ann.room("hall", 1, "bob", "cy");
+  await ann.say(roomId, "the address");
+  const changes = await bob.listen("roomChanged");
+  const pin = { roomId, seq: 1, pinned: true };
+  expect(await bob.refusal("pin", pin)).toBe("PERMISSION_DENIED room");
+  for (const _ of [1, 2]) await ann.call("setPinning", { roomId, membersPin: true });
+  expect(await changes()).toMatchObject([{ id: roomId, membersPin: true }]);
+  expect((await bob.call("listRooms")).rooms).toMatchObject([{ membersPin: true }]);
+  await bob.call("pin", pin);
+  expect((await cy.call("listPins", { roomId })).messages).toHaveLength(1);
+  await ann.call("muteMember", { roomId, username: "cy", muted: true });
+  expect(await cy.refusal("pin", { ...pin, pinned: false })).toBe("PERMISSION_DENIED room");
+  await ann.call("setPinning", { roomId, membersPin: false });
+  expect(await bob.refusal("pin", { ...pin, pinned: false })).toBe("PERMISSION_DENIED room");
 });

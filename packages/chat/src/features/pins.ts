@@ -1,6 +1,6 @@
-// Pins: the few messages that a room's admins want everybody to find.
-import { LIMITS } from "@parley/protocol";
-import { checkRoomAndSeq, denied, limitReached } from "../checks.ts";
+// Pins: the few messages that everybody in a room should find.
+import { LIMITS, ParleyError } from "@parley/protocol";
+import { checkRoomAndSeq, checkRoomId, denied, limitReached } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
@@ -17,6 +17,8 @@ import {
 } from "../state/access.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { cutPage, pageSize, positionOf } from "../state/paging.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { publishRoom } from "./rooms.ts";
 
 // The plus makes SQLite use the index of pinned messages, not the one of all.
 const PIN_COUNT = scalar(
@@ -34,7 +36,8 @@ const pin = write("pin", {
   apply(context, account, { roomId, seq, pinned }) {
     const membership = membershipOf(context, roomId, account);
     const { room, member } = membership;
-    if (!isDirect(room) && !isAdmin(member))
+    const isAllowed = room.membersPin && context.dateMs >= member.writeForbiddenUntilMs;
+    if (!isDirect(room) && !isAdmin(member) && !isAllowed)
       throw denied("Only room admins and owners can pin messages.", "room");
     if (context.state.stateVersion >= STATE_VERSION_0_2_0_EARLY)
       checkNotBlocked(context, membership);
@@ -53,6 +56,22 @@ const pin = write("pin", {
   },
 });
 
+const setPinning = write("setPinning", {
+  since: STATE_VERSION_0_3_0,
+  check: checkRoomId,
+  retryKey: ({ roomId, membersPin }) => [roomId, membersPin],
+  apply(context, account, { roomId, membersPin }) {
+    const { room, member } = membershipOf(context, roomId, account);
+    if (isDirect(room))
+      throw new ParleyError("DIRECT_ROOM", "Everybody can pin in a direct conversation.");
+    if (!isAdmin(member)) throw denied("Only room admins and owners can change the room.", "room");
+    if (room.membersPin === membersPin) return;
+    context.state.saveRoom(room, { membersPin, infoRevision: context.revision });
+    context.roomActivity(room);
+    publishRoom(context, room);
+  },
+});
+
 /** The latest pin first. */
 const listPins = read("listPins", {
   answer(context, account, request) {
@@ -67,5 +86,5 @@ const listPins = read("listPins", {
 });
 
 export const PINS_FEATURE: Feature = {
-  operations: [pin, listPins],
+  operations: [pin, setPinning, listPins],
 };

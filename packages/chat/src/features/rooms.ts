@@ -65,6 +65,7 @@ import { unreadInRoom } from "./unread-counts.ts";
 
 const { ROOM_HISTORY_OPEN } = RoomHistory;
 const DIRECTORY = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key > ? ORDER BY name_key");
+const PUBLIC_ROOM = ROOMS.where("id = ? AND visibility = 1 AND deleted = 0");
 
 const createRoom = write("createRoom", {
   since: VERSIONS_0_1_0.createRoom,
@@ -194,10 +195,15 @@ function ownPage(rows: Rows, accountId: number, request: ListRoomsRequest): [Roo
   return cutPage(list, rooms, request.pageSize, ({ id }) => id);
 }
 
-/** The public rooms that the account could join, in name order. */
+/** The public rooms that the account could join, in name order or as it has named them. */
 function publicPage(rows: Rows, accountId: number, request: ListRoomsRequest): [Room[], string] {
   const list = ["public rooms", request.pattern];
-  const found = rows.db.iterate(DIRECTORY, positionOf(list, request.pageToken));
+  const { roomIds } = request;
+  ensure(roomIds.length <= request.pageSize, "There are more room ids than fit a page.");
+  const found =
+    roomIds.length === 0
+      ? rows.db.iterate(DIRECTORY, positionOf(list, request.pageToken))
+      : [...new Set(roomIds)].flatMap((id) => rows.db.get(PUBLIC_ROOM, id) ?? []);
   const isWanted = (room: RoomRow) => {
     if (!fitsPattern(request.pattern, room.nameKey)) return false;
     const member = rows.memberRow(room.id, accountId);
@@ -252,7 +258,7 @@ function checkReaders(
 }
 
 /** Members who may know the same former names share one event. */
-function publishRoom(context: ApplyContext, room: RoomRow): void {
+export function publishRoom(context: ApplyContext, room: RoomRow): void {
   const { state, revision } = context;
   if (isPastPublic(room)) {
     context.toRoom(room.id, roomChangedEvent(revision, room));

@@ -27,6 +27,7 @@ import {
   reactCommand,
   removeMemberCommand,
   sendCommand,
+  uploadCommand,
 } from "../../test/commands.ts";
 import { HOUR_MS, START_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
@@ -809,4 +810,38 @@ test("the same as a naive scan finds, for everybody, after any log, however far 
     { numRuns: 60 },
   );
   expect(found).toBeGreaterThan(0);
+});
+
+test("the names of files are matched on request, and leave the file with their message", () => {
+  const { world, anna, roomId } = trio();
+  const names = ["notes.txt", "Quarterly-report-2026.pdf"];
+  for (const name of names) {
+    const file = { clientFileId: name.slice(0, 5), name, size: 1, sha256: new Uint8Array(32) };
+    world.ok(
+      uploadCommand(
+        { ...file, offset: 0, data: new Uint8Array(1), preview: new Uint8Array() },
+        anna,
+      ),
+    );
+  }
+  world.send(anna, roomId, "as promised", { clientFileIds: ["notes", "Quart"] });
+  const hits = (query: string, fileNames = true) =>
+    pageOf(world.db, anna.accountId, { query, fileNames }).hits;
+  for (const isIndexed of [false, true]) {
+    if (isIndexed) world.machine.index();
+    for (const query of ["quarterly", "Quarterly-report-2026.pdf", "has:file repo"]) {
+      expect(hits(query), query).toHaveLength(1);
+      expect(hits(query, false), query).toEqual([]);
+    }
+    const inFiles = { files: [{ ranges: [] }, { ranges: [{ start: 10, end: 16 }] }] };
+    expect(hits("promised report")).toMatchObject([{ ranges: [{ start: 3, end: 11 }], inFiles }]);
+    expect(hits("promised")[0]?.inFiles).toBeUndefined();
+  }
+  const isInIndex = () =>
+    world.db
+      .prepare("SELECT 1 FROM search_buckets WHERE instr(terms, CAST('quarterly' AS BLOB))")
+      .get() !== undefined;
+  expect(isInIndex()).toBe(true);
+  world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
+  expect([hits("quarterly"), isInIndex()]).toEqual([[], false]);
 });

@@ -1,27 +1,21 @@
 // Full-text search, newest first. It is exact: what the index lacks is scanned, and each candidate
 // is matched against the current message. A page ends early after too much work, with a token.
 // Only messages that the searcher can see count as work, or the token would give hidden words away.
-import { LIMITS, ParleyError, type SearchHit, type TextRange } from "@parley/protocol";
+import { LIMITS, type SearchHit, type SearchNote, type SearchRequest } from "@parley/protocol";
 import type { Feature } from "../feature.ts";
 import { read } from "../operation.ts";
+import { splitRanges, withFileNames } from "../search/file-names.ts";
 import { findPhrases, lookupsOf } from "../search/phrases.ts";
 import { type Lookup, lookupOf } from "../search/postings.ts";
-import { parseSearch, type SearchQuery } from "../search/query.ts";
+import type { SearchQuery } from "../search/query.ts";
 import { followedTo, matchesIn, SEGMENTS, tagsOf } from "../search/segments.ts";
 import { query, scalar } from "../sql/database.ts";
-import {
-  blockedIds,
-  directKey,
-  historyFloor,
-  isDirect,
-  peopleOf,
-  readableRoom,
-} from "../state/access.ts";
+import { blockedIds } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
-import { messagesWhere, OWN_ROOMS } from "../state/joins.ts";
+import { messagesWhere } from "../state/joins.ts";
 import { pageSize, pageToken, positionOf } from "../state/paging.ts";
-import { type AccountRow, type MessageRow, ROOMS } from "../state/tables.ts";
-import { roomKeyOf } from "../text.ts";
+import type { AccountRow, MessageRow } from "../state/tables.ts";
+import { scopeOf } from "./search-scope.ts";
 
 /** Candidates looked at for one page, and characters of their texts. */
 const LOOKED_AT_MAX = 5_000;
@@ -36,7 +30,6 @@ const PLAIN_BYTES_MAX = 1_024;
 /** It may compare a whole pattern at each place in a text. */
 const PATTERN_LENGTH_MAX = 24;
 
-const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
 const FIRST_FROM = query<[number, number]>(
   "SELECT id, sent_at_ms FROM messages WHERE id >= ? ORDER BY id LIMIT 1",
 );
@@ -48,11 +41,12 @@ const SIFT = query<[id: number, roomId: number]>(
    AND +room_id IN (SELECT value FROM json_each(?))
    AND (? OR +author_id IN (SELECT value FROM json_each(?))) AND (? OR mentions IS NOT NULL)
    AND (octet_length(body) > ${PLAIN_BYTES_MAX} OR octet_length(body) > length(body)
-     OR ${LIKE} AND ${LIKE} AND ${LIKE})
+     OR ? AND attachments IS NOT NULL OR ${LIKE} AND ${LIKE} AND ${LIKE})
    ORDER BY id DESC`,
 );
 const LOOK = query<number[]>(
-  `SELECT room_id, sent_at_ms, reactions IS NOT NULL, pinned_revision, attachments IS NOT NULL
+  `SELECT room_id, sent_at_ms, reactions IS NOT NULL, pinned_revision, attachments IS NOT NULL,
+   thread_root_seq > 0 OR thread IS NOT NULL
    FROM messages WHERE id = ? AND deleted = 0`,
 );
 const MESSAGE = messagesWhere("m.id = ?");
@@ -60,6 +54,7 @@ const MESSAGE = messagesWhere("m.id = ?");
 /** A query whose names have been looked up. */
 interface Search {
   readonly query: SearchQuery;
+  readonly hasFileNames: boolean;
   /** The rooms to search, each with the id of its last hidden message; 0 = none. */
   readonly rooms: ReadonlyMap<number, number>;
   /** Empty = anybody. */
@@ -76,27 +71,30 @@ interface Search {
 const search = read("search", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.searchPageDefault, LIMITS.searchPageMax);
-    const query = parseSearch(request.query);
     const list = ["search", account.id, request.query];
     const beforeId = Number(positionOf(list, request.pageToken) || context.revision + 1);
-    const { hits, nextBeforeId } = findPage(
-      context,
-      lookUp(context, query, account, beforeId),
-      size,
-    );
-    return { hits, nextPageToken: nextBeforeId === 0 ? "" : pageToken(list, nextBeforeId) };
+    const search = lookUp(context, request, account, beforeId);
+    const { hits, nextBeforeId } = findPage(context, search, size);
+    const nextPageToken = nextBeforeId === 0 ? "" : pageToken(list, nextBeforeId);
+    return { hits, nextPageToken, note: request.lenient ? noteOf(search.query) : undefined };
   },
 });
 
+function noteOf({ note }: SearchQuery): SearchNote | undefined {
+  if (note === undefined) return undefined;
+  const { message, subject, named, limit } = note;
+  return { message, subject, named, limit };
+}
+
 function lookUp(
   context: ReadContext,
-  query: SearchQuery,
+  request: SearchRequest,
   account: AccountRow,
   beforeId: number,
 ): Search {
-  const authorIds = query.from.map((name) => idOfName(context, name));
+  const { query, authorIds, floors } = scopeOf(context, account, request);
   const rooms = new Map<number, number>();
-  for (const [roomId, floor] of roomsToSearch(context, query, account)) {
+  for (const [roomId, floor] of floors) {
     rooms.set(roomId, floor && context.db.number(ID_AT, roomId, floor));
   }
   const tags: Lookup[] = [];
@@ -111,7 +109,8 @@ function lookUp(
     query.beforeMs === Number.MAX_SAFE_INTEGER
       ? beforeId
       : Math.min(beforeId, firstSince(context, query.beforeMs));
-  return { query, rooms, authorIds, tags, notBy, fromId, beforeId: endId };
+  const hasFileNames = request.fileNames;
+  return { query, hasFileNames, rooms, authorIds, tags, notBy, fromId, beforeId: endId };
 }
 
 function anyOf(kind: string, values: readonly (number | string)[]): Lookup {
@@ -120,48 +119,6 @@ function anyOf(kind: string, values: readonly (number | string)[]): Lookup {
 
 function visibleIn(rooms: Search["rooms"]): Lookup {
   return lookupOf("§r", true, new Map([...rooms].map(([id, hiddenId]) => [`§r${id}`, hiddenId])));
-}
-
-function idOfName(context: ReadContext, name: string): number {
-  const account = context.accountByName(name);
-  if (account !== undefined) return account.id;
-  throw new ParleyError("ACCOUNT_NOT_FOUND", `There is no account ${name.slice(0, 64)}.`, {
-    subject: "search",
-    named: name.slice(0, 64),
-  });
-}
-
-/** The account's rooms, or the own and public rooms that the query names, with their floors. */
-function roomsToSearch(
-  context: ReadContext,
-  query: SearchQuery,
-  account: AccountRow,
-): ReadonlyMap<number, number> {
-  const own = context.db
-    .all(OWN_ROOMS, account.id, 0)
-    .map(([member, room]) => ({ room, floor: historyFloor(room, member) }));
-  const named = (name: string) => {
-    if (name.startsWith("@")) {
-      const ids = name.split(",").map((one) => idOfName(context, one));
-      const key = directKey(peopleOf([account.id, ...ids]));
-      return own.filter(({ room }) => directKey(room) === key);
-    }
-    const keys = [name, name.replace(/^#/, "")].map(roomKeyOf);
-    const joined = own.filter(({ room }) => !isDirect(room) && keys.includes(room.nameKey));
-    if (joined.length > 0) return joined;
-    // A public room's messages may be read before joining, as its history.
-    const open = keys.flatMap((key) => context.db.get(PUBLIC_ROOM, key) ?? []);
-    return open.map(({ id }) => readableRoom(context, id, account));
-  };
-  const chosen = query.in.flatMap((name) => {
-    const rooms = named(name);
-    if (rooms.length > 0) return rooms;
-    throw new ParleyError("ROOM_NOT_FOUND", `You're not in a room named ${name.slice(0, 128)}.`, {
-      subject: "search",
-      named: name.slice(0, 128),
-    });
-  });
-  return new Map((chosen.length > 0 ? chosen : own).map(({ room, floor }) => [room.id, floor]));
 }
 
 /** The first message id at or after a time. Dates ascend on each side of a clock's last reset. */
@@ -201,12 +158,13 @@ function findPage(
     lastId = id;
     const found = isEligible(context, id, search) && context.db.get(MESSAGE, id);
     if (!found) continue;
-    characters += found.row.body.length;
-    const ranges = matched(found.row, search);
+    const text = search.hasFileNames ? withFileNames(found.row) : found.row.body;
+    characters += text.length;
+    const ranges = hasTags(found.row, search) ? findPhrases(text, search.query.phrases) : undefined;
     if (ranges === undefined) continue;
     // One more than asked for says that there is another page.
     if (hits.length === size) return { hits, nextBeforeId: hits.at(-1)?.message?.id ?? 0 };
-    hits.push({ message: found.message, ranges });
+    hits.push({ message: found.message, ...splitRanges(found.row, ranges) });
   }
   return { hits, nextBeforeId: end.beforeId };
 }
@@ -241,7 +199,8 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
 }
 
 /** Finds one page's candidates in ranges that the index lacks. */
-function sieve({ db }: ReadContext, { query, rooms, authorIds }: Search, end: End) {
+function sieve({ db }: ReadContext, search: Search, end: End) {
+  const { query, rooms, authorIds } = search;
   const patterns = query.phrases.map(
     ({ words }) => `%${words.slice(0, PATTERN_LENGTH_MAX).replace(/[ ']/g, "%")}%`,
   );
@@ -249,7 +208,13 @@ function sieve({ db }: ReadContext, { query, rooms, authorIds }: Search, end: En
   const longest = [...patterns.sort((x, y) => y.length - x.length), "%", "%", "%"].slice(0, 3);
   const where = JSON.stringify([...rooms.keys()]);
   const who = [Number(authorIds.length === 0), JSON.stringify(authorIds)];
-  const filters = [where, ...who, Number(!query.has.has("mention")), ...longest];
+  const filters = [
+    where,
+    ...who,
+    Number(!query.has.has("mention")),
+    Number(search.hasFileNames),
+    ...longest,
+  ];
   let left = SIFTED_MAX;
   return function* (fromId: number, beforeId: number): Generator<number> {
     const siftedId = Math.max(fromId, beforeId - left);
@@ -265,21 +230,20 @@ function sieve({ db }: ReadContext, { query, rooms, authorIds }: Search, end: En
 function isEligible(context: ReadContext, id: number, { query, rooms }: Search): boolean {
   const row = context.db.get(LOOK, id);
   if (row === undefined) return false;
-  const [roomId = 0, sentAtMs = 0, hasReactions, pinnedRevision = 0, hasFiles] = row;
+  const [roomId = 0, sentAtMs = 0, hasReactions, pinnedRevision = 0, hasFiles, isOfThread] = row;
   const hiddenId = rooms.get(roomId);
   if (hiddenId === undefined || id <= hiddenId) return false;
   if (sentAtMs < query.sinceMs || sentAtMs >= query.beforeMs) return false;
   if (query.has.has("reaction") && hasReactions === 0) return false;
   if (query.has.has("file") && hasFiles === 0) return false;
+  if (query.isOfThreads && isOfThread === 0) return false;
   return !query.has.has("pin") || pinnedRevision > 0;
 }
 
-/** Where the phrases match; undefined if the message does not fit the search. */
-function matched(message: MessageRow, { query, tags, notBy }: Search): TextRange[] | undefined {
-  if (notBy.includes(message.authorId)) return undefined;
+function hasTags(message: MessageRow, { tags, notBy }: Search): boolean {
+  if (notBy.includes(message.authorId)) return false;
   const own = tagsOf(message).split(" ");
-  if (!tags.every(({ among }) => own.some((tag) => among?.has(tag)))) return undefined;
-  return findPhrases(message.body, query.phrases);
+  return tags.every(({ among }) => own.some((tag) => among?.has(tag)));
 }
 
 export const SEARCH_FEATURE: Feature = {

@@ -1,5 +1,7 @@
+import { ParleyError } from "@parley/protocol";
+import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseSearch } from "./query.ts";
+import { parseSearch, type SearchQuery } from "./query.ts";
 
 const END = Number.MAX_SAFE_INTEGER;
 
@@ -90,4 +92,58 @@ test("P11: a query has a length, a number of terms, and beginnings that are not 
   expect(refusal("e\u0301*")).toContain("2 letters");
   expect(refusal("foo-b*")).toContain("2 letters");
   expect(phrases("foo-* 東*")).toEqual(["foo…", "東…"]);
+});
+
+const LENIENT = { wordsOfName: () => 1 };
+
+test("signs between words are skipped, and typographic quotation marks enclose a phrase", () => {
+  expect(phrases("Budget - Q3 🚀")).toEqual(["budget", "q3…"]);
+  for (const typed of ["“release plan”", "„release plan“", "« release plan »", '"release plan”'])
+    expect(phrases(typed), typed).toEqual(["release plan"]);
+  expect(phrases("“never closed")).toEqual(["never", "closed…"]);
+  expect(parseSearch("in:“the attic”").in).toEqual(["the attic"]);
+  // Skipping this one would list all of Ann's messages.
+  expect(refusal("👍 from:@ann")).toContain("no letter or digit");
+});
+
+test("a line that is too long keeps its filters and its first words", () => {
+  const found = parseSearch(`${"a ".repeat(15)}b c from:ann`, LENIENT);
+  expect(found).toMatchObject({ from: ["ann"], note: { subject: "search_cut" } });
+  expect(found.phrases.map(({ words }) => words)).toEqual(Array(15).fill("a"));
+});
+
+test("any text gives a bounded query or a refusal, and a lenient search refuses only if it has no word", () => {
+  const pieces = [
+    ...'"“”«»*@#:, \n\0\ud800-é東👍',
+    "from:",
+    "in:",
+    "on:",
+    "is:",
+    "has:",
+    "after:",
+    "thread",
+    "link",
+    "OR",
+    "2026-02-28",
+    "ab",
+    " ab* ",
+    "long ".repeat(40),
+  ];
+  const text = fc.array(fc.constantFrom(...pieces), { maxLength: 40 }).map((all) => all.join(""));
+  const check = (typed: string, isLenient: boolean) => {
+    let found: SearchQuery;
+    try {
+      found = parseSearch(typed, isLenient ? LENIENT : undefined);
+    } catch (error) {
+      if (!(error instanceof ParleyError)) throw error;
+      if (isLenient) expect(error.message).toMatch(/^Enter words|no letter or digit/);
+      return;
+    }
+    const { phrases, from } = found;
+    expect(phrases.length + from.length + found.in.length).toBeLessThanOrEqual(16);
+    expect(phrases.filter(({ isBegun }) => isBegun).length).toBeLessThanOrEqual(2);
+    expect(phrases.map(({ words }) => words)).not.toContain("");
+    if (!isLenient) expect(parseSearch(typed, LENIENT).phrases).toEqual(phrases);
+  };
+  fc.assert(fc.property(text, fc.boolean(), check), { numRuns: 2_000 });
 });

@@ -1,16 +1,17 @@
 // What somebody searches for, out of what they typed; see SearchRequest.
 import { LIMITS, ParleyError, type ParleyErrorDetails } from "@parley/protocol";
-import { asOneLine, checkLine, LINES } from "../text.ts";
+import { asOneLine, checkLine, LINES, utf8Length } from "../text.ts";
 import type { Phrase } from "./phrases.ts";
+import { type Filter, isUnclosed, NEWER_FILTERS, type Term, termsIn, type Words } from "./terms.ts";
 import { isUnspaced, wordsOf } from "./words.ts";
 
 export const HAS = ["link", "file", "mention", "reaction", "pin"] as const;
 export type Has = (typeof HAS)[number];
 
 export interface SearchQuery {
-  /** All of them must be in the body. */
+  /** All of them must be in the text. */
   readonly phrases: readonly Phrase[];
-  /** Usernames as they were typed, without the `@`. */
+  /** People as they were typed, without the `@`. */
   readonly from: readonly string[];
   /** Rooms and people as they were typed. */
   readonly in: readonly string[];
@@ -18,14 +19,33 @@ export interface SearchQuery {
   readonly sinceMs: number;
   readonly beforeMs: number;
   readonly has: ReadonlySet<Has>;
+  readonly isOfThreads: boolean;
+  /** The first thing that was not taken the way it may have been meant. */
+  readonly note: ParleyError | undefined;
 }
 
-/** A filter with its value, a phrase, or a word. */
-const TERM = /(from|in|before|after|has):(?:"([^"]*)"|(\S*))|"([^"]*)"(\*?)|(\S+)/gi;
+/** With this, a query is refused only if it has nothing to search for. */
+export interface Leniency {
+  /** How many of these words, from the first on, are somebody's name; at least 1. */
+  wordsOfName(words: readonly string[]): number;
+}
+
 const PREFIX_LENGTH_MIN = 2;
 const DAY_MS = 86_400_000;
+/** As other programs write filters. A time, an address or a drive letter is none. */
+const LIKE_A_FILTER = /^-?[a-z]{2,12}:(?![/:\\])\S/i;
 
-type Part = "word" | "star" | "stars" | "filter" | "has" | "day" | "quote";
+type Part =
+  | "word"
+  | "star"
+  | "stars"
+  | "filter"
+  | "has"
+  | "day"
+  | "quote"
+  | "unknown"
+  | "or"
+  | "cut";
 
 /** `part`: of the query, "" = all of it. */
 function refused(part: Part | "", sentence: string, details?: ParleyErrorDetails): ParleyError {
@@ -34,53 +54,43 @@ function refused(part: Part | "", sentence: string, details?: ParleyErrorDetails
 }
 
 /** Reads a query. Throws a ParleyError whose sentence says what is wrong with it. */
-export function parseSearch(typed: string): SearchQuery {
-  const query = asOneLine(typed);
-  checkLine(LINES.search, query, 0);
-  const { searchTermsMax: limit } = LIMITS;
-  const terms: Term[] = [];
-  for (const term of termsOf(query)) {
-    terms.push(term);
-    if (terms.length > limit) {
-      throw refused("", `A search can have at most ${limit} words and filters.`, { limit });
-    }
+export function parseSearch(typed: string, leniency?: Leniency): SearchQuery {
+  const draft = new Draft(leniency !== undefined);
+  const line = leniency ? draft.shortened(typed) : asOneLine(typed);
+  checkLine(LINES.search, line, 0);
+  const written = termsIn(line);
+  if (!leniency && written.some(isUnclosed))
+    throw refused("quote", "A closing quotation mark is missing.");
+  const terms = draft.bounded(withoutSigns(written));
+  const words: Words[] = [];
+  for (let term = terms.shift(); term !== undefined; term = terms.shift()) {
+    if (term.kind === "words") words.push(term);
+    else words.push(...draft.addFilter(leniency ? withName(term, terms, leniency) : term));
   }
-  if (terms.length === 0)
-    throw refused("", "Enter words to search for, or a filter such as from:@name.", { limit });
-  const draft = new Draft();
-  const lastWords = terms.findLast(({ kind }) => kind === "words");
-  for (const term of terms) draft.add(term, term === lastWords);
+  for (const one of words) draft.addWords(one, one === words.at(-1));
   return draft;
 }
 
-interface Filter {
-  readonly kind: "filter";
-  readonly name: string;
-  readonly value: string;
+/** Signs and emoji are not indexed. They are skipped, unless no word would be left. */
+function withoutSigns(terms: readonly Term[]): Term[] {
+  const kept = terms.filter((term) => term.kind === "filter" || wordsOf(term.text) !== "");
+  const named = terms.find((term) => term.kind === "words")?.text;
+  if (named === undefined || kept.some(({ kind }) => kind === "words")) return kept;
+  throw refused("word", `There is no letter or digit to search for in “${named}”.`, { named });
 }
 
-interface Words {
-  readonly kind: "words";
-  readonly text: string;
-  readonly isQuoted: boolean;
-  readonly isPrefix: boolean;
-}
-
-type Term = Filter | Words;
-
-function* termsOf(query: string): Generator<Term> {
-  for (const [, name, quotedValue, bareValue, phrase, star, word] of query.matchAll(TERM)) {
-    const bare = bareValue ?? word ?? "";
-    if (bare.startsWith('"')) throw refused("quote", "A closing quotation mark is missing.");
-    if (name !== undefined) {
-      yield { kind: "filter", name: name.toLowerCase(), value: quotedValue ?? bare };
-    } else if (phrase !== undefined) {
-      yield { kind: "words", text: phrase, isQuoted: true, isPrefix: star === "*" };
-    } else {
-      const text = bare.replace(/\*+$/, "");
-      yield { kind: "words", text, isQuoted: false, isPrefix: text !== bare };
-    }
+/** Takes the rest of a name such as `from:@Tom Okafor` out of `following`. */
+function withName(filter: Filter, following: Term[], leniency: Leniency): Filter {
+  const isOfPerson = filter.name === "from" || (filter.name === "in" && filter.value[0] === "@");
+  if (!isOfPerson || filter.isQuoted || filter.value === "") return filter;
+  const words = [filter.value];
+  for (const term of following) {
+    if (term.kind !== "words" || term.isQuoted) break;
+    words.push(term.text);
   }
+  const count = words.length > 1 ? leniency.wordsOfName(words) : 1;
+  following.splice(0, count - 1);
+  return { ...filter, value: words.slice(0, count).join(" ") };
 }
 
 class Draft implements SearchQuery {
@@ -90,64 +100,121 @@ class Draft implements SearchQuery {
   readonly has = new Set<Has>();
   sinceMs = 0;
   beforeMs = Number.MAX_SAFE_INTEGER;
+  isOfThreads = false;
+  note: ParleyError | undefined;
+  readonly #isLenient: boolean;
   #prefixes = 0;
 
-  /** `isLast`: no words come after it. */
-  add(term: Term, isLast: boolean): void {
-    if (term.kind === "words") this.#addWords(term, isLast);
-    else this.#addFilter(term);
+  constructor(isLenient: boolean) {
+    this.#isLenient = isLenient;
   }
 
-  #addWords({ text, isQuoted, isPrefix }: Words, isLast: boolean): void {
+  /** The beginning of any text, as a line that may be searched for. */
+  shortened(typed: string): string {
+    const { searchQueryBytesMax: bytesMax } = LIMITS;
+    const whole = typed.slice(0, 2 * bytesMax).toWellFormed();
+    const line = asOneLine(whole).replace(/\p{Cc}/gu, " ");
+    if (typed.length === whole.length && utf8Length(line) <= bytesMax) return line;
+    this.#noteCut();
+    let bytes = 0;
+    const kept = [...line].filter((character) => {
+      bytes += utf8Length(character);
+      return bytes <= bytesMax;
+    });
+    // The last word may be cut in two.
+    return kept.slice(0, kept.lastIndexOf(" ") > 0 ? kept.lastIndexOf(" ") : undefined).join("");
+  }
+
+  /** No more terms than a search may have. Filters stay before words, wherever they stand. */
+  bounded(terms: Term[]): Term[] {
+    const { searchTermsMax: limit } = LIMITS;
+    if (terms.length === 0)
+      throw refused("", "Enter words to search for, or a filter such as from:@name.", { limit });
+    if (terms.length <= limit) return terms;
+    if (!this.#isLenient)
+      throw refused("", `A search can have at most ${limit} words and filters.`, { limit });
+    this.#noteCut();
+    const isWords = ({ kind }: Term) => Number(kind === "words");
+    const kept = terms.toSorted((one, other) => isWords(one) - isWords(other)).slice(0, limit);
+    return terms.filter((term) => kept.includes(term));
+  }
+
+  #noteCut(): void {
+    this.note ??= refused("cut", "That is too long, so only its beginning was searched for.");
+  }
+
+  /** `isLast`: no words come after it. */
+  addWords({ text, isQuoted, isPrefix }: Words, isLast: boolean): void {
     const words = wordsOf(text);
-    if (words === "") {
-      throw refused("word", `There is no letter or digit to search for in “${text}”.`, {
-        named: text,
-      });
-    }
-    if (isPrefix) this.#checkPrefix(words);
+    if (!isQuoted && text === "OR")
+      this.note ??= refused("or", "OR is taken as a word. A message must have all the words.");
+    if (!isQuoted && LIKE_A_FILTER.test(text)) this.note ??= unknownFilter(text);
+    const isStarred = isPrefix && this.#takePrefix(words);
     // The last one may be half typed.
     const isBegun =
       isLast && !isQuoted && this.#prefixes < LIMITS.searchPrefixesMax && mayBegin(words);
-    this.phrases.push({ words, isBegun: isPrefix || isBegun });
+    this.phrases.push({ words, isBegun: isStarred || isBegun });
   }
 
   /** Every word with the prefix is looked up, so prefixes are few and not too short. */
-  #checkPrefix(words: string): void {
-    this.#prefixes += 1;
-    if (this.#prefixes > LIMITS.searchPrefixesMax) {
-      const { searchPrefixesMax: limit } = LIMITS;
-      throw refused("stars", `At most ${limit} words in a search can end in *.`, { limit });
-    }
+  #takePrefix(words: string): boolean {
+    const { searchPrefixesMax: limit } = LIMITS;
+    if (this.#prefixes === limit)
+      return this.#object(
+        refused("stars", `At most ${limit} words in a search can end in *.`, { limit }),
+      );
     if (!mayBegin(words)) {
-      throw refused("star", `Type at least ${PREFIX_LENGTH_MIN} letters or digits before *.`, {
-        limit: PREFIX_LENGTH_MIN,
-      });
+      const sentence = `Type at least ${PREFIX_LENGTH_MIN} letters or digits before *.`;
+      return this.#object(refused("star", sentence, { limit: PREFIX_LENGTH_MIN }));
     }
+    this.#prefixes += 1;
+    return true;
   }
 
-  #addFilter({ name, value }: Filter): void {
-    if (value === "")
-      throw refused("filter", `${name}: needs a value, with no space before it.`, {
-        named: name,
-      });
-    switch (name) {
-      case "from":
-        this.from.push(value.replace(/^@/, ""));
-        return;
-      case "in":
-        this.in.push(value);
-        return;
-      case "before":
-        this.beforeMs = Math.min(this.beforeMs, dayStartMs(name, value));
-        return;
-      case "after":
-        this.sinceMs = Math.max(this.sinceMs, dayStartMs(name, value) + DAY_MS);
-        return;
-      default:
-        this.has.add(hasOf(value.toLowerCase()));
-    }
+  #object(objection: ParleyError): false {
+    if (!this.#isLenient) throw objection;
+    this.note ??= objection;
+    return false;
   }
+
+  /** Returns the filter as words, if it makes no sense as a filter. */
+  addFilter(filter: Filter): Words[] {
+    const objection = this.#take(filter);
+    if (objection === undefined) return [];
+    if (NEWER_FILTERS.includes(filter.name)) this.note ??= objection;
+    else this.#object(objection);
+    const text = `${filter.name}:${filter.value}`;
+    return [{ kind: "words", text, isQuoted: filter.isQuoted, isPrefix: false }];
+  }
+
+  #take({ name, value }: Filter): ParleyError | undefined {
+    if (value === "")
+      return refused("filter", `${name}: needs a value, with no space before it.`, { named: name });
+    if (name === "from") this.from.push(value.replace(/^@/, ""));
+    else if (name === "in") this.in.push(value);
+    else if (name === "is") {
+      if (value.toLowerCase() !== "thread") return unknownFilter(`is:${value}`);
+      this.isOfThreads = true;
+    } else if (name === "has") {
+      const has = HAS.find((one) => one === value.toLowerCase());
+      const named = HAS.join(", ");
+      if (has === undefined) return refused("has", `has: needs one of ${named}.`, { named });
+      this.has.add(has);
+    } else {
+      const startMs = dayStartMs(name, value);
+      if (typeof startMs !== "number") return startMs;
+      const endMs = startMs + DAY_MS;
+      if (name !== "after")
+        this.beforeMs = Math.min(this.beforeMs, name === "on" ? endMs : startMs);
+      if (name !== "before") this.sinceMs = Math.max(this.sinceMs, name === "on" ? startMs : endMs);
+    }
+    return undefined;
+  }
+}
+
+function unknownFilter(text: string): ParleyError {
+  const named = text.slice(0, 64).toWellFormed();
+  return refused("unknown", `“${named}” is no filter, so it was searched for as text.`, { named });
 }
 
 /** Whether the last one is long enough to look up all that begin so. */
@@ -156,24 +223,17 @@ function mayBegin(words: string): boolean {
   return [...last].length >= PREFIX_LENGTH_MIN || isUnspaced(last);
 }
 
-function hasOf(value: string): Has {
-  const has = HAS.find((one) => one === value);
-  if (has !== undefined) return has;
-  const named = HAS.join(", ");
-  throw refused("has", `has: needs one of ${named}.`, { named });
-}
-
 /** When a day begins in UTC. Computed by hand, because `Date` is banned in this package. */
-function dayStartMs(filter: string, text: string): number {
+function dayStartMs(filter: string, text: string): number | ParleyError {
   const match = /^(\d{4})-(\d{2})-(\d{2})$/.exec(text);
   const [year, month, day] = (match ?? []).slice(1).map(Number);
   if (year === undefined || month === undefined || day === undefined) {
-    throw refused("day", `${filter}: needs a date, such as 2026-01-31.`);
+    return refused("day", `${filter}: needs a date, such as 2026-01-31.`);
   }
   const isLeap = (year % 4 === 0 && year % 100 !== 0) || year % 400 === 0;
   const lengths = [31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
   const length = lengths[month - 1] ?? 0;
-  if (year < 1970 || day < 1 || day > length) throw refused("day", `${text} isn't a valid date.`);
+  if (year < 1970 || day < 1 || day > length) return refused("day", `${text} isn't a valid date.`);
   const leapDays = (before: number) =>
     Math.floor(before / 4) - Math.floor(before / 100) + Math.floor(before / 400);
   const days =

@@ -8,12 +8,13 @@ import { MentionList } from "@parley/protocol";
 import { CountMap } from "../collections.ts";
 import { type Connection, query, scalar } from "../sql/database.ts";
 import { contentHash } from "../sql/hash.ts";
+import { withFileNames } from "./file-names.ts";
 import { BUCKETS, find, invert, type Lookup, without } from "./postings.ts";
 import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
 import { indexedForm } from "./words.ts";
 
 /** A change of tags, terms or their layout needs a new version. A change of columns, new names. */
-const INDEX_VERSION = 1;
+const INDEX_VERSION = 2;
 export const SEARCH_TABLES = {
   search_segments:
     "first_id INTEGER PRIMARY KEY, last_id INTEGER NOT NULL, is_full INTEGER NOT NULL, checksum INTEGER NOT NULL",
@@ -60,7 +61,11 @@ interface Tagged {
   /** An encoded MentionList. */
   readonly mentions: Uint8Array | null;
 }
-export type Text = Tagged & { readonly id: number };
+export type Text = Tagged & {
+  readonly id: number;
+  /** An encoded AttachmentList. */
+  readonly attachments: Uint8Array | null;
+};
 type StoredText = Text & { readonly deleted: boolean; readonly changedRevision: number };
 
 /** Where the index stands, as the chat file records it. */
@@ -103,9 +108,15 @@ function readBucket(db: Connection, id: number, lastId: number): Uint8Array | un
   return terms && checksum === checksumOf(id, lastId, terms) ? terms : undefined;
 }
 
+/** Whether a change leaves the index as it is. Unchanged columns keep their identity. */
+export function isSameText(before: StoredText, after: StoredText): boolean {
+  const hasSameFiles = before.attachments === after.attachments;
+  return hasSameFiles && before.body === after.body && before.deleted === after.deleted;
+}
+
 /** What one message adds to each bucket of its segment. */
 function bucketsOf(number: number, message: StoredText): Uint8Array[] {
-  const text = message.deleted ? "" : `${indexedForm(message.body)} ${tagsOf(message)}`;
+  const text = message.deleted ? "" : `${indexedForm(withFileNames(message))} ${tagsOf(message)}`;
   return invert(new Map([[number, text]]), Buffer.byteLength(text));
 }
 
@@ -189,7 +200,7 @@ export class SearchIndex {
   }
 
   replaced(before: StoredText, after: StoredText): void {
-    if (before.body === after.body && before.deleted === after.deleted) return;
+    if (isSameText(before, after)) return;
     if (before.id > this.#indexed) {
       this.appended(after.body.length);
       return;
@@ -256,7 +267,7 @@ export class SearchIndex {
     let bytes = 0;
     for (const message of messages.textsIn(firstId, lastId)) {
       const { id, body } = message;
-      const terms = indexedForm(body);
+      const terms = indexedForm(withFileNames(message));
       const tags = ` ${tagsOf(message)}`;
       texts.set(id - firstId, terms + tags);
       if (id > this.#indexed) this.#lagCharacters -= body.length;

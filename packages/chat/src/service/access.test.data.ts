@@ -58,6 +58,7 @@ export const IN_ROOMS = [
   //                           stranger banned  muted     member    admin   owner  blocked
   inRoom("history",           "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("thread",            "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, threadRootSeq: 2 })),
+  inRoom("findMessageAt",     "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("listPins",          "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("listRoomEvents",    "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("listInvites",       "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
@@ -80,6 +81,7 @@ export const IN_ROOMS = [
   inRoom("edit",              "outside  banned  muted     denied    denied  ok     blocked", ({ roomId }) => ({ roomId, seq: 2, body: "hi" }), "edit a message by the room owner"),
   inRoom("delete",            "outside  banned  denied    denied    ok      ok     denied",  ({ roomId }) => ({ roomId, seqs: [2] }), "delete a message by the room owner"),
   inRoom("pin",               "outside  banned  denied    denied    ok      ok     blocked", ({ roomId }) => ({ roomId, seq: 2, pinned: true })),
+  inRoom("setPinning",        "outside  banned  denied    denied    ok      ok     direct",  ({ roomId }) => ({ roomId, membersPin: true })),
   inRoom("inviteMember",      "outside  banned  ok        ok        ok      ok     direct",  ({ roomId }) => ({ roomId, username: "nina" })),
   inRoom("createInvite",      "outside  banned  ok/denied ok/denied ok      ok     direct",  ({ roomId }) => ({ roomId, secret: "s".repeat(22) })),
   inRoom("muteMember",        "outside  banned  denied    denied    ok      ok     direct",  ({ roomId }) => ({ roomId, username: "paul", muted: true })),

@@ -133,6 +133,8 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("eve", "pin", { roomId, seq: 3, pinned: false });
   await say("ann", "delete", { roomId, seqs: [2] });
   await say("bob", "listPins", { roomId });
+  await say("bob", "findMessageAt", { roomId, atMs: 1 });
+  await say("ann", "setPinning", { roomId, membersPin: true });
   await say("bob", "followThread", { roomId, seq: 1, follow: true });
   const threadRootSeq = 1;
   await say("ann", "send", { roomId, threadRootSeq, body: "four", clientMessageId: "id-four" });

@@ -9,7 +9,7 @@ import {
   ReactionList,
   ThreadSummary,
 } from "@parley/protocol";
-import type { SearchIndex, Text } from "../search/segments.ts";
+import { isSameText, type SearchIndex, type Text } from "../search/segments.ts";
 import { type HashedConnection, query, scalar } from "../sql/database.ts";
 import { hashValues } from "../sql/hash.ts";
 import { MESSAGES, type MessageRow } from "./tables.ts";
@@ -28,8 +28,10 @@ const OWN = "FROM messages WHERE author_id = ?";
 const HIGHEST_ID = scalar<string | null>(`SELECT max(client_message_id) ${OWN}`);
 const ROOM_OF = scalar(`SELECT room_id ${OWN} AND client_message_id = ?`);
 const TEXTS = query(
-  "SELECT id, room_id, author_id, body, mentions FROM messages WHERE id BETWEEN ? AND ? AND NOT deleted",
-  ([id, roomId, authorId, body, mentions]) => ({ id, roomId, authorId, body, mentions }) as Text,
+  `SELECT id, room_id, author_id, body, mentions, attachments FROM messages
+   WHERE id BETWEEN ? AND ? AND NOT deleted`,
+  ([id, roomId, authorId, body, mentions, attachments]) =>
+    ({ id, roomId, authorId, body, mentions, attachments }) as Text,
 );
 
 interface Author {
@@ -103,7 +105,7 @@ export class MessageStore {
   update(before: MessageRow, change: Partial<MessageRow>): MessageRow {
     const after = this.#db.update(MESSAGES, before, change);
     this.#search.replaced(before, after);
-    if (before.body !== after.body || before.deleted !== after.deleted) this.#forget(before.id);
+    if (!isSameText(before, after)) this.#forget(before.id);
     return after;
   }
 

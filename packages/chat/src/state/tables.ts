@@ -97,6 +97,8 @@ export const ROOMS = new Table("rooms", {
     groupKey: text,
     /** See former-names.ts. */
     formerNames: text,
+    /** Ordinary members may pin. It is here because every view of the room shows it. */
+    membersPin: bool,
   },
   addedFrom: "replyCount",
   // Not unique: rows are written once per transaction, and two rooms may swap names within one.

@@ -91,6 +91,7 @@ export function roomView(
     historyOpenedRevision: row.historyOpenedRevision,
     ...othersView(others),
     former: formerNamesFor(row, isMember ? viewer : undefined),
+    membersPin: row.membersPin || undefined,
     createdAtMs: row.createdAtMs,
     deleted: row.deleted,
     ...counts,

@@ -31,6 +31,10 @@ test.each([
   });
   expect((await search(typed, "2026-03-08T00:00")).found).toHaveLength(1);
   expect((await search(typed, "2026-03-07T23:59")).found).toEqual([]);
+  expect(await search("on:2026-03-08", "2026-03-09T00:00", "2026-03-08T00:00")).toMatchObject({
+    asked: [widened, widened],
+    found: ["2026-03-08T00:00"],
+  });
 });
 
 test("phrases and invalid dates reach the server as typed", async () => {

@@ -1,5 +1,5 @@
 // The excerpt of a search hit that a list of results shows.
-import type { SearchHit } from "@parley/protocol";
+import type { SearchHit, TextRange } from "@parley/protocol";
 
 export interface SnippetPart {
   readonly text: string;
@@ -12,7 +12,17 @@ const LENGTH = 200;
 
 /** One line around a hit's first match, with `…` where text is omitted. */
 export function snippetOf({ message, ranges }: SearchHit, length = LENGTH): readonly SnippetPart[] {
-  const body = message?.body ?? "";
+  return partsOf(message?.body ?? "", ranges, length);
+}
+
+/** The name of each of a hit's files, likewise. */
+export function fileNamesOf({ message, inFiles }: SearchHit): readonly (readonly SnippetPart[])[] {
+  return (message?.attachments ?? []).map(({ name }, at) =>
+    partsOf(name, inFiles?.files[at]?.ranges ?? [], LENGTH),
+  );
+}
+
+function partsOf(body: string, ranges: readonly TextRange[], length: number): SnippetPart[] {
   const first = ranges[0]?.start ?? 0;
   const start = first <= LEAD ? 0 : whole(body, wordStart(body, first - LEAD, first));
   const end = whole(body, Math.max(start + length, ranges[0]?.end ?? 0));

@@ -9,6 +9,12 @@ export interface SearchFields {
   readonly pageSize?: number | undefined;
   /** The previous page's `nextPageToken`. */
   readonly pageToken?: string | undefined;
+  /** Also searches the public rooms that the account is not in. */
+  readonly publicRooms?: boolean | undefined;
+  /** Also matches the names of files. */
+  readonly fileNames?: boolean | undefined;
+  /** Takes any line that a person types or pastes, and gives a `note` where it would refuse. */
+  readonly lenient?: boolean | undefined;
 }
 
 type Page = Pick<RequestOf<"search">, keyof SearchFields>;
@@ -19,12 +25,15 @@ const EMPTY_PAGES_MAX = 100;
 /** Skips empty pages, up to a limit. */
 export async function searchOn(
   ask: (fields: Page) => Promise<CallResult<"search">>,
-  { query, pageSize = 0, pageToken = "" }: SearchFields,
+  fields: SearchFields,
 ): Promise<CallResult<"search">> {
-  let page = await ask({ query, pageSize, pageToken });
+  const { query, pageSize = 0, pageToken = "" } = fields;
+  const { publicRooms = false, fileNames = false, lenient = false } = fields;
+  const request = { query, pageSize, publicRooms, fileNames, lenient };
+  let page = await ask({ ...request, pageToken });
   for (let pages = 1; pages < EMPTY_PAGES_MAX; pages += 1) {
     if (page.hits.length > 0 || page.nextPageToken === "") break;
-    page = await ask({ query, pageSize, pageToken: page.nextPageToken });
+    page = await ask({ ...request, pageToken: page.nextPageToken });
   }
   return page;
 }

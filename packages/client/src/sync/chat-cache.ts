@@ -75,7 +75,8 @@ function withSettings(room: Room, changed: Room): Room {
   // Members share the event, so it lacks this account's history floor.
   const hiddenUpToSeq = historyOpenedRevision > room.historyOpenedRevision ? 0 : room.hiddenUpToSeq;
   const history = { historyOpen, historyOpenedRevision, hiddenUpToSeq };
-  return { ...room, name, former, topic, visibility, deleted, ...history };
+  const { membersPin } = changed;
+  return { ...room, name, former, topic, visibility, deleted, membersPin, ...history };
 }
 
 /** The room's row after an event; undefined = the room is not in the account's list. */

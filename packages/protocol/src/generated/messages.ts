@@ -6,6 +6,7 @@ export * from "./parley/v1/blocks.ts";
 export * from "./parley/v1/chat_messages.ts";
 export * from "./parley/v1/cluster_messages.ts";
 export * from "./parley/v1/command.ts";
+export * from "./parley/v1/dates.ts";
 export * from "./parley/v1/direct.ts";
 export * from "./parley/v1/errors.ts";
 export * from "./parley/v1/files.ts";

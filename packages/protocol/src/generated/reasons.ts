@@ -235,8 +235,14 @@ export const SUBJECTS = [
   "search_filter",
   /** The value of a `has:` filter. */
   "search_has",
-  /** The day of a `before:` or `after:` filter. */
+  /** The day of a `before:`, `after:` or `on:` filter. */
   "search_day",
+  /** In a SearchNote: `named` looks like a filter, but is none. */
+  "search_unknown",
+  /** In a SearchNote: `OR` is a word like any other. */
+  "search_or",
+  /** In a SearchNote: the query was cut to its limits. */
+  "search_cut",
   /** A status's text. `limit` is in bytes. */
   "status",
   /** How long a status lasts. `limit` is in milliseconds. */

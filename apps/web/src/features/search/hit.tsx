@@ -1,20 +1,32 @@
 // One hit in the list, with its matches marked.
-import { type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
+
+import { fileNamesOf, type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
 import { lineOf } from "@parley/protocol/text";
 import { memo } from "react";
 import { Excerpt } from "../../core/messages/excerpt.tsx";
+import { Icon } from "../../ui/icon.tsx";
 
 export const Hit = memo(function Hit({ hit }: { readonly hit: SearchHit }) {
   if (hit.message === undefined) return null;
   return (
     <Excerpt message={hit.message}>
-      {wordsOfHit(hit).map(({ text, isMatch }, at) =>
-        // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
-        isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
-      )}
+      <Marked parts={wordsOfHit(hit)} />
+      {fileNamesOf(hit).map((parts, at) => (
+        <bdi key={hit.message?.attachments[at]?.fileId} className="hit-file">
+          <Icon name="file" />
+          <Marked parts={parts} />
+        </bdi>
+      ))}
     </Excerpt>
   );
 });
+
+function Marked({ parts }: { readonly parts: readonly SnippetPart[] }) {
+  return parts.map(({ text, isMatch }, at) =>
+    // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
+    isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,
+  );
+}
 
 /**
  * Noncharacters that bracket matches while formatting is stripped. Markdown treats them as letters.

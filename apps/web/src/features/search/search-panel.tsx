@@ -16,8 +16,9 @@ import { useSearch } from "./use-search.ts";
 const FILTERS: readonly (readonly [filter: string, what: PlainKey])[] = [
   ["from:", "search.from"],
   ["in:", "search.in"],
-  ["before:", "search.before"],
-  ["has:link", "search.has"],
+  ["on:", "search.on"],
+  ["is:thread", "search.thread"],
+  ["has:file", "search.has"],
 ];
 
 /** Only the question is kept. Its hits are fetched again, as some may be deleted by now. */
@@ -38,7 +39,7 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
   const last = typed ? { text: typed, at: 0 } : lastSearches.get(chat);
   const start = last?.text.startsWith(prefix) ? last : { text: prefix, at: 0 };
   const [text, setText] = useState(start.text);
-  const { found, whenFound, loadMore, isBusy, why } = useSearch(text.trim());
+  const { found, shorter, whenFound, loadMore, isBusy, why } = useSearch(text.trim());
   const filter = openFilterOf(text);
   const { named } = useNamed(filter?.value, filter?.kind);
   const offered = filter ? offeredFor(filter, named) : [];
@@ -56,7 +57,7 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
     field.current?.focus();
   };
   const pick = (one: SearchHit | Named | undefined) => {
-    if (one === undefined) return;
+    if (one === undefined) return shorter && change(shorter);
     if (!("ranges" in one)) return filter && change(filter.before + filterOf(filter.kind, one));
     const at = Math.max(0, list.items.indexOf(one));
     list.reset(at);
@@ -84,6 +85,12 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
         {/* Not an alert: half-typed filters fail all the time. */}
         {!isOffering && <Status text={why} />}
         {found && !isOffering && <Status className="search-count" text={countOf(found)} />}
+        {shorter && !isOffering && (
+          <QuietButton
+            label={t("search.shorter", { text: shorter })}
+            onClick={() => change(shorter)}
+          />
+        )}
         {list.items.length === 0 && (
           <Filters onAdd={(added) => change(`${text.trimEnd()} ${added}`.trimStart())} />
         )}

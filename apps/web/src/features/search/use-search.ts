@@ -1,8 +1,17 @@
-import { type Event, LIMITS, type SearchHit, searchLocalDays } from "@parley/client/browser";
+import {
+  type Event,
+  LIMITS,
+  type SearchHit,
+  searchLocalDays,
+  shorterSearch,
+} from "@parley/client/browser";
 import { useEffect, useEffectEvent } from "react";
+import { problemText } from "../../text/problem-text.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { useWhileTyping } from "../../ui/while-typing.ts";
+
+const ASKED = { pageSize: LIMITS.searchPageMax, publicRooms: true, fileNames: true, lenient: true };
 
 /** The hits of a query while it is typed. An empty one asks nothing. */
 export function useSearch(query: string) {
@@ -10,7 +19,7 @@ export function useSearch(query: string) {
   const more = useAction();
   const page = (typed: string, pageToken: string, signal?: AbortSignal) =>
     searchLocalDays(
-      (request) => client.search({ ...request, pageSize: LIMITS.searchPageMax }, { signal }),
+      (request) => client.search({ ...request, ...ASKED }, { signal }),
       typed,
       pageToken,
     );
@@ -20,6 +29,11 @@ export function useSearch(query: string) {
     return await page(query, "", signal);
   });
   const { value: found, setValue, whenFound } = first;
+  const missed = found?.hits.length === 0 && !found.note && found.query === query ? query : "";
+  const shorter = useWhileTyping(missed, async (signal) => {
+    const hasHits = async (one: string) => (await page(one, "", signal)).hits.length > 0;
+    return { missed, text: await shorterSearch(missed, hasHits) };
+  }).value;
   // The list stays open for long, and must not keep what was deleted or is out of reach now.
   const follow = useEffectEvent(({ event }: Event) => {
     if (event?.$case !== "roomRemoved" && event?.$case !== "messageChanged") return;
@@ -42,5 +56,14 @@ export function useSearch(query: string) {
         now?.pageToken === found.pageToken ? { ...next, hits: [...now.hits, ...next.hits] } : now,
       );
     });
-  return { found, whenFound, loadMore, isBusy: more.isBusy, why: first.problem || more.problem };
+  const note = found?.note ? problemText({ reason: "INVALID_ARGUMENT", ...found.note }) : "";
+  return {
+    found,
+    /** A query like this one that has hits, if this one has none. */
+    shorter: shorter?.missed === missed ? shorter.text : undefined,
+    whenFound,
+    loadMore,
+    isBusy: more.isBusy,
+    why: first.problem || more.problem || note,
+  };
 }

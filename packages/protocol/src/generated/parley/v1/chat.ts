@@ -42,6 +42,7 @@ import {
 import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
 import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
 import { Event, SubscribeRequest } from "./chat_messages.ts";
+import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import {
   DownloadRequest,
@@ -122,7 +123,14 @@ import {
   UsePasswordLinkRequest,
   UsePasswordLinkResponse,
 } from "./passwords.ts";
-import { ListPinsRequest, ListPinsResponse, PinRequest, PinResponse } from "./pins.ts";
+import {
+  ListPinsRequest,
+  ListPinsResponse,
+  PinRequest,
+  PinResponse,
+  SetPinningRequest,
+  SetPinningResponse,
+} from "./pins.ts";
 import {
   SetReadReceiptsRequest,
   SetReadReceiptsResponse,
@@ -306,6 +314,16 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): ListBlockedRequest => ListBlockedRequest.decode(value),
     responseSerialize: (value: ListBlockedResponse): Buffer => Buffer.from(ListBlockedResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListBlockedResponse => ListBlockedResponse.decode(value),
+  },
+  findMessageAt: {
+    path: "/parley.v1.Chat/FindMessageAt" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: FindMessageAtRequest): Buffer => Buffer.from(FindMessageAtRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FindMessageAtRequest => FindMessageAtRequest.decode(value),
+    responseSerialize: (value: FindMessageAtResponse): Buffer =>
+      Buffer.from(FindMessageAtResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FindMessageAtResponse => FindMessageAtResponse.decode(value),
   },
   openDirect: {
     path: "/parley.v1.Chat/OpenDirect" as const,
@@ -647,6 +665,15 @@ export const ChatService = {
     responseSerialize: (value: PinResponse): Buffer => Buffer.from(PinResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PinResponse => PinResponse.decode(value),
   },
+  setPinning: {
+    path: "/parley.v1.Chat/SetPinning" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetPinningRequest): Buffer => Buffer.from(SetPinningRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetPinningRequest => SetPinningRequest.decode(value),
+    responseSerialize: (value: SetPinningResponse): Buffer => Buffer.from(SetPinningResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetPinningResponse => SetPinningResponse.decode(value),
+  },
   listPins: {
     path: "/parley.v1.Chat/ListPins" as const,
     requestStream: false as const,
@@ -921,6 +948,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   getAvatar: handleUnaryCall<GetAvatarRequest, GetAvatarResponse>;
   block: handleUnaryCall<BlockRequest, BlockResponse>;
   listBlocked: handleUnaryCall<ListBlockedRequest, ListBlockedResponse>;
+  findMessageAt: handleUnaryCall<FindMessageAtRequest, FindMessageAtResponse>;
   openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
   upload: handleUnaryCall<UploadRequest, UploadResponse>;
@@ -956,6 +984,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   createPasswordLink: handleUnaryCall<CreatePasswordLinkRequest, CreatePasswordLinkResponse>;
   usePasswordLink: handleUnaryCall<UsePasswordLinkRequest, UsePasswordLinkResponse>;
   pin: handleUnaryCall<PinRequest, PinResponse>;
+  setPinning: handleUnaryCall<SetPinningRequest, SetPinningResponse>;
   listPins: handleUnaryCall<ListPinsRequest, ListPinsResponse>;
   setRoomPreference: handleUnaryCall<SetRoomPreferenceRequest, SetRoomPreferenceResponse>;
   setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
@@ -1160,6 +1189,21 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListBlockedResponse) => void,
+  ): ClientUnaryCall;
+  findMessageAt(
+    request: FindMessageAtRequest,
+    callback: (error: ServiceError | null, response: FindMessageAtResponse) => void,
+  ): ClientUnaryCall;
+  findMessageAt(
+    request: FindMessageAtRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: FindMessageAtResponse) => void,
+  ): ClientUnaryCall;
+  findMessageAt(
+    request: FindMessageAtRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: FindMessageAtResponse) => void,
   ): ClientUnaryCall;
   openDirect(
     request: OpenDirectRequest,
@@ -1676,6 +1720,21 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: PinResponse) => void,
+  ): ClientUnaryCall;
+  setPinning(
+    request: SetPinningRequest,
+    callback: (error: ServiceError | null, response: SetPinningResponse) => void,
+  ): ClientUnaryCall;
+  setPinning(
+    request: SetPinningRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetPinningResponse) => void,
+  ): ClientUnaryCall;
+  setPinning(
+    request: SetPinningRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetPinningResponse) => void,
   ): ClientUnaryCall;
   listPins(
     request: ListPinsRequest,

@@ -34,7 +34,7 @@ import { DeleteCommand, EditCommand, SendCommand } from "./messages.ts";
 import { MuteMemberCommand } from "./muting.ts";
 import { SetNotificationsRequest, SetRoomNotificationsRequest } from "./notifications.ts";
 import { CreatePasswordLinkCommand, SetPasswordCommand, UsePasswordLinkCommand } from "./passwords.ts";
-import { PinCommand } from "./pins.ts";
+import { PinCommand, SetPinningRequest } from "./pins.ts";
 import { SetReadReceiptsCommand, SetRoomPreferenceCommand } from "./preferences.ts";
 import { CreatePushKeyCommand, RecordPushesCommand, SetPushCommand } from "./push.ts";
 import { ReactCommand } from "./reactions.ts";
@@ -117,6 +117,7 @@ export interface Command {
     | { $case: "fireLater"; value: FireLaterCommand }
     | { $case: "setNotifications"; value: SetNotificationsRequest }
     | { $case: "setRoomNotifications"; value: SetRoomNotificationsRequest }
+    | { $case: "setPinning"; value: SetPinningRequest }
     | undefined;
 }
 
@@ -303,6 +304,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "setRoomNotifications":
         SetRoomNotificationsRequest.encode(message.op.value, writer.uint32(690).fork()).join();
+        break;
+      case "setPinning":
+        SetPinningRequest.encode(message.op.value, writer.uint32(706).fork()).join();
         break;
     }
     return writer;
@@ -806,6 +810,14 @@ export const Command: MessageFns<Command> = {
               $case: "setRoomNotifications",
               value: SetRoomNotificationsRequest.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 88: {
+            if (tag !== 706) {
+              break;
+            }
+
+            message.op = { $case: "setPinning", value: SetPinningRequest.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -10,8 +10,8 @@ import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Consistency, Message } from "./types.ts";
 
 /**
- * Pins or unpins a message. For admins and owners, or either side of a direct room. Idempotent; at
- * most 50 pins per room.
+ * Pins or unpins a message. For admins and owners, or either side of a direct room. After
+ * SetPinning, also for members who are not muted. Idempotent; at most 50 pins per room.
  */
 export interface PinRequest {
   roomId: number;
@@ -29,6 +29,20 @@ export interface PinCommand {
   roomId: number;
   seq: number;
   pinned: boolean;
+}
+
+/**
+ * Lets all members of a room pin and unpin, or only its admins and owners, as at first. For admins
+ * and owners. Members learn of it by a `room_changed` event.
+ */
+export interface SetPinningRequest {
+  roomId: number;
+  membersPin: boolean;
+  requestId: string;
+}
+
+export interface SetPinningResponse {
+  revision: number;
 }
 
 /** Lists a room's pinned messages, most recently pinned first. */
@@ -226,6 +240,120 @@ export const PinCommand: MessageFns<PinCommand> = {
             }
 
             message.pinned = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetPinningRequest(): SetPinningRequest {
+  return { roomId: 0, membersPin: false, requestId: "" };
+}
+
+export const SetPinningRequest: MessageFns<SetPinningRequest> = {
+  encode(message: SetPinningRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomId !== 0) {
+      writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.membersPin !== false) {
+      writer.uint32(16).bool(message.membersPin);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(26).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetPinningRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetPinningRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.roomId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.membersPin = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetPinningResponse(): SetPinningResponse {
+  return { revision: 0 };
+}
+
+export const SetPinningResponse: MessageFns<SetPinningResponse> = {
+  encode(message: SetPinningResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetPinningResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetPinningResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
             continue;
           }
         }

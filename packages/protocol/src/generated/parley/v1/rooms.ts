@@ -130,6 +130,8 @@ export interface ListRoomsRequest {
   pageToken: string;
   consistency: Consistency;
   minRevision: number;
+  /** With `public`: only these rooms, in one page. An older server ignores this. */
+  roomIds: number[];
 }
 
 export interface ListRoomsResponse {
@@ -812,7 +814,7 @@ export const DeleteRoomCommand: MessageFns<DeleteRoomCommand> = {
 };
 
 function createBaseListRoomsRequest(): ListRoomsRequest {
-  return { public: false, pattern: "", pageSize: 0, pageToken: "", consistency: 0, minRevision: 0 };
+  return { public: false, pattern: "", pageSize: 0, pageToken: "", consistency: 0, minRevision: 0, roomIds: [] };
 }
 
 export const ListRoomsRequest: MessageFns<ListRoomsRequest> = {
@@ -834,6 +836,13 @@ export const ListRoomsRequest: MessageFns<ListRoomsRequest> = {
     }
     if (message.minRevision !== 0) {
       writeUint64(writer.uint32(48), message.minRevision);
+    }
+    if (message.roomIds.length !== 0) {
+      writer.uint32(58).fork();
+      for (const v of message.roomIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
     }
     return writer;
   },
@@ -898,6 +907,24 @@ export const ListRoomsRequest: MessageFns<ListRoomsRequest> = {
 
             message.minRevision = readUint64(reader);
             continue;
+          }
+          case 7: {
+            if (tag === 56) {
+              message.roomIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 58) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.roomIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {

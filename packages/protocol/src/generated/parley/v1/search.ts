@@ -13,11 +13,14 @@ import { Consistency, Message } from "./types.ts";
  * Searches the caller's rooms, newest first, skipping deleted and hidden messages.
  * A message must contain every word, ignoring case and accents. `"quoted words"` match a phrase and
  * `hel*` a prefix. The last word is a prefix too, unless it is quoted or a single letter. In Korean
- * and in scripts without spaces, a word matches anywhere. Filters:
- * - `from:@ann`: the author. If repeated, any of them.
+ * and in scripts without spaces, a word matches anywhere. Typographic quotation marks count too,
+ * and signs between the words are skipped. Filters:
+ * - `from:@ann`: the author. If repeated, any of them. `from:me` is the caller, unless an account has
+ *   that name.
  * - `in:#room`, `in:"a room"`, `in:@ann`, `in:@ann,ben`: a joined, public or direct room. If
  *   repeated, any.
- * - `before:2026-01-31`, `after:2026-01-31`: excluding that day, in UTC.
+ * - `before:2026-01-31`, `after:2026-01-31`: excluding that day, in UTC. `on:2026-01-31`: that day.
+ * - `is:thread`: a reply in a thread, or a message that has replies.
  * - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller).
  * A malformed query fails with INVALID_ARGUMENT and an explanation.
  */
@@ -29,6 +32,15 @@ export interface SearchRequest {
   pageToken: string;
   consistency: Consistency;
   minRevision: number;
+  /** Also searches the public rooms that the caller is not in. An older server ignores this. */
+  publicRooms: boolean;
+  /** Also matches the names of attached files. An older server ignores this. */
+  fileNames: boolean;
+  /**
+   * For what a person has typed or pasted. A query that is too long is cut, and a malformed filter is
+   * taken as words; `note` then says so. People may be named by their display names.
+   */
+  lenient: boolean;
 }
 
 export interface SearchResponse {
@@ -37,6 +49,18 @@ export interface SearchResponse {
   nextPageToken: string;
   revision: number;
   staleMs: number;
+  /** Only in a lenient search. */
+  note?: SearchNote | undefined;
+}
+
+/** Says that a part of a query was not taken the way it may have been meant. */
+export interface SearchNote {
+  /** A sentence in English. */
+  message: string;
+  /** These three are as in an error. */
+  subject: string;
+  named: string;
+  limit: number;
 }
 
 /** A message that matches a query. */
@@ -45,6 +69,19 @@ export interface SearchHit {
     | Message
     | undefined;
   /** The first 64 matches in the body, in ascending order and without overlaps. */
+  ranges: TextRange[];
+  /** Absent unless the name of a file matches. */
+  inFiles?: FileMatches | undefined;
+}
+
+/** The matches in the names of a message's files. */
+export interface FileMatches {
+  /** One for each attachment, in their order. */
+  files: NameMatches[];
+}
+
+/** The matches in one name. */
+export interface NameMatches {
   ranges: TextRange[];
 }
 
@@ -55,7 +92,16 @@ export interface TextRange {
 }
 
 function createBaseSearchRequest(): SearchRequest {
-  return { query: "", pageSize: 0, pageToken: "", consistency: 0, minRevision: 0 };
+  return {
+    query: "",
+    pageSize: 0,
+    pageToken: "",
+    consistency: 0,
+    minRevision: 0,
+    publicRooms: false,
+    fileNames: false,
+    lenient: false,
+  };
 }
 
 export const SearchRequest: MessageFns<SearchRequest> = {
@@ -74,6 +120,15 @@ export const SearchRequest: MessageFns<SearchRequest> = {
     }
     if (message.minRevision !== 0) {
       writeUint64(writer.uint32(40), message.minRevision);
+    }
+    if (message.publicRooms !== false) {
+      writer.uint32(48).bool(message.publicRooms);
+    }
+    if (message.fileNames !== false) {
+      writer.uint32(56).bool(message.fileNames);
+    }
+    if (message.lenient !== false) {
+      writer.uint32(64).bool(message.lenient);
     }
     return writer;
   },
@@ -131,6 +186,30 @@ export const SearchRequest: MessageFns<SearchRequest> = {
             message.minRevision = readUint64(reader);
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.publicRooms = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.fileNames = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.lenient = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -145,7 +224,7 @@ export const SearchRequest: MessageFns<SearchRequest> = {
 };
 
 function createBaseSearchResponse(): SearchResponse {
-  return { hits: [], nextPageToken: "", revision: 0, staleMs: 0 };
+  return { hits: [], nextPageToken: "", revision: 0, staleMs: 0, note: undefined };
 }
 
 export const SearchResponse: MessageFns<SearchResponse> = {
@@ -161,6 +240,9 @@ export const SearchResponse: MessageFns<SearchResponse> = {
     }
     if (message.staleMs !== 0) {
       writeUint64(writer.uint32(32), message.staleMs);
+    }
+    if (message.note !== undefined) {
+      SearchNote.encode(message.note, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -210,6 +292,93 @@ export const SearchResponse: MessageFns<SearchResponse> = {
             message.staleMs = readUint64(reader);
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.note = SearchNote.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSearchNote(): SearchNote {
+  return { message: "", subject: "", named: "", limit: 0 };
+}
+
+export const SearchNote: MessageFns<SearchNote> = {
+  encode(message: SearchNote, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.message !== "") {
+      writer.uint32(10).string(message.message);
+    }
+    if (message.subject !== "") {
+      writer.uint32(18).string(message.subject);
+    }
+    if (message.named !== "") {
+      writer.uint32(26).string(message.named);
+    }
+    if (message.limit !== 0) {
+      writer.uint32(32).uint32(message.limit);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SearchNote {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSearchNote();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.message = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.subject = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.named = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.limit = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -224,7 +393,7 @@ export const SearchResponse: MessageFns<SearchResponse> = {
 };
 
 function createBaseSearchHit(): SearchHit {
-  return { message: undefined, ranges: [] };
+  return { message: undefined, ranges: [], inFiles: undefined };
 }
 
 export const SearchHit: MessageFns<SearchHit> = {
@@ -234,6 +403,9 @@ export const SearchHit: MessageFns<SearchHit> = {
     }
     for (const v of message.ranges) {
       TextRange.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.inFiles !== undefined) {
+      FileMatches.encode(message.inFiles, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -261,6 +433,106 @@ export const SearchHit: MessageFns<SearchHit> = {
           }
           case 2: {
             if (tag !== 18) {
+              break;
+            }
+
+            message.ranges.push(TextRange.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.inFiles = FileMatches.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFileMatches(): FileMatches {
+  return { files: [] };
+}
+
+export const FileMatches: MessageFns<FileMatches> = {
+  encode(message: FileMatches, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.files) {
+      NameMatches.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FileMatches {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFileMatches();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.files.push(NameMatches.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNameMatches(): NameMatches {
+  return { ranges: [] };
+}
+
+export const NameMatches: MessageFns<NameMatches> = {
+  encode(message: NameMatches, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.ranges) {
+      TextRange.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NameMatches {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNameMatches();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
               break;
             }
 

@@ -29,6 +29,7 @@ import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarRespons
 import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
 import { Event } from "./chat_messages.ts";
 import { MemberRole } from "./cluster_messages.ts";
+import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import { Error } from "./errors.ts";
 import {
@@ -110,7 +111,14 @@ import {
   UsePasswordLinkRequest,
   UsePasswordLinkResponse,
 } from "./passwords.ts";
-import { ListPinsRequest, ListPinsResponse, PinRequest, PinResponse } from "./pins.ts";
+import {
+  ListPinsRequest,
+  ListPinsResponse,
+  PinRequest,
+  PinResponse,
+  SetPinningRequest,
+  SetPinningResponse,
+} from "./pins.ts";
 import {
   SetReadReceiptsRequest,
   SetReadReceiptsResponse,
@@ -312,6 +320,8 @@ export interface Request {
     | { $case: "setRoomNotifications"; value: SetRoomNotificationsRequest }
     | { $case: "suggestPeople"; value: SuggestPeopleRequest }
     | { $case: "checkMentions"; value: CheckMentionsRequest }
+    | { $case: "findMessageAt"; value: FindMessageAtRequest }
+    | { $case: "setPinning"; value: SetPinningRequest }
     | undefined;
 }
 
@@ -394,6 +404,8 @@ export interface Reply {
     | { $case: "setRoomNotifications"; value: SetRoomNotificationsResponse }
     | { $case: "suggestPeople"; value: SuggestPeopleResponse }
     | { $case: "checkMentions"; value: CheckMentionsResponse }
+    | { $case: "findMessageAt"; value: FindMessageAtResponse }
+    | { $case: "setPinning"; value: SetPinningResponse }
     | undefined;
 }
 
@@ -1238,6 +1250,12 @@ export const Request: MessageFns<Request> = {
       case "checkMentions":
         CheckMentionsRequest.encode(message.op.value, writer.uint32(706).fork()).join();
         break;
+      case "findMessageAt":
+        FindMessageAtRequest.encode(message.op.value, writer.uint32(714).fork()).join();
+        break;
+      case "setPinning":
+        SetPinningRequest.encode(message.op.value, writer.uint32(722).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1867,6 +1885,22 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "checkMentions", value: CheckMentionsRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 89: {
+            if (tag !== 714) {
+              break;
+            }
+
+            message.op = { $case: "findMessageAt", value: FindMessageAtRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 90: {
+            if (tag !== 722) {
+              break;
+            }
+
+            message.op = { $case: "setPinning", value: SetPinningRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2111,6 +2145,12 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "checkMentions":
         CheckMentionsResponse.encode(message.result.value, writer.uint32(706).fork()).join();
+        break;
+      case "findMessageAt":
+        FindMessageAtResponse.encode(message.result.value, writer.uint32(714).fork()).join();
+        break;
+      case "setPinning":
+        SetPinningResponse.encode(message.result.value, writer.uint32(722).fork()).join();
         break;
     }
     return writer;
@@ -2766,6 +2806,22 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "checkMentions", value: CheckMentionsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 89: {
+            if (tag !== 714) {
+              break;
+            }
+
+            message.result = { $case: "findMessageAt", value: FindMessageAtResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 90: {
+            if (tag !== 722) {
+              break;
+            }
+
+            message.result = { $case: "setPinning", value: SetPinningResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -165,7 +165,11 @@ export interface Room {
     | Group
     | undefined;
   /** Absent if the caller can't see any. */
-  former?: FormerNames | undefined;
+  former?:
+    | FormerNames
+    | undefined;
+  /** Every member may pin messages; see SetPinning. Absent if only admins and owners may. */
+  membersPin?: boolean | undefined;
 }
 
 /** The people of a direct room of three or more. */
@@ -564,6 +568,7 @@ function createBaseRoom(): Room {
     markedSeq: 0,
     group: undefined,
     former: undefined,
+    membersPin: undefined,
   };
 }
 
@@ -640,6 +645,9 @@ export const Room: MessageFns<Room> = {
     }
     if (message.former !== undefined) {
       FormerNames.encode(message.former, writer.uint32(194).fork()).join();
+    }
+    if (message.membersPin !== undefined) {
+      writer.uint32(240).bool(message.membersPin);
     }
     return writer;
   },
@@ -847,6 +855,14 @@ export const Room: MessageFns<Room> = {
             }
 
             message.former = FormerNames.decode(reader, reader.uint32());
+            continue;
+          }
+          case 30: {
+            if (tag !== 240) {
+              break;
+            }
+
+            message.membersPin = reader.bool();
             continue;
           }
         }
