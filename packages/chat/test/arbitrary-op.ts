@@ -157,6 +157,12 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     requestId: fc.constant(""),
   }),
   op1("saveMessage", { roomId, seq, saved: fc.boolean(), requestId: fc.constant("") }),
+  op1("closeConversation", { roomId, seq, requestId: fc.constant("") }),
+  op1("updateSidebar", {
+    quietHidden: fc.option(fc.boolean(), { nil: undefined }),
+    roomsFolded: fc.option(fc.boolean(), { nil: undefined }),
+    requestId: fc.constant(""),
+  }),
   op1("setPush", { sessionId: accountId, subscription: fc.constantFrom(undefined, SUBSCRIPTION) }),
   op1("recordPushes", {
     results: fc.array(

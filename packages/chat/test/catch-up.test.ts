@@ -87,6 +87,7 @@ class Subscriber {
   notifications: unknown;
   /** By room: who added the account, and the replies that have quoted it since. */
   readonly addressed = new Map<number, unknown[]>();
+  sidebar: unknown;
   readonly profiles = new Map<number, unknown>();
   readonly #gone = new Set<number>();
 
@@ -175,6 +176,9 @@ class Subscriber {
       }
       case "saved":
         this.saved = it.value.messageIds;
+        return;
+      case "sidebar":
+        this.sidebar = it.value;
         return;
       case "blocked":
         this.blocked = it.value.accountIds;

@@ -55,6 +55,11 @@ export const STORIES: readonly ((id: string) => Step[])[] = [
     renames(1, 5, id),
   ],
   () => [1, 2].map((seq) => by(2, "saveMessage", { roomId: 5, seq, saved: true, requestId: "" })),
+  (id) => [
+    says(1, 9, id),
+    by(2, "closeConversation", { roomId: 9, seq: 1, requestId: "" }),
+    by(2, "updateSidebar", { directFolded: true, requestId: "" }),
+  ],
   () => [
     by(2, "setAvatar", { data, accountId: 0, mediaType: "image/png" }),
     by(2, "setStatus", { emoji: "🌴", text: "", durationMs: 500, requestId: "" }),

@@ -47,6 +47,7 @@ export {
   timeOfDay,
   visibleOnly,
   type WhyTold,
+  type Sidebar,
 } from "@parley/protocol";
 export { type ClientOptions, type ClientState, ParleyClient } from "./client.ts";
 export { parseSeeds } from "./connection/address-book.ts";

@@ -1,5 +1,6 @@
 // Finding, creating, joining and leaving rooms, and one's own preferences for them.
 
+import { isClosed, SIDEBAR_SINCE } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { type Room, RoomVisibility } from "@parley/protocol";
 import { inRoom, signedIn } from "../connect/kinds.ts";
@@ -75,8 +76,12 @@ export const commands: Commands = {
 export const slashCommands = [
   slash("/rooms", "list your rooms and those you can join", async ({ client, out, book }) => {
     await book.reload(client);
+    // Older servers know no closed conversations.
+    const isKnown = client.stateVersion >= SIDEBAR_SINCE;
+    const sidebar = isKnown ? (await client.call("getSidebar")).sidebar : undefined;
+    const own = book.rooms.filter((room) => !(sidebar && isClosed(room, sidebar)));
     if (book.rooms.length === 0) out.print("You haven't joined any rooms yet.");
-    else out.print(...roomLines(book.rooms, (id) => book.unread(id)));
+    else out.print(...roomLines(own, (id) => book.unread(id)));
     const { rooms } = await listRooms(client, { public: true });
     if (rooms.length > 0) out.print("You can join:", ...roomLines(rooms, () => 0));
   }),

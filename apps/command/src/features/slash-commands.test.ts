@@ -97,6 +97,23 @@ it("a muted room shows what mentions one, and no other message; a starred one sa
   await shows(/★ attic.*\(muted\)/);
 });
 
+it("/rooms leaves out a closed conversation until it has a new message", async () => {
+  const { ann, bob, chat, lines } = await annAndBob();
+  const roomId = (await ann.call("openDirect", { username: "bob" })).room?.id ?? 0;
+  await ann.send(roomId, "bye");
+  await ann.call("closeConversation", { roomId, seq: 1 });
+  const listed = async () => {
+    const from = lines.length;
+    chat.enter("/rooms");
+    await until(() => lines.slice(from).some((line) => /attic.*public/.test(line)), "the list");
+    return lines.slice(from).join("\n");
+  };
+  expect(await listed()).not.toMatch(/bob.*direct/);
+  await bob.send(roomId, "wait");
+  await until(() => chat.book.get(roomId)?.lastSeq === 2, "the new message");
+  expect(await listed()).toMatch(/bob.*direct/);
+});
+
 it("a room that is marked unread waits on all devices, and opens where it was marked", async () => {
   const { ann, bob, lobby, chat, lines, shows } = await annAndBob();
   for (const text of ["one", "two", "three"]) await bob.send(lobby, text);

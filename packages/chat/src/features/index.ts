@@ -27,6 +27,7 @@ import { ROOM_EVENTS_FEATURE } from "./room-events.ts";
 import { ROOMS_FEATURE } from "./rooms.ts";
 import { SAVED_FEATURE } from "./saved.ts";
 import { SEARCH_FEATURE } from "./search.ts";
+import { SIDEBAR_FEATURE } from "./sidebar.ts";
 import { SIGN_INS_FEATURE } from "./sign-ins.ts";
 import { STATUS_FEATURE } from "./status.ts";
 import { THREADS_FEATURE } from "./threads.ts";
@@ -71,4 +72,5 @@ export const FEATURES: readonly Feature[] = [
   NOTIFICATIONS_FEATURE,
   MENTION_HELP_FEATURE,
   DATES_FEATURE,
+  SIDEBAR_FEATURE,
 ];

@@ -127,6 +127,9 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "getNotifications", {});
   await say("bob", "setReadReceipts", { shown: false });
   await say("bob", "setReadReceipts", { shown: true });
+  await say("bob", "updateSidebar", { roomsFolded: true });
+  await say("bob", "closeConversation", { roomId, seq: 1 });
+  await say("bob", "getSidebar", { withNewest: true });
   await say("eve", "setRoomPreference", { roomId, starred: true, muted: true });
   await say("ann", "pin", { roomId, seq: 2, pinned: true });
   await say("ann", "pin", { roomId, seq: 3, pinned: true });
