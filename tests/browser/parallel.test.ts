@@ -22,6 +22,7 @@ import "./parallel/push.ts";
 import "./parallel/reading.ts";
 import "./parallel/search.ts";
 import "./parallel/shell.ts";
+import "./parallel/sidebar.ts";
 import "./parallel/signing-out.ts";
 import "./parallel/strangers.ts";
 import "./parallel/threads.ts";

@@ -42,12 +42,12 @@ export {
   RoomRole,
   RoomVisibility,
   type SearchHit,
+  type Sidebar,
   type Subject,
   type ThreadSummary,
   timeOfDay,
   visibleOnly,
   type WhyTold,
-  type Sidebar,
 } from "@parley/protocol";
 export { type ClientOptions, type ClientState, ParleyClient } from "./client.ts";
 export { parseSeeds } from "./connection/address-book.ts";

@@ -15,6 +15,7 @@ import {
   openCluster,
   openMembers,
   openRoomSettings,
+  openSignOut,
   openTab,
   signIn,
 } from "../steps/shell.ts";
@@ -268,7 +269,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await dialog.getByRole("button", { name: "Create link" }).click();
       await dialog.getByLabel("Reset link").waitFor();
       await look("the account");
-      await open("Sign out");
+      await openSignOut(page);
       await look("signing out");
       await page.getByRole("button", { name: "Pins" }).click();
       await dialog.getByRole("listitem").waitFor();

@@ -10,7 +10,7 @@ import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { bodies, cachedBodies, delivered } from "../steps/messages.ts";
-import { connected, openCluster, servingNode, signIn } from "../steps/shell.ts";
+import { connected, openCluster, openSignOut, servingNode, signIn } from "../steps/shell.ts";
 
 /** Matches the SDK. */
 const CATCH_UP_EVENTS_MAX = 2_000;
@@ -214,7 +214,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.locator(".message.unsent", { hasText: "written in the hotel" }).waitFor();
       network.trouble = "pass";
       await isWhole(hope, ["from before", "written in the hotel"]);
-      await page.getByRole("button", { name: "Sign out" }).click();
+      await openSignOut(page);
       await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).click();
       await page.getByLabel("Username").waitFor();
       network.trouble = "html";
@@ -268,7 +268,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByRole("dialog").waitFor();
       await isReadable(page, "the cluster without a server");
       await page.keyboard.press("Escape");
-      await page.getByRole("navigation").getByRole("button", { name: "Sign out" }).click();
+      await openSignOut(page);
       await page.getByRole("dialog").getByLabel("Unsent messages").waitFor();
       await isReadable(page, "signing out with something unsent");
       await page.keyboard.press("Escape");

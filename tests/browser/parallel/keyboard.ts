@@ -170,7 +170,6 @@ describe.skipIf(CHROMIUM === undefined)(
         ["Set a status", /status/],
         ["Connected", "Cluster status"],
         ["Account", /./],
-        ["Sign out", /./],
         ["Pins", /./],
         ["Keyboard shortcuts", "Keyboard"],
       ] as const) {
@@ -193,6 +192,16 @@ describe.skipIf(CHROMIUM === undefined)(
           .poll(() => focused(page), { message: "the focus is where it was" })
           .toBe(before);
       }
+
+      // Signing out replaces the settings, and still gives the focus back.
+      for (const name of ["Account", "Sign out"]) {
+        await tabTo(page, name);
+        await keyboard.press("Enter");
+        await page.getByRole("dialog", { name }).waitFor();
+      }
+      await hasNoViolations(page);
+      await keyboard.press("Escape");
+      await expect.poll(() => focused(page)).toBe("Account");
 
       await keyboard.press("Control+/");
       await page.getByRole("dialog", { name: "Keyboard" }).waitFor();

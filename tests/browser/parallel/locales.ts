@@ -204,7 +204,11 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
     await atTheSide("sidebar.account").click();
     await tabs();
   });
-  await inDialog("sign out", () => atTheSide("sidebar.signOut").click());
+  await inDialog("sign out", async () => {
+    await atTheSide("sidebar.account").click();
+    await dialog.locator(".signed-in button").click();
+    await page.locator(".settings").waitFor({ state: "detached" });
+  });
   await inDialog("search here", () => inHeader(said("room.searchHere")).click());
   await inDialog("pins", () => inHeader(said("room.pins")).click());
   await inDialog("members", async () => {

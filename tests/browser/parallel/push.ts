@@ -15,7 +15,7 @@ import { stage as shared } from "../parallel.ts";
 import { sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { Stage } from "../stage.ts";
 import { say } from "../steps/composer.ts";
-import { chooseOption, openAccount } from "../steps/shell.ts";
+import { chooseOption, openAccount, openSignOut } from "../steps/shell.ts";
 
 const SLOW = { tags: "slow" };
 const SWITCH = "Notify me when Parley is closed";
@@ -45,7 +45,7 @@ async function pushCookies(page: Page): Promise<string[]> {
 }
 
 async function signOut(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "Sign out" }).click();
+  await openSignOut(page);
   await page.getByRole("dialog").getByRole("button", { name: "Sign out" }).click();
   await page.getByLabel("Username").waitFor();
 }

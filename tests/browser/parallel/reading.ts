@@ -7,7 +7,7 @@ import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
 import { openAccount } from "../steps/shell.ts";
-import { hasUnread, unreadInSidebar } from "../steps/sidebar.ts";
+import { fromRowMenu, fromSidebarMenu, hasUnread, unreadInSidebar } from "../steps/sidebar.ts";
 
 const icon = (page: Page) => page.locator('link[rel="icon"]').getAttribute("href");
 
@@ -79,7 +79,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     // The mark already counts as one, so wait for the number.
     await library.getByText("1 unread").waitFor();
     await hasUnread(page, 1);
-    await page.getByRole("button", { name: "Mark all as read" }).click();
+    await fromSidebarMenu(page, "Mark all as read");
     await hasUnread(page, 0);
     await expect.poll(() => icon(page)).toBe("/icon.svg");
     await page.reload();
@@ -232,8 +232,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     const first = (page: Page, name: string) =>
       until(async () => (await rooms(page).first().textContent()) === name, `${name} first`);
     await first(other.page, "abacus");
-    const star = (page: Page) => page.getByRole("button", { name: "Star zebra" });
-    await star(ned.page).click();
+    await fromRowMenu(ned.page, "zebra", "Add to starred");
     await first(ned.page, "zebra");
     await first(other.page, "zebra");
     await ned.page.getByRole("button", { name: "Mute this room" }).click();
@@ -256,7 +255,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await first(other.page, "zebra");
     await zebra.click();
     await other.page.getByRole("button", { name: "Mute this room", pressed: true }).click();
-    await other.page.getByRole("button", { name: "Star zebra", pressed: true }).click();
+    await fromRowMenu(other.page, "zebra", "Remove from starred");
     await first(ned.page, "abacus");
     await until(async () => (await ned.page.getByTitle("Muted").count()) === 0, "no mute");
     expect([...ned.complaints, ...other.complaints]).toEqual([]);

@@ -210,7 +210,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await longPress(row, ".name");
     expect(await page.locator(".menu-item:focus").count()).toBe(0);
     await page.getByRole("menuitem", { name: "Add to starred" }).tap();
-    await page.getByRole("heading", { name: "Starred" }).waitFor();
+    await expect.poll(async () => (await own.call("listRooms")).rooms[0]?.starred).toBe(true);
     await row.tap();
     expect(await fontPx(composer(page))).toBeGreaterThanOrEqual(16);
     expect((await boxOf(button(page, "All rooms"))).width).toBeGreaterThanOrEqual(44);
@@ -297,6 +297,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await tap("All rooms");
     await tap("Close");
 
+    await tap("Account");
     await tap("Sign out");
     await page.getByText("This removes Tara Pohl's data").waitFor();
     expect(complaints).toEqual([]);

@@ -6,6 +6,7 @@ import { stage } from "../parallel.ts";
 import { sdkReturns } from "../sdk-person.ts";
 import { composer, editor, say } from "../steps/composer.ts";
 import { actOn, delivered } from "../steps/messages.ts";
+import { openSignOut } from "../steps/shell.ts";
 import { choose } from "../with-files.ts";
 
 /** Database names and local storage values. */
@@ -29,7 +30,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await delivered(page, "said");
       await composer(page).fill("half a thought");
       await until(async () => (await kept(page)).includes("parley-cache"), "a cache");
-      await page.getByRole("button", { name: "Sign out" }).click();
+      await openSignOut(page);
       const dialog = page.getByRole("dialog");
       await expect
         .poll(() => dialog.getByLabel("Unsent messages").inputValue())
@@ -52,7 +53,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await expect.poll(() => kept(page)).toContain("plan.txt");
       await actOn(page.locator(".message", { hasText: "tpyo" }), "Edit");
       await editor(page).fill("typo");
-      await page.getByRole("button", { name: "Sign out" }).click();
+      await openSignOut(page);
       await page.getByText("1 unsent file will be discarded: plan.txt").waitFor();
       expect(await page.getByLabel("Unsent messages").inputValue()).toBe("typo");
       await page.getByRole("button", { name: "Discard and sign out" }).click();

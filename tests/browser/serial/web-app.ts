@@ -13,6 +13,7 @@ import {
   openFirstRoom,
   servingNode,
 } from "../steps/shell.ts";
+import { fromRowMenu } from "../steps/sidebar.ts";
 import { chooseLarge, saved, sendFiles } from "../with-files.ts";
 import { stage } from "./stage.ts";
 
@@ -162,11 +163,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await one.getByText("too many servers are down").waitFor({ timeout: 10_000 });
       expect(await change.inputValue()).toBe("nought");
       await change.press("Escape");
-      const star = two.getByRole("button", { name: "Star waiting room" });
-      await star.click();
+      await fromRowMenu(two, "waiting room", "Add to starred");
       const refusal = two.getByRole("navigation").getByRole("alert");
       await refusal.getByText("too many servers are down").waitFor({ timeout: 10_000 });
-      expect(await star.getAttribute("aria-pressed")).toBe("false");
+      expect(await two.getByRole("heading", { name: "Starred" }).count()).toBe(0);
       await refusal.getByRole("button", { name: "OK" }).click();
       for (let at = 1; at <= 10; at += 1) {
         await say(one, `one ${at}`);

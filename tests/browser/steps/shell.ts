@@ -90,6 +90,13 @@ export async function openAccount(page: Page, tab?: string): Promise<void> {
   if (tab !== undefined) await openTab(page, tab);
 }
 
+/** Gets as far as the question whether to sign out. */
+export async function openSignOut(page: Page): Promise<void> {
+  await openAccount(page);
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await page.getByRole("dialog", { name: "Sign out" }).waitFor();
+}
+
 /** The account settings must be open. Whatever the file holds, it claims to be a PNG. */
 export function choosePicture(page: Page, buffer: Buffer): Promise<void> {
   const file = { name: "me.png", mimeType: "image/png", buffer };

@@ -1,4 +1,4 @@
-import type { Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { until } from "../../harness/until.ts";
 
 /** The sum of the rooms' badges. A room that is marked unread counts as one. */
@@ -13,4 +13,18 @@ export function unreadInSidebar(page: Page): Promise<number> {
 
 export function hasUnread(page: Page, count: number): Promise<void> {
   return until(async () => (await unreadInSidebar(page)) === count, `${count} unread`);
+}
+
+export function roomRow(page: Page, name: string): Locator {
+  return page.locator(".sidebar a.room").filter({ has: page.getByText(name, { exact: true }) });
+}
+
+export async function fromSidebarMenu(page: Page, name: string): Promise<void> {
+  await page.getByRole("button", { name: "Sidebar options" }).click();
+  await page.getByRole("menuitem", { name, exact: true }).click();
+}
+
+export async function fromRowMenu(page: Page, room: string, name: string): Promise<void> {
+  await roomRow(page, room).click({ button: "right" });
+  await page.getByRole("menuitem", { name, exact: true }).click();
 }

@@ -221,8 +221,11 @@ function keysOfOthers(scope: string): readonly string[] {
   return keptKeys(DRAFT).filter((key) => !`${key}:`.startsWith(`${DRAFT}${scope}:`));
 }
 
+export const sidebarKey = (scope: string): string => `parley:sidebar:${scope}`;
+
 export function forgetKept(scope: string): void {
   write(recentKey(scope), undefined);
+  write(sidebarKey(scope), undefined);
   for (const key of keptKeys(`${DRAFT}${scope}:`)) write(key, undefined);
 }
 

@@ -25,7 +25,7 @@ const READ = new Set(["aria-label", "aria-description", "aria-roledescription", 
 /** Keys and commands are the same in all languages. */
 const UNTRANSLATED = new Set(["kbd", "code"]);
 /** Key combinations. */
-const KEYS = /^(?:Ctrl|Shift) (?:Shift )?\p{L}+$/u;
+const KEYS = /^(?:(?:Ctrl|Alt|Shift) )+\S+$/;
 /** Attributes with lists of names. */
 const LISTS = new Set(["className", "rel"]);
 /** These take CSS, not wording. */

@@ -15,6 +15,7 @@ import {
   useSyncExternalStore,
 } from "react";
 import type { Chat } from "../chat/chat.ts";
+import { heldMarksOf } from "../chat/held-marks.ts";
 import { dayLeftMs } from "./format.ts";
 import { useRenderAfter, useStore } from "./hooks.ts";
 
@@ -32,14 +33,17 @@ export const useBlocked = () => useStore(useChat().blocked);
 
 /** Unread counts reflect what the user has seen, even before the servers know. */
 export function useRooms(): RoomList {
-  const { sync, reads } = useChat();
+  const chat = useChat();
+  const { sync, reads } = chat;
+  const held = heldMarksOf(chat);
+  const batches = useStore(held);
   const list = useStore(sync.rooms);
   const seen = useStore(reads);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `asSeen` depends on `seen`
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `seen` and `batches` say when to ask again
   return useMemo(() => {
-    const rooms = list.rooms.map((room) => reads.asSeen(room));
+    const rooms = list.rooms.map((room) => held.asHeld(reads.asSeen(room)));
     return rooms.every((room, at) => room === list.rooms[at]) ? list : { ...list, rooms };
-  }, [list, reads, seen]);
+  }, [list, reads, seen, held, batches]);
 }
 
 export function useAuthor(message: Message | undefined): string {

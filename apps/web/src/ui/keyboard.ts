@@ -16,11 +16,6 @@ export function isComposing(event: KeyboardEvent | globalThis.KeyboardEvent): bo
   return ("nativeEvent" in event ? event.nativeEvent : event).isComposing || event.keyCode === 229;
 }
 
-/** Whether Ctrl is held, or ⌘ on a Mac. */
-export function hasCtrl({ ctrlKey, metaKey }: globalThis.KeyboardEvent): boolean {
-  return ctrlKey || metaKey;
-}
-
 type Press = Pick<
   globalThis.KeyboardEvent,
   "key" | "code" | "ctrlKey" | "metaKey" | "altKey" | "shiftKey"

@@ -254,6 +254,7 @@ test("the answers of the script are what they should be", async () => {
   expect(failures.sort()).toEqual(
     [
       "register REGISTRATION_CLOSED",
+      "closeConversation INVALID_ARGUMENT",
       // This node has push turned off.
       "createPushKey PERMISSION_DENIED",
       "openDirect BLOCKED",

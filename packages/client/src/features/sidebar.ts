@@ -10,7 +10,7 @@ export const SIDEBAR_SINCE = 22;
 
 /** Whether the room is a closed conversation. A newer message or an unread one brings it back. */
 export function isClosed(room: Room, { closed }: Pick<Sidebar, "closed">): boolean {
-  if (room.peer === undefined || room.starred || room.markedSeq > 0) return false;
+  if (room.starred || room.markedSeq > 0) return false;
   const isCovered = closed.some(({ roomId, seq }) => roomId === room.id && seq >= room.lastSeq);
   return isCovered && unreadOf(room).unread === 0;
 }

@@ -30,6 +30,7 @@ export * from "./parley/v1/rooms.ts";
 export * from "./parley/v1/saved.ts";
 export * from "./parley/v1/search.ts";
 export * from "./parley/v1/session.ts";
+export * from "./parley/v1/sidebar.ts";
 export * from "./parley/v1/sign_ins.ts";
 export * from "./parley/v1/status.ts";
 export * from "./parley/v1/threads.ts";

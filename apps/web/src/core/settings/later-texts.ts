@@ -4,6 +4,8 @@ import { english as shared } from "../../text/texts.ts";
 export const { english, t } = catalogue({
   ...shared,
   "settings.title": "Your account",
+  "settings.signedIn": "Signed in as {name}",
+  "settings.signOut": "Sign out",
   "settings.insecure":
     "This connection isn't secure. Notifications, one-click copying and reloading while the server is down all need HTTPS.",
   "settings.telling": "Notifications and privacy",

@@ -1,15 +1,17 @@
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
-import type { DialogProps } from "../../ui/open-dialog.ts";
-import { Outcome } from "../../ui/parts.tsx";
+import { type DialogProps, useOpenDialog } from "../../ui/open-dialog.ts";
+import { Button, Outcome } from "../../ui/parts.tsx";
 import { Tabs } from "../../ui/tabs.tsx";
 import { useAdded } from "../additions.tsx";
 import type { Setting } from "../feature.ts";
+import { SignOut } from "../sign-in/sign-out.tsx";
 import { t } from "./later-texts.ts";
 
 export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
-  const { client } = useChat();
+  const { client, signIn } = useChat();
+  const open = useOpenDialog();
   // The account is known only once connected.
   useHealth();
   const { run, status, problem } = useAction();
@@ -20,6 +22,10 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
       .map(({ rank, View }) => <View key={rank} run={run} onSignOut={onSignOut} />);
   const general = (
     <>
+      <section className="signed-in">
+        <p>{t("settings.signedIn", { name: signIn.username })}</p>
+        <Button icon="leave" label={t("settings.signOut")} onClick={() => open(SignOut)} />
+      </section>
       <section>{settingsOf("profile")}</section>
       <section>
         <h3>{t("settings.telling")}</h3>

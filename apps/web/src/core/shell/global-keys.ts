@@ -2,15 +2,19 @@ import { useWindowEvent } from "../../ui/hooks.ts";
 import { arrowStep, isComposing, isTyping } from "../../ui/keyboard.ts";
 import { isDialogOpen } from "../../ui/modal.tsx";
 import type { OpenDialog } from "../../ui/open-dialog.ts";
+import { toNextRegion } from "../../ui/regions.ts";
 import { shortcutOf } from "../additions.tsx";
 
 export function useGlobalKeys(open: OpenDialog): void {
   useWindowEvent("keydown", (event) => {
     if (isComposing(event) || event.defaultPrevented) return;
     const shortcut = shortcutOf("shortcuts", event);
-    if (event.altKey && arrowStep(event) !== 0) {
+    if (event.altKey && !event.shiftKey && arrowStep(event) !== 0) {
       event.preventDefault();
       toNeighbour(arrowStep(event));
+    } else if (event.key === "F6" && !isDialogOpen()) {
+      event.preventDefault();
+      toNextRegion(event.shiftKey ? -1 : 1);
     } else if (shortcut !== undefined) {
       event.preventDefault();
       shortcut.run(open);
@@ -33,5 +37,7 @@ function isStrayText(event: KeyboardEvent): boolean {
 function toNeighbour(step: number): void {
   const links = [...document.querySelectorAll<HTMLAnchorElement>(".sidebar a.room")];
   const at = links.findIndex((link) => link.getAttribute("aria-current") === "page");
-  links[at < 0 ? 0 : (at + step + links.length) % links.length]?.click();
+  const next = links.at(at < 0 ? 0 : (at + step) % links.length);
+  next?.scrollIntoView({ block: "nearest" });
+  next?.click();
 }

@@ -55,7 +55,7 @@ export function Shell({ durability, onSignOut }: ShellProps) {
         <Boundary instead={brokenSidebar}>
           <Sidebar openRoomId={room?.id ?? 0} />
         </Boundary>
-        <main>
+        <main id="content">
           <Boundary>
             <KeepingBanner outbox={durability} />
             <Added to="banners" />

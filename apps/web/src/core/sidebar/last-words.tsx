@@ -1,4 +1,4 @@
-// A room's newest message, in the list on a phone. Only rows on the screen ask for it.
+// A room's newest message, in the lists on a phone. Only rows on the screen ask for it.
 import { type Message, roomOf } from "@parley/client/browser";
 import { useEffect, useState } from "react";
 import { isolated } from "../../text/catalogue.ts";

@@ -27,7 +27,7 @@ export function PhoneBar() {
       </a>
       <ViewEntry icon={DIRECT} label={t("sidebar.directTab")} view="direct">
         {waiting > 0 && (
-          <span className="badge mention">
+          <span className="badge addressed">
             {waiting > 99 ? "99+" : waiting}
             <span className="sr-only"> {t("sidebar.unreadOf")}</span>
           </span>

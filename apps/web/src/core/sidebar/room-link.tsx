@@ -1,53 +1,54 @@
 // There may be thousands of these, so their props are minimal and stable.
-import type { Account, Room } from "@parley/client/browser";
-import { type MouseEvent, memo, useState, useSyncExternalStore } from "react";
+import { type Account, addressedIn, type Room } from "@parley/client/browser";
+import { type KeyboardEvent, type MouseEvent, memo, useSyncExternalStore } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
 import { useChat, usePresent } from "../../ui/chat-context.ts";
-import { mentionsOf, peerOf, roomName, waitingIn } from "../../ui/format.ts";
-import type { Run } from "../../ui/hooks.ts";
+import { isUnread, mentionsOf, peerOf, roomName, waitingIn } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
-import { MenuPopup } from "../../ui/menu.tsx";
 import { linkTo } from "../../ui/route.ts";
 import { Handle } from "../people/names.tsx";
 import { StatusMark } from "../people/status.tsx";
-import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import { t } from "./texts.ts";
 
 const LastWords = lazyPart(async () => (await import("./last-words.tsx")).LastWords);
 
-interface RoomLinkProps {
+export interface RoomLinkProps {
   readonly room: Room;
   readonly isOpen: boolean;
-  readonly isPhone: boolean;
-  readonly run: Run;
+  /** Adds the newest message as a second line. */
+  readonly hasWords: boolean;
+  readonly onMenu: (roomId: number, anchor: Element) => void;
 }
 
-export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
-  const { room, isOpen, isPhone } = props;
+export const RoomLink = memo(function RoomLink({ room, isOpen, hasWords, onMenu }: RoomLinkProps) {
   const chat = useChat();
   const isDrafted = () => !isOpen && draftedRooms.has(chat.scope, room.id);
   const hasDraft = useSyncExternalStore(draftedRooms.subscribe, isDrafted);
   const name = roomName(room, chat.accountId);
-  const { star, mute } = preferenceItems(chat.client, props);
-  const [anchor, setAnchor] = useState<Element | null>();
-  const openMenu = (event: MouseEvent) => {
+  const openMenu = (event: MouseEvent | KeyboardEvent) => {
     event.preventDefault();
-    setAnchor(event.currentTarget.firstElementChild);
+    const link = event.currentTarget.closest(".room-line")?.firstElementChild;
+    if (link) onMenu(room.id, link);
   };
-  const longPress = useLongPress(setAnchor);
+  // A Mac has no key for the context menu. Either arrow will do, whichever way the text runs.
+  const onKeyDown = (event: KeyboardEvent) => {
+    const hasModifier = event.altKey || event.ctrlKey || event.metaKey;
+    if (/^Arrow(?:Left|Right)$/.test(event.key) && !hasModifier) openMenu(event);
+  };
+  const longPress = useLongPress((link) => onMenu(room.id, link));
   const peer = peerOf(room);
-  const isMarked = room.markedSeq > 0;
   return (
     // biome-ignore lint/a11y/useSemanticElements: see the list
-    <div role="listitem" className="room-line" onContextMenu={openMenu}>
+    <div role="listitem" className="room-line" onContextMenu={openMenu} onKeyDown={onKeyDown}>
       <a
         {...linkTo(room.id)}
         {...longPress}
+        tabIndex={-1}
         aria-current={isOpen ? "page" : undefined}
-        className={waitingIn(room) > 0 || isMarked ? "room unread" : "room"}
+        className={`room${isUnread(room) ? " unread" : ""}${hasWords ? " tall" : ""}`}
       >
         <RoomMark room={room} />
         {peer ? (
@@ -70,39 +71,36 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
           </span>
         )}
         <Badge room={room} />
-        {isPhone && room.lastSeq > 0 && <LastWords roomId={room.id} peerId={peer?.id} />}
+        {hasWords && room.lastSeq > 0 && <LastWords roomId={room.id} peerId={peer?.id} />}
       </a>
       <IconButton
-        icon="star"
-        className="star"
-        label={t("sidebar.star", { room: name })}
-        aria-pressed={room.starred}
-        title={star.label}
-        onClick={star.onSelect}
+        icon="more"
+        className="row-options"
+        label={t("sidebar.optionsOf", { room: name })}
+        tabIndex={-1}
+        aria-haspopup="menu"
+        onClick={openMenu}
       />
-      {anchor && (
-        <MenuPopup
-          label={t("room.more")}
-          items={[star, mute]}
-          anchor={anchor}
-          onClose={() => setAnchor(undefined)}
-        />
-      )}
     </div>
   );
 });
 
-/** Mentions win over unread messages, and those over a mark. */
+/** The first that there is: mentions, what else is addressed to the user, the rest, or a mark. */
 function Badge({ room }: { readonly room: Room }) {
-  const mentions = mentionsOf(room);
-  const count = mentions || waitingIn(room);
-  if (count === 0 && room.markedSeq === 0) return null;
-  const plain = t(count > 0 ? "sidebar.unreadOf" : "sidebar.markedWord");
+  if (!isUnread(room)) return null;
+  const [mentions, addressed, waiting] = [mentionsOf(room), addressedIn(room), waitingIn(room)];
+  const count = mentions || addressed || waiting;
+  const kind = mentions > 0 ? " mention" : addressed > 0 ? " addressed" : "";
+  const plain =
+    count === 0 ? "sidebar.markedWord" : count < waiting ? "sidebar.forYouOf" : "sidebar.unreadOf";
   return (
-    <span className={mentions > 0 ? "badge mention" : "badge"} data-count={count}>
+    <span className={`badge${kind}`} data-count={count}>
       {mentions > 0 && "@"}
       {count > 99 ? "99+" : count || <span aria-hidden="true">•</span>}
-      <span className="sr-only"> {mentions > 0 ? t("sidebar.mentionsOf", { count }) : plain}</span>
+      <span className="sr-only">
+        {" "}
+        {mentions > 0 ? t("sidebar.mentionsOf", { count }) : t(plain)}
+      </span>
     </span>
   );
 }

@@ -2,7 +2,7 @@
 
 import type { Feature } from "../../core/feature.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { hasCtrl, isTyping } from "../../ui/keyboard.ts";
+import { isPressed, isTyping } from "../../ui/keyboard.ts";
 import { searchFor, searchHere } from "./open.ts";
 import { t } from "./texts.ts";
 import "./search.css";
@@ -14,7 +14,6 @@ export const search: Feature = {
       rank: 20,
       keys: "Ctrl Shift F",
       about: t("keys.search"),
-      matches: (event) => hasCtrl(event) && event.shiftKey && event.code === "KeyF",
       run: () => searchFor(),
     },
   ],
@@ -23,7 +22,7 @@ export const search: Feature = {
       rank: 110,
       keys: "/",
       about: t("room.searchHere"),
-      matches: ({ key, target }) => key === "/" && target !== null && !isTyping(target),
+      matches: (event) => isPressed(event, "/") && event.target !== null && !isTyping(event.target),
       run: (_, list) => {
         if (list?.threadRootSeq === 0) searchHere();
       },

@@ -19,6 +19,11 @@ const coreKeys = (): readonly KeyRow[] => [
   { rank: 100, keys: "↑ / ↓", about: t("keys.messages"), isInList: true },
   { rank: 120, keys: "Escape", about: t("keys.leave") },
   { rank: 130, keys: "Alt ↑ / Alt ↓", about: t("keys.neighbour") },
+  { rank: 132, keys: "Alt Shift ↓", about: t("keys.unread") },
+  { rank: 134, keys: "Ctrl Shift L", about: t("keys.lastRoom") },
+  { rank: 136, keys: "Shift Escape", about: t("keys.allRead") },
+  { rank: 138, keys: "F6", about: t("keys.regions") },
+  { rank: 139, keys: "→", about: t("keys.rowMenu") },
 ];
 
 export function ShortcutsDialog({ onClose }: Closable) {

@@ -4,7 +4,6 @@ import type { Feature } from "../../core/feature.ts";
 import { NoteVisits } from "../../core/rooms/recent-rooms.ts";
 import { keyNames } from "../../text/keys.ts";
 import { Icon } from "../../ui/icon.tsx";
-import { hasCtrl } from "../../ui/keyboard.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { QuickSwitcher } from "./quick-switcher.tsx";
 import { t } from "./texts.ts";
@@ -20,7 +19,6 @@ export const switcher: Feature = {
       rank: 10,
       keys: KEYS,
       about: t("keys.jump"),
-      matches: (event) => hasCtrl(event) && event.key.toLowerCase() === "k",
       run: (open) => open(QuickSwitcher),
     },
   ],

@@ -169,6 +169,14 @@ import { ListSavedRequest, ListSavedResponse, SaveMessageRequest, SaveMessageRes
 import { SearchRequest, SearchResponse } from "./search.ts";
 import { ClientFrame, ServerFrame } from "./session.ts";
 import {
+  CloseConversationRequest,
+  CloseConversationResponse,
+  GetSidebarRequest,
+  GetSidebarResponse,
+  UpdateSidebarRequest,
+  UpdateSidebarResponse,
+} from "./sidebar.ts";
+import {
   ListSessionsRequest,
   ListSessionsResponse,
   LoginRequest,
@@ -847,6 +855,36 @@ export const ChatService = {
     responseSerialize: (value: SearchResponse): Buffer => Buffer.from(SearchResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SearchResponse => SearchResponse.decode(value),
   },
+  updateSidebar: {
+    path: "/parley.v1.Chat/UpdateSidebar" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdateSidebarRequest): Buffer => Buffer.from(UpdateSidebarRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdateSidebarRequest => UpdateSidebarRequest.decode(value),
+    responseSerialize: (value: UpdateSidebarResponse): Buffer =>
+      Buffer.from(UpdateSidebarResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UpdateSidebarResponse => UpdateSidebarResponse.decode(value),
+  },
+  closeConversation: {
+    path: "/parley.v1.Chat/CloseConversation" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CloseConversationRequest): Buffer =>
+      Buffer.from(CloseConversationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CloseConversationRequest => CloseConversationRequest.decode(value),
+    responseSerialize: (value: CloseConversationResponse): Buffer =>
+      Buffer.from(CloseConversationResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CloseConversationResponse => CloseConversationResponse.decode(value),
+  },
+  getSidebar: {
+    path: "/parley.v1.Chat/GetSidebar" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetSidebarRequest): Buffer => Buffer.from(GetSidebarRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetSidebarRequest => GetSidebarRequest.decode(value),
+    responseSerialize: (value: GetSidebarResponse): Buffer => Buffer.from(GetSidebarResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetSidebarResponse => GetSidebarResponse.decode(value),
+  },
   login: {
     path: "/parley.v1.Chat/Login" as const,
     requestStream: false as const,
@@ -1003,6 +1041,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   saveMessage: handleUnaryCall<SaveMessageRequest, SaveMessageResponse>;
   listSaved: handleUnaryCall<ListSavedRequest, ListSavedResponse>;
   search: handleUnaryCall<SearchRequest, SearchResponse>;
+  updateSidebar: handleUnaryCall<UpdateSidebarRequest, UpdateSidebarResponse>;
+  closeConversation: handleUnaryCall<CloseConversationRequest, CloseConversationResponse>;
+  getSidebar: handleUnaryCall<GetSidebarRequest, GetSidebarResponse>;
   login: handleUnaryCall<LoginRequest, LoginResponse>;
   logout: handleUnaryCall<LogoutRequest, LogoutResponse>;
   listSessions: handleUnaryCall<ListSessionsRequest, ListSessionsResponse>;
@@ -2005,6 +2046,51 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SearchResponse) => void,
+  ): ClientUnaryCall;
+  updateSidebar(
+    request: UpdateSidebarRequest,
+    callback: (error: ServiceError | null, response: UpdateSidebarResponse) => void,
+  ): ClientUnaryCall;
+  updateSidebar(
+    request: UpdateSidebarRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UpdateSidebarResponse) => void,
+  ): ClientUnaryCall;
+  updateSidebar(
+    request: UpdateSidebarRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UpdateSidebarResponse) => void,
+  ): ClientUnaryCall;
+  closeConversation(
+    request: CloseConversationRequest,
+    callback: (error: ServiceError | null, response: CloseConversationResponse) => void,
+  ): ClientUnaryCall;
+  closeConversation(
+    request: CloseConversationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CloseConversationResponse) => void,
+  ): ClientUnaryCall;
+  closeConversation(
+    request: CloseConversationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CloseConversationResponse) => void,
+  ): ClientUnaryCall;
+  getSidebar(
+    request: GetSidebarRequest,
+    callback: (error: ServiceError | null, response: GetSidebarResponse) => void,
+  ): ClientUnaryCall;
+  getSidebar(
+    request: GetSidebarRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetSidebarResponse) => void,
+  ): ClientUnaryCall;
+  getSidebar(
+    request: GetSidebarRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetSidebarResponse) => void,
   ): ClientUnaryCall;
   login(
     request: LoginRequest,

@@ -15,6 +15,7 @@ import { NotificationSettings, Quoted } from "./notifications.ts";
 import { RoomPreference } from "./preferences.ts";
 import { RoomRemoved, RoomReset } from "./rooms.ts";
 import { SavedList } from "./saved.ts";
+import { Sidebar } from "./sidebar.ts";
 import { ThreadMarker } from "./threads.ts";
 import { Account, Message, Room } from "./types.ts";
 import { ReadMarker } from "./unread.ts";
@@ -64,6 +65,9 @@ export interface Event {
     | //
     /** It comes just before that reply, in the same revision. */
     { $case: "quoted"; value: Quoted }
+    | //
+    /** The subscriber changed it on one of their devices. */
+    { $case: "sidebar"; value: Sidebar }
     | undefined;
 }
 
@@ -135,6 +139,9 @@ export const Event: MessageFns<Event> = {
         break;
       case "quoted":
         Quoted.encode(message.event.value, writer.uint32(138).fork()).join();
+        break;
+      case "sidebar":
+        Sidebar.encode(message.event.value, writer.uint32(146).fork()).join();
         break;
     }
     return writer;
@@ -290,6 +297,14 @@ export const Event: MessageFns<Event> = {
             }
 
             message.event = { $case: "quoted", value: Quoted.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 18: {
+            if (tag !== 146) {
+              break;
+            }
+
+            message.event = { $case: "sidebar", value: Sidebar.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -41,6 +41,7 @@ import { ReactCommand } from "./reactions.ts";
 import { RegisterCommand, SetRegistrationCommand } from "./registration.ts";
 import { CreateRoomCommand, DeleteRoomCommand, UpdateRoomCommand } from "./rooms.ts";
 import { SaveMessageRequest } from "./saved.ts";
+import { CloseConversationRequest, UpdateSidebarRequest } from "./sidebar.ts";
 import { CreateSessionCommand, EndSessionCommand, RenewSessionsCommand } from "./sign_ins.ts";
 import { SetStatusRequest } from "./status.ts";
 import { FollowThreadCommand } from "./threads.ts";
@@ -118,6 +119,8 @@ export interface Command {
     | { $case: "setNotifications"; value: SetNotificationsRequest }
     | { $case: "setRoomNotifications"; value: SetRoomNotificationsRequest }
     | { $case: "setPinning"; value: SetPinningRequest }
+    | { $case: "updateSidebar"; value: UpdateSidebarRequest }
+    | { $case: "closeConversation"; value: CloseConversationRequest }
     | undefined;
 }
 
@@ -307,6 +310,12 @@ export const Command: MessageFns<Command> = {
         break;
       case "setPinning":
         SetPinningRequest.encode(message.op.value, writer.uint32(706).fork()).join();
+        break;
+      case "updateSidebar":
+        UpdateSidebarRequest.encode(message.op.value, writer.uint32(730).fork()).join();
+        break;
+      case "closeConversation":
+        CloseConversationRequest.encode(message.op.value, writer.uint32(738).fork()).join();
         break;
     }
     return writer;
@@ -818,6 +827,25 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "setPinning", value: SetPinningRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 91: {
+            if (tag !== 730) {
+              break;
+            }
+
+            message.op = { $case: "updateSidebar", value: UpdateSidebarRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 92: {
+            if (tag !== 738) {
+              break;
+            }
+
+            message.op = {
+              $case: "closeConversation",
+              value: CloseConversationRequest.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

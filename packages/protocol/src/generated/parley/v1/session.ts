@@ -156,6 +156,14 @@ import {
 import { ListSavedRequest, ListSavedResponse, SaveMessageRequest, SaveMessageResponse } from "./saved.ts";
 import { SearchRequest, SearchResponse } from "./search.ts";
 import {
+  CloseConversationRequest,
+  CloseConversationResponse,
+  GetSidebarRequest,
+  GetSidebarResponse,
+  UpdateSidebarRequest,
+  UpdateSidebarResponse,
+} from "./sidebar.ts";
+import {
   ListSessionsRequest,
   ListSessionsResponse,
   LoginRequest,
@@ -322,6 +330,9 @@ export interface Request {
     | { $case: "checkMentions"; value: CheckMentionsRequest }
     | { $case: "findMessageAt"; value: FindMessageAtRequest }
     | { $case: "setPinning"; value: SetPinningRequest }
+    | { $case: "updateSidebar"; value: UpdateSidebarRequest }
+    | { $case: "closeConversation"; value: CloseConversationRequest }
+    | { $case: "getSidebar"; value: GetSidebarRequest }
     | undefined;
 }
 
@@ -406,6 +417,9 @@ export interface Reply {
     | { $case: "checkMentions"; value: CheckMentionsResponse }
     | { $case: "findMessageAt"; value: FindMessageAtResponse }
     | { $case: "setPinning"; value: SetPinningResponse }
+    | { $case: "updateSidebar"; value: UpdateSidebarResponse }
+    | { $case: "closeConversation"; value: CloseConversationResponse }
+    | { $case: "getSidebar"; value: GetSidebarResponse }
     | undefined;
 }
 
@@ -1256,6 +1270,15 @@ export const Request: MessageFns<Request> = {
       case "setPinning":
         SetPinningRequest.encode(message.op.value, writer.uint32(722).fork()).join();
         break;
+      case "updateSidebar":
+        UpdateSidebarRequest.encode(message.op.value, writer.uint32(730).fork()).join();
+        break;
+      case "closeConversation":
+        CloseConversationRequest.encode(message.op.value, writer.uint32(738).fork()).join();
+        break;
+      case "getSidebar":
+        GetSidebarRequest.encode(message.op.value, writer.uint32(746).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1901,6 +1924,33 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "setPinning", value: SetPinningRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 91: {
+            if (tag !== 730) {
+              break;
+            }
+
+            message.op = { $case: "updateSidebar", value: UpdateSidebarRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 92: {
+            if (tag !== 738) {
+              break;
+            }
+
+            message.op = {
+              $case: "closeConversation",
+              value: CloseConversationRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 93: {
+            if (tag !== 746) {
+              break;
+            }
+
+            message.op = { $case: "getSidebar", value: GetSidebarRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2151,6 +2201,15 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "setPinning":
         SetPinningResponse.encode(message.result.value, writer.uint32(722).fork()).join();
+        break;
+      case "updateSidebar":
+        UpdateSidebarResponse.encode(message.result.value, writer.uint32(730).fork()).join();
+        break;
+      case "closeConversation":
+        CloseConversationResponse.encode(message.result.value, writer.uint32(738).fork()).join();
+        break;
+      case "getSidebar":
+        GetSidebarResponse.encode(message.result.value, writer.uint32(746).fork()).join();
         break;
     }
     return writer;
@@ -2822,6 +2881,33 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "setPinning", value: SetPinningResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 91: {
+            if (tag !== 730) {
+              break;
+            }
+
+            message.result = { $case: "updateSidebar", value: UpdateSidebarResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 92: {
+            if (tag !== 738) {
+              break;
+            }
+
+            message.result = {
+              $case: "closeConversation",
+              value: CloseConversationResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 93: {
+            if (tag !== 746) {
+              break;
+            }
+
+            message.result = { $case: "getSidebar", value: GetSidebarResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }

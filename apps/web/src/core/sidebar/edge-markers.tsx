@@ -1,0 +1,91 @@
+// "↓ 3 mentions": what is unread beyond the edges of the room list, and the way there.
+import { addressedIn, type Room } from "@parley/client/browser";
+import { type RefObject, useEffect, useState } from "react";
+import { isUnread, mentionsOf } from "../../ui/format.ts";
+import { Button } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
+import { SECTIONS, type Sections } from "./sections.ts";
+
+interface EdgeMarkersProps {
+  readonly list: RefObject<HTMLElement | null>;
+  readonly sections: Sections;
+}
+
+interface Marker {
+  readonly side: "up" | "down";
+  readonly label: string;
+  readonly isAddressed: boolean;
+  /** The nearest of the rooms that it counts. */
+  readonly roomId: number;
+}
+
+export function EdgeMarkers({ list, sections }: EdgeMarkersProps) {
+  const [markers, setMarkers] = useState<readonly Marker[]>([]);
+  useEffect(() => {
+    const element = list.current;
+    if (element === null) return;
+    const rooms = SECTIONS.flatMap((name) => sections.rows[name]);
+    const look = () => {
+      const [above, below] = countsBeyond(element);
+      const found = [
+        ...markerOf("up", rooms.slice(0, above).reverse()),
+        ...markerOf("down", rooms.slice(rooms.length - below)),
+      ];
+      setMarkers((now) => (JSON.stringify(now) === JSON.stringify(found) ? now : found));
+    };
+    // It also reports once at the start, after the layout.
+    const resized = new ResizeObserver(look);
+    resized.observe(element);
+    element.addEventListener("scroll", look, { passive: true });
+    return () => {
+      resized.disconnect();
+      element.removeEventListener("scroll", look);
+    };
+  }, [list, sections]);
+  const show = (roomId: number) => {
+    const row = list.current?.querySelector<HTMLElement>(`[href="/r/${roomId}"]`);
+    row?.scrollIntoView({ block: "center" });
+    row?.focus({ preventScroll: true });
+  };
+  return markers.map(({ side, label, isAddressed, roomId }) => (
+    <Button
+      key={side}
+      className={`edge-marker ${side}${isAddressed ? " addressed" : ""}`}
+      icon={side}
+      label={label}
+      aria-label={t(side === "up" ? "sidebar.above" : "sidebar.below", { what: label })}
+      onClick={() => show(roomId)}
+    />
+  ));
+}
+
+/** How many rows are mostly above the list's frame, and how many below it. */
+function countsBeyond(list: HTMLElement): [number, number] {
+  const { top, bottom, height } = list.getBoundingClientRect();
+  let [above, below] = [0, 0];
+  if (height === 0) return [above, below];
+  // The rows of a group are equally high. Measuring one would make the browser lay out its group.
+  for (const group of list.querySelectorAll(".room-group")) {
+    const box = group.getBoundingClientRect();
+    const count = group.childElementCount;
+    const rowsIn = (px: number) =>
+      Math.max(0, Math.min(count, Math.round((px * count) / box.height)));
+    above += rowsIn(top - box.top);
+    below += rowsIn(box.bottom - bottom);
+  }
+  return [above, below];
+}
+
+/** `rooms` begin with the nearest. What is addressed to the user wins over what is only unread. */
+function markerOf(side: Marker["side"], rooms: readonly Room[]): Marker[] {
+  const addressed = rooms.filter((room) => addressedIn(room) > 0);
+  const nearest = addressed[0] ?? rooms.find(isUnread);
+  if (nearest === undefined) return [];
+  const count = addressed.reduce((sum, room) => sum + addressedIn(room), 0);
+  const areMentions = addressed.every((room) => mentionsOf(room) === addressedIn(room));
+  const label =
+    count === 0
+      ? t("sidebar.moreUnread")
+      : t(areMentions ? "sidebar.moreMentions" : "sidebar.moreForYou", { count });
+  return [{ side, label, isAddressed: count > 0, roomId: nearest.id }];
+}

@@ -1,0 +1,8 @@
+import type { LaterAdditions } from "../feature.ts";
+import { ReadOrClose } from "./menus.tsx";
+import { RoomKeys } from "./room-keys.ts";
+
+export const additions: LaterAdditions = {
+  background: [{ rank: 3, View: RoomKeys }],
+  roomMenu: [{ rank: 3, View: ReadOrClose }],
+};

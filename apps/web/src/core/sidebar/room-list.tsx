@@ -1,0 +1,157 @@
+// The sidebar's sections. `sections.ts` decides what is in them.
+import type { Room, Sidebar } from "@parley/client/browser";
+import {
+  type ReactNode,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useSyncExternalStore,
+} from "react";
+import { draftedRooms } from "../../chat/local-storage.ts";
+import { useChat, useRooms, useShown } from "../../ui/chat-context.ts";
+import { isUnread, peerOf } from "../../ui/format.ts";
+import { type Run, useIsPhone } from "../../ui/hooks.ts";
+import { Icon, IconButton } from "../../ui/icon.tsx";
+import { lazyPart } from "../../ui/lazy.tsx";
+import { useOpenDialog } from "../../ui/open-dialog.ts";
+import { QuietButton } from "../../ui/parts.tsx";
+import { NewRoomDialog } from "../rooms/dialogs.ts";
+import { useIsAiming } from "./aiming.ts";
+import { useListFocus } from "./list-focus.ts";
+import { Rows, useRowMenu } from "./rows.tsx";
+import { arrange, byActivity, byName, FOLDS, SECTIONS, type Sections } from "./sections.ts";
+import { useArrangement, useCanArrange } from "./state.ts";
+import { t } from "./texts.ts";
+
+const NewMessage = lazyPart(async () => (await import("../people/new-message.tsx")).NewMessage);
+const EdgeMarkers = lazyPart(async () => (await import("./edge-markers.tsx")).EdgeMarkers);
+
+const TITLES = {
+  forYou: "sidebar.forYou",
+  starred: "sidebar.starred",
+  rooms: "sidebar.rooms",
+  direct: "sidebar.direct",
+} as const;
+
+export function RoomList({ openRoomId, run }: { readonly openRoomId: number; readonly run: Run }) {
+  const open = useOpenDialog();
+  const { client } = useChat();
+  const list = useRef<HTMLDivElement>(null);
+  const menu = useRowMenu(run);
+  const { sections, sidebar } = useSections(openRoomId, useIsAiming(list) || menu.isOpen);
+  const focus = useListFocus(list);
+  const isPhone = useIsPhone();
+  const canArrange = useCanArrange();
+  const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
+  useFocusAfterRoom(openRoomId);
+  const buttons: Record<string, ReactNode> = {
+    rooms: (
+      <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open(NewRoomDialog)} />
+    ),
+    direct: (
+      <IconButton icon="plus" label={t("sidebar.newMessage")} onClick={() => open(NewMessage)} />
+    ),
+  };
+  return (
+    <div className="room-list">
+      <div className="lists" ref={list} {...focus}>
+        {SECTIONS.map((name) => {
+          const [rows, folded, fold] = [sections.rows[name], sections.folded[name], FOLDS[name]];
+          if (rows.length + folded.length === 0 && !buttons[name]) return null;
+          return (
+            <section key={name} data-section={name}>
+              <header>
+                <Heading
+                  title={t(TITLES[name])}
+                  isFolded={fold !== undefined && sidebar[fold]}
+                  hasUnread={folded.some(isUnread)}
+                  onFold={fold && canArrange ? () => choose({ [fold]: !sidebar[fold] }) : undefined}
+                />
+                {buttons[name]}
+              </header>
+              <Rows
+                rooms={rows}
+                openRoomId={openRoomId}
+                hasWords={isPhone && (name === "forYou" || name === "direct")}
+                onMenu={menu.open}
+              />
+            </section>
+          );
+        })}
+        {sidebar.quietHidden && sections.quiet.length > 0 && (
+          <QuietButton
+            label={t("sidebar.showQuiet", { count: sections.quiet.length })}
+            onClick={() => choose({ quietHidden: false })}
+          />
+        )}
+      </div>
+      <EdgeMarkers list={list} sections={sections} />
+      {menu.popup}
+    </div>
+  );
+}
+
+function useSections(openRoomId: number, isAiming: boolean) {
+  const { accountId, scope } = useChat();
+  const { rooms } = useRooms();
+  const { sidebar, newestMs } = useArrangement();
+  const isDrafted = (roomId: number) => draftedRooms.has(scope, roomId);
+  const idsOf = (some: readonly Room[]) => some.map(({ id }) => id).join();
+  useSyncExternalStore(draftedRooms.subscribe, () =>
+    idsOf(rooms.filter(({ id }) => id !== openRoomId && isDrafted(id))),
+  );
+  useShown(rooms.flatMap((room) => peerOf(room)?.id ?? []));
+  const named = useMemo(() => byName(rooms, accountId), [rooms, accountId]);
+  const sorted = useIsPhone() ? byActivity(named, newestMs) : named;
+  // What the user has just chosen shows at once, even under the pointer. So do the first rooms.
+  const chosen = `${idsOf(rooms.filter(({ starred }) => starred))} ${rooms.length > 0}`;
+  const shown = useRef<{ sections: Sections; sidebar: Sidebar; chosen: string }>(undefined);
+  const before = shown.current;
+  const isHeld = isAiming && before?.sidebar === sidebar && before.chosen === chosen;
+  const listing = { rooms: sorted, sidebar, openRoomId, isDrafted };
+  const sections = arrange(listing, before?.sections, isHeld);
+  useLayoutEffect(() => {
+    shown.current = { sections, sidebar, chosen };
+  });
+  return { sections, sidebar };
+}
+
+/** A room that closes takes the focus with it. Its row is the place to go on from. */
+function useFocusAfterRoom(openRoomId: number): void {
+  useEffect(() => {
+    if (openRoomId === 0) return;
+    return () => {
+      const isLost = document.activeElement === document.body;
+      if (!isLost || document.querySelector(".room-page")) return;
+      const row = document.querySelector<HTMLElement>(`.sidebar .room[href="/r/${openRoomId}"]`);
+      row?.focus({ preventScroll: true });
+    };
+  }, [openRoomId]);
+}
+
+interface HeadingProps {
+  readonly title: string;
+  readonly isFolded: boolean;
+  /** Among the rooms that folding leaves out. */
+  readonly hasUnread: boolean;
+  readonly onFold: (() => void) | undefined;
+}
+
+function Heading({ title, isFolded, hasUnread, onFold }: HeadingProps) {
+  if (onFold === undefined) return <h2>{title}</h2>;
+  return (
+    <h2>
+      <button
+        type="button"
+        className={hasUnread ? "fold unread" : "fold"}
+        tabIndex={-1}
+        aria-expanded={!isFolded}
+        onClick={onFold}
+      >
+        {title} {hasUnread && <span className="sr-only">{t("sidebar.unreadOf")}</span>}
+        <Icon name={isFolded ? "next" : "chevronDown"} />
+      </button>
+    </h2>
+  );
+}

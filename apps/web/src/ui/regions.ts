@@ -1,0 +1,40 @@
+// The large parts of the page, between which F6 moves the focus.
+import type { MouseEvent } from "react";
+
+const REGIONS =
+  '.sidebar, .welcome, .view, .room-page > header, [role="log"], .composer, .side-panel, .toasts > *';
+/** Where the focus goes in a region, the best first. */
+const ENTRANCES = ['.lists [tabindex="0"]', "textarea", "a[href],button:enabled"];
+
+const isShown = (element: Element) => element.getClientRects().length > 0;
+
+function shownIn(within: ParentNode, selector: string): HTMLElement[] {
+  return [...within.querySelectorAll<HTMLElement>(selector)].filter(isShown);
+}
+
+function enter(region: HTMLElement | undefined): void {
+  if (region === undefined) return;
+  // A list of messages takes the focus itself. So does a view, from where Tab leads on.
+  if (!region.hasAttribute("tabindex") && region.matches(".view, .welcome")) region.tabIndex = -1;
+  const entrances = () => ENTRANCES.flatMap((selector) => shownIn(region, selector));
+  (region.hasAttribute("tabindex") ? region : entrances()[0])?.focus();
+}
+
+/** Goes on from the focus, and around at either end. */
+export function toNextRegion(step: 1 | -1): void {
+  const regions = shownIn(document, REGIONS);
+  const focused = document.activeElement ?? document.body;
+  const inside = regions.findLastIndex((region) => region.contains(focused));
+  const above = regions.findLastIndex(
+    (region) => region.compareDocumentPosition(focused) & Node.DOCUMENT_POSITION_FOLLOWING,
+  );
+  const next = inside >= 0 ? inside + step : above + Math.max(step, 0);
+  enter(regions.at(next % regions.length));
+}
+
+/** To where one writes, or else to whatever stands in the room's place. */
+export function skipToContent(event: MouseEvent): void {
+  event.preventDefault();
+  const regions = shownIn(document, REGIONS).filter((region) => region.closest("main"));
+  enter(regions.find((region) => region.matches(".view, .composer")) ?? regions[0]);
+}
