@@ -258,6 +258,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
   },
   { weight: 3, arbitrary: op1("pin", { roomId, seq, pinned: fc.boolean() }) },
   op1("setPinning", { roomId, membersPin: fc.boolean(), requestId: fc.constant("") }),
+  { weight: 2, arbitrary: op1("markThreadUnread", { roomId, seq }) },
   { weight: 2, arbitrary: op1("followThread", { roomId, seq, follow: fc.boolean() }) },
   {
     weight: 2,

@@ -296,8 +296,8 @@ export class ParleyClient {
   }
 
   /** Call on every key press. Other members are told every few seconds, on a best-effort basis. */
-  typing(roomId: number): void {
-    if (this.#core.phase === "online") this.#core.signals.typed(roomId);
+  typing(roomId: number, threadRootSeq = 0): void {
+    if (this.#core.phase === "online") this.#core.signals.typed(roomId, threadRootSeq);
   }
 
   /** Called when someone types, or stops by sending. Needs a subscription. See `Typists`. */

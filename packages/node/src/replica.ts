@@ -43,7 +43,7 @@ export function replicaOf(
       isOnline: (accountId) => signals.presence.isOnline(accountId),
       setLocalPresence: (accountId, online) => signals.presence.setLocal(accountId, online),
       onPresence: (listener) => signals.presence.onChanged(listener),
-      tellTyping: (roomId, accountId) => signals.tellTyping(roomId, accountId),
+      tellTyping: (...signal) => signals.tellTyping(...signal),
       onTyping: (listener) => signals.typingListeners.push(listener),
     },
     application: {

@@ -48,17 +48,17 @@ export class Signals implements Gossip {
     this.#toGreet.clear();
   }
 
-  tellTyping(roomId: number, accountId: number): void {
+  tellTyping(roomId: number, accountId: number, threadRootSeq?: number): void {
     const { mesh, driver } = this.#log;
-    const report = encode(TypingReport, { roomId, accountId });
+    const report = encode(TypingReport, { roomId, accountId, threadRootSeq });
     for (const peerId of mesh.peerIds) mesh.to(peerId)?.queue(PeerFrameFields.typing, report);
     driver.schedulePump();
   }
 
   receive(peerId: number, { presence, typing }: PeerFrame): void {
     if (presence !== undefined) this.presence.take(peerId, presence);
-    for (const { roomId, accountId } of typing.slice(0, TYPING_PER_FRAME_MAX)) {
-      for (const listener of this.typingListeners) listener(roomId, accountId);
+    for (const { roomId, accountId, threadRootSeq } of typing.slice(0, TYPING_PER_FRAME_MAX)) {
+      for (const listener of this.typingListeners) listener(roomId, accountId, threadRootSeq);
     }
   }
 }

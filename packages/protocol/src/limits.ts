@@ -9,6 +9,8 @@ export const PEOPLE_SINCE = 21;
 export const LATER_SINCE = 22;
 /** The state version that brought notification settings to the account. */
 export const NOTIFICATIONS_SINCE = 22;
+/** The state version from which a reply can be marked unread. */
+export const THREAD_UNREAD_SINCE = 22;
 
 /** What a client's frame or unary request may cost to decode. */
 export const CLIENT_FRAME_BOUNDS = {

@@ -12,9 +12,11 @@ import {
   whyTold,
 } from "./notifications.ts";
 import { isQuietAt, minuteOfDay, timeOfDay } from "./quiet-hours.ts";
+import { roomCopyId } from "./room-copy.ts";
 
 const [ME, ANN, BLOCKED] = [1, 2, 3];
 const [FOLLOWED, OTHER_THREAD] = [5, 6];
+const COPY = { clientMessageId: roomCopyId("reply") };
 const said = (fields: Partial<Message>, quotedId = 0) =>
   occasionOf(messageOf(Message, { authorId: ANN, body: "hello", ...fields }), quotedId);
 const RECIPIENT: Recipient = {
@@ -39,6 +41,8 @@ test.each<[string, Occasion, string, Partial<Recipient>?]>([
   ["a reply in another thread",  said({ threadRootSeq: OTHER_THREAD }),                     "-       -        -"],
   ["a quote of mine",            said({ threadRootSeq: OTHER_THREAD }, ME),                 "answer  answer   -"],
   ["a quote of somebody else's", said({}, BLOCKED),                                         "all     -        -"],
+  ["a copy from my thread",      said({ ...COPY, replyToSeq: FOLLOWED, mentions: [ME] }),   "-       -        -"],
+  ["a copy from another thread", said({ ...COPY, replyToSeq: OTHER_THREAD }),               "all     -        -"],
   ["a keyword",                  said({ body: "Outage!", threadRootSeq: OTHER_THREAD }),    "keyword keyword  -"],
   ["being added",                { kind: "added", roomId: 1, actorId: ANN, atMs: 0 },       "added   added    -"],
   ["my own",                     said({ authorId: ME, mentions: [ME] }),                    "-       -        -"],

@@ -7,6 +7,7 @@ import {
 } from "./generated/messages.ts";
 import { hasKeyword } from "./keywords.ts";
 import { isQuietAt } from "./quiet-hours.ts";
+import { isRoomCopy } from "./room-copy.ts";
 
 /** The levels by short names. A higher one is quieter. */
 export const LEVELS = {
@@ -105,6 +106,9 @@ function reasonFor(occasion: Occasion, recipient: Recipient): WhyTold | undefine
   if (occasion.kind === "added") return level < LEVELS.mentions ? "added" : undefined;
   const { deleted, mentions, mentionsRoom, threadRootSeq, body } = occasion.message;
   if (deleted) return undefined;
+  // The reply itself has told its followers, among them those whom it names.
+  if (isRoomCopy(occasion.message) && recipient.follows(occasion.message.replyToSeq))
+    return undefined;
   if (mentions.includes(accountId)) return "mention";
   // A reply in a thread is for its followers, even with `@room` or in a direct room.
   const isHeard = threadRootSeq === 0 || recipient.follows(threadRootSeq);

@@ -18,7 +18,13 @@ import { read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { type Query, scalar } from "../sql/database.ts";
 import { bool, int, Table } from "../sql/table.ts";
-import { historyFloor, type Membership, membershipOf, readableRoom } from "../state/access.ts";
+import {
+  historyFloor,
+  type Membership,
+  membershipOf,
+  readableRoom,
+  visibleMessage,
+} from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
 import { chunked, LAST_ID, lastSeqAt, pending } from "../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
@@ -107,6 +113,27 @@ const followThread = write("followThread", {
       }
     }
     return { followed: followedView(state, room, account, seq) };
+  },
+});
+
+/** Clients of every release take a thread's marker as it comes, so it can simply move back. */
+const markThreadUnread = write("markThreadUnread", {
+  since: STATE_VERSION_0_3_0,
+  check: checkRoomAndSeq,
+  retryKey: ({ roomId, seq }) => [roomId, seq],
+  apply(context, account, { roomId, seq }) {
+    const { state } = context;
+    const membership = membershipOf(context, roomId, account);
+    const { room, member } = membership;
+    const { threadRootSeq } = visibleMessage(context, membership, seq);
+    if (threadRootSeq === 0) {
+      throw new ParleyError("MESSAGE_NOT_FOUND", `Message ${seq} is not a reply in a thread.`);
+    }
+    const readSeq = seq - 1;
+    const before = activeFollow(state, member, threadRootSeq);
+    if (before === undefined) startFollowing(context, room, member, threadRootSeq, readSeq);
+    else if (readSeq < before.readSeq) changeFollow(context, room, member, { ...before, readSeq });
+    return { followed: followedView(state, room, account, threadRootSeq) };
   },
 });
 
@@ -338,7 +365,7 @@ function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Ui
 }
 
 export const THREADS_FEATURE: Feature = {
-  operations: [followThread, thread],
+  operations: [followThread, markThreadUnread, thread],
   tables: [erasedWithAccount(FOLLOWS, STATE_VERSION_0_3_0)],
   catchUp: ({ rows, account, after }) => [followChanges(rows, account.id, after)],
 };

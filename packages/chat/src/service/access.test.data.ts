@@ -52,7 +52,7 @@ function rows<Column extends string>(columns: readonly Column[]) {
 }
 
 // The last column is a direct room with somebody who blocked the caller. Message 2 is by the owner
-// or the blocker. Paul is a member, and nina is not.
+// or the blocker, and 3 is a reply to it. Paul is a member, and nina is not.
 const inRoom = rows(["stranger", "banned", "muted", "member", "admin", "owner", "blocked"]);
 // biome-ignore format: a table
 export const IN_ROOMS = [
@@ -71,6 +71,7 @@ export const IN_ROOMS = [
   inRoom("joinRoom",          "ok       banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId })),
   inRoom("leaveRoom",         "outside  banned  ok        ok        ok      ok     direct",  ({ roomId }) => ({ roomId })),
   inRoom("markRead",          "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 1 })),
+  inRoom("markThreadUnread",  "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 3 })),
   inRoom("followThread",      "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 2, follow: true })),
   inRoom("saveMessage",       "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, seq: 2, saved: true })),
   inRoom("setRoomPreference", "outside  banned  ok        ok        ok      ok     ok",      ({ roomId }) => ({ roomId, starred: true })),

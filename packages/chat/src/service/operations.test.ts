@@ -151,6 +151,7 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   const fileId = withFile?.attachments[0]?.fileId ?? 0;
   await say("bob", "download", { fileId, offset: 2 });
   await say("ann", "download", { fileId: fileId + 1 });
+  await say("bob", "markThreadUnread", { roomId, seq: 4 });
   await say("bob", "thread", { roomId, threadRootSeq });
   await say("bob", "thread", { roomId, threadRootSeq: 4 });
   await say("bob", "history", { roomId });

@@ -52,13 +52,13 @@ export interface Replica {
   onPresence(listener: PresenceListener): void;
 
   /** Tells the other nodes that an account types in a room: at once, and perhaps in vain. */
-  tellTyping(roomId: number, accountId: number): void;
+  tellTyping(roomId: number, accountId: number, threadRootSeq?: number): void;
   /** Called with what another node says of its clients. */
   onTyping(listener: TypingListener): void;
 }
 
 export type PresenceListener = (accountId: number) => void;
-export type TypingListener = (roomId: number, accountId: number) => void;
+export type TypingListener = (roomId: number, accountId: number, threadRootSeq?: number) => void;
 
 export interface AppliedListener {
   /** One entry; its access changes have just been applied, later entries' have not. */

@@ -179,7 +179,8 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.flush();
     }
     if (frame.typing && this.#identity && this.#isServed) {
-      this.#parts.typing.said(frame.typing.roomId, this.#identity.accountId);
+      const { roomId, threadRootSeq } = frame.typing;
+      this.#parts.typing.said(roomId, this.#identity.accountId, threadRootSeq);
     }
     if (frame.watch !== undefined) this.#watch(frame.watch.accountIds);
   }

@@ -64,6 +64,19 @@ describe("who types is told to", () => {
     expect(world.log.lastIndex).toBe(before);
   });
 
+  test("the members and the other nodes with the thread that it is in", async () => {
+    const { world, roomId, of } = await room(["ann", "bob", "cat"]);
+    of("ann").client.frame({ typing: { roomId, threadRootSeq: 7 } });
+    await world.clock.advance(1);
+    world.log.hearTyping(roomId, of("cat").id, 9);
+    await world.clock.advance(1);
+    expect(of("bob").client.frames.flatMap(({ typists }) => typists)).toMatchObject([
+      { username: "ann", threadRootSeq: 7 },
+      { username: "cat", threadRootSeq: 9 },
+    ]);
+    expect(world.log.typing).toEqual([{ roomId, accountId: of("ann").id, threadRootSeq: 7 }]);
+  });
+
   test("the members, whichever node says so, and it is not told on", async () => {
     const { world, hear, shown } = await room(["ann", "bob"], ["eve"]);
     await hear("ann");

@@ -32,22 +32,22 @@ export class Typing {
 
   constructor(parts: TypingParts) {
     this.#parts = parts;
-    parts.replica.onTyping((roomId, accountId) => {
-      this.#tell(roomId, accountId, parts.clock.monotonicMs());
+    parts.replica.onTyping((roomId, accountId, threadRootSeq) => {
+      this.#tell(roomId, accountId, parts.clock.monotonicMs(), threadRootSeq);
     });
   }
 
   /** From a client of this node. A signal that is too frequent or not allowed is dropped. */
-  said(roomId: number, accountId: number): void {
+  said(roomId: number, accountId: number, threadRootSeq?: number): void {
     const { replica, clock } = this.#parts;
     const nowMs = clock.monotonicMs();
     const lastMs = this.#rooms.get(roomId)?.get(accountId) ?? Number.NEGATIVE_INFINITY;
     if (nowMs - lastMs < LIMITS.typingGapMsMin) return;
     const elsewhereMs = this.#saidAtMs.get(accountId) ?? Number.NEGATIVE_INFINITY;
     if (nowMs - elsewhereMs < LIMITS.typingElsewhereGapMsMin) return;
-    if (!this.#tell(roomId, accountId, nowMs)) return;
+    if (!this.#tell(roomId, accountId, nowMs, threadRootSeq)) return;
     this.#saidAtMs.set(accountId, nowMs);
-    replica.tellTyping(roomId, accountId);
+    replica.tellTyping(roomId, accountId, threadRootSeq);
   }
 
   /** A send ends the typing, so the next signal is news again. */
@@ -57,7 +57,7 @@ export class Typing {
   }
 
   /** Returns whether it was told. */
-  #tell(roomId: number, accountId: number, nowMs: number): boolean {
+  #tell(roomId: number, accountId: number, nowMs: number, threadRootSeq?: number): boolean {
     const { replica, clock, fanOut } = this.#parts;
     const { accessCache } = replica;
     const member = accessCache.membership(roomId, accountId);
@@ -67,7 +67,7 @@ export class Typing {
     if (!fanOut.isIdle || !this.#note(roomId, accountId, nowMs)) return false;
     if (!this.#mayTell(nowMs)) return false;
     const username = accessCache.account(accountId)?.username ?? "";
-    const field = typistField({ roomId, accountId, username });
+    const field = typistField({ roomId, accountId, username, threadRootSeq });
     for (const subscriber of fanOut.liveIn(roomId)) {
       const isOther = subscriber.accountId !== accountId;
       if (isOther && !accessCache.areApart(subscriber.accountId, accountId))

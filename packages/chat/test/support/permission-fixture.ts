@@ -118,6 +118,8 @@ export class PermissionFixture {
       const sent = { roomId, body, clientMessageId: clientFileId, clientFileIds: [clientFileId] };
       return (await as(who, "send", sent)).message?.attachments[0]?.fileId ?? 0;
     };
+    const reply = (who: Person, roomId: number) =>
+      as(who, "send", { roomId, threadRootSeq: 2, body: "yes", clientMessageId: `${roomId} yes` });
     const dueAtMs = Math.floor(world.clock.wallMs()) + 3_600_000;
     const furnish = async (name: string, visibility: 1 | 2, topic: string, words: string[]) => {
       const { room } = await as("owner", "createRoom", { name, visibility, topic });
@@ -131,6 +133,7 @@ export class PermissionFixture {
       await as("owner", "removeMember", { roomId, username: "removed" });
       await as("owner", "removeMember", { roomId, username: "banned", ban: true });
       const fileId = await say("owner", roomId, words[1] ?? "");
+      await reply("owner", roomId);
       const invite = { roomId, secret: `${name}-`.padEnd(22, "x") };
       const inviteId = (await as("owner", "createInvite", invite)).invite?.id ?? 0;
       const { id: laterId } = await as("paul", "scheduleMessage", { roomId, body: "hi", dueAtMs });
@@ -140,10 +143,12 @@ export class PermissionFixture {
       const { room } = await as(one, "openDirect", { username: other });
       const roomId = room?.id ?? 0;
       await say(one, roomId, text);
+      const fileId = await say(other, roomId, text);
+      await reply(other, roomId);
       return {
         roomId,
         visibility: ROOM_VISIBILITY_DIRECT,
-        fileId: await say(other, roomId, text),
+        fileId,
         inviteId: 0,
         laterId: 0,
         dueAtMs,

@@ -10,6 +10,7 @@ import {
   ParleyError,
   type Positions,
   type StatusResponse,
+  type TypingReport,
 } from "@parley/protocol";
 import type { VirtualClock } from "@parley/sim";
 import { AccessCache } from "../../src/access-cache.ts";
@@ -194,12 +195,12 @@ export class SingleLog implements Replica {
   }
 
   /** What the other nodes were told. */
-  readonly typing: { readonly roomId: number; readonly accountId: number }[] = [];
+  readonly typing: TypingReport[] = [];
   /** What another node tells. */
   hearTyping: TypingListener = () => {};
 
-  tellTyping(roomId: number, accountId: number): void {
-    this.typing.push({ roomId, accountId });
+  tellTyping(roomId: number, accountId: number, threadRootSeq?: number): void {
+    this.typing.push({ roomId, accountId, threadRootSeq });
   }
 
   onTyping(listener: TypingListener): void {

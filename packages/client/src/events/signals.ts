@@ -9,7 +9,11 @@ import { Listeners } from "../waiting.ts";
 
 /** Someone is typing in a room, or has stopped by sending a message. */
 export type TypingNews = { readonly roomId: number; readonly accountId: number } & (
-  | { readonly kind: "types"; readonly username: string }
+  | {
+      readonly kind: "types";
+      readonly username: string;
+      readonly threadRootSeq?: number | undefined;
+    }
   | { readonly kind: "sent" }
 );
 
@@ -30,11 +34,11 @@ export class Signals {
     this.#connection = connection;
   }
 
-  typed(roomId: number): void {
+  typed(roomId: number, threadRootSeq: number): void {
     const nowMs = this.#clock.monotonicMs();
     const sinceMs = nowMs - (this.typedAtMs.get(roomId) ?? Number.NEGATIVE_INFINITY);
     if (sinceMs < TIMING.typingRepeatMs || this.#link === undefined) return;
-    this.#link.post({ typing: { roomId } });
+    this.#link.post({ typing: { roomId, threadRootSeq: threadRootSeq || undefined } });
     setNewest(this.typedAtMs, roomId, nowMs, TYPED_ROOMS_MAX);
   }
 

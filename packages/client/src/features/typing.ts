@@ -10,6 +10,8 @@ import { Alarm } from "../waiting.ts";
 export interface RoomTypist {
   readonly accountId: number;
   readonly username: string;
+  /** Absent unless they type in a thread. */
+  readonly threadRootSeq?: number | undefined;
 }
 
 /** "ada is typing…", or "" for no names. */
@@ -40,7 +42,7 @@ export class Typists extends View {
     this.onClose.push(stop, () => this.#alarm.cancel());
   }
 
-  /** Who is typing, in the order they started. The same array until it changes. */
+  /** Who is typing in the room or its threads, by when they began. The same array until it changes. */
   of(roomId: number): readonly RoomTypist[] {
     return this.#rooms.get(roomId) ?? NOBODY;
   }
@@ -54,11 +56,15 @@ export class Typists extends View {
       return;
     }
     if (!known && (typists.length >= TYPISTS_MAX || this.#rooms.size >= ROOMS_MAX)) return;
-    const typist = known ?? { accountId, username: news.username };
+    const { username, threadRootSeq } = news;
+    const isSame = known !== undefined && known.threadRootSeq === threadRootSeq;
+    const typist = isSame
+      ? known
+      : { accountId, username, ...(threadRootSeq ? { threadRootSeq } : {}) };
     this.#untilMs.set(typist, this.#clock.monotonicMs() + TIMING.typingShownMs);
     this.#alarm.setIfIdle(TIMING.typingShownMs, () => this.#expire());
-    if (known) return;
-    this.#rooms.set(roomId, [...typists, typist]);
+    if (isSame) return;
+    this.#rooms.set(roomId, [...typists.filter((one) => one !== known), typist]);
     this.changed();
   }
 

@@ -347,6 +347,7 @@ export interface PresenceReport {
 export interface TypingReport {
   roomId: number;
   accountId: number;
+  threadRootSeq?: number | undefined;
 }
 
 /** A new server asks to join, as its hello announced. Members forward this to the leader. */
@@ -2812,7 +2813,7 @@ export const PresenceReport: MessageFns<PresenceReport> = {
 };
 
 function createBaseTypingReport(): TypingReport {
-  return { roomId: 0, accountId: 0 };
+  return { roomId: 0, accountId: 0, threadRootSeq: undefined };
 }
 
 export const TypingReport: MessageFns<TypingReport> = {
@@ -2822,6 +2823,9 @@ export const TypingReport: MessageFns<TypingReport> = {
     }
     if (message.accountId !== 0) {
       writeUint64(writer.uint32(16), message.accountId);
+    }
+    if (message.threadRootSeq !== undefined) {
+      writeUint64(writer.uint32(24), message.threadRootSeq);
     }
     return writer;
   },
@@ -2853,6 +2857,14 @@ export const TypingReport: MessageFns<TypingReport> = {
             }
 
             message.accountId = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.threadRootSeq = readUint64(reader);
             continue;
           }
         }

@@ -64,6 +64,27 @@ export interface FollowThreadCommand {
   follow: boolean;
 }
 
+/**
+ * Makes a reply and the later ones unread, by moving the caller's position in their thread back. It
+ * never moves forward. The caller follows the thread from then on.
+ */
+export interface MarkThreadUnreadRequest {
+  roomId: number;
+  /** The reply. */
+  seq: number;
+  requestId: string;
+}
+
+export interface MarkThreadUnreadResponse {
+  followed: FollowedThread | undefined;
+  revision: number;
+}
+
+export interface MarkThreadUnreadCommand {
+  roomId: number;
+  seq: number;
+}
+
 /** The subscriber followed, read or unfollowed a thread. */
 export interface ThreadMarker {
   roomId: number;
@@ -474,6 +495,188 @@ export const FollowThreadCommand: MessageFns<FollowThreadCommand> = {
             }
 
             message.follow = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMarkThreadUnreadRequest(): MarkThreadUnreadRequest {
+  return { roomId: 0, seq: 0, requestId: "" };
+}
+
+export const MarkThreadUnreadRequest: MessageFns<MarkThreadUnreadRequest> = {
+  encode(message: MarkThreadUnreadRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomId !== 0) {
+      writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.seq !== 0) {
+      writeUint64(writer.uint32(16), message.seq);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(26).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MarkThreadUnreadRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMarkThreadUnreadRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.roomId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.seq = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMarkThreadUnreadResponse(): MarkThreadUnreadResponse {
+  return { followed: undefined, revision: 0 };
+}
+
+export const MarkThreadUnreadResponse: MessageFns<MarkThreadUnreadResponse> = {
+  encode(message: MarkThreadUnreadResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.followed !== undefined) {
+      FollowedThread.encode(message.followed, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MarkThreadUnreadResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMarkThreadUnreadResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.followed = FollowedThread.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMarkThreadUnreadCommand(): MarkThreadUnreadCommand {
+  return { roomId: 0, seq: 0 };
+}
+
+export const MarkThreadUnreadCommand: MessageFns<MarkThreadUnreadCommand> = {
+  encode(message: MarkThreadUnreadCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomId !== 0) {
+      writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.seq !== 0) {
+      writeUint64(writer.uint32(16), message.seq);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MarkThreadUnreadCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMarkThreadUnreadCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.roomId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.seq = readUint64(reader);
             continue;
           }
         }

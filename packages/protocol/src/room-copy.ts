@@ -1,0 +1,15 @@
+// "Also send to the room" sends a second message: an ordinary one, which quotes the thread's root.
+// So every release shows it, and counts it as unread. Its id says that it repeats a reply.
+import type { Message } from "./generated/messages.ts";
+
+const SUFFIX = "+room";
+
+/** The client's id for the copy of the reply with this id. It is stored once too (P2). */
+export function roomCopyId(replyClientMessageId: string): string {
+  return replyClientMessageId + SUFFIX;
+}
+
+/** Whether the message repeats a reply in the thread of its `replyToSeq`. */
+export function isRoomCopy({ replyToSeq, threadRootSeq, clientMessageId }: Message): boolean {
+  return replyToSeq > 0 && threadRootSeq === 0 && clientMessageId.endsWith(SUFFIX);
+}
