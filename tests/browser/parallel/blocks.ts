@@ -100,7 +100,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
     await eva.page.keyboard.press("Escape");
     const loud = eva.page.locator(".message", { hasText: "loud words" });
     await confirming(eva.page, () => actOn(loud, "Delete"));
-    await tom.page.getByText("This message was deleted.").waitFor();
+    await tom.page.locator(".message", { hasText: "loud words" }).waitFor({ state: "detached" });
     expect([...eva.complaints, ...tom.complaints]).toEqual([]);
     await stage.dismiss(eva, tom);
   });

@@ -114,7 +114,8 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await expect.poll(() => composer(page).inputValue()).toBe("にほん\n");
     await composer(page).fill("");
     await confirming(page, () => actOn(page.locator(".message").first(), "Delete"));
-    await page.getByText("This message was deleted.").waitFor();
+    await page.locator(".quote", { hasText: "(deleted)" }).waitFor();
+    expect(await bodies(page)).toEqual(["an answer"]);
     expect(finn.complaints).toEqual([]);
     await stage.dismiss(finn);
   });

@@ -22,6 +22,12 @@ const firstNew = (page: Page) =>
     return Number(below?.getAttribute("data-seq") ?? 0);
   });
 
+const setLookedAt = (page: Page, isLookedAt: boolean) =>
+  page.evaluate((looked) => {
+    document.hasFocus = () => looked;
+    dispatchEvent(new Event(looked ? "focus" : "blur"));
+  }, isLookedAt);
+
 /** The numbers of the messages that are there, seen or nearly. */
 const mounted = (page: Page) =>
   page.locator(".message").evaluateAll((rows) => rows.map((row) => row.getAttribute("data-seq")));
@@ -110,9 +116,10 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       await page.getByRole("heading", { name }).waitFor();
     };
     await hasUnread(page, 200);
-    // Once from a stale timeline in memory, and once after a reload.
+    // Once from a stale timeline in memory, and once after a reload. Without the focus, none is read.
     for (const again of [false, true]) {
       if (again) await page.reload();
+      await setLookedAt(page, false);
       await to("stacks");
       await until(async () => (await firstNew(page)) === 61, "the line above the first unread");
       // What is older comes in above it.
@@ -123,6 +130,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     }
     await to("stacks");
     await page.getByRole("button", { name: "Jump to latest (200 unread)" }).click();
+    await setLookedAt(page, true);
     await page.locator('.message[data-seq="260"]').waitFor();
     await until(async () => (await link("stacks").getByText("unread").count()) === 0, "all read");
     await expect.poll(() => page.locator(".unread-line").count()).toBe(0);
@@ -186,20 +194,15 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     );
     expect(await page.locator(".unread-line").count()).toBe(0);
 
-    const setLookedAt = (isLookedAt: boolean) =>
-      page.evaluate((looked) => {
-        document.hasFocus = () => looked;
-        dispatchEvent(new Event(looked ? "focus" : "blur"));
-      }, isLookedAt);
-    await setLookedAt(false);
+    await setLookedAt(page, false);
     await write("missed", 40);
     await hasUnread(page, 40);
-    await setLookedAt(true);
-    await hasUnread(page, 0);
-    // The list stays at the end, and offers a way back.
+    await setLookedAt(page, true);
+    // The list stays at the end, and offers a way back to what was never on screen.
     await page.getByText("missed 40", { exact: true }).waitFor();
     const up = page.getByRole("button", { name: "Where you left off", exact: true });
     await up.waitFor();
+    expect(await unreadInSidebar(page)).toBe(40);
     await hasNoViolations(page);
     await up.click();
     await expect.poll(() => firstNew(page)).toBe(10);

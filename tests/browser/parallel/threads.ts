@@ -108,7 +108,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await expect.poll(() => page.title()).toMatch(/^\(1\) #.* · Parley$/);
     // One click reaches new replies, however old the root is.
     await page.getByRole("link", { name: "kitchen" }).click();
-    const news = room(page).getByRole("button", { name: "1 new reply in a thread" });
+    const news = room(page).getByRole("button", { name: "1 new reply to “lunch?”" });
     await news.waitFor();
     await hasNoViolations(page);
     await news.click();
@@ -152,7 +152,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await page.clock.install();
     await page.reload();
     const link = room(page).getByRole("link", { name: "1 reply" });
-    expect(await link.textContent()).toMatch(/^1 reply · last \d+:\d\d\s?[AP]M$/);
+    expect(await link.textContent()).toMatch(/1 reply · last \d+:\d\d\s?[AP]M$/);
     // A server would correct the page's clock, so the page reopens from its cache without one.
     await page.routeWebSocket(/./, (socket) => socket.close());
     await page.reload();

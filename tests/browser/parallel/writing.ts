@@ -279,10 +279,7 @@ describe.skipIf(CHROMIUM === undefined)("writing", { timeout: 300_000, concurren
     await remove.click();
     await page.getByRole("alertdialog").press("Escape");
     const question = await confirming(page, () => remove.click());
-    await until(
-      async () => (await page.getByText("This message was deleted.").count()) === 3,
-      "three deleted",
-    );
+    await until(async () => (await page.locator(".message").count()) === 3, "three deleted");
     expect(question).toBe("Delete these 3 messages for everyone?");
     await until(async () => (await remove.count()) === 0, "the end of it");
     expect((await bodies(page)).filter((body) => body.startsWith("box"))).toEqual([

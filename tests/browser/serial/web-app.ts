@@ -216,9 +216,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await mistake.getByText("will be deleted").waitFor();
       for (const { id } of stage.cluster.nodes) await stage.cluster.restart(id);
       await delivered(page, "lights off");
-      await page.getByText("This message was deleted.").waitFor();
+      await page.locator(".message", { hasText: "never mind" }).waitFor({ state: "detached" });
       const shown = (await bodies(page)).map((body) => body.trim());
-      expect(shown).toEqual(["lights on", "This message was deleted.", "lights off"]);
+      expect(shown).toEqual(["lights on", "lights off"]);
       // The service worker leaves the node's other paths alone.
       await page.goto(`${stage.originOf(3)}/livez`);
       expect(await page.locator("body").textContent()).toContain('"live":true');

@@ -69,10 +69,8 @@ export async function storedOn(
 ): Promise<void> {
   const message = page.locator(".message:not(.unsent)", { hasText: text });
   await message.hover();
-  await message.locator(MORE).click();
   const where = nodes === 1 ? "the server" : `${replicas} of ${nodes} servers`;
-  await page.getByRole("menu").getByText(`Stored on ${where}`).waitFor();
-  await page.keyboard.press("Escape");
+  await message.getByTitle(`Stored on ${where}`).waitFor();
 }
 
 /**

@@ -114,6 +114,7 @@ export class Chat {
         for (const event of events) {
           if (event.event?.$case === "roomRemoved") this.#purge(event.event.value.roomId);
           this.people.apply(event);
+          this.reads.apply(event);
           const changed = event.event?.$case === "accountChanged" && event.event.value;
           if (changed && this.keptNames.of(changed.id))
             this.keptNames.keep(changed.id, changed.displayName);

@@ -1,4 +1,4 @@
-import type { ParleyClient, Room } from "@parley/client/browser";
+import type { Event, ParleyClient, Room } from "@parley/client/browser";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ReadMarks } from "./read-marks.ts";
 
@@ -92,4 +92,31 @@ test("what somebody looks at, or has seen and the servers have not heard of, is 
   expect(unreadIn(seen({ readSeq: 6 }))).toBe("2,1,0");
   const read = { ...room, unreadCount: 0, threads: [] } as unknown as Room;
   expect(marks.asSeen(read)).toBe(read);
+});
+
+const threadMarker = (readSeq: number) =>
+  ({
+    event: { $case: "threadMarker", value: { roomId: 7, thread: { threadRootSeq: 2, readSeq } } },
+  }) as Event;
+
+test("half a room that was read leaves its counts to the servers", () => {
+  const { marks, told } = marksOf();
+  const room = { id: 7, readSeq: 4, unreadCount: 90, threads: [] } as unknown as Room;
+  marks.passed(7, 30);
+  expect([told, marks.seenTo(7, 0)]).toEqual([["7:0:30"], 30]);
+  expect(marks.asSeen(room)).toBe(room);
+});
+
+test("what was marked unread counts again, and can be read again", async () => {
+  const { marks, told } = marksOf();
+  const thread = { threadRootSeq: 2, readSeq: 4, unreadCount: 3 };
+  const room = { id: 7, unreadCount: 0, threads: [thread] } as unknown as Room;
+  for (const seq of [8, 9]) marks.seen(7, seq, 2);
+  await marks.settle(7, 2);
+  expect(told).toEqual(["7:2:8", "7:2:9"]);
+  for (const readSeq of [9, 4]) marks.apply(threadMarker(readSeq));
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(marks.asSeen(room)).toBe(room);
+  marks.seen(7, 9, 2);
+  expect(told).toEqual(["7:2:8", "7:2:9", "7:2:9"]);
 });

@@ -1,6 +1,6 @@
 // Reports how far the user has read, at most once every two seconds per room or thread. Until the
 // servers confirm it, the page counts those messages as read itself.
-import type { ParleyClient, Room } from "@parley/client/browser";
+import type { Event, ParleyClient, Room } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
 const PAUSE_MS = 2_000;
@@ -10,6 +10,8 @@ interface Mark {
   readonly threadRootSeq: number;
   /** Seen up to here. */
   wanted: number;
+  /** Up to here, it was the end. So the servers' counts from before it are void. */
+  end: number;
   /** Sent to the servers. */
   asked: number;
   /** Confirmed by the servers. */
@@ -17,6 +19,7 @@ interface Mark {
   timer: ReturnType<typeof setTimeout> | undefined;
 }
 
+const NO_MARK = { wanted: 0, end: 0, asked: 0, told: 0 };
 const NOTHING_UNREAD = { unreadCount: 0, mentionCount: 0 };
 
 export class ReadMarks extends Store {
@@ -31,22 +34,54 @@ export class ReadMarks extends Store {
     this.#client = client;
   }
 
-  /** Marks only move forward. */
-  seen(roomId: number, seq: number, threadRootSeq = 0): void {
-    const key = keyOf(roomId, threadRootSeq);
-    let mark = this.#marks.get(key);
-    if (mark === undefined) {
-      mark = { roomId, threadRootSeq, wanted: 0, asked: 0, told: 0, timer: undefined };
-      this.#marks.set(key, mark);
-    }
+  /** The user has read up to `seq`, and more follows. Marks only move forward. */
+  passed(roomId: number, seq: number, threadRootSeq = 0): void {
+    const mark = this.#markOf(roomId, threadRootSeq);
     if (seq <= mark.wanted) return;
     mark.wanted = seq;
-    if (mark.timer === undefined) this.#tell(mark);
+    if (mark.timer === undefined) void this.#tell(mark);
+  }
+
+  /** The user has read everything, which ends at `seq`. */
+  seen(roomId: number, seq: number, threadRootSeq = 0): void {
+    const mark = this.#markOf(roomId, threadRootSeq);
+    mark.end = Math.max(mark.end, seq);
+    this.passed(roomId, seq, threadRootSeq);
+  }
+
+  /** How far the user has read, if the room's own marker may not say so yet. Otherwise 0. */
+  seenTo(roomId: number, threadRootSeq: number): number {
+    return this.#marks.get(keyOf(roomId, threadRootSeq))?.wanted ?? 0;
+  }
+
+  /** A marker that has caught up is the truth from then on, even if it later moves back. */
+  apply({ event }: Event): void {
+    if (event?.$case === "readMarker") this.#hear(event.value.roomId, 0, event.value.seq);
+    if (event?.$case !== "threadMarker" || event.value.thread === undefined) return;
+    this.#hear(event.value.roomId, event.value.thread.threadRootSeq, event.value.thread.readSeq);
+  }
+
+  #hear(roomId: number, threadRootSeq: number, readSeq: number): void {
+    const mark = this.#marks.get(keyOf(roomId, threadRootSeq));
+    if (mark && Math.max(readSeq, mark.told) >= mark.wanted) Object.assign(mark, NO_MARK);
+  }
+
+  #markOf(roomId: number, threadRootSeq: number): Mark {
+    const key = keyOf(roomId, threadRootSeq);
+    const mark = this.#marks.get(key) ?? { roomId, threadRootSeq, ...NO_MARK, timer: undefined };
+    this.#marks.set(key, mark);
+    return mark;
+  }
+
+  /** Await this before moving a marker back, or a pending mark would undo that. */
+  async settle(roomId: number, threadRootSeq: number): Promise<void> {
+    const mark = this.#markOf(roomId, threadRootSeq);
+    if (mark.wanted > mark.told) await this.#tell(mark);
   }
 
   /** Sends pending marks now, because the page may be closing. */
   hurry(): void {
-    for (const mark of this.#marks.values()) if (mark.wanted > mark.asked) this.#tell(mark);
+    for (const mark of this.#marks.values()) if (mark.wanted > mark.asked) void this.#tell(mark);
   }
 
   /** Changes whenever `asSeen` might. */
@@ -63,7 +98,7 @@ export class ReadMarks extends Store {
   asSeen(room: Room): Room {
     const isSeen = (threadRootSeq: number, readSeq: number) => {
       const key = keyOf(room.id, threadRootSeq);
-      return this.#watched.includes(key) || (this.#marks.get(key)?.wanted ?? 0) > readSeq;
+      return this.#watched.includes(key) || (this.#marks.get(key)?.end ?? 0) > readSeq;
     };
     const threads = room.threads.map((thread) =>
       thread.unreadCount > 0 && isSeen(thread.threadRootSeq, thread.readSeq)
@@ -85,21 +120,23 @@ export class ReadMarks extends Store {
     this.#marks.clear();
   }
 
-  #tell(mark: Mark): void {
+  #tell(mark: Mark): Promise<void> {
     const { roomId, threadRootSeq, wanted: seq } = mark;
     mark.asked = seq;
     clearTimeout(mark.timer);
     mark.timer = setTimeout(() => {
       mark.timer = undefined;
-      if (mark.wanted > mark.told) this.#tell(mark);
+      if (mark.wanted > mark.told) void this.#tell(mark);
     }, PAUSE_MS);
-    this.#client.call("markRead", { roomId, seq, threadRootSeq }).then(
-      () => {
-        mark.told = Math.max(mark.told, seq);
-      },
-      // The timer retries.
-      () => {},
-    );
+    const telling = this.#client.call("markRead", { roomId, seq, threadRootSeq });
+    const told = telling.then(({ readSeq }) => {
+      mark.told = Math.max(mark.told, Math.min(seq, mark.wanted));
+      // A thread's marker stops at its last reply, and later replies must count again.
+      if (mark.end <= seq && mark.end > readSeq) mark.end = readSeq;
+    });
+    // The timer retries.
+    told.catch(() => {});
+    return told;
   }
 }
 

@@ -17,7 +17,7 @@ export interface Feature extends Additions {
   /** Runs for each new `Chat`, before its first event. State that follows events starts here. */
   readonly onChat?: (chat: Chat) => unknown;
   /** Runs for each key that adds to a message. It must be cheap. */
-  readonly onType?: (chat: Chat, roomId: number) => void;
+  readonly onType?: (chat: Chat, roomId: number, threadRootSeq: number) => void;
   /** Loads what the first screen can do without. It is fetched right after sign-in. */
   readonly later?: () => Promise<{ readonly additions: LaterAdditions }>;
 }
@@ -53,6 +53,7 @@ export interface Entries {
   panels: Panel;
 
   // A list of messages, be it a room's or a thread's.
+  /** At the start of the bar above it, beside the date. */
   overMessages: Part<ListPlace>;
   underMessages: Part<ListPlace>;
   /** They apply while the focus is in the list. */

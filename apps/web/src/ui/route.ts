@@ -27,11 +27,6 @@ let current = parse(here());
 let depth = Number(globalThis.history?.state ?? 0);
 /** Closes each open dialog, popup or panel, the topmost last. */
 const layers = new Set<() => void>();
-const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-let isReturn = load?.type !== "navigate";
-
-/** Whether Back, Forward or a reload led to this address, rather than a link. */
-export const hasReturned = (): boolean => isReturn;
 /** The routes of the history's entries, by depth. Those from before a reload are unknown. */
 const trail: (Route | undefined)[] = [];
 trail[depth] = current;
@@ -39,6 +34,14 @@ trail[depth] = current;
 let onArrival: ((there: Route) => Route) | undefined;
 /** Browsers keep only about 50 entries, and ignore a step beyond them. */
 const STEPS_BACK_MAX = 30;
+
+/** A return is Back, Forward or a reload. A correction is the page's own doing. */
+type Way = "link" | "return" | "correction";
+const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+let way: Way = load?.type === "navigate" ? "link" : "return";
+
+/** What led to the present route. */
+export const cameBy = (): Way => way;
 
 globalThis.addEventListener?.("popstate", () => {
   if (onArrival !== undefined) {
@@ -52,8 +55,7 @@ globalThis.addEventListener?.("popstate", () => {
     return close();
   }
   depth -= stepsBack;
-  isReturn = true;
-  changed();
+  changed("return");
 });
 
 /** While mounted, Back calls `onClose` and stays in the room. */
@@ -91,7 +93,8 @@ export function pathOf({ view, roomId, seq, thread }: Route): string {
   return (seq === 0 ? `/r/${roomId}` : `/r/${roomId}/${seq}`) + query;
 }
 
-function changed(): void {
+function changed(by: Way = "correction"): void {
+  way = by;
   current = parse(here());
   trail[depth] = current;
   onArrival = undefined;
@@ -139,8 +142,7 @@ function navigate(route: Route): void {
   const path = pathOf(route);
   if (path !== here()) history.pushState(++depth, "", path);
   // Even the same address is a new route, so that a list goes to its message again.
-  isReturn = false;
-  changed();
+  changed("link");
 }
 
 /** The secret of a `/join#SECRET` link. */

@@ -80,6 +80,7 @@ export const OPERATIONS = {
   setStatus: operation(68, "SetStatus", "write", "account", v1.SetStatusRequest, v1.SetStatusResponse),
   thread: operation(43, "Thread", "read", "account", v1.ThreadRequest, v1.ThreadResponse),
   followThread: operation(42, "FollowThread", "write", "account", v1.FollowThreadRequest, v1.FollowThreadResponse),
+  markThreadUnread: operation(94, "MarkThreadUnread", "write", "account", v1.MarkThreadUnreadRequest, v1.MarkThreadUnreadResponse),
   markRead: operation(35, "MarkRead", "write", "account", v1.MarkReadRequest, v1.MarkReadResponse),
   unread: operation(36, "Unread", "read", "account", v1.UnreadRequest, v1.UnreadResponse),
 } as const;

@@ -61,7 +61,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         onChange={({ target }) => {
           draft.change(target.value);
           if (whyNot || !/^\s*[^\s/]/.test(target.value)) return;
-          for (const { onType } of installedFeatures()) onType?.(chat, room.id);
+          for (const { onType } of installedFeatures()) onType?.(chat, room.id, threadRootSeq);
         }}
         onKey={onKey}
         onEnter={submit}

@@ -41,7 +41,6 @@ export function Conversation({ field, whyClosed, ...place }: ConversationProps) 
         activeSeq={popup?.message.seq}
         acts={acts}
       >
-        <Added to="overMessages" room={room} threadRootSeq={threadRootSeq} />
         {notice !== "" && (
           <p className="float toast" role="status" onAnimationEnd={() => setNotice("")}>
             {notice}

@@ -1,57 +1,78 @@
-// The floating buttons that jump to the latest message, and to where the user left off.
+// What leads elsewhere in a list. The bar above it has the date and the way to the first unread
+// message, so that they cover no text.
 import { followedThread } from "@parley/client/browser";
-import { useEffect, useMemo, useRef, useState } from "react";
+import { useEffect } from "react";
+import { useChat, useServerNowMs } from "../../ui/chat-context.ts";
 import { Button } from "../../ui/parts.tsx";
 import { goTo } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
+import type { Aiming } from "./aim.ts";
+import { Day } from "./day.tsx";
 import type { ListProps } from "./message-list.tsx";
+import type { Reading } from "./reading.ts";
 import type { Row } from "./rows.ts";
-import type { useScrolling } from "./scrolling.ts";
+import type { Scrolling } from "./scrolling.ts";
 import { t } from "./texts.ts";
 
-interface JumpsProps extends ListProps, ReturnType<typeof useScrolling> {
+interface JumpsProps extends ListProps, Aiming, Scrolling, Reading {
   readonly rows: readonly Row[];
-  readonly missedFrom: number;
-  readonly isLooking: boolean;
+  /** Moves the "New" line. */
+  readonly onMissed: (from: number) => void;
 }
 
 export function Jumps(props: JumpsProps) {
-  const { room, threadRootSeq, source, view, sends, list, rows, missedFrom } = props;
-  const lineAt = useMemo(() => rows.findIndex(({ kind }) => kind === "unread"), [rows]);
-  const line = useRef(lineAt);
-  /** The `missedFrom` that the user has already seen or moved on from. */
-  const [foundFrom, setFoundFrom] = useState(0);
-  const { startIndex = 0, endIndex = 0 } = list.range ?? {};
-  const isLineSeen = props.isLooking && props.isSeen && lineAt >= startIndex && lineAt <= endIndex;
-  useEffect(() => {
-    line.current = lineAt;
-    if (isLineSeen) setFoundFrom(missedFrom);
-  }, [lineAt, isLineSeen, missedFrom]);
-  const toMissed = async () => {
-    // After a long absence it may no longer be loaded.
-    if (lineAt < 0) await source.show(missedFrom);
-    requestAnimationFrame(() => list.scrollToIndex(line.current, { align: "start" }));
+  const { room, threadRootSeq, view, sends, list, rows, unreadAt, aimAt } = props;
+  const { reads } = useChat();
+  const nowMs = useServerNowMs();
+  const count = (threadRootSeq === 0 ? room : followedThread(room, threadRootSeq))?.unreadCount;
+  const toUnread = () => {
+    const seq = props.readTo() + 1;
+    props.onMissed(seq);
+    aimAt(seq);
   };
-  const toLatest = () => {
-    void source.show(0).then(() => requestAnimationFrame(() => list.scrollToEnd()));
+  const toEnd = () => {
+    aimAt(0);
     if (props.target > 0) goTo(room.id, 0, threadRootSeq);
+  };
+  // The button says how many it skips, so that is the user's choice. Sending is not.
+  const skipToEnd = () => {
+    if (count && !props.isHeld) reads.seen(room.id, room.lastSeq, threadRootSeq);
+    toEnd();
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: once per send
   useEffect(() => {
-    if (sends === 0) return;
-    setFoundFrom(missedFrom);
-    toLatest();
+    if (sends > 0) toEnd();
   }, [sends]);
-  const count = (threadRootSeq === 0 ? room : followedThread(room, threadRootSeq))?.unreadCount;
-  const missed = t("list.toMissed");
+  const atMs = dayAbove(rows, list.range?.startIndex ?? 0);
   const latest = count ? t("list.toNewestUnread", { count }) : t("list.toNewest");
   return (
     <>
-      {missedFrom > foundFrom && lineAt < startIndex && (
-        <Button className="float to-missed" icon="up" label={missed} onClick={toMissed} />
-      )}
-      {view.loaded && !(props.isAtEnd && view.atEnd) && (
-        <Button className="float to-present" icon="down" label={latest} onClick={toLatest} />
+      <div className="list-bar">
+        <div>
+          <Added to="overMessages" room={room} threadRootSeq={threadRootSeq} />
+        </div>
+        <div>{atMs !== undefined && <Day {...{ room, threadRootSeq, atMs, nowMs }} />}</div>
+        <div>
+          {unreadAt && count ? (
+            <Button
+              className="list-chip"
+              icon={unreadAt === "above" ? "up" : "down"}
+              label={t("list.toMissed")}
+              onClick={toUnread}
+            />
+          ) : undefined}
+        </div>
+      </div>
+      {view.loaded && !props.isMoving && !(props.isAtEnd && view.atEnd) && (
+        <Button className="float to-present" icon="down" label={latest} onClick={skipToEnd} />
       )}
     </>
   );
+}
+
+/** A time in the day whose heading has left the screen, when the row `top` is the first on it. */
+function dayAbove(rows: readonly Row[], top: number): number | undefined {
+  // Headings stand at most a few rows from a message.
+  const near = rows.slice(Math.max(0, top - 2), top + 1);
+  return near.findLast((row) => row.kind === "message")?.message.sentAtMs;
 }

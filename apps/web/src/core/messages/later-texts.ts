@@ -11,11 +11,8 @@ export const { english, t } = catalogue({
   "message.markUnread": "Mark unread",
   "message.select": "Select",
   "message.notDeleted": "Couldn't delete: {why}",
-  "message.committed": "Delivered",
-  "message.committedOn": {
-    one: "Stored on the server",
-    other: "Stored on {replicas} of {count} servers",
-  },
+  "message.reactors": "See who reacted",
+  "message.moreReactors": "and {count} more",
   "message.confirmDelete": "Delete this message for everyone?",
   "message.emoji": "Add reaction",
 

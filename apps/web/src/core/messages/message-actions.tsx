@@ -2,36 +2,35 @@
 import type { Message } from "@parley/client/browser";
 import type { ComponentProps, MouseEvent } from "react";
 import { useChat } from "../../ui/chat-context.ts";
+import { useStore } from "../../ui/hooks.ts";
 import { IconButton, type IconName } from "../../ui/icon.tsx";
 import { Button } from "../../ui/parts.tsx";
 import { useAdded } from "../additions.tsx";
 import type { MessageTool } from "../feature.ts";
 import type { MessageActs } from "./message-acts.ts";
+import { quickReactions } from "./quick-reactions.ts";
 import { isGiven } from "./reactions.tsx";
 import { t } from "./texts.ts";
-
-const PALETTE = ["👍", "❤️", "🎉"] as const;
 
 export interface ActionProps {
   readonly message: Message;
   readonly acts: MessageActs;
 }
 
-export function MessageActions({ message, tabIndex, acts }: ActionProps & { tabIndex: 0 | -1 }) {
+export function MessageActions({ message, acts }: ActionProps) {
   const tools = useTools(acts);
   const button = (icon: IconName, label: string, onClick: (event: MouseEvent) => void) => (
     <IconButton
       key={label}
       icon={icon}
       label={label}
-      tabIndex={tabIndex}
       aria-haspopup={icon === "more" ? "menu" : undefined}
       onClick={onClick}
     />
   );
   return (
     <div className="actions">
-      <QuickReactions message={message} acts={acts} tabIndex={tabIndex} />
+      <QuickReactions message={message} acts={acts} />
       {button("react", t("message.reactOther"), (event) =>
         acts.open("emoji", message, event.currentTarget),
       )}
@@ -51,7 +50,7 @@ export function useTools({ isInRoom }: MessageActs): readonly MessageTool[] {
 
 export function QuickReactions({ message, acts, ...rest }: ActionProps & ComponentProps<"button">) {
   const { accountId } = useChat();
-  return PALETTE.map((emoji) => (
+  return useStore(quickReactions).map((emoji) => (
     <Button
       key={emoji}
       {...rest}

@@ -5,13 +5,14 @@ import { isRoomAdmin } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
 import type { Writing } from "../composer/writing.ts";
 import type { Place } from "./place.ts";
+import { countReaction } from "./quick-reactions.ts";
 import { extended, NOTHING_SELECTED, type Selection, toggled } from "./selection.ts";
 
 export type MessageActs = ReturnType<typeof useMessageActs>["acts"];
 
 /** A sheet follows a long press, so it also has what the toolbar has. */
 export interface Popup {
-  readonly kind: "menu" | "sheet" | "emoji";
+  readonly kind: "menu" | "sheet" | "emoji" | "reactors";
   readonly message: Message;
   readonly anchor: Element;
 }
@@ -45,8 +46,10 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
         setEditedSeq((now) => (now === seq ? undefined : now));
         field.current?.focus();
       },
-      react: ({ roomId, seq }: Message, emoji: string, add: boolean) =>
-        run(() => client.call("react", { roomId, seq, emoji, add })),
+      react: ({ roomId, seq }: Message, emoji: string, add: boolean) => {
+        if (add) countReaction(emoji);
+        return run(() => client.call("react", { roomId, seq, emoji, add }));
+      },
       select: ({ seq }: Message, isRange = false) => {
         const seqs = listed(source, isInRoom)
           .filter(mayRemove)

@@ -1,4 +1,4 @@
-import type { Message } from "@parley/client/browser";
+import { isRoomCopy, type Message } from "@parley/client/browser";
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
@@ -55,8 +55,11 @@ export function Quote({ message, loaded }: { message: Message; loaded: Message |
   useEffect(() => {
     if (isMissing) quotes.want(seq);
   }, [quotes, seq, isMissing]);
+  const isCopy = isRoomCopy(message);
+  const link = isCopy ? linkTo(roomId, 0, seq) : linkTo(roomId, seq, quoted?.threadRootSeq);
   return (
-    <a className="quote" {...linkTo(roomId, seq, quoted?.threadRootSeq)}>
+    <a className="quote" {...link}>
+      {isCopy && `${t("message.fromThread")} `}
       {quoted == null ? (
         t("message.answers", { seq: `${seq}` })
       ) : (

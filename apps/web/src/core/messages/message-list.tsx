@@ -4,7 +4,9 @@ import {
   type KeyboardEvent,
   type PropsWithChildren,
   type ReactNode,
+  useEffect,
   useMemo,
+  useRef,
   useState,
 } from "react";
 import { Boundary } from "../../ui/boundary.tsx";
@@ -14,14 +16,16 @@ import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import { shortcutOf } from "../additions.tsx";
+import { useAim } from "./aim.ts";
+import { useIsHidden, useIsInPlainSight } from "./cover.ts";
 import { Jumps } from "./jumps.tsx";
 import { ListedContext } from "./listed.ts";
 import type { MessageActs } from "./message-acts.ts";
-import { stepsToMessage } from "./message-keys.ts";
+import { stepsToMessage, useListKeys } from "./message-keys.ts";
 import type { Place } from "./place.ts";
-import { useLooking, useMissed, useReadMark } from "./reading.ts";
+import { useReading } from "./reading.ts";
 import { RowView, useRowContext } from "./row-view.tsx";
-import { rowsOf } from "./rows.ts";
+import { hasRow, rowsOf } from "./rows.ts";
 import { useScrolling } from "./scrolling.ts";
 import { t } from "./texts.ts";
 import { useWheelAround } from "./wheel.ts";
@@ -41,19 +45,22 @@ export interface ListProps extends Place, PropsWithChildren {
 }
 
 export function MessageList(props: ListProps) {
-  const { room, threadRootSeq, source, view, markedSeq, isOpening } = props;
+  const { room, threadRootSeq, source, view, markedSeq } = props;
   const { accountId } = useChat();
   const open = useOpenDialog();
-  const [missedFrom, setMissedFrom] = useState(0);
+  const [missedFrom, onMissed] = useState(0);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: an unread mark takes over the line
+  useEffect(() => onMissed(0), [markedSeq]);
   const { messages, rows } = useRows(props, missedFrom);
-  const scrolling = useScrolling(props, rows, props.editedSeq);
-  const { scroller, list, isAtEnd, isSeen, isAimed } = scrolling;
+  const scroller = useRef<HTMLDivElement>(null);
+  const isHidden = useIsHidden(scroller);
+  const isLooking = useIsInPlainSight() && !isHidden;
+  const aimed = { ...props, ...useAim(props, isHidden), rows, onMissed };
+  const scrolling = useScrolling({ ...aimed, scroller, isHidden });
+  const reading = useReading({ ...aimed, ...scrolling, messages, isLooking });
+  const { list } = scrolling;
   useWheelAround(scroller);
-  const isLooking = useLooking();
-  const isFollowing = isLooking && isAtEnd && view.atEnd && view.loaded && !isOpening && !isAimed;
-  const isRead = isFollowing && isSeen;
-  useReadMark({ room, threadRootSeq, messages, isFollowing, isRead });
-  useMissed({ messages, isLooking, isRead, markedSeq, onMissed: setMissedFrom });
+  useListKeys(scroller);
   const context = useRowContext(props);
   const { atEnd } = view;
   const listed = useMemo(
@@ -69,6 +76,8 @@ export function MessageList(props: ListProps) {
   };
   return (
     <div className="messages">
+      {/* Before the list, so that nothing lies between it and the composer for Tab. */}
+      <Jumps {...aimed} {...scrolling} {...reading} />
       {props.children}
       <div
         className="scroller"
@@ -97,34 +106,38 @@ export function MessageList(props: ListProps) {
         </div>
       </div>
       <Copying list={scroller} />
-      <Jumps {...props} {...scrolling} rows={rows} missedFrom={missedFrom} isLooking={isLooking} />
     </div>
   );
 }
 
 function useRows(place: Place, missedFrom: number) {
-  const { room, threadRootSeq, view } = place;
+  const { room, threadRootSeq, view, target } = place;
   const { accountId: ownId } = useChat();
   const outbox = useOutbox();
   const { hasOlder } = view;
   // The list holds on to its top row, so a thread's root must wait for the replies below it.
-  const hasRoot = !hasOlder || !view.loaded || place.target === threadRootSeq;
+  const hasRoot = !hasOlder || !view.loaded || target === threadRootSeq;
   // A room's timeline also holds thread replies, because they share its sequence numbers.
   const messages = useMemo(
     () =>
       view.messages.filter((one) =>
-        one.seq === threadRootSeq ? hasRoot : one.threadRootSeq === threadRootSeq,
+        one.seq === threadRootSeq
+          ? hasRoot
+          : one.threadRootSeq === threadRootSeq && hasRow(one, target),
       ),
-    [view.messages, threadRootSeq, hasRoot],
+    [view.messages, threadRootSeq, hasRoot, target],
   );
   const [pageStarts] = useState(() => new Set<number>());
   pageStarts.add(messages[0]?.seq ?? 0);
   const marked = missedFrom > 0 ? 0 : place.markedSeq;
   const newFrom = missedFrom || place.unreadFrom;
   // There is no "New" line if the unread messages start above the loaded ones.
-  const hasLine =
-    threadRootSeq > 0 || !view.hasOlder || (view.messages[0]?.seq ?? 0) <= (marked || newFrom);
-  const [unreadFrom, markedSeq] = hasLine ? [newFrom, marked] : [0, 0];
+  const firstSeq = view.messages.find(({ seq }) => seq > threadRootSeq)?.seq ?? 0;
+  const hasLine = !hasOlder || firstSeq <= (marked || newFrom);
+  // A thread's root is never new in it.
+  const lineFrom = newFrom && Math.max(newFrom, threadRootSeq + 1);
+  const [unreadFrom, markedSeq] = hasLine ? [lineFrom, marked] : [0, 0];
+  const hasStart = view.loaded && !hasOlder && threadRootSeq === 0;
   const isHiddenAbove =
     view.loaded && !view.hasOlder && room.hiddenUpToSeq > 0 && threadRootSeq <= room.hiddenUpToSeq;
   const unsent = useMemo(() => {
@@ -137,13 +150,14 @@ function useRows(place: Place, missedFrom: number) {
         messages,
         unsent,
         isHiddenAbove,
+        hasStart,
         ownId,
         unreadFrom,
         markedSeq,
         hasOlder,
         pageStarts,
       }),
-    [messages, unsent, isHiddenAbove, ownId, unreadFrom, markedSeq, hasOlder, pageStarts],
+    [messages, unsent, isHiddenAbove, hasStart, ownId, unreadFrom, markedSeq, hasOlder, pageStarts],
   );
   return { messages, rows };
 }

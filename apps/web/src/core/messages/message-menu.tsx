@@ -1,5 +1,4 @@
-import type { Message, Room } from "@parley/client/browser";
-import { useSyncExternalStore } from "react";
+import type { Room } from "@parley/client/browser";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { isCopied } from "../../ui/copy-button.tsx";
@@ -14,6 +13,7 @@ import { Added } from "../additions.tsx";
 import { type PlainKey, t } from "./later-texts.ts";
 import { type ActionProps, QuickReactions, useTools } from "./message-actions.tsx";
 import type { Popup } from "./message-acts.ts";
+import { Reactors } from "./reactors.tsx";
 
 interface MessagePopupProps extends Popup, ActionProps, Closable {
   readonly room: Room;
@@ -25,6 +25,7 @@ export function MessagePopup(props: MessagePopupProps) {
   const { kind, message, anchor, acts, onClose } = props;
   const items = useItems(props);
   const popup = { anchor, onClose };
+  if (kind === "reactors") return <Reactors message={message} {...popup} />;
   if (kind === "emoji") {
     const react = (emoji: string) => acts.react(message, emoji, true);
     return <EmojiPopover label={t("message.emoji")} onPick={react} {...popup} />;
@@ -36,7 +37,6 @@ export function MessagePopup(props: MessagePopupProps) {
           <QuickReactions message={message} acts={acts} role="menuitem" onClick={onClose} />
         </div>
       )}
-      <Stored message={message} />
     </MenuPopup>
   );
 }
@@ -67,6 +67,8 @@ function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessageP
     isSheet && item("reply", "message.reply", () => acts.reply(message)),
     ...(isSheet ? tools : []).map((tool) => ({ ...tool, onSelect: () => tool.run(message) })),
     message.authorId === accountId && item("edit", "message.edit", () => acts.edit(message)),
+    message.reactions.length > 0 &&
+      item("people", "message.reactors", () => acts.open("reactors", message, anchor)),
     body !== "" && item("copy", "message.copyText", () => copy(body)),
     item("link", "message.copyLink", () => copy(location.origin + path)),
     <Added key="added" to="messageMenu" message={message} room={room} run={run} />,
@@ -74,18 +76,4 @@ function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessageP
     acts.isInRoom && mayRemove && item("select", "message.select", () => acts.select(message)),
     mayRemove && { ...item("delete", "app.delete", remove), isDanger: true, startsGroup: true },
   ];
-}
-
-/** On how many disks the message is (P1). */
-function Stored({ message: { authorId, clientMessageId, revision } }: { message: Message }) {
-  const { deliveries, accountId } = useChat();
-  const id = authorId === accountId ? clientMessageId : "";
-  const delivery = useSyncExternalStore(deliveries.subscribe, () => deliveries.of(id, revision));
-  return (
-    <div className="stored soft" role="menuitem" aria-disabled="true" tabIndex={-1}>
-      {delivery?.kind === "committed"
-        ? t("message.committedOn", { ...delivery, count: delivery.nodes })
-        : t("message.committed")}
-    </div>
-  );
 }

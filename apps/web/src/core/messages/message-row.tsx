@@ -1,11 +1,10 @@
 import { type Message, mentionsAccount } from "@parley/client/browser";
-import { type ComponentProps, memo, type SyntheticEvent, useState } from "react";
+import { memo, type SyntheticEvent, useState } from "react";
 import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
-import { clockTime, fullTime } from "../../ui/format.ts";
+import { fullTime } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
 import { Button } from "../../ui/parts.tsx";
-import { linkTo } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { Author } from "../people/author.tsx";
 import { Avatar } from "../people/avatar.tsx";
@@ -13,6 +12,7 @@ import { useName } from "../people/names.tsx";
 import { MessageActions } from "./message-actions.tsx";
 import type { MessageActs } from "./message-acts.ts";
 import { MessageBody, Quote } from "./message-body.tsx";
+import { MessageTime } from "./message-time.tsx";
 import { Reactions } from "./reactions.tsx";
 import { t } from "./texts.ts";
 import { Withdrawn } from "./unsent-row.tsx";
@@ -34,7 +34,7 @@ interface MessageRowProps {
 
 export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const { message, isGrouped, isTarget, quoted, isSelected, acts } = props;
-  const { roomId, seq, threadRootSeq, sentAtMs } = message;
+  const { seq, sentAtMs } = message;
   const { accountId } = useChat();
   const author = useAuthor(message);
   const name = useName(message.authorId, author);
@@ -43,20 +43,16 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const isBlocked = useBlocked().has(message.authorId);
   const isOwn = message.authorId === accountId;
   const isForMe = !isOwn && !isBlocked && mentionsAccount(message, accountId);
-  const { tabIndex, isVisited, handlers } = useRowFocus();
-  const when = fullTime(sentAtMs);
-  const link = linkTo(roomId, seq, threadRootSeq);
-  // Tab stops only at the first time of a group.
-  const time = (
-    <a className="time" {...link} title={when} tabIndex={isGrouped ? tabIndex : undefined}>
-      <time dateTime={new Date(sentAtMs).toISOString()}>{clockTime(sentAtMs)}</time>
-    </a>
-  );
+  // The toolbar costs more to render than the row, so it waits for a pointer or the focus.
+  const [isVisited, setIsVisited] = useState(false);
+  const visit = () => setIsVisited(true);
+  const time = <MessageTime message={message} isVisited={isVisited} />;
   const hasActions = !message.deleted && !isEdited && isSelected === undefined;
   return (
     <article
       tabIndex={-1}
-      {...handlers}
+      onPointerEnter={visit}
+      onFocus={visit}
       {...(hasActions && longPress)}
       data-active={props.isActive || isEdited}
       className={`message${isGrouped ? " grouped" : ""}${isTarget ? " target" : ""}${isForMe ? " for-me" : ""}`}
@@ -66,7 +62,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         <input
           type="checkbox"
           checked={isSelected}
-          aria-label={t("message.choose", { author: name, when })}
+          aria-label={t("message.choose", { author: name, when: fullTime(sentAtMs) })}
           onChange={({ nativeEvent }) =>
             acts.select(message, nativeEvent instanceof MouseEvent && nativeEvent.shiftKey)
           }
@@ -76,7 +72,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
       <div className="content">
         {!isGrouped && (
           <header>
-            <Author accountId={message.authorId} username={author} tabIndex={tabIndex} />
+            <Author accountId={message.authorId} username={author} />
             {time}
           </header>
         )}
@@ -87,29 +83,15 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
           <MessageBody message={message} isBlocked={isBlocked} />
         )}
         {isOwn && <Withdrawn message={message} />}
-        {message.reactions.length > 0 && <Reactions message={message} onReact={acts.react} />}
+        {message.reactions.length > 0 && (
+          <Reactions message={message} onReact={acts.react} onOpen={acts.open} />
+        )}
         <Added to="messageFooters" message={message} />
       </div>
-      {hasActions && (isVisited ? <MessageActions {...props} tabIndex={tabIndex} /> : <Reveal />)}
+      {hasActions && (isVisited ? <MessageActions {...props} /> : <Reveal />)}
     </article>
   );
 });
-
-function useRowFocus() {
-  // Tab skips a row's controls unless the row itself has been focused.
-  const [tabIndex, setTabIndex] = useState<0 | -1>(-1);
-  // The toolbar costs more to render than the row, so it waits for a pointer or the focus.
-  const [isVisited, setIsVisited] = useState(false);
-  const handlers: ComponentProps<"article"> = {
-    onPointerEnter: () => setIsVisited(true),
-    onFocus: ({ currentTarget, target }) => {
-      setIsVisited(true);
-      if (target === currentTarget) setTabIndex(0);
-    },
-    onBlur: (event) => event.currentTarget.contains(event.relatedTarget) || setTabIndex(-1),
-  };
-  return { tabIndex, isVisited, handlers };
-}
 
 /** Lets a screen reader bring up the toolbar. It then disappears, so it passes the focus on. */
 function Reveal() {

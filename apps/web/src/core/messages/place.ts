@@ -1,6 +1,6 @@
 import type { Room } from "@parley/client/browser";
 import { useEffect, useMemo, useRef, useState } from "react";
-import { PAGE, type PagedMessages, type TimelineView } from "../../chat/paged-messages.ts";
+import type { PagedMessages, TimelineView } from "../../chat/paged-messages.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { correct } from "../../ui/route.ts";
@@ -13,13 +13,13 @@ export interface Place extends ListPlace {
   /** Fixed on opening, so that the "New" line stays put while the user reads. */
   readonly unreadFrom: number;
   readonly markedSeq: number;
-  /** The first unread message is above the newest page, and is still loading. */
-  readonly isOpening: boolean;
+  /** The user has marked it unread, so looking at it must not read it. */
+  readonly isHeld?: boolean;
   /** The message that the URL points at. */
   readonly target: number;
 }
 
-/** Opens a room at the route's `seq`, or at its first unread message. */
+/** A room's own messages, for the route's `seq` and `thread`. */
 export function useTimeline(room: Room, seq: number, thread: number): Place {
   const chat = useChat();
   const source = useMemo(() => chat.timeline(room.id), [chat, room.id]);
@@ -34,20 +34,11 @@ export function useTimeline(room: Room, seq: number, thread: number): Place {
   if (room.markedSeq > 0 && room.markedSeq !== markedSeq) setMarkedSeq(room.markedSeq);
   // biome-ignore lint/correctness/useExhaustiveDependencies: later marks are for the next visit
   useEffect(() => chat.unmark(room), [chat, room.id]);
-  const [firstNew] = useState(markedSeq > 0 ? markedSeq : unreadFrom);
-  const [isOpening, setIsOpening] = useState(
-    target === 0 && firstNew > 0 && (view.loaded || room.lastSeq - firstNew >= PAGE),
-  );
-  useEffect(() => {
-    if (target > 0) void source.show(target);
-    else if (!isOpening) void source.open();
-    else void source.show(firstNew).then(() => setIsOpening(false));
-  }, [source, target, isOpening, firstNew]);
   // A URL may point at a reply without naming its thread.
   const linked = thread === 0 && seq > 0 ? view.messages.find((one) => one.seq === seq) : undefined;
   const rootSeq = linked?.threadRootSeq ?? 0;
   useEffect(() => {
     if (rootSeq > 0) correct({ roomId: room.id, seq, thread: rootSeq });
   }, [room.id, seq, rootSeq]);
-  return { room, threadRootSeq: 0, source, view, unreadFrom, markedSeq, isOpening, target };
+  return { room, threadRootSeq: 0, source, view, unreadFrom, markedSeq, target };
 }

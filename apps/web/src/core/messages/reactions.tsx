@@ -1,21 +1,34 @@
 import type { Message } from "@parley/client/browser";
-import { useSyncExternalStore } from "react";
+import { type PointerEvent, useSyncExternalStore } from "react";
 import { useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
+import { useLongPress } from "../../ui/long-press.ts";
 import type { MessageActs } from "./message-acts.ts";
 import { t } from "./texts.ts";
 
 interface ReactionsProps {
   readonly message: Message;
   readonly onReact: MessageActs["react"];
+  readonly onOpen: MessageActs["open"];
 }
 
-export function Reactions({ message, onReact }: ReactionsProps) {
+export function Reactions({ message, onReact, onOpen }: ReactionsProps) {
   const { accountId, people } = useChat();
   // Names may load after the message.
   useSyncExternalStore(people.subscribe, () => people.of(message.roomId));
+  const longPress = useLongPress((list) => onOpen("reactors", message, list));
+  const onPointerDown = (event: PointerEvent<HTMLElement>) => {
+    // The row has a long press of its own.
+    event.stopPropagation();
+    longPress.onPointerDown?.(event);
+  };
   return (
-    <ul className="reactions" aria-label={t("message.reactions")}>
+    <ul
+      className="reactions"
+      aria-label={t("message.reactions")}
+      {...longPress}
+      onPointerDown={onPointerDown}
+    >
       {message.reactions.map(({ emoji, count, accountIds }) => {
         const isMine = accountIds.includes(accountId);
         const names = accountIds

@@ -1,135 +1,101 @@
-// Tracks whether the user sees the end of a list, and what arrived while they did not.
+// Follows what is on screen: it moves the read marker, and keeps the user's spot.
+//
+// There is one marker, so it can't skip anything. It moves while the first unread message is on
+// screen, and on from there as the user scrolls. After a jump it waits until they come back.
 import { followedThread, type Message } from "@parley/client/browser";
-import { type RefObject, useEffect, useRef, useState } from "react";
+import { useEffect, useEffectEvent, useRef, useState } from "react";
+import type { Chat } from "../../chat/chat.ts";
 import { serverNowMs, useChat } from "../../ui/chat-context.ts";
-import { useWindowEvent } from "../../ui/hooks.ts";
-import { isLookedAt } from "../../ui/looked-at.ts";
+import type { ListPlace } from "../feature.ts";
+import type { Aim, Aiming } from "./aim.ts";
+import { isInPlainSight } from "./cover.ts";
 import type { Place } from "./place.ts";
+import type { Row } from "./rows.ts";
+import { type Scrolling, screenOf } from "./scrolling.ts";
+import { isMissed, isUnreadAbove } from "./unseen.ts";
 
-export const AT_END_PX = 60;
-
-type Scroller = RefObject<HTMLDivElement | null>;
-
-/** `isSeen` is false until `isAtEnd` has been measured for the current rows. */
-export function useAtEnd(scroller: Scroller, count: number) {
-  const [seen, setSeen] = useState({ isAtEnd: true, count: -1 });
-  useEffect(() => {
-    const element = scroller.current;
-    if (element === null) return;
-    const look = () => {
-      const isAtEnd = element.scrollHeight - element.scrollTop - element.clientHeight < AT_END_PX;
-      setSeen((before) =>
-        before.isAtEnd === isAtEnd && before.count === count ? before : { isAtEnd, count },
-      );
-    };
-    const frame = requestAnimationFrame(look);
-    element.addEventListener("scroll", look, { passive: true });
-    return () => {
-      cancelAnimationFrame(frame);
-      element.removeEventListener("scroll", look);
-    };
-  }, [scroller, count]);
-  return { isAtEnd: seen.isAtEnd, isSeen: seen.count === count };
-}
-
-/**
- * Stays at the end when the list shrinks, as the composer grows or a keyboard opens. `toEnd` is
- * undefined while scrolling elsewhere.
- */
-export function useStaysAtEnd(scroller: Scroller, toEnd: (() => void) | undefined): void {
-  useEffect(() => {
-    const element = scroller.current;
-    if (element === null || toEnd === undefined) return;
-    let height = element.clientHeight;
-    const resized = new ResizeObserver(() => {
-      const lostPx = height - element.clientHeight;
-      height = element.clientHeight;
-      const belowPx = element.scrollHeight - element.scrollTop - height;
-      if (lostPx > 0 && belowPx - lostPx < AT_END_PX) toEnd();
-    });
-    resized.observe(element);
-    return () => resized.disconnect();
-  }, [scroller, toEnd]);
-}
-
-interface ReadMarkOptions extends Pick<Place, "room" | "threadRootSeq"> {
+interface ReadingOptions extends Place, Aiming, Scrolling {
+  /** Those that have rows. */
   readonly messages: readonly Message[];
-  /** The user is looking at the end, and the list scrolls with new messages. */
-  readonly isFollowing: boolean;
-  /** They have seen the end as it is now. */
-  readonly isRead: boolean;
+  readonly rows: readonly Row[];
+  readonly isLooking: boolean;
+  /** Gets the first message that came while the user was away. */
+  readonly onMissed: (from: number) => void;
 }
 
-export function useReadMark(options: ReadMarkOptions): void {
-  const { room, threadRootSeq, messages, isFollowing, isRead } = options;
-  const { reads } = useChat();
-  const seq = messages.at(-1)?.seq ?? 0;
-  // Only followed threads have a read position.
-  const readSeq =
-    threadRootSeq === 0
-      ? room.readSeq
-      : (followedThread(room, threadRootSeq)?.readSeq ?? Number.POSITIVE_INFINITY);
+export type Reading = ReturnType<typeof useReading>;
+
+export function useReading(options: ReadingOptions) {
+  const { room, threadRootSeq, view, messages, rows, aim, scroller, isLooking, onMissed } = options;
+  const chat = useChat();
+  const { reads, accountId: ownId } = chat;
+  /** Where the first unread message is, unless the user is reading on from it. */
+  const [unreadAt, setUnreadAt] = useState<"above" | "below">();
+  /** The user is looking at the end, and has read all that is above. */
+  const [isWatching, setIsWatching] = useState(false);
+  /** While the list has this aim, only the user's own scrolling takes it past the marker. */
+  const readsOn = useRef<{ readonly aim: Aim; readonly isOn: boolean }>(undefined);
+  const endSeen = useRef(Number.POSITIVE_INFINITY);
+  const readTo = () =>
+    Math.max(markerOf(chat, options)?.readSeq ?? 0, reads.seenTo(room.id, threadRootSeq));
+  const look = useEffectEvent(() => {
+    const screen = options.isPlaced ? screenOf(options.list, rows) : undefined;
+    if (screen === undefined) return setIsWatching(false);
+    const marker = markerOf(chat, options);
+    const from = readTo();
+    const isAtEnd = screen.isAtEnd && view.atEnd;
+    const mayRead = isInPlainSight() && !options.isHeld;
+    const wasReadingOn =
+      readsOn.current?.aim === aim
+        ? readsOn.current.isOn
+        : aim.at === "line" && aim.seq > 0 && aim.seq <= from + 1 && options.isOnAim;
+    const isPast =
+      marker !== undefined &&
+      !(wasReadingOn && mayRead) &&
+      isUnreadAbove({ view, threadRootSeq, ownId, marker, readTo: from, topSeq: screen.topSeq });
+    const isReading = mayRead && !isPast;
+    // At the end, new messages scroll the list. More of them than a screen holds were not seen.
+    readsOn.current = { aim, isOn: isReading && !isAtEnd };
+    const lastSeq = screen.isAtEnd ? (messages.at(-1)?.seq ?? 0) : screen.lastSeq;
+    // One's own message may be here before others' earlier ones.
+    const seq = Math.min(lastSeq, room.lastSeq);
+    if (marker && isReading && seq > Math.max(marker.readSeq, threadRootSeq)) {
+      if (isAtEnd) reads.seen(room.id, seq, threadRootSeq);
+      else reads.passed(room.id, seq, threadRootSeq);
+    }
+    if (isAtEnd && mayRead) endSeen.current = lastSeq;
+    const { topSeq, offsetPx } = screen;
+    const spot = isAtEnd ? { seq: lastSeq } : { seq: topSeq, offsetPx };
+    options.keep({ ...spot, readSeq: readTo() });
+    const isFarAbove = !isAtEnd && (marker?.unreadCount ?? 0) > 0 && screen.mountedSeq < from;
+    setUnreadAt(isPast ? "above" : isFarAbove ? "below" : undefined);
+    setIsWatching(isAtEnd && isReading);
+  });
+  // By the next frame, new rows are measured and followed.
   useEffect(() => {
-    if (isRead && seq > readSeq) reads.seen(room.id, seq, threadRootSeq);
-  }, [reads, room.id, threadRootSeq, readSeq, seq, isRead]);
-  const [isWatched, setIsWatched] = useState(false);
-  if (isWatched ? !isFollowing : isRead) setIsWatched(!isWatched);
+    const frame = requestAnimationFrame(look);
+    return () => cancelAnimationFrame(frame);
+  });
+  useEffect(() => {
+    const element = scroller.current;
+    element?.addEventListener("scroll", look, { passive: true });
+    return () => element?.removeEventListener("scroll", look);
+  }, [scroller]);
+  // A hidden tab has no frames, so it must not wait for one to stop.
+  const isWatched = isWatching && isLooking;
   useEffect(
     () => (isWatched ? reads.watch(room.id, threadRootSeq) : undefined),
     [reads, room.id, threadRootSeq, isWatched],
   );
-}
-
-/** A message this old on arrival was sent while the device slept. Failovers are shorter. */
-const MISSED_MS = 15_000;
-
-interface Arrival {
-  /** Ascending. */
-  readonly messages: readonly Message[];
-  /** The last message seen, or infinity until the user reaches the end. */
-  readonly seenTo: number;
-  readonly ownId: number;
-  readonly isLooking: boolean;
-  /** By the servers' clock. */
-  readonly nowMs: number;
-}
-
-/** Whether others wrote while the user was away. */
-export function isMissed({ messages, seenTo, ownId, isLooking, nowMs }: Arrival): boolean {
-  const unseen = messages.slice(messages.findLastIndex(({ seq }) => seq <= seenTo) + 1);
-  const first = unseen.find(({ authorId }) => authorId !== ownId);
-  return first !== undefined && !(isLooking && nowMs - first.sentAtMs < MISSED_MS);
-}
-
-interface MissedOptions {
-  readonly messages: readonly Message[];
-  readonly isLooking: boolean;
-  readonly isRead: boolean;
-  /** An unread mark replaces the missed position. */
-  readonly markedSeq: number;
-  /** Gets the first missed sequence number, or 0. */
-  readonly onMissed: (from: number) => void;
-}
-
-/** Reports where the missed messages begin. The list still scrolls to its end. */
-export function useMissed(options: MissedOptions): void {
-  const { messages, isLooking, isRead, markedSeq, onMissed } = options;
-  const chat = useChat();
-  const seenTo = useRef(Number.POSITIVE_INFINITY);
   useEffect(() => {
-    const arrival = { messages, seenTo: seenTo.current, ownId: chat.accountId, isLooking };
-    if (isMissed({ ...arrival, nowMs: serverNowMs(chat) })) onMissed(seenTo.current + 1);
-    if (isRead) seenTo.current = messages.at(-1)?.seq ?? 0;
-  }, [chat, messages, isLooking, isRead, onMissed]);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once per mark
-  useEffect(() => onMissed(0), [markedSeq, onMissed]);
+    const arrival = { messages, seenTo: endSeen.current, ownId, isLooking };
+    if (isMissed({ ...arrival, nowMs: serverNowMs(chat) })) onMissed(endSeen.current + 1);
+  }, [chat, messages, ownId, isLooking, onMissed]);
+  return { unreadAt, readTo };
 }
 
-export function useLooking(): boolean {
-  const [isLooking, setIsLooking] = useState(isLookedAt);
-  const update = () => setIsLooking(isLookedAt());
-  useWindowEvent("focus", update);
-  useWindowEvent("blur", update);
-  useWindowEvent("visibilitychange", update);
-  return isLooking;
+/** As the servers have it. Only members have one, and in a thread only its followers. */
+function markerOf({ sync }: Chat, { room, threadRootSeq }: ListPlace) {
+  const own = sync.rooms.getSnapshot().rooms.find(({ id }) => id === room.id);
+  return own && threadRootSeq > 0 ? followedThread(own, threadRootSeq) : own;
 }

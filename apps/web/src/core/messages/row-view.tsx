@@ -6,6 +6,7 @@ import { Day } from "./day.tsx";
 import type { ListProps } from "./message-list.tsx";
 import { MessageRow } from "./message-row.tsx";
 import type { Place } from "./place.ts";
+import { RoomStart } from "./room-start.tsx";
 import type { Row } from "./rows.ts";
 import { t } from "./texts.ts";
 import { UnsentRow } from "./unsent-row.tsx";
@@ -20,6 +21,8 @@ export function useRowContext(props: ListProps) {
 export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { row: Row }) {
   const { acts } = list;
   switch (row.kind) {
+    case "start":
+      return <RoomStart room={list.room} />;
     case "hidden":
       return <HiddenAbove {...list} />;
     case "day":

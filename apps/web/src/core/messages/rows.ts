@@ -4,7 +4,7 @@ import { dayKey } from "../../ui/format.ts";
 
 /** `hidden` stands for history the user can't see. A grouped row continues the one above. */
 export type Row = Readonly<
-  | { kind: "hidden" | "unread"; key: string }
+  | { kind: "start" | "hidden" | "unread"; key: string }
   | { kind: "day"; key: string; atMs: number }
   | { kind: "message"; key: string; message: Message; isGrouped: boolean }
   | { kind: "unsent"; key: string; item: OutboxItem; isGrouped: boolean }
@@ -17,6 +17,8 @@ export interface RowsOf {
   readonly unsent: readonly OutboxItem[];
   /** Earlier history is hidden from the user. */
   readonly isHiddenAbove: boolean;
+  /** These are a room's first messages. */
+  readonly hasStart?: boolean;
   readonly ownId: number;
   /** The line goes above the first message by someone else from here on. 0 for none. */
   readonly unreadFrom: number;
@@ -26,6 +28,11 @@ export interface RowsOf {
   readonly hasOlder?: boolean;
   /** These were once at the top. They keep their headers, so that nothing below them moves. */
   readonly pageStarts?: ReadonlySet<number>;
+}
+
+/** A deleted message shows only as the way into its thread, or to answer a link to `target`. */
+export function hasRow({ seq, deleted, thread }: Message, target: number): boolean {
+  return !deleted || (thread?.replyCount ?? 0) > 0 || seq === target;
 }
 
 /** A row keeps its key when its message is committed. */
@@ -53,13 +60,16 @@ export function rowsOf(given: RowsOf): readonly Row[] {
       !given.pageStarts?.has(seq) &&
       before !== undefined &&
       before.authorId === authorId &&
+      before.threadRootSeq === message.threadRootSeq &&
       message.replyToSeq === 0 &&
       sentAtMs - before.sentAtMs < GROUP_MS;
     const key = authorId === ownId ? `own:${clientMessageId}` : `seq:${seq}`;
     rows.push({ kind: "message", key, message, isGrouped });
     before = message;
   }
-  let lastOwnMs = before?.authorId === ownId ? before.sentAtMs : Number.NEGATIVE_INFINITY;
+  const isRoot = before !== undefined && before.seq === unsent[0]?.threadRootSeq;
+  let lastOwnMs =
+    before?.authorId === ownId && !isRoot ? before.sentAtMs : Number.NEGATIVE_INFINITY;
   for (const item of unsent) {
     const { clientMessageId, queuedAtMs, replyToSeq, failure, withdrawal } = item;
     // Already committed, though perhaps not in this list.
@@ -70,5 +80,7 @@ export function rowsOf(given: RowsOf): readonly Row[] {
     rows.push({ kind: "unsent", key: `own:${clientMessageId}`, item, isGrouped });
     lastOwnMs = queuedAtMs;
   }
+  if (given.hasStart && !isHiddenAbove && rows.length > 0)
+    rows.unshift({ kind: "start", key: "start" });
   return rows;
 }

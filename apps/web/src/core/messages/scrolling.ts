@@ -1,20 +1,25 @@
-// Where the list opens, when it loads more, and how it holds its position.
+// How the list reaches its aim, when it loads more, and how it holds its position.
 
 import {
   defaultRangeExtractor,
   type Range,
   useVirtualizer,
   type VirtualItem,
-  type Virtualizer,
 } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { useHealth } from "../../ui/chat-context.ts";
 import { isTyping } from "../../ui/keyboard.ts";
+import type { Aim, Aiming } from "./aim.ts";
+import {
+  isScrolledToEnd,
+  type List,
+  type Scroller,
+  useAtEnd,
+  useEndAnchor,
+  useStaysAtEnd,
+} from "./ends.ts";
 import type { Place } from "./place.ts";
-import { AT_END_PX, useAtEnd, useStaysAtEnd } from "./reading.ts";
 import type { Row } from "./rows.ts";
-
-type List = Virtualizer<HTMLDivElement, Element>;
 
 /** Estimated heights of a one-line row. */
 const GROUPED_PX = 29;
@@ -24,17 +29,38 @@ const ROWS_AHEAD = 8;
 /** A selection or an edit stays mounted up to this many rows away. */
 const HELD_ROWS_MAX = 500;
 
-export function useScrolling(place: Place, rows: readonly Row[], editedSeq: number | undefined) {
-  const { view, target, isOpening } = place;
-  const scroller = useRef<HTMLDivElement>(null);
+/** The scroller's padding above the first row, which the library does not know of. */
+const PADDING_PX = 16;
+
+interface ScrollingOptions extends Place, Aiming {
+  readonly scroller: Scroller;
+  readonly rows: readonly Row[];
+  readonly editedSeq: number | undefined;
+  readonly isHidden: boolean;
+}
+
+interface Placing {
+  readonly aim: Aim;
+  readonly stage: "toRow" | "toEnd" | "done";
+  /** Whether the list has the row that was aimed at. */
+  readonly isOnAim: boolean;
+}
+
+export type Scrolling = ReturnType<typeof useScrolling>;
+
+export function useScrolling(options: ScrollingOptions) {
+  const { source, view, aim, isFetched, scroller, rows, editedSeq, isHidden } = options;
   // Scrolling to a row retries by index until it holds. Until then nothing may load above it, and
   // a glimpse of the end does not count as reading.
-  const [placing, setPlacing] = useState<"awaited" | "toRow" | "toEnd" | "done">("awaited");
-  const isAimed = placing === "toRow";
+  const [placing, setPlacing] = useState<Placing>();
+  const stage = placing?.aim === aim && !isHidden ? placing.stage : "awaited";
+  const isAimed = stage === "toRow";
   // Follow new messages, but not a page of history that loads below.
   const wasAtEnd = useRef(view.atEnd);
   const editedAt = editedSeq ? rows.findIndex((row) => isRowOf(row, editedSeq)) : -1;
   const list = useVirtualizer({
+    // Without a size, every row would measure 0. This way the library starts afresh.
+    enabled: !isHidden,
     count: rows.length,
     getScrollElement: () => scroller.current,
     estimateSize: (at) => {
@@ -49,37 +75,77 @@ export function useScrolling(place: Place, rows: readonly Row[], editedSeq: numb
     anchorTo: "end",
     followOnAppend: view.atEnd && wasAtEnd.current && !isAimed,
     scrollEndThreshold: 40,
+    scrollPaddingStart: stage !== "done" && typeof aim.at === "number" ? aim.at : 0,
     measureElement: heightOf,
   });
   list.shouldAdjustScrollPositionOnItemSizeChange = isAbove;
   useEffect(() => {
     wasAtEnd.current = view.atEnd;
   }, [view.atEnd]);
-  // Open at the target, the first unread message or the end. Move again only for a new target.
-  const placedFor = useRef(-1);
   useLayoutEffect(() => {
-    if (placedFor.current === target || !view.loaded || rows.length === 0) return;
-    const at = rows.findIndex((row) => (target > 0 ? isRowOf(row, target) : row.kind === "unread"));
-    if (at < 0 && (isOpening || (target > 0 && view.loading))) return;
-    const isFirst = placedFor.current < 0;
-    placedFor.current = target;
-    if (at >= 0) list.scrollToIndex(at, { align: target > 0 ? "center" : "start" });
-    else if (isFirst) list.scrollToEnd();
-    setPlacing(at >= 0 ? "toRow" : "toEnd");
-    void whenStill(scroller.current).then(() => setPlacing("done"));
-  }, [rows, target, isOpening, view.loaded, view.loading, list]);
+    const heightPx = scroller.current?.clientHeight ?? 0;
+    if (stage !== "awaited" || isHidden || heightPx === 0 || !view.loaded) return;
+    const found = rowOf(aim, rows);
+    const isThere = aim.seq === 0 ? view.atEnd : found >= 0;
+    const mayGoOn = !view.loading && view.problem === "";
+    if (!isThere && !(isFetched && mayGoOn)) return;
+    // The message is deleted, hidden, or a reply. The next one stands in.
+    const at = isThere ? found : rows.findIndex((row) => seqOf(row) > aim.seq);
+    // A row gets to the top only with a screen of others below it.
+    const isShort = aim.at !== "middle" && (at < 0 || (rows.length - at) * GROUPED_PX < heightPx);
+    if (isShort && !view.atEnd && view.problem === "") return void source.loadNewer();
+    if (at < 0) list.scrollToEnd();
+    else list.scrollToIndex(at, { align: aim.at === "middle" ? "center" : "start" });
+    const next: Placing = { aim, stage: at < 0 ? "toEnd" : "toRow", isOnAim: found >= 0 };
+    setPlacing(next);
+    const finish = (now?: Placing): Placing | undefined =>
+      now === next ? { ...next, stage: "done" } : now;
+    void whenStill(scroller.current).then(() => setPlacing(finish));
+  });
   // biome-ignore lint/correctness/useExhaustiveDependencies: once per edit
   useEffect(() => {
     if (editedAt >= 0) list.scrollToIndex(editedAt);
   }, [editedSeq]);
-  usePaging(place, list, placing === "done" || (view.loaded && rows.length === 0));
-  const { isAtEnd, isSeen } = useAtEnd(scroller, rows.length);
-  useEndAnchor(list, rows, placing === "done" && isAtEnd && view.atEnd);
+  usePaging(options, list, stage === "done");
+  const isAtEnd = useAtEnd(scroller);
+  useEndAnchor(list, rows, stage === "done" && isAtEnd && view.atEnd);
   useStaysAtEnd(scroller, isAimed ? undefined : list.scrollToEnd);
-  return { scroller, list, isAtEnd, isSeen, isAimed };
+  const isPlaced = stage === "toEnd" || stage === "done";
+  const isMoving = isAimed || stage === "toEnd";
+  return { scroller, list, isAtEnd, isPlaced, isMoving, isOnAim: placing?.isOnAim === true };
 }
 
-const isRowOf = (row: Row, seq: number) => row.kind === "message" && row.message.seq === seq;
+/** 0 for a row that is not a message. */
+const seqOf = (row: Row | undefined): number => (row?.kind === "message" ? row.message.seq : 0);
+const isRowOf = (row: Row, seq: number) => seqOf(row) === seq;
+
+/** -1 for the end, and if there is no such row. */
+function rowOf({ seq, at }: Aim, rows: readonly Row[]): number {
+  if (seq === 0) return -1;
+  if (at !== "line") return rows.findIndex((row) => isRowOf(row, seq));
+  return rows.findIndex((row, index) => row.kind === "unread" && seqOf(rows[index + 1]) >= seq);
+}
+
+/** The messages on screen. Undefined if there are none. */
+export function screenOf(list: List, rows: readonly Row[]) {
+  const element = list.scrollElement;
+  if (element === null || element.clientHeight === 0) return undefined;
+  const { scrollTop, clientHeight } = element;
+  const mounted = list.getVirtualItems().filter(({ index }) => seqOf(rows[index]) > 0);
+  const top = mounted.find(({ end }) => end > scrollTop);
+  if (top === undefined) return undefined;
+  const last = mounted.findLast(({ end }) => end + PADDING_PX <= scrollTop + clientHeight);
+  const seqAt = (item?: VirtualItem) => seqOf(item && rows[item.index]);
+  return {
+    topSeq: seqAt(top),
+    offsetPx: top.start - scrollTop,
+    /** The last one that can be read to its end. */
+    lastSeq: seqAt(last),
+    /** The last one that is on screen or nearly. */
+    mountedSeq: seqAt(mounted.at(-1)),
+    isAtEnd: isScrolledToEnd(element),
+  };
+}
 
 /** Widens the mounted range. Unmounting a row would cut the selection short, or drop the focus. */
 function heldRange(range: Range, indexes: readonly number[]): number[] {
@@ -106,7 +172,8 @@ function usePaging({ source, view }: Place, list: List, isReady: boolean): void 
   const [first, last] = [items[0]?.index ?? 0, items.at(-1)?.index ?? 0];
   // biome-ignore lint/correctness/useExhaustiveDependencies: a page of replies adds no rows
   useEffect(() => {
-    if (!isReady || problem !== "") return;
+    // A list that has just been hidden mounts no rows, and is at neither of its edges.
+    if (!isReady || problem !== "" || (count > 0 && items.length === 0)) return;
     if (first < ROWS_AHEAD && hasOlder) void source.loadOlder();
     if (last > count - ROWS_AHEAD && !atEnd) void source.loadNewer();
   }, [source, isReady, first, last, count, messages.length, hasOlder, atEnd, problem]);
@@ -114,24 +181,6 @@ function usePaging({ source, view }: Place, list: List, isReady: boolean): void 
   useEffect(() => {
     if (kind === "online") source.retry();
   }, [kind, source]);
-}
-
-/**
- * Stays at the end when the library loses its anchor. That happens when all rows are replaced, and
- * when a list that fits the viewport loses its first row to older messages.
- */
-function useEndAnchor(list: List, rows: readonly Row[], isAtEnd: boolean): void {
-  const fitted = useRef(true);
-  const newestKey = useRef("");
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once per first row
-  useLayoutEffect(() => {
-    const isReplaced = rows.every(({ key }) => key !== newestKey.current);
-    if (isAtEnd && (fitted.current || isReplaced)) list.scrollToEnd();
-  }, [rows[0]?.key]);
-  useEffect(() => {
-    fitted.current = list.getTotalSize() < (list.scrollElement?.clientHeight ?? 0) + AT_END_PX;
-    newestKey.current = rows.at(-1)?.key ?? "";
-  });
 }
 
 /** Unlike the library's default, this does not round. Half pixels add up to a visible jump. */

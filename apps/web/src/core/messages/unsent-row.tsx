@@ -35,7 +35,10 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
   const name = useName(signIn.accountId, signIn.username);
   const state = failure ? "message.notSent" : "message.waiting";
   return (
-    <article className={`message unsent${isGrouped ? " grouped" : ""}${failure ? " failed" : ""}`}>
+    <article
+      tabIndex={-1}
+      className={`message unsent${isGrouped ? " grouped" : ""}${failure ? " failed" : ""}`}
+    >
       {isGrouped ? <span className="time" /> : <Avatar id={signIn.accountId} name={name} />}
       <div className="content">
         {!isGrouped && (

@@ -7,6 +7,8 @@ export const { english, t, rich } = catalogue({
   "keys.send": "Send",
   "keys.newLine": "New line",
   "keys.editLast": "Edit your last message (when the box is empty)",
+  "keys.pageKeys": "Page Up / Page Down",
+  "keys.page": "Scroll the messages while you write",
   "keys.inMessages": "{keys} in messages",
   "keys.messages": "Move between messages, then Tab for actions",
   "keys.leave": "Cancel or close. Otherwise, mark this room as read",

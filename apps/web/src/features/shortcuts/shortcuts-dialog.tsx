@@ -16,6 +16,7 @@ const coreKeys = (): readonly KeyRow[] => [
   { rank: 70, keys: "Ctrl I", about: t("keys.italic") },
   { rank: 80, keys: "Ctrl Shift X", about: t("keys.strike") },
   { rank: 90, keys: "↑", about: t("keys.editLast") },
+  { rank: 95, keys: t("keys.pageKeys"), about: t("keys.page") },
   { rank: 100, keys: "↑ / ↓", about: t("keys.messages"), isInList: true },
   { rank: 120, keys: "Escape", about: t("keys.leave") },
   { rank: 130, keys: "Alt ↑ / Alt ↓", about: t("keys.neighbour") },

@@ -4,7 +4,7 @@ import type { Feature } from "../../core/feature.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { goTo } from "../../ui/route.ts";
 import { t } from "./texts.ts";
-import { Replies, ThreadNews } from "./thread-links.tsx";
+import { Replies } from "./thread-links.tsx";
 import "./threads.css";
 
 const ThreadPanel = lazyPart(async () => (await import("./thread-panel.tsx")).ThreadPanel);
@@ -18,7 +18,6 @@ export const threads: Feature = {
       closeLabel: t("room.closeThread"),
     },
   ],
-  overMessages: [{ rank: 10, View: ThreadNews }],
   messageFooters: [{ rank: 10, View: Replies }],
   messageTools: [
     {
@@ -29,4 +28,5 @@ export const threads: Feature = {
       run: ({ roomId, seq }) => goTo(roomId, 0, seq),
     },
   ],
+  later: () => import("./later.tsx"),
 };

@@ -7,7 +7,8 @@ import { ThreadLink } from "./thread-links.tsx";
 
 test("a thread whose last reply is not from today shows its date", () => {
   const chat = { client: { state: { clockOffsetMs: 0 } } } as Chat;
-  const thread = { replyCount: 3, lastReplyAtMs: new Date(2020, 2, 14, 12).getTime() };
+  const lastReplyAtMs = new Date(2020, 2, 14, 12).getTime();
+  const thread = { replyCount: 3, lastReplySeq: 4, lastReplyAtMs, participantIds: [] as number[] };
   const link = <ThreadLink message={{ roomId: 1, seq: 1, thread } as Message} unread={0} />;
   expect(renderToStaticMarkup(<ChatContext value={chat}>{link}</ChatContext>)).toMatch(
     />[^<]*14[^<]*2020[^<]*<\/time>/,

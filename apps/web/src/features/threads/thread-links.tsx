@@ -1,10 +1,10 @@
 import { followedThread, type Message } from "@parley/client/browser";
-import type { ListPlace } from "../../core/feature.ts";
 import { useListed } from "../../core/messages/listed.ts";
-import { useServerNowMs } from "../../ui/chat-context.ts";
+import { Avatar } from "../../core/people/avatar.tsx";
+import { useName } from "../../core/people/names.tsx";
+import { useAccount, useServerNowMs } from "../../ui/chat-context.ts";
 import { fullTime, momentName } from "../../ui/format.ts";
-import { Button } from "../../ui/parts.tsx";
-import { goTo, linkTo, useRoute } from "../../ui/route.ts";
+import { linkTo } from "../../ui/route.ts";
 import { rich, t } from "./texts.ts";
 
 /** Most messages have none, and need not follow the list's changes. */
@@ -25,10 +25,18 @@ export function ThreadLink({ message, unread }: { message: Message; unread: numb
   const when = <Moment atMs={atMs} />;
   return (
     <a className={unread > 0 ? "thread unread" : "thread"} {...linkTo(roomId, 0, seq)}>
-      {rich("message.replies", { count, when })}
+      {thread.participantIds.map((id) => (
+        <Participant key={id} id={id} />
+      ))}
+      <b>{t("message.replies", { count })}</b>{" "}
+      <span className="soft">{rich("message.lastReply", { when })}</span>
       {unread > 0 && <span className="badge">{t("message.newReplies", { count: unread })}</span>}
     </a>
   );
+}
+
+function Participant({ id }: { readonly id: number }) {
+  return <Avatar id={id} name={useName(id, useAccount(id)?.username ?? "…")} />;
 }
 
 function Moment({ atMs }: { readonly atMs: number }) {
@@ -37,19 +45,5 @@ function Moment({ atMs }: { readonly atMs: number }) {
     <time dateTime={new Date(atMs).toISOString()} title={fullTime(atMs)}>
       {momentName(atMs, nowMs)}
     </time>
-  );
-}
-
-/** Leads to the next thread with unread replies, whose root may be far out of view. */
-export function ThreadNews({ room, threadRootSeq }: ListPlace) {
-  const openThread = useRoute().thread;
-  const next = room.threads.find((one) => one.unreadCount > 0 && one.threadRootSeq !== openThread);
-  if (next === undefined || threadRootSeq > 0) return null;
-  return (
-    <Button
-      className="float thread-news"
-      label={t("room.threadNews", { count: next.unreadCount })}
-      onClick={() => goTo(room.id, 0, next.threadRootSeq)}
-    />
   );
 }

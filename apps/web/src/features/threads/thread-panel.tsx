@@ -1,7 +1,7 @@
 // A thread beside its room. On a narrow screen it replaces the room.
 
 import { followedThread } from "@parley/client/browser";
-import { type KeyboardEvent, useEffect, useMemo, useRef, useState } from "react";
+import { type KeyboardEvent, useMemo, useRef, useState } from "react";
 import type { PanelProps } from "../../core/feature.ts";
 import { Conversation } from "../../core/messages/conversation.tsx";
 import { useChat } from "../../ui/chat-context.ts";
@@ -10,8 +10,11 @@ import { useAction, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isFreeEscape } from "../../ui/modal.tsx";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
+import { AlsoToRoom } from "./also-to-room.tsx";
 import { t } from "./later-texts.ts";
+import { MarkContext, useUnreadMark } from "./mark-unread.tsx";
 import { threadsOf } from "./state.ts";
+import { ThreadTitle } from "./thread-title.tsx";
 
 export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: PanelProps) {
   const chat = useChat();
@@ -21,7 +24,7 @@ export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: 
   const field = useRef<HTMLTextAreaElement>(null);
   const followed = followedThread(room, rootSeq);
   const [unreadFrom] = useState(followed?.unreadCount ? followed.readSeq + 1 : 0);
-  useEffect(() => void thread.show(seq), [thread, seq]);
+  const { mark, ...marked } = useUnreadMark(room, rootSeq, view.messages);
   const toggle = { roomId: room.id, seq: rootSeq, follow: followed === undefined };
   const onKey = (event: KeyboardEvent) => {
     if (!isFreeEscape(event)) return;
@@ -34,8 +37,7 @@ export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: 
   return (
     <aside className="thread-panel" aria-label={label} onKeyDown={onKey}>
       <header>
-        {/* On a phone this is the page's only heading. */}
-        <h1>{t("thread.title")}</h1>
+        <ThreadTitle room={room} root={thread.root} />
         {(followed || !isClosed) && (
           <QuietButton
             label={t(followed ? "thread.following" : "thread.follow")}
@@ -47,13 +49,15 @@ export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: 
         <IconButton icon="close" label={t("room.closeThread")} onClick={onClose} />
       </header>
       <Alert text={problem} onDismiss={dismiss} />
-      <Conversation
-        {...place}
-        markedSeq={0}
-        isOpening={false}
-        field={field}
-        whyClosed={isClosed ? t("thread.over") : undefined}
-      />
+      <MarkContext value={mark}>
+        <Conversation
+          {...place}
+          {...marked}
+          field={field}
+          whyClosed={isClosed ? t("thread.over") : undefined}
+        />
+      </MarkContext>
+      {!isClosed && <AlsoToRoom room={room} rootSeq={rootSeq} />}
     </aside>
   );
 }

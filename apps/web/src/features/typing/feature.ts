@@ -6,8 +6,8 @@ import "./typing.css";
 
 export const typing: Feature = {
   onChat: typistsOf,
-  onType: ({ client }, roomId) => {
-    if (tellsTyping()) client.typing(roomId);
+  onType: ({ client }, roomId, threadRootSeq) => {
+    if (tellsTyping()) client.typing(roomId, threadRootSeq);
   },
   underMessages: [{ rank: 10, View: TypingLine }],
   later: () => import("./later.tsx"),

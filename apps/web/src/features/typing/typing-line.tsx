@@ -10,14 +10,11 @@ import { t } from "./texts.ts";
 const SAID_GAP_MS = 30_000;
 
 export function TypingLine({ room, threadRootSeq }: ListPlace) {
-  return threadRootSeq === 0 && <Line roomId={room.id} />;
-}
-
-function Line({ roomId }: { readonly roomId: number }) {
   const chat = useChat();
   const { people } = chat;
   const typists = typistsOf(chat);
-  const here = useSyncExternalStore(typists.subscribe, () => typists.of(roomId));
+  const inRoom = useSyncExternalStore(typists.subscribe, () => typists.of(room.id));
+  const here = inRoom.filter((one) => (one.threadRootSeq ?? 0) === threadRootSeq);
   const text = typingText(
     here.map((one) => plainName(people.nameOf(one.accountId) || one.username)),
   );

@@ -187,7 +187,14 @@ import {
   RevokeSessionResponse,
 } from "./sign_ins.ts";
 import { SetStatusRequest, SetStatusResponse } from "./status.ts";
-import { FollowThreadRequest, FollowThreadResponse, ThreadRequest, ThreadResponse } from "./threads.ts";
+import {
+  FollowThreadRequest,
+  FollowThreadResponse,
+  MarkThreadUnreadRequest,
+  MarkThreadUnreadResponse,
+  ThreadRequest,
+  ThreadResponse,
+} from "./threads.ts";
 import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
 
 /**
@@ -951,6 +958,17 @@ export const ChatService = {
       Buffer.from(FollowThreadResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): FollowThreadResponse => FollowThreadResponse.decode(value),
   },
+  markThreadUnread: {
+    path: "/parley.v1.Chat/MarkThreadUnread" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MarkThreadUnreadRequest): Buffer =>
+      Buffer.from(MarkThreadUnreadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MarkThreadUnreadRequest => MarkThreadUnreadRequest.decode(value),
+    responseSerialize: (value: MarkThreadUnreadResponse): Buffer =>
+      Buffer.from(MarkThreadUnreadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MarkThreadUnreadResponse => MarkThreadUnreadResponse.decode(value),
+  },
   markRead: {
     path: "/parley.v1.Chat/MarkRead" as const,
     requestStream: false as const,
@@ -1051,6 +1069,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   setStatus: handleUnaryCall<SetStatusRequest, SetStatusResponse>;
   thread: handleUnaryCall<ThreadRequest, ThreadResponse>;
   followThread: handleUnaryCall<FollowThreadRequest, FollowThreadResponse>;
+  markThreadUnread: handleUnaryCall<MarkThreadUnreadRequest, MarkThreadUnreadResponse>;
   markRead: handleUnaryCall<MarkReadRequest, MarkReadResponse>;
   unread: handleUnaryCall<UnreadRequest, UnreadResponse>;
 }
@@ -2196,6 +2215,21 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: FollowThreadResponse) => void,
+  ): ClientUnaryCall;
+  markThreadUnread(
+    request: MarkThreadUnreadRequest,
+    callback: (error: ServiceError | null, response: MarkThreadUnreadResponse) => void,
+  ): ClientUnaryCall;
+  markThreadUnread(
+    request: MarkThreadUnreadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MarkThreadUnreadResponse) => void,
+  ): ClientUnaryCall;
+  markThreadUnread(
+    request: MarkThreadUnreadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MarkThreadUnreadResponse) => void,
   ): ClientUnaryCall;
   markRead(
     request: MarkReadRequest,

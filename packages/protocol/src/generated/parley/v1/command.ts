@@ -44,7 +44,7 @@ import { SaveMessageRequest } from "./saved.ts";
 import { CloseConversationRequest, UpdateSidebarRequest } from "./sidebar.ts";
 import { CreateSessionCommand, EndSessionCommand, RenewSessionsCommand } from "./sign_ins.ts";
 import { SetStatusRequest } from "./status.ts";
-import { FollowThreadCommand } from "./threads.ts";
+import { FollowThreadCommand, MarkThreadUnreadCommand } from "./threads.ts";
 import { MarkReadCommand } from "./unread.ts";
 import { RaiseStateVersionCommand } from "./upgrades.ts";
 
@@ -121,6 +121,7 @@ export interface Command {
     | { $case: "setPinning"; value: SetPinningRequest }
     | { $case: "updateSidebar"; value: UpdateSidebarRequest }
     | { $case: "closeConversation"; value: CloseConversationRequest }
+    | { $case: "markThreadUnread"; value: MarkThreadUnreadCommand }
     | undefined;
 }
 
@@ -316,6 +317,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "closeConversation":
         CloseConversationRequest.encode(message.op.value, writer.uint32(738).fork()).join();
+        break;
+      case "markThreadUnread":
+        MarkThreadUnreadCommand.encode(message.op.value, writer.uint32(754).fork()).join();
         break;
     }
     return writer;
@@ -846,6 +850,14 @@ export const Command: MessageFns<Command> = {
               $case: "closeConversation",
               value: CloseConversationRequest.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 94: {
+            if (tag !== 754) {
+              break;
+            }
+
+            message.op = { $case: "markThreadUnread", value: MarkThreadUnreadCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

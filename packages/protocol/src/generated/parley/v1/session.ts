@@ -174,7 +174,14 @@ import {
   RevokeSessionResponse,
 } from "./sign_ins.ts";
 import { SetStatusRequest, SetStatusResponse } from "./status.ts";
-import { FollowThreadRequest, FollowThreadResponse, ThreadRequest, ThreadResponse } from "./threads.ts";
+import {
+  FollowThreadRequest,
+  FollowThreadResponse,
+  MarkThreadUnreadRequest,
+  MarkThreadUnreadResponse,
+  ThreadRequest,
+  ThreadResponse,
+} from "./threads.ts";
 import { Account } from "./types.ts";
 import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
 
@@ -333,6 +340,7 @@ export interface Request {
     | { $case: "updateSidebar"; value: UpdateSidebarRequest }
     | { $case: "closeConversation"; value: CloseConversationRequest }
     | { $case: "getSidebar"; value: GetSidebarRequest }
+    | { $case: "markThreadUnread"; value: MarkThreadUnreadRequest }
     | undefined;
 }
 
@@ -420,6 +428,7 @@ export interface Reply {
     | { $case: "updateSidebar"; value: UpdateSidebarResponse }
     | { $case: "closeConversation"; value: CloseConversationResponse }
     | { $case: "getSidebar"; value: GetSidebarResponse }
+    | { $case: "markThreadUnread"; value: MarkThreadUnreadResponse }
     | undefined;
 }
 
@@ -443,6 +452,8 @@ export interface Positions {
  */
 export interface Typing {
   roomId: number;
+  /** The root of the thread in which they type. Absent in the room itself. */
+  threadRootSeq?: number | undefined;
 }
 
 /**
@@ -453,6 +464,8 @@ export interface Typist {
   roomId: number;
   accountId: number;
   username: string;
+  /** As in Typing. It is also absent if the signal passed through a server of 0.2.0. */
+  threadRootSeq?: number | undefined;
 }
 
 /**
@@ -1279,6 +1292,9 @@ export const Request: MessageFns<Request> = {
       case "getSidebar":
         GetSidebarRequest.encode(message.op.value, writer.uint32(746).fork()).join();
         break;
+      case "markThreadUnread":
+        MarkThreadUnreadRequest.encode(message.op.value, writer.uint32(754).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1951,6 +1967,14 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "getSidebar", value: GetSidebarRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 94: {
+            if (tag !== 754) {
+              break;
+            }
+
+            message.op = { $case: "markThreadUnread", value: MarkThreadUnreadRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2210,6 +2234,9 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "getSidebar":
         GetSidebarResponse.encode(message.result.value, writer.uint32(746).fork()).join();
+        break;
+      case "markThreadUnread":
+        MarkThreadUnreadResponse.encode(message.result.value, writer.uint32(754).fork()).join();
         break;
     }
     return writer;
@@ -2910,6 +2937,17 @@ export const Reply: MessageFns<Reply> = {
             message.result = { $case: "getSidebar", value: GetSidebarResponse.decode(reader, reader.uint32()) };
             continue;
           }
+          case 94: {
+            if (tag !== 754) {
+              break;
+            }
+
+            message.result = {
+              $case: "markThreadUnread",
+              value: MarkThreadUnreadResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3027,13 +3065,16 @@ export const Positions: MessageFns<Positions> = {
 };
 
 function createBaseTyping(): Typing {
-  return { roomId: 0 };
+  return { roomId: 0, threadRootSeq: undefined };
 }
 
 export const Typing: MessageFns<Typing> = {
   encode(message: Typing, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.roomId !== 0) {
       writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.threadRootSeq !== undefined) {
+      writeUint64(writer.uint32(16), message.threadRootSeq);
     }
     return writer;
   },
@@ -3059,6 +3100,14 @@ export const Typing: MessageFns<Typing> = {
             message.roomId = readUint64(reader);
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.threadRootSeq = readUint64(reader);
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3073,7 +3122,7 @@ export const Typing: MessageFns<Typing> = {
 };
 
 function createBaseTypist(): Typist {
-  return { roomId: 0, accountId: 0, username: "" };
+  return { roomId: 0, accountId: 0, username: "", threadRootSeq: undefined };
 }
 
 export const Typist: MessageFns<Typist> = {
@@ -3086,6 +3135,9 @@ export const Typist: MessageFns<Typist> = {
     }
     if (message.username !== "") {
       writer.uint32(26).string(message.username);
+    }
+    if (message.threadRootSeq !== undefined) {
+      writeUint64(writer.uint32(32), message.threadRootSeq);
     }
     return writer;
   },
@@ -3125,6 +3177,14 @@ export const Typist: MessageFns<Typist> = {
             }
 
             message.username = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.threadRootSeq = readUint64(reader);
             continue;
           }
         }
