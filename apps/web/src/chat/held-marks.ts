@@ -83,6 +83,8 @@ function afterBatch(room: Room, batch: Batch): Room {
       Math.max(0, Math.min(now[count] - covered[count], most));
     const unreadCount = left("unreadCount", room.lastSeq - then.lastSeq);
     const mentionCount = left("mentionCount", unreadCount);
+    // A thread's position stops at its last reply, so only the counts show that it has caught up.
+    if (unreadCount === now.unreadCount && mentionCount === now.mentionCount) return now;
     return { ...now, readSeq: then.lastSeq, unreadCount, mentionCount };
   };
   const own = after(room, then);
