@@ -12,6 +12,7 @@ import "./parallel/finding.ts";
 import "./parallel/moderation.ts";
 import "./parallel/hard-times.ts";
 import "./parallel/keyboard.ts";
+import "./parallel/later.ts";
 import "./parallel/locales.ts";
 import "./parallel/message-list.ts";
 import "./parallel/messages.ts";

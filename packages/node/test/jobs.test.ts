@@ -1,4 +1,4 @@
-// Jobs on whole nodes. packages/jobs/DESIGN.md offers the first test as a model.
+// Jobs on whole nodes.
 import { STATE_VERSION_0_3_0 } from "@parley/chat";
 import { jobCursor } from "@parley/chat/features/job-cursors";
 import type { JobFactory } from "@parley/node/job-host";

@@ -56,6 +56,8 @@ export interface Entries {
   /** At the start of the bar above it, beside the date. */
   overMessages: Part<ListPlace>;
   underMessages: Part<ListPlace>;
+  /** Where a room's list begins. `beforeSeq` is its first message, or the one still to come. */
+  beforeMessages: Part<{ room: Room; beforeSeq: number }>;
   /** They apply while the focus is in the list. */
   listShortcuts: Shortcut;
   /** The menu of a date in a room's list. Each draws a `MenuEntry`. `atMs` lies in that day. */
@@ -74,6 +76,8 @@ export interface Entries {
 
   // The composer.
   commands: Command;
+  /** Beside the send button. They render with every key, unless they are memoised. */
+  composerButtons: Part<ComposerButtonProps>;
 }
 
 /** Lower ranks come first. They count in tens, so that a new entry fits between any two. */
@@ -140,6 +144,21 @@ export interface MessageMenuProps {
   readonly room: Room;
   /** Shows a failure under the list, because the menu has closed by then. */
   readonly run: Run;
+}
+
+export interface ComposerButtonProps {
+  /** The draft could be sent as a message now. */
+  readonly isReady: boolean;
+  /** Hands the draft to `keep` instead of sending it, and clears it once that resolves. */
+  readonly take: (keep: (message: DraftedMessage) => Promise<unknown>) => Promise<void>;
+}
+
+export interface DraftedMessage {
+  readonly roomId: number;
+  readonly threadRootSeq: number;
+  readonly replyToSeq: number;
+  readonly body: string;
+  readonly clientFileIds: string[];
 }
 
 export interface Command extends Ranked {

@@ -15,6 +15,7 @@ export { notifications } from "./notifications/feature.tsx";
 export { ownPicture } from "./own-picture/feature.ts";
 export { pins } from "./pins/feature.tsx";
 export { receipts } from "./receipts/feature.tsx";
+export { roomEvents } from "./room-events/feature.ts";
 export { saved } from "./saved/feature.tsx";
 export { schedule } from "./schedule/feature.ts";
 export { search } from "./search/feature.tsx";

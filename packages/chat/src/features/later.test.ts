@@ -1,5 +1,6 @@
 import { Command, encode, LIMITS, type RequestOf } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { SUBSCRIPTION } from "../../test/stories.ts";
 import { FILE } from "../../test/support/permission-fixture.ts";
 import { team } from "../../test/support/team.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
@@ -7,6 +8,7 @@ import { NOBODY } from "../actor.ts";
 import { commandOf } from "../commands.ts";
 import { dueLater } from "./later.ts";
 import { NEXT_DUE } from "./later-store.ts";
+import { duePushes } from "./push-due.ts";
 
 const SOON_MS = 10_000;
 
@@ -194,7 +196,7 @@ function withFile() {
   schedule();
   const nextDue = () => NEXT_DUE.in(world.accessCache).get(0);
   const count = (from: string) => world.db.prepare(`SELECT 1 FROM ${from}`).all().length;
-  return { world, bob, id: world.revision, dueAtMs, upload, schedule, nextDue, count };
+  return { world, bob, roomId, id: world.revision, dueAtMs, upload, schedule, nextDue, count };
 }
 
 test("a scheduled message keeps its files for days, and a restart knows that it waits", () => {
@@ -220,4 +222,43 @@ test.each(["cancelling", "deleting the account"])("%s leaves no row, file or wor
       : commandOf("deleteAccount", bob, bob, world.id()),
   );
   expect([count("later"), count("files WHERE NOT dropped"), nextDue()]).toEqual([0, 0, undefined]);
+});
+
+test("what comes due is pushed to each device once, for as long as it is due", () => {
+  const { world, bob, roomId, id, dueAtMs } = withFile();
+  const [phone, hiding, resting] = [bob, world.login(bob), world.login(bob)];
+  const keys = { publicKey: new Uint8Array(65), privateKey: new Uint8Array(32) };
+  world.ok(commandOf("createPushKey", keys, bob));
+  const changes = [{}, { hideText: true }, { quietUntilMs: dueAtMs + 1 }];
+  for (const [at, device] of [phone, hiding, resting].entries()) {
+    const subscription = {
+      ...SUBSCRIPTION,
+      ...changes[at],
+      endpoint: `https://push.example/${at}`,
+    };
+    const fields = { sessionId: device.sessionId, subscription };
+    world.ok(commandOf("setPush", fields, device, world.id()));
+  }
+  const reminder = { dueAtMs, text: "Call", roomId: 0, seq: 0, requestId: "" };
+  world.ok(commandOf("addReminder", reminder, bob, world.id()));
+  const reminderId = world.revision;
+  const pushed = () => {
+    const range = { afterRevision: 0, upToRevision: world.revision, sinceMs: 0, sessionId: 0 };
+    return world.ask(duePushes, range).pushes.map(({ payload }) => {
+      const { author, text } = JSON.parse(payload);
+      return `${author}: ${text}`;
+    });
+  };
+  expect(pushed()).toEqual([]);
+  world.nowMs = dueAtMs;
+  world.ok(commandOf("fireLater", { id: reminderId }, NOBODY));
+  expect(pushed()).toEqual(["Reminder: Call", "Reminder: Open Parley to see it."]);
+  const result = { sessionId: hiding.sessionId, messageId: world.revision };
+  const results = [{ ...result, failed: false, gone: false, isNotice: false }];
+  world.ok(commandOf("recordPushes", { results }, NOBODY));
+  expect(pushed()).toEqual(["Reminder: Call"]);
+  world.ok(commandOf("removeLater", { id: reminderId, requestId: "" }, bob, world.id()));
+  world.ok(commandOf("leaveRoom", { roomId }, bob, world.id()));
+  world.ok(commandOf("fireLater", { id }, NOBODY));
+  expect(pushed()).toEqual(Array(2).fill("Scheduled message not sent: Open Parley to see it."));
 });

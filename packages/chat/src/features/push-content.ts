@@ -86,11 +86,10 @@ function payloadOf(context: ReadContext, { to, room, revision, occasion }: Wante
   }
   const { seq, threadRootSeq, body, attachments } = occasion.message;
   const text = to.hideText ? "" : body || attachments.map(({ name }) => name).join(", ");
+  return JSON.stringify({ ...place, seq, threadRootSeq, text: shortened(text) });
+}
+
+export function shortened(text: string): string {
   const start = text.slice(0, TEXT_LENGTH_MAX).replace(/\p{Surrogate}$/u, "");
-  return JSON.stringify({
-    ...place,
-    seq,
-    threadRootSeq,
-    text: start === text ? text : `${start}…`,
-  });
+  return start === text ? text : `${start}…`;
 }

@@ -16,6 +16,7 @@ import type { ReadContext } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { MEMBERS, type MemberRow, type RoomRow } from "../state/tables.ts";
 import { ADDITIONS } from "./additions.ts";
+import { laterPushes } from "./later-pushes.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 import { isSignedIn, PUSH_KEY, PUSH_SUBSCRIPTIONS, type PushRow } from "./push.ts";
 import { type DuePush, noticeOf, pushOf } from "./push-content.ts";
@@ -94,7 +95,8 @@ function findDue(context: ReadContext, query: PushRange): DuePushes {
   }
   // Only messages can fill a page. Whatever else is pushed concerns one account for each revision.
   const { pushes, upToRevision } = ofMessages(context, { ...query, upToRevision: end });
-  const all = [...pushes, ...ofAdditions(context, { ...query, upToRevision })];
+  const range = { ...query, upToRevision };
+  const all = [...pushes, ...ofAdditions(context, range), ...laterPushes(context, range)];
   return { keys, pushes: all.sort((x, y) => x.messageId - y.messageId), upToRevision };
 }
 

@@ -6,6 +6,7 @@ export {
   type WebSocketTransportOptions,
   webSocketTransport,
 } from "../transports/web-socket.ts";
+export * from "../when.ts";
 export { type DurabilityListener, FallbackOutbox } from "./fallback-outbox.ts";
 export { IndexedDbCache, type IndexedDbCacheOptions } from "./indexed-db-cache.ts";
 export * from "./indexed-db-outbox.ts";

@@ -4,7 +4,7 @@ import { isDirect, roomName } from "../../ui/format.ts";
 import { useIsPhone } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
-import { installedFeatures } from "../additions.tsx";
+import { Added, installedFeatures } from "../additions.tsx";
 import { useDraft } from "./draft.ts";
 import { useDroppedFiles } from "./drops.ts";
 import { Notices } from "./notices.tsx";
@@ -25,7 +25,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
   const { room, threadRootSeq, field, replyToSeq, acts } = writing;
   const chat = useChat();
   const draft = useDraft(writing);
-  const { submit, canSubmit, whyNot } = useSubmit(writing, draft);
+  const { submit, canSubmit, whyNot, forButtons } = useSubmit(writing, draft);
   useDroppedFiles(field, draft.attach);
   useEffect(() => {
     // Whoever goes from hit to hit keeps the keys in their list.
@@ -69,6 +69,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         onHugeText={(text) => draft.setAside(draft.aside === "" ? text : `${draft.aside}\n${text}`)}
       >
         <AttachButton onFiles={draft.attach} />
+        <Added to="composerButtons" {...forButtons} />
         <IconButton
           icon="send"
           label={t("composer.send")}

@@ -1,11 +1,12 @@
 // Text leaves the field only once the outbox has stored it.
 import type { OutboxFile } from "@parley/client/browser";
-import { useEffect, useEffectEvent, useLayoutEffect, useRef } from "react";
+import { useCallback, useEffect, useEffectEvent, useLayoutEffect, useRef } from "react";
 import { flushSync } from "react-dom";
 import { persistIfSlow } from "../../chat/local-storage.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
+import type { ComposerButtonProps } from "../feature.ts";
 import { bodyOf } from "./body.ts";
 import type { Draft } from "./draft.ts";
 import { useWhyNot } from "./why-not.ts";
@@ -45,7 +46,19 @@ export function useSubmit(writing: Writing, draft: Draft) {
     void submit();
   }, [draft.awaitsFiles, isUploading]);
   useHandOver(draft, sender.send);
-  return { submit, whyNot, canSubmit: !isRefused && !isEmpty };
+  const canSubmit = !isRefused && !isEmpty;
+  const take = useStableTake((keep) => sender.take(files, keep));
+  const forButtons = { isReady: canSubmit && isMessage && !isUploading, take };
+  return { submit, whyNot, canSubmit, forButtons };
+}
+
+type Take = ComposerButtonProps["take"];
+
+/** The same function in every render, which takes the draft as it is when it is called. */
+function useStableTake(take: Take): Take {
+  const latest = useRef(take);
+  latest.current = take;
+  return useCallback((keep) => latest.current(keep), []);
 }
 
 /** While the composer is closed, the uploads send the message that is waiting for them. */
@@ -121,5 +134,19 @@ function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Dr
       field.current?.removeAttribute("data-sending");
     }
   };
-  return { queue, send };
+  const take = async (files: OutboxFile[], keep: Parameters<Take>[0]) => {
+    const body = await bodyOf(chat, room, unescaped(files.length > 0 ? text.trim() : text));
+    const clientFileIds = files.map(({ clientFileId }) => clientFileId);
+    await keep({
+      roomId: room.id,
+      threadRootSeq,
+      replyToSeq: writing.replyToSeq,
+      body,
+      clientFileIds,
+    });
+    remove(text);
+    uploads.clear(files);
+    acts.cancel();
+  };
+  return { queue, send, take };
 }

@@ -3,6 +3,7 @@ import { useServerNowMs } from "../../ui/chat-context.ts";
 import { linkTo } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { Day } from "./day.tsx";
+import { useListed } from "./listed.ts";
 import type { ListProps } from "./message-list.tsx";
 import { MessageRow } from "./message-row.tsx";
 import type { Place } from "./place.ts";
@@ -22,9 +23,13 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
   const { acts } = list;
   switch (row.kind) {
     case "start":
-      return <RoomStart room={list.room} />;
     case "hidden":
-      return <HiddenAbove {...list} />;
+      return (
+        <>
+          {row.kind === "start" ? <RoomStart room={list.room} /> : <HiddenAbove {...list} />}
+          <BeforeMessages />
+        </>
+      );
     case "day":
       return (
         <div className="day">
@@ -55,6 +60,12 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
       );
     }
   }
+}
+
+function BeforeMessages() {
+  const { room, threadRootSeq, messages } = useListed();
+  const beforeSeq = messages[0]?.seq ?? room.lastSeq + 1;
+  return threadRootSeq === 0 && <Added to="beforeMessages" room={room} beforeSeq={beforeSeq} />;
 }
 
 /** This is the only way into threads whose root message is hidden. */
