@@ -43,3 +43,22 @@ export async function saved(page: Page, name: string): Promise<Buffer> {
   expect(download.suggestedFilename()).toBe(name);
   return buffer(await download.createReadStream());
 }
+
+/** A PNG with black lines and nothing behind them. Noise along its top makes it need a preview. */
+export async function diagram(page: Page, name: string, hasNoise = false): Promise<Chosen> {
+  const url = await page.evaluate(
+    (rows) => {
+      const canvas = Object.assign(document.createElement("canvas"), { width: 480, height: 320 });
+      const context = canvas.getContext("2d");
+      if (context === null) throw new Error("no canvas here");
+      const noise = context.createImageData(480, 30);
+      crypto.getRandomValues(noise.data);
+      context.putImageData(noise, 0, 0, 0, 0, 480, rows);
+      context.lineWidth = 6;
+      for (const x of [40, 280]) context.strokeRect(x, 110, 160, 100);
+      return canvas.toDataURL();
+    },
+    hasNoise ? 30 : 0,
+  );
+  return { name, mimeType: "image/png", buffer: Buffer.from(url.split(",")[1] ?? "", "base64") };
+}

@@ -48,6 +48,19 @@ describe("the command", { tags: "slow", timeout: 300_000 }, () => {
     expect(await output("my-status off")).toBe("No status set.\n");
   });
 
+  it("sets a job title, and shows or hides the local time", async () => {
+    expect(await output("profile")).toBe("Job title: none\nLocal time: not shown\n");
+    await output("profile --job-title Cook --local-time on");
+    expect(await output("profile @ann", "bob")).toMatch(
+      /^Job title: Cook\nLocal time: \d\d:\d\d \(/,
+    );
+    expect(await json("profile --local-time off")).toMatchObject({
+      job_title: "Cook",
+      time_zone: "",
+    });
+    await refused("profile bob --job-title Boss", 2, "only your own");
+  });
+
   it("sets and removes a picture, and keeps it when a new one is refused", async () => {
     const huge = Buffer.from(PIXEL);
     for (const at of [16, 20]) huge.writeUInt32BE(40_000, at);

@@ -14,6 +14,7 @@ import { PageBoundary } from "./ui/boundary.tsx";
 
 const root = document.getElementById("root");
 if (root === null) throw new Error("the page has no #root");
+document.getElementById("unloaded")?.remove();
 probeKeeping();
 installFeatures(Object.values(features));
 refuseOtherDrops();

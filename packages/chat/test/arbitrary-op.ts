@@ -150,6 +150,12 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     accountId: fc.oneof(fc.constant(0), accountId),
     mediaType: text("image/png"),
   }),
+  op1("setProfileDetails", {
+    jobTitle: fc.constantFrom(undefined, "", "Cook"),
+    timeZone: fc.constantFrom(undefined, "Europe/Oslo", "no zone"),
+    timeHidden: fc.constantFrom(undefined, true, false),
+    requestId: fc.constant(""),
+  }),
   op1("setStatus", {
     emoji: text("", "🌴"),
     text: text("", "away"),

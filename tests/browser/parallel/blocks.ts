@@ -52,7 +52,7 @@ describe.skipIf(CHROMIUM === undefined)("blocking", { timeout: 300_000, concurre
       .getByRole("button", { name: "bill", exact: true })
       .first()
       .click();
-    await tess.page.getByRole("dialog").getByText("@bill, online").waitFor();
+    await tess.page.locator(".card", { hasText: /@bill\s*online/ }).waitFor();
     await hasNoViolations(tess.page);
     await tess.page.getByRole("button", { name: "Message", exact: true }).click();
     await tess.page.getByRole("heading", { name: "bill" }).waitFor();

@@ -132,7 +132,7 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
     expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
     await openAccount(flo.page);
     await flo.page
-      .getByText(/Your files use \d+ of 256 MiB/)
+      .getByText(/Your files use [\d.]+ MB of 256 MB/)
       .locator(".meter > span")
       .waitFor();
     await flo.page.keyboard.press("Escape");
@@ -193,7 +193,8 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
       );
       expect(await message.getByRole("img").count()).toBe(0);
       await chooseLarge(page, stage.cluster, "film.mp4", Buffer.alloc(9 * 1024 * 1024));
-      await page.getByText("up to 8 MiB").waitFor();
+      await page.getByText("up to 8 MB").waitFor();
+      expect(await page.getByRole("button", { name: "Retry" }).count()).toBe(0);
       await page.getByRole("button", { name: "Remove film.mp4" }).click();
       await choose(page, { name: "empty.txt", mimeType: "text/plain", buffer: Buffer.alloc(0) });
       await page.getByText("This file is empty.").waitFor();

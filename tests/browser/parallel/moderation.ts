@@ -106,12 +106,12 @@ describe.skipIf(CHROMIUM === undefined)(
 
       await openRoomSettings(owner.page);
       await owner.page.getByLabel("Let all members read the full history").check();
-      await press(owner.page, "Save");
+      await confirming(owner.page, () => press(owner.page, "Save"));
       await owner.page.getByText("Room updated.").waitFor();
       await thyme.page.getByText("before 59").waitFor();
       await thyme.page.getByText("Messages from before you joined").waitFor({ state: "detached" });
       await openTab(owner.page, "Members");
-      await actOnMember(owner.page, "thyme", "Make owner");
+      await confirming(owner.page, () => actOnMember(owner.page, "thyme", "Make owner"));
       await owner.page.getByRole("dialog").getByText("@thyme, owner").waitFor();
       // Making it public asks first.
       await openTab(owner.page, "Settings");
@@ -146,7 +146,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await chooseOption(page.getByLabel("Theme"), "System");
       expect(await scheme()).toBe("light dark");
       await openTab(page, "Security");
-      await press(page, "End session");
+      await confirming(page, () => press(page, "End session"));
       await page.getByText("Session ended.").waitFor();
       await until(() => elsewhere.account === undefined, "the other device to be signed out");
       await page.getByLabel("Current password").fill("a long password");
@@ -165,9 +165,7 @@ describe.skipIf(CHROMIUM === undefined)(
       // Signing out, too, leaves nothing of the chat in the browser.
       const kept = await page.evaluate(async () => ({
         databases: (await indexedDB.databases()).map(({ name }) => name),
-        keys: Object.keys(localStorage).filter(
-          (key) => key.includes("sign-in") || key.includes("draft"),
-        ),
+        keys: Object.keys(localStorage).filter((key) => /sign-in|draft|names/.test(key)),
       }));
       expect(kept).toEqual({ databases: [], keys: [] });
       expect(rosa.complaints).toEqual([]);

@@ -1,8 +1,10 @@
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { seededRandom } from "../../harness/seeded-random.ts";
+import { until } from "../../harness/until.ts";
 import { BadNetwork } from "../bad-network.ts";
 import { CHROMIUM, hasNoViolations } from "../chromium.ts";
+import { OWNER } from "../sdk-person.ts";
 import { say } from "../steps/composer.ts";
 import { storedOn } from "../steps/messages.ts";
 import { connected, openCluster, servingNode } from "../steps/shell.ts";
@@ -14,11 +16,22 @@ const row = (page: Page, node: number) =>
     .locator("tbody tr")
     .nth(node - 1);
 
+/** Cuts the page's connections until it has tried the node `lost`, whose line refuses. */
+async function tryInVain(page: Page, network: BadNetwork, lost: number): Promise<void> {
+  const { refusals } = network.lineOf(lost);
+  const hasTried = () => network.lineOf(lost).refusals > refusals;
+  while (!hasTried()) {
+    const left = await servingNode(page);
+    network.lineOf(left).cut();
+    await until(async () => hasTried() || (await servingNode(page)) !== left, "another node");
+  }
+}
+
 describe.skipIf(CHROMIUM === undefined)(
   "the cluster as a page sees it",
   { timeout: 300_000, concurrent: false },
   () => {
-    test("a node that is well but not reached from here is named; while one is dead, the view and the ticks say so, on each device", {
+    test("a node that is well but not reached from here is named in the view, and to the owner in the pill; while one is dead, the view and the ticks say so, on each device", {
       tags: "slow",
     }, async ({ expect, onTestFinished }) => {
       const network = await BadNetwork.open(stage.cluster, seededRandom(1));
@@ -31,21 +44,25 @@ describe.skipIf(CHROMIUM === undefined)(
       const serving = await servingNode(page);
       const lost = (serving % 3) + 1;
       network.lineOf(lost).trouble = "refused";
-      // Cut connections until the page tries the unreachable node.
-      while (network.lineOf(lost).refusals === 0) {
-        const left = await servingNode(page);
-        network.lineOf(left).cut();
-        const hasGoneOn = async () =>
-          network.lineOf(lost).refusals > 0 || (await servingNode(page)) !== left;
-        await expect.poll(hasGoneOn).toBe(true);
-      }
-      const named = page.locator(".pill", { hasText: `can't reach node ${lost}` });
-      await named.waitFor();
-      await named.click();
+      await tryInVain(page, network, lost);
+      await openCluster(page);
       await row(page, lost)
         .getByText(/^(follower|leader), unreachable from here$/)
         .waitFor();
+      expect(await page.locator(".pill").textContent()).toBe("Connected");
       await hasNoViolations(page);
+      const owner = await stage.returns(OWNER, { browser: network.browser, node: serving });
+      const named = owner.page.locator(".pill", { hasText: `can't reach node ${lost}` });
+      // Both pages share the lines, so a refusal does not say whose it was.
+      const isNamed = async () => {
+        if (await named.isVisible()) return true;
+        await tryInVain(owner.page, network, lost);
+        return named.waitFor({ timeout: 5_000 }).then(
+          () => true,
+          () => false,
+        );
+      };
+      await until(isNamed, "the owner to be told");
 
       stage.cluster.kill(lost);
       await row(page, lost).getByText("offline", { exact: true }).waitFor();

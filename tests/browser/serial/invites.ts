@@ -103,7 +103,9 @@ describe.skipIf(CHROMIUM === undefined)(
     }) => {
       await openMembers(owner.page);
       await owner.page.getByText("Invite links").click();
-      await owner.page.getByRole("button", { name: "Revoke" }).click();
+      await confirming(owner.page, () =>
+        owner.page.getByRole("button", { name: "Revoke" }).click(),
+      );
       await owner.page.getByText("Link revoked.").waitFor();
       const milo = await arriveBy(link, "milo");
       await milo.page.getByText("This invite link is no longer valid.").waitFor();

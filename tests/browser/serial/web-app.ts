@@ -52,6 +52,8 @@ describe.skipIf(CHROMIUM === undefined)(
       const settings = async (choice: string) => {
         await openAccount(owner.page, "Administration");
         await chooseOption(owner.page.getByLabel("Who can sign up"), choice);
+        if (choice === "Anyone")
+          await owner.page.getByRole("button", { name: "Open sign-ups" }).click();
         await owner.page.getByText("Sign-up setting saved.").waitFor();
         await owner.page.keyboard.press("Escape");
       };

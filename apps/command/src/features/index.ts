@@ -11,7 +11,7 @@ export const FEATURES: Catalog<Feature> = {
   "Sign in and manage your account": [
     ["register login logout sessions delete-account", () => import("./sign-in.ts")],
     ["passwd reset-password password-link use-password-link", () => import("./passwords.ts")],
-    ["whois display-name my-status picture", () => import("./profile.ts")],
+    ["whois profile display-name my-status picture", () => import("./profile.ts")],
     ["block unblock blocked", () => import("./blocking.ts")],
   ],
   "Find and join rooms": [

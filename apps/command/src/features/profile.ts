@@ -1,5 +1,5 @@
-// What others see of a person: display name, status and picture.
-import { typedStatus } from "@parley/client";
+// What others see of a person: display name, job title, local time, status and picture.
+import { ownTimeZone, timeIn, typedStatus } from "@parley/client";
 import { UsageError } from "@parley/platform/usage-error";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { givenPath } from "@parley/server/config/paths";
@@ -24,6 +24,34 @@ export const commands: Commands = {
     async run({ account }, { client, call, print }) {
       const reply = await call("getAccount", { username: account });
       print(reply, reply.account !== undefined && personLine(reply.account, serverTime(client)));
+    },
+  }),
+
+  profile: signedIn({
+    help: "show someone's job title and local time, or set yours",
+    takes: {
+      username: argument("[account]", "a username (default: you)"),
+      jobTitle: option("--job-title <text>", 'your job title; "" removes it'),
+      localTime: option("--local-time <on|off>", "whether others see your local time").oneOf([
+        "on",
+        "off",
+      ]),
+    },
+    check({ username, jobTitle, localTime }) {
+      if (username !== undefined && (jobTitle ?? localTime) !== undefined)
+        throw new UsageError("You can change only your own profile. Leave out the account.");
+    },
+    async run({ username = "", jobTitle, localTime }, { client, call, print }) {
+      const time = localTime && { timeHidden: localTime === "off", timeZone: ownTimeZone() };
+      if ((jobTitle ?? time) !== undefined) await call("setProfileDetails", { jobTitle, ...time });
+      const { account } = await call("getAccount", { username });
+      const reply = await call("getProfileDetails", { accountId: account?.id ?? 0 });
+      const clock = timeIn(reply.timeZone, serverTime(client), "en-GB");
+      print(
+        reply,
+        `Job title: ${printable(reply.jobTitle) || "none"}`,
+        `Local time: ${clock ? `${clock} (${reply.timeZone})` : "not shown"}`,
+      );
     },
   }),
 

@@ -5,7 +5,14 @@ import type { LoginSession } from "@parley/protocol";
 import { asGuest, signedIn } from "../connect/kinds.ts";
 import { INVITE, inviteSecretOf } from "../connect/registration.ts";
 import { savedSignIns } from "../connect/saved-sign-ins.ts";
-import { logIn, newPassword, passwordFor, saveSignIn, usernameFor } from "../connect/sign-in.ts";
+import {
+  deviceName,
+  logIn,
+  newPassword,
+  passwordFor,
+  saveSignIn,
+  usernameFor,
+} from "../connect/sign-in.ts";
 import { fromOne } from "../framework/arguments.ts";
 import { argument, type Commands, group, option, YES } from "../framework/entry.ts";
 import { confirmDeletion } from "../framework/prompt.ts";
@@ -34,7 +41,7 @@ export const commands: Commands = {
       const { displayName = "", setupToken = process.env.PARLEY_SETUP_TOKEN ?? "" } = flags;
       const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
       const fields = { username, password, displayName, setupToken, inviteSecret };
-      const reply = await client.register(fields, { deadlineMs });
+      const reply = await client.register({ ...fields, device: deviceName() }, { deadlineMs });
       saveSignIn(connected, reply.revision);
       print(
         typed("RegisterResponse", reply),

@@ -73,7 +73,7 @@ async function authenticate(flags: ChatFlags, username: string, connected: Conne
       return tell("The passwords don't match.");
     }
     const fields = { username, password, setupToken, inviteSecret };
-    const reply = await client.register(fields, { deadlineMs });
+    const reply = await client.register({ ...fields, device: deviceName() }, { deadlineMs });
     const isFirst = isDialog(flags) && reply.account?.owner;
     if (isFirst) tell("You're the first user, so you own this instance.");
     return reply;

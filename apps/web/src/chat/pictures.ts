@@ -95,8 +95,14 @@ async function drawn(all: ImageBitmap, side: number, quality: number): Promise<B
     Math.max(1, Math.round(one * scale)),
   );
   const canvas = new OffscreenCanvas(width ?? 1, height ?? 1);
-  canvas.getContext("2d")?.drawImage(all, 0, 0, canvas.width, canvas.height);
+  const context = canvas.getContext("2d");
+  context?.drawImage(all, 0, 0, canvas.width, canvas.height);
   const blob = await canvas.convertToBlob({ type: "image/webp", quality });
   // Browsers that can't encode WebP return another type.
-  return blob.type === "image/webp" ? blob : canvas.convertToBlob({ type: "image/jpeg", quality });
+  if (blob.type === "image/webp" || context === null) return blob;
+  // In a JPEG, what is transparent would turn black.
+  context.globalCompositeOperation = "destination-over";
+  context.fillStyle = "white";
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  return canvas.convertToBlob({ type: "image/jpeg", quality });
 }

@@ -74,6 +74,10 @@ export interface Entries {
   /** Each draws a `MenuEntry`, or nothing. */
   messageMenu: Part<MessageMenuProps>;
 
+  // A person's card.
+  /** Each draws lines of the class `fact`, an icon and a text, or nothing. */
+  personFacts: Part<{ accountId: number }>;
+
   // The composer.
   commands: Command;
   /** Beside the send button. They render with every key, unless they are memoised. */

@@ -14,6 +14,7 @@ export { leftovers } from "./leftovers/feature.ts";
 export { notifications } from "./notifications/feature.tsx";
 export { ownPicture } from "./own-picture/feature.ts";
 export { pins } from "./pins/feature.tsx";
+export { profile } from "./profile/feature.ts";
 export { receipts } from "./receipts/feature.tsx";
 export { roomEvents } from "./room-events/feature.ts";
 export { saved } from "./saved/feature.tsx";

@@ -1,4 +1,4 @@
-// Error texts. Their slots come from the error: {limit}, {mebibytes}, {when}, {named}, {count}
+// Error texts. Their slots come from the error: {limit}, {megabytes}, {when}, {named}, {count}
 // (seconds to wait) and {message} (the server's own words).
 
 export const englishProblems = {

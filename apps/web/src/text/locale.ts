@@ -40,7 +40,7 @@ function tagOfFormats(): string {
   }
 }
 
-const tag = tagOfFormats();
+export const tag = tagOfFormats();
 const plurals = new Intl.PluralRules("en");
 const lists = new Intl.ListFormat("en-GB");
 

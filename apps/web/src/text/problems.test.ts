@@ -94,7 +94,7 @@ test("limits, names and delays stand in the text", () => {
   expect(muted(new Date(2027, 0, 15, 12).getTime())).toMatch(/until .*2027.*12:00/);
   expect(muted(Number.MAX_SAFE_INTEGER)).toBe(englishProblems.muted);
   const large = new ParleyError("TOO_LARGE", MESSAGE, { subject: "file", limit: 8 * 1024 * 1024 });
-  expect(problemText(large)).toBe("Files can be up to 8 MiB.");
+  expect(problemText(large)).toBe("Files can be up to 8 MB.");
 });
 
 test("what is no error of ours is told with what it says", () => {

@@ -141,7 +141,8 @@ export const PROBLEMS: Readonly<
 /** How `ParleyError.fromWire` marks an unknown reason. */
 const UNKNOWN_REASON = /^[A-Z]+(?:_[A-Z]+)*: /;
 const moment = dateFormat({ dateStyle: "medium", timeStyle: "short" });
-const MEBIBYTE = 1024 * 1024;
+/** As in `fileSize`. */
+const MEGABYTE = 1024 * 1024;
 
 /** The limit of `Date`. */
 const LATEST_MS = 8.64e15;
@@ -164,7 +165,7 @@ export function sayingOf(
   const values = {
     message,
     ...(named !== "" && { named }),
-    ...(limit > 0 && { limit, mebibytes: limit / MEBIBYTE }),
+    ...(limit > 0 && { limit, megabytes: limit / MEGABYTE }),
     ...(subject === "until" && limit > 0 && limit <= LATEST_MS && { when: moment(limit) }),
     count: Math.max(1, Math.ceil(retryAfterMs / 1000)),
   };

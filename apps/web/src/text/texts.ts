@@ -16,6 +16,9 @@ export const { english, t, rich } = catalogue({
     "These servers now run a different cluster. Sign in again. Unsent messages are saved.",
   "app.signedOut": "You were signed out. Unsent messages are saved.",
   "app.save": "Save",
+  "app.change": "Change",
+  "app.unsaved": "Not saved yet.",
+  "app.discard": "Discard",
 
   "outage.offline": "You're offline.",
   "outage.unreachable": "Can't reach the servers.",
@@ -43,9 +46,12 @@ export const { english, t, rich } = catalogue({
 
   "files.size": "{size} KB",
   "files.sizeLarge": "{size} MB",
+  "files.sizeHuge": "{size} GB",
 
   "presence.online": "online",
   "presence.lastSeen": "last seen {when}",
+
+  "person.view": "View profile",
 
   "room.back": "All rooms",
   "room.members": { one: "{count} member", other: "{count} members" },

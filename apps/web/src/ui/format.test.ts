@@ -1,5 +1,13 @@
 import { expect, test } from "vitest";
-import { dayKey, dayLeftMs, dayName, plainName, tooLongText } from "./format.ts";
+import {
+  dayKey,
+  dayLeftMs,
+  dayName,
+  fileSize,
+  initialsOf,
+  plainName,
+  tooLongText,
+} from "./format.ts";
 
 const HOUR_MS = 60 * 60 * 1000;
 
@@ -30,4 +38,14 @@ test("names keep the invisible characters that shape Persian and flags, and lose
   const scotland = "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}";
   for (const name of ["علی\u200cرضا", scotland, "👩\u200d🚀"]) expect(plainName(name)).toBe(name);
   expect(plainName("a\u200cd\u200da\u202e\u{e0067}")).toBe("ada");
+});
+
+test("initials come from the first and the last word, where a script has capitals", () => {
+  const names = ["Tom Okafor (he/him)", "ada.lovelace", "Élodie van Öst", "bob", "🇳🇱 Pim", "王 明"];
+  expect(names.map(initialsOf)).toEqual(["TO", "AL", "ÉÖ", "B", "🇳🇱", "王"]);
+});
+
+test("a size just over a limit does not look like the limit", () => {
+  const sizes = [1, 1023 * 1024, 2 ** 20 - 1, 2 ** 23, 2 ** 23 + 1, 2 ** 33];
+  expect(sizes.map(fileSize)).toEqual(["1 KB", "1,023 KB", "1 MB", "8 MB", "8.1 MB", "8 GB"]);
 });

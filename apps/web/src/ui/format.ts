@@ -83,6 +83,13 @@ export function firstSign(text: string): string {
 
 export { looseName as folded } from "@parley/protocol/text";
 
+/** Of the first and the last word. Emoji and scripts without capitals get one sign. */
+export function initialsOf(name: string): string {
+  const words = plainName(name).toUpperCase().trim();
+  const last = words.match(/(?<=[\s._])\p{Lu}\p{M}*/gu)?.at(-1) ?? "";
+  return firstSign(words) + (/^\p{Lu}/u.test(words) ? last : "");
+}
+
 /** Much faster than `localeCompare`. */
 export const compareNames = new Intl.Collator().compare;
 
@@ -151,7 +158,10 @@ export function tooLongText(text: string, most: number): string {
   return bytes <= most ? "" : t("composer.tooLong", { bytes, most });
 }
 
+/** Counts in 1,024s, so that the limits are round. Rounds up, so that too much never looks allowed. */
 export function fileSize(bytes: number): string {
-  if (bytes >= 1e6) return t("files.sizeLarge", { size: Math.round(bytes / 1e5) / 10 });
-  return t("files.size", { size: Math.ceil(bytes / 1000) });
+  const [kilobytes, tenths] = [Math.ceil(bytes / 1024), Math.ceil((bytes * 10) / 1024 ** 2)];
+  if (kilobytes < 1024) return t("files.size", { size: kilobytes });
+  if (tenths < 10_240) return t("files.sizeLarge", { size: tenths / 10 });
+  return t("files.sizeHuge", { size: Math.ceil(tenths / 1024) / 10 });
 }

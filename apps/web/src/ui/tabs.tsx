@@ -1,5 +1,5 @@
 import { Content, List, Root, Trigger } from "@radix-ui/react-tabs";
-import type { ReactNode } from "react";
+import { Activity, type ReactNode, useState } from "react";
 import { direction } from "../text/locale.ts";
 
 interface TabsProps {
@@ -8,10 +8,20 @@ interface TabsProps {
   readonly initial: string;
 }
 
+/** A tab that was visited keeps its state, such as typed text or a link that is shown only once. */
 export function Tabs({ tabs, initial }: TabsProps) {
   const shown = tabs.filter((tab) => tab !== false);
+  const [visited, setVisited] = useState([initial]);
+  // A tab may go away, as when a role is lost.
+  const open = visited.findLast((one) => shown.some(([label]) => label === one)) ?? initial;
+  const visit = (label: string) => setVisited([...visited.filter((one) => one !== label), label]);
   return (
-    <Root className="tabs" defaultValue={encodeURI(initial)} dir={direction}>
+    <Root
+      className="tabs"
+      value={encodeURI(open)}
+      onValueChange={(value) => visit(decodeURI(value))}
+      dir={direction}
+    >
       <List>
         {shown.map(([label]) => (
           // Values end up in ids, which can't contain spaces.
@@ -21,8 +31,16 @@ export function Tabs({ tabs, initial }: TabsProps) {
         ))}
       </List>
       {shown.map(([label, content]) => (
-        <Content key={label} value={encodeURI(label)} tabIndex={-1}>
-          {content}
+        <Content
+          key={label}
+          value={encodeURI(label)}
+          tabIndex={-1}
+          forceMount
+          hidden={label !== open}
+        >
+          <Activity mode={label === open ? "visible" : "hidden"}>
+            {visited.includes(label) && content}
+          </Activity>
         </Content>
       ))}
     </Root>

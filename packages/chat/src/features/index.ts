@@ -19,6 +19,7 @@ import { NOTIFICATIONS_FEATURE } from "./notifications.ts";
 import { PASSWORDS_FEATURE } from "./passwords.ts";
 import { PINS_FEATURE } from "./pins.ts";
 import { PREFERENCES_FEATURE } from "./preferences.ts";
+import { PROFILE_FEATURE } from "./profile.ts";
 import { PUSH_FEATURE } from "./push.ts";
 import { PUSH_DUE_FEATURE } from "./push-due.ts";
 import { REACTIONS_FEATURE } from "./reactions.ts";
@@ -73,4 +74,5 @@ export const FEATURES: readonly Feature[] = [
   MENTION_HELP_FEATURE,
   DATES_FEATURE,
   SIDEBAR_FEATURE,
+  PROFILE_FEATURE,
 ];

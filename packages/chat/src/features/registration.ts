@@ -28,6 +28,7 @@ import {
   LINES,
   validateDisplayName,
   validatePassword,
+  validateShown,
   validateUsername,
 } from "../text.ts";
 import {
@@ -72,6 +73,7 @@ const register = write("register", {
     const requestId = node.requestId(request.requestId);
     const username = validateUsername(request.username);
     validatePassword(password);
+    const device = validateShown(LINES.device, request.device);
     credentials.checkStranger(caller);
     const { token, ...hashed } = newToken(node);
     const draft = {
@@ -79,7 +81,7 @@ const register = write("register", {
       username,
       displayName,
       passwordHash: await credentials.hash(password, caller),
-      device: "",
+      device,
       notOwner: !mayOwn(node, request.setupToken),
       inviteOnlyByDefault: isInviteOnlyByDefault(node),
       inviteHash: authentication.hashOfSecret(request.inviteSecret),
@@ -90,12 +92,7 @@ const register = write("register", {
     // No identity: an earlier try made the account, and its token is lost. Log in instead.
     const signedIn = identity
       ? { identity, token }
-      : await signInWithPassword(
-          node,
-          { username, password, device: "" },
-          node.requestId(""),
-          caller,
-        );
+      : await signInWithPassword(node, { username, password, device }, node.requestId(""), caller);
     if (signedIn.identity.accountId !== reply.account?.id) {
       throw new ParleyError("ID_REUSED", "this request_id was used to register another account");
     }

@@ -166,6 +166,8 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("ann", "block", { username: "bob", blocked: false });
   await say("bob", "openGroup", { usernames: ["eve", "carol"] });
   await say("bob", "setStatus", { text: "Away", durationMs: 60_000 });
+  await say("bob", "setProfileDetails", { jobTitle: "Cook", timeZone: "Europe/Oslo" });
+  await say("bob", "getProfileDetails", {});
   const { account } = await say("bob", "setAvatar", { data: png(9) });
   await say("ann", "getAvatar", { accountId: account?.id ?? 0 });
   await say("bob", "saveMessage", { roomId, seq: 1, saved: true });

@@ -1,6 +1,7 @@
 // The features of the SDK, one line each, with what they give to applications.
 export { BlockedAccounts } from "./blocking.ts";
 export { LaterList } from "./later.ts";
+export { ownTimeZone, timeIn } from "./local-time.ts";
 export { bannedFrom, mayNotWrite } from "./moderation.ts";
 export {
   isToldOf,

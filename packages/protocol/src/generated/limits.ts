@@ -105,6 +105,8 @@ export const LIMITS = {
   pinsPageMax: 50,
   /** That page, if the request names no size. */
   pinsPageDefault: 50,
+  /** A job title. */
+  jobTitleBytesMax: 128,
   /** The URL of a subscription. */
   pushEndpointBytesMax: 2048,
   /** A frame between nodes. */

@@ -21,6 +21,7 @@ export * from "./parley/v1/notifications.ts";
 export * from "./parley/v1/passwords.ts";
 export * from "./parley/v1/pins.ts";
 export * from "./parley/v1/preferences.ts";
+export * from "./parley/v1/profile.ts";
 export * from "./parley/v1/push.ts";
 export * from "./parley/v1/raft_messages.ts";
 export * from "./parley/v1/reactions.ts";

@@ -55,6 +55,8 @@ export const OPERATIONS = {
   listPins: operation(40, "ListPins", "read", "account", v1.ListPinsRequest, v1.ListPinsResponse),
   setRoomPreference: operation(60, "SetRoomPreference", "write", "account", v1.SetRoomPreferenceRequest, v1.SetRoomPreferenceResponse),
   setReadReceipts: operation(61, "SetReadReceipts", "write", "account", v1.SetReadReceiptsRequest, v1.SetReadReceiptsResponse),
+  setProfileDetails: operation(95, "SetProfileDetails", "write", "account", v1.SetProfileDetailsRequest, v1.SetProfileDetailsResponse),
+  getProfileDetails: operation(96, "GetProfileDetails", "read", "account", v1.GetProfileDetailsRequest, v1.GetProfileDetailsResponse),
   getPush: operation(72, "GetPush", "read", "account", v1.GetPushRequest, v1.GetPushResponse),
   createPushKey: operation(73, "CreatePushKey", "write", "account", v1.CreatePushKeyRequest, v1.CreatePushKeyResponse),
   setPush: operation(74, "SetPush", "write", "account", v1.SetPushRequest, v1.SetPushResponse),

@@ -3,9 +3,10 @@ import { memo, useEffect, useState } from "react";
 import { isHopeless } from "../../chat/network.ts";
 import { pictureOf } from "../../chat/pictures.ts";
 import type { Upload, Uploads } from "../../chat/uploads.ts";
+import { FileIcon } from "../../ui/file-icon.tsx";
 import { fileSize, plainName } from "../../ui/format.ts";
 import { useLoaded, useProblemText, useStore } from "../../ui/hooks.ts";
-import { Icon, IconButton } from "../../ui/icon.tsx";
+import { IconButton } from "../../ui/icon.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import { t } from "./later-texts.ts";
 
@@ -58,7 +59,7 @@ const OneUpload = memo(({ upload, uploads }: { upload: Upload; uploads: Uploads 
   const [url, onError] = useThumbnail(upload.source);
   return (
     <li title={name}>
-      {url ? <img src={url} alt="" loading="lazy" onError={onError} /> : <Icon name="file" />}
+      {url ? <img src={url} alt="" loading="lazy" onError={onError} /> : <FileIcon name={name} />}
       <span className={url && failure === undefined ? "sr-only" : "about"}>
         <bdi>{name}</bdi> {why ? <Alert as="small" text={why} /> : <small>{fileSize(size)}</small>}
       </span>

@@ -1,4 +1,4 @@
-import type { ComponentProps, MouseEvent } from "react";
+import type { ComponentProps } from "react";
 import { useAccount } from "../../ui/chat-context.ts";
 import { isSameName, plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
@@ -13,14 +13,19 @@ interface PersonProps extends ComponentProps<"button"> {
   readonly username: string;
 }
 
+/** Returns how to open somebody's card. It appears beside `anchor`, or else the focused element. */
+export function useOpenCard() {
+  const open = useOpenDialog();
+  return (accountId: number, name: string, anchor?: Element) =>
+    open(({ onClose }) => <Card {...{ accountId, name, anchor, onClose }} />, { isOfRoom: true });
+}
+
 /** A name that opens the person's card. `children` go before the name. */
 export function PersonLink({ accountId, username, children, ...rest }: PersonProps) {
-  const open = useOpenDialog();
+  const openCard = useOpenCard();
   const name = useName(accountId, username);
-  const show = ({ currentTarget: anchor }: MouseEvent) =>
-    open(({ onClose }) => <Card {...{ accountId, name, anchor, onClose }} />, { isOfRoom: true });
   return (
-    <button type="button" onClick={show} {...rest}>
+    <button type="button" onClick={(it) => openCard(accountId, name, it.currentTarget)} {...rest}>
       {children}
       <bdi>{name}</bdi>
     </button>

@@ -2,7 +2,7 @@ import type { Account } from "@parley/client/browser";
 import { useEffect, useState } from "react";
 import { keepLoading } from "../../chat/network.ts";
 import { useAccount, useChat, usePresent } from "../../ui/chat-context.ts";
-import { firstSign, personName, plainName } from "../../ui/format.ts";
+import { firstSign, initialsOf, personName } from "../../ui/format.ts";
 import { useIsOnScreen } from "../../ui/hooks.ts";
 
 interface AvatarProps {
@@ -12,13 +12,13 @@ interface AvatarProps {
   readonly account?: Account | undefined;
 }
 
-/** A picture, over an initial on one of twelve colours, which stays with the account. */
+/** A picture, over initials on one of twelve colours, which stays with the account. */
 export function Avatar({ id, name, account }: AvatarProps) {
   const { avatarVersion: version, deactivated } = useAccount(id, account) ?? {};
   const hue = Math.floor(((id * 137) % 360) / 30);
   return (
     <span className="avatar" data-hue={hue} data-deactivated={deactivated} aria-hidden="true">
-      {firstSign(plainName(name).toUpperCase())}
+      {initialsOf(name)}
       {version !== undefined && <Picture key={`${id}:${version}`} id={id} version={version} />}
     </span>
   );
@@ -48,12 +48,12 @@ export function Face({ account }: { readonly account: Account }) {
   );
 }
 
-/** Two of a group, in the space of one face. */
+/** Two of a group, in the space of one face. That leaves room for one letter each. */
 export function Faces({ accounts }: { readonly accounts: readonly Account[] }) {
   return (
     <span className="face pair">
       {accounts.slice(0, 2).map((one) => (
-        <Avatar key={one.id} id={one.id} name={personName(one)} account={one} />
+        <Avatar key={one.id} id={one.id} name={firstSign(personName(one))} account={one} />
       ))}
     </span>
   );

@@ -1,5 +1,5 @@
 import type { Account } from "@parley/client/browser";
-import { useChat } from "../../ui/chat-context.ts";
+import { useBlocked, useChat } from "../../ui/chat-context.ts";
 import { personName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { QuietButton } from "../../ui/parts.tsx";
@@ -9,13 +9,13 @@ import { Person } from "./person.tsx";
 
 export function BlockedPeople({ run }: SettingProps) {
   const { client } = useChat();
-  const { value, reload } = useLoaded(() => client.call("listBlocked"));
+  const { value } = useLoaded(() => client.call("listBlocked"), useBlocked());
   if (!value?.accounts.length) return null;
   const unblock =
     ({ username, displayName }: Account) =>
     () => {
       const done = t("members.isUnblocked", { name: personName({ username, displayName }) });
-      void run(() => client.call("block", { username, blocked: false }).then(reload), done);
+      void run(() => client.call("block", { username, blocked: false }), done);
     };
   return (
     <section>

@@ -1,14 +1,24 @@
-import { serverNowMs, useAccount, useBlocked, useChat, useShown } from "../../ui/chat-context.ts";
+// A person's card: who they are, whether they are around, and a way to write to them.
+import type { Account } from "@parley/client/browser";
+import {
+  serverNowMs,
+  useAccount,
+  useBlocked,
+  useChat,
+  usePresent,
+  useShown,
+} from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
-import { momentName, plainName } from "../../ui/format.ts";
+import { momentName, plainName, presenceText } from "../../ui/format.ts";
 import { useAction, useLoaded } from "../../ui/hooks.ts";
 import type { Closable } from "../../ui/modal.tsx";
-import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
+import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
 import { Popover } from "../../ui/popover.tsx";
 import { enterRoom } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
+import { Avatar } from "./avatar.tsx";
 import { t } from "./later-texts.ts";
-import { Person } from "./person.tsx";
-import { statusText, useStatus } from "./status.tsx";
+import { DEFAULT_EMOJI, StatusMark, useStatus } from "./status.tsx";
 
 interface PersonDialogProps extends Closable {
   readonly accountId: number;
@@ -17,15 +27,13 @@ interface PersonDialogProps extends Closable {
 }
 
 export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogProps) {
-  const chat = useChat();
-  const { client, accountId: ownId } = chat;
+  const { client, accountId: ownId } = useChat();
   const isBlocked = useBlocked().has(accountId);
   const { run, problem } = useAction();
   const loaded = useLoaded(() => client.call("getAccount", { accountId }), accountId);
-  const account = loaded.value?.account;
-  const live = useAccount(accountId, account);
-  const status = useStatus(live);
+  const account = useAccount(accountId, loaded.value?.account);
   const username = account?.username ?? "";
+  const exists = account?.deleted === false;
   useShown([accountId]);
   const message = () => run(() => enterRoom(client.call("openDirect", { username }), onClose));
   const block = () => run(() => client.call("block", { username, blocked: !isBlocked }));
@@ -40,29 +48,58 @@ export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogP
       className="card"
       onClose={onClose}
     >
-      <Alert text={problem || loaded.problem} />
       <div className="who">
-        {account ? <Person account={account} /> : <bdi>{plainName(name)}</bdi>}
+        <Avatar id={accountId} name={name} account={account} />
+        <span className="person">
+          <b>
+            <bdi>{plainName(name)}</bdi>
+          </b>
+          {exists && <bdi className="soft">@{plainName(username)}</bdi>}
+          {account?.deactivated && <StatusMark account={account} />}
+        </span>
       </div>
-      {status && (
-        <p className="status">
-          <bdi>{statusText(status)}</bdi>
-          <small>
-            {t("status.until", { when: momentName(status.untilMs, serverNowMs(chat)) })}
-          </small>
-        </p>
+      {exists && !account.deactivated && <Facts account={loaded.value?.account ?? account} />}
+      <Alert text={problem || loaded.problem} />
+      {exists && !account.deactivated && (
+        <PrimaryButton icon="thread" label={t("directory.write")} onClick={message} />
       )}
-      {account?.deleted === false && (
-        <p className="row-buttons">
-          <PrimaryButton label={t("directory.write")} onClick={message} />
-          {accountId !== ownId && (
-            <Button label={t(isBlocked ? "members.unblock" : "members.block")} onClick={block} />
-          )}
-        </p>
-      )}
-      {client.account?.owner && live?.avatarVersion !== undefined && (
-        <Button className="quiet danger" label={t("picture.remove")} onClick={removePicture} />
-      )}
+      <p className="row-buttons">
+        {exists && accountId !== ownId && (
+          <QuietButton label={t(isBlocked ? "members.unblock" : "members.block")} onClick={block} />
+        )}
+        {client.account?.owner && account?.avatarVersion !== undefined && (
+          <QuietButton label={t("picture.remove")} onClick={removePicture} />
+        )}
+      </p>
     </Popover>
+  );
+}
+
+function Facts({ account }: { readonly account: Account }) {
+  const nowMs = serverNowMs(useChat());
+  const present = usePresent(account) ?? account;
+  const presence = presenceText(present, nowMs);
+  const status = useStatus(useAccount(account.id, account));
+  return (
+    <>
+      {presence !== "" && (
+        <p className="fact around">
+          <span>
+            <span className="presence" data-online={present.online} />
+          </span>
+          <span>{presence}</span>
+        </p>
+      )}
+      {status && (
+        <p className="fact status">
+          <span>{status.emoji || DEFAULT_EMOJI}</span>{" "}
+          <span>
+            {status.text && <bdi>{plainName(status.text)}</bdi>}
+            <small>{t("status.until", { when: momentName(status.untilMs, nowMs) })}</small>
+          </span>
+        </p>
+      )}
+      <Added to="personFacts" accountId={account.id} />
+    </>
   );
 }

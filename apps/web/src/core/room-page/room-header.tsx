@@ -1,15 +1,24 @@
 import { serverNowMs, useChat, usePresent } from "../../ui/chat-context.ts";
-import { isDirect, peerOf, plainName, presenceText, roomName } from "../../ui/format.ts";
+import {
+  isDirect,
+  peerOf,
+  personName,
+  plainName,
+  presenceText,
+  roomName,
+} from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { Menu } from "../../ui/menu.tsx";
 import { goUpToList } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
+import { useOpenCard } from "../people/author.tsx";
 import { Handle } from "../people/names.tsx";
 import { StatusMark, useStatus } from "../people/status.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import type { PanelTab, RoomPartProps } from "../rooms/room-panel.tsx";
 import { t } from "./texts.ts";
+import { Topic } from "./topic.tsx";
 
 export function RoomHeader({
   room,
@@ -17,7 +26,8 @@ export function RoomHeader({
   onPanel,
 }: RoomPartProps & { onPanel: (tab: PanelTab) => void }) {
   const chat = useChat();
-
+  const openCard = useOpenCard();
+  const peer = peerOf(room);
   const { muted, memberCount } = room;
   const { star, mute } = preferenceItems(chat.client, { room, run });
   const settings = {
@@ -38,7 +48,7 @@ export function RoomHeader({
         onClick={mute.onSelect}
       />
       <Added to="roomButtons" room={room} />
-      {!peerOf(room) && (
+      {!peer && (
         <button
           type="button"
           className="icon-button members"
@@ -52,6 +62,11 @@ export function RoomHeader({
       <Menu
         label={t("room.more")}
         items={[
+          peer && {
+            label: t("person.view"),
+            icon: "person",
+            onSelect: () => openCard(peer.id, personName(peer)),
+          },
           star,
           mute,
           <Added key="added" to="roomMenu" room={room} />,
@@ -67,21 +82,27 @@ function Title({ room }: Pick<RoomPartProps, "room">) {
   const peer = usePresent(peerOf(room));
   const status = useStatus(peer);
   const presence = peer && peer.id !== chat.accountId ? presenceText(peer, serverNowMs(chat)) : "";
-  const topic = room.topic === "" ? undefined : plainName(room.topic);
   return (
     <>
       {isDirect(room) && <RoomMark room={room} />}
-      <h1>
-        {!isDirect(room) && <RoomMark room={room} />}
-        <bdi>{roomName(room, chat.accountId)}</bdi>
-        <Handle account={peer} />
-      </h1>
-      <StatusMark account={peer} />
-      <p className="topic" title={topic}>
-        {status?.text && <bdi>{plainName(status.text)}</bdi>}
-        {status?.text && presence && " · "}
-        <bdi>{isDirect(room) ? presence : topic}</bdi>
-      </p>
+      <div className="room-title">
+        <div>
+          <h1>
+            {!isDirect(room) && <RoomMark room={room} />}
+            <bdi>{roomName(room, chat.accountId)}</bdi>
+            <Handle account={peer} />
+          </h1>
+          <StatusMark account={peer} />
+        </div>
+        {room.topic !== "" && <Topic topic={room.topic} />}
+        {peer && (
+          <p className="topic">
+            {status?.text && <bdi>{plainName(status.text)}</bdi>}
+            {status?.text && presence && " · "}
+            <bdi>{presence}</bdi>
+          </p>
+        )}
+      </div>
     </>
   );
 }

@@ -6,6 +6,8 @@ export const { english, t } = catalogue({
   "room.membersHint": "Members and room settings",
   "room.muteOn": "Muted: only mentions notify you",
   "room.muteOff": "Mute everything except mentions",
+  "room.readTopic": "Read more about this room",
+  "room.about": "About this room",
   "room.groupMembers": "Members",
   "list.empty": "No messages yet. Say hello!",
   "list.emptyNotes": "Keep notes, links and files here. Only you can see them.",

@@ -29,7 +29,8 @@ export function Directory({ text: initial, onClose }: DialogProps) {
       client.call("listRooms", { ...request, public: true }, { signal }),
       client.call("listAccounts", request, { signal }),
     ]);
-    return { rooms, accounts: (await extend(accounts, text.trim())).slice(0, SHOWN_MAX) };
+    const active = (await extend(accounts, text.trim())).filter((one) => !one.deactivated);
+    return { rooms, accounts: active.slice(0, SHOWN_MAX) };
   });
   const { rooms, accounts } = found.value ?? {};
   useShown(accounts?.map(({ id }) => id) ?? []);

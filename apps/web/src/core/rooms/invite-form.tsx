@@ -1,4 +1,4 @@
-import type { Account } from "@parley/client/browser";
+import type { Account, RoomMember } from "@parley/client/browser";
 import { useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
 import { personName } from "../../ui/format.ts";
@@ -8,7 +8,8 @@ import { Person } from "../people/person.tsx";
 import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
-export function InviteForm({ room, run }: RoomPartProps) {
+/** Those who can't be added stay in the list, or Enter would add the next person of a like name. */
+export function InviteForm({ room, run, members }: RoomPartProps & { members: RoomMember[] }) {
   const { client } = useChat();
   const [text, setText] = useState("");
   const list = useListbox(usePeopleNamed(text).people);
@@ -17,6 +18,8 @@ export function InviteForm({ room, run }: RoomPartProps) {
     const done = t("members.isIn", { name: personName(person) });
     if (await run(() => client.call("inviteMember", request), done)) setText("");
   };
+  const isIn = ({ id }: Account) => members.some(({ account }) => account?.id === id);
+  const pick = (account: Account) => account.deactivated || isIn(account) || invite(account);
   const typed = { username: text.trim(), displayName: "" };
   return (
     <div>
@@ -28,13 +31,17 @@ export function InviteForm({ room, run }: RoomPartProps) {
         autoCapitalize="none"
         value={text}
         onText={setText}
-        onEnter={() => typed.username !== "" && invite(list.active ?? typed)}
+        onEnter={() => typed.username !== "" && (list.active ? pick(list.active) : invite(typed))}
       />
-      <Listbox list={list} className="picks invitees" label={t("directory.people")} onPick={invite}>
+      <Listbox list={list} className="picks invitees" label={t("directory.people")} onPick={pick}>
         {(account) => (
           <>
             <Person account={account} />
-            <span className="action">{t("members.inviteButton")}</span>
+            {isIn(account) ? (
+              <small className="already">{t("members.already")}</small>
+            ) : (
+              !account.deactivated && <span className="action">{t("members.inviteButton")}</span>
+            )}
           </>
         )}
       </Listbox>

@@ -1,11 +1,13 @@
 import { type Invite, invitePath, newSecret } from "@parley/client/browser";
 import { useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
+import { confirm } from "../../ui/confirm.tsx";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { Choice, LinkField } from "../../ui/form.tsx";
 import { DAY_MS, momentName, personName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
-import { PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { useRefresh } from "../../ui/refresh.ts";
 import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
@@ -14,19 +16,28 @@ const DURATIONS: readonly [number, string][] = [
   [7 * DAY_MS, t("links.week")],
   [0, t("links.always")],
 ];
+const REVOKING = {
+  title: t("links.revokeQuestion"),
+  text: t("links.revokeText"),
+  action: t("links.revoke"),
+};
+const REFRESH_MS = 5_000;
 
 export function InviteLinks({ room: { id: roomId }, run }: RoomPartProps) {
   const { client } = useChat();
   const [ttlMs, setTtlMs] = useState(7 * DAY_MS);
   const [link, setLink] = useState("");
-  const { value, reload } = useLoaded(() => client.call("listInvites", { roomId }), roomId);
+  const load = () => client.call("listInvites", { roomId });
+  const { value, problem, reload } = useLoaded(load, roomId);
+  useRefresh(reload, REFRESH_MS);
   const create = async () => {
     const secret = newSecret();
     await client.call("createInvite", { roomId, secret, ttlMs });
     setLink(`${location.origin}${invitePath(secret)}`);
     await reload();
   };
-  const revoke = (inviteId: number) =>
+  const revoke = async (inviteId: number) =>
+    (await confirm(REVOKING)) &&
     run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
   return (
     <>
@@ -39,6 +50,7 @@ export function InviteLinks({ room: { id: roomId }, run }: RoomPartProps) {
           <CopyButton key={link} label={t("app.copy")} text={link} />
         </div>
       )}
+      <Alert text={problem} />
       <ul className="people">
         {value?.invites.map((invite) => (
           <li key={invite.id}>

@@ -1,6 +1,6 @@
 import { type Account, mayNotWrite, type RoomMember, RoomRole } from "@parley/client/browser";
 import { useState } from "react";
-import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
+import { serverNowMs, useAccount, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import {
   DAY_MS,
@@ -12,6 +12,7 @@ import {
 } from "../../ui/format.ts";
 import { Menu, type MenuItem, MenuPopup } from "../../ui/menu.tsx";
 import { enterRoom } from "../../ui/route.ts";
+import { useOpenCard } from "../people/author.tsx";
 import { Person } from "../people/person.tsx";
 import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
@@ -34,7 +35,8 @@ interface MemberProps extends RoomPartProps {
 
 export function MemberRow(props: MemberProps) {
   const chat = useChat();
-  const { account, role, writeForbiddenUntilMs: untilMs } = props.member;
+  const { account: loaded, role, writeForbiddenUntilMs: untilMs } = props.member;
+  const account = useAccount(loaded?.id ?? 0, loaded);
   if (account === undefined) return null;
   const nowMs = serverNowMs(chat);
   const isMuted = mayNotWrite(props.member, nowMs);
@@ -45,7 +47,7 @@ export function MemberRow(props: MemberProps) {
       : t("members.muted");
   return (
     <li>
-      <Person account={account} also={[roleName, isMuted ? muted : ""]} />
+      <Person account={loaded ?? account} also={[roleName, isMuted ? muted : ""]} />
       {account.id !== chat.accountId && <Actions {...props} account={account} isMuted={isMuted} />}
     </li>
   );
@@ -56,7 +58,8 @@ function Actions(props: MemberProps & { readonly account: Account; readonly isMu
   const { client } = useChat();
   const isBlocked = useBlocked().has(account.id);
   const [isMuting, setMuting] = useState(false);
-  const { username } = account;
+  const openCard = useOpenCard();
+  const { username, deactivated } = account;
   const name = personName(account);
   const target = { roomId: room.id, username };
   const message = () => run(() => enterRoom(client.call("openDirect", { username })));
@@ -77,14 +80,24 @@ function Actions(props: MemberProps & { readonly account: Account; readonly isMu
       run(() => client.call("removeMember", { ...target, ban }), done);
     return { label, icon: ban ? "block" : "leave", isDanger: true, onSelect };
   };
-  const roles = ROLES.filter(({ role }) => isRoomOwner(room) && role !== member.role);
+  const setRole = async (role: RoomRole) => {
+    const title = t("members.ownerQuestion", { name });
+    const question = { title, text: t("members.ownerText"), action: t("members.makeOwner") };
+    if (role === RoomRole.ROOM_ROLE_OWNER && !(await confirm(question))) return;
+    await run(() => client.call("setRole", { ...target, role }), t("members.done"));
+  };
+  // Servers let nobody promote or write to a deactivated account.
+  const roles = ROLES.filter(
+    ({ role }) => isRoomOwner(room) && (deactivated ? role < member.role : role !== member.role),
+  );
   const outranks = isRoomAdmin(room) && member.role < room.role;
   return (
     <>
       <Menu
         label={t("members.actions", { name })}
         items={[
-          { label: t("directory.write"), icon: "thread", onSelect: message },
+          !deactivated && { label: t("directory.write"), icon: "thread", onSelect: message },
+          { label: t("person.view"), icon: "person", onSelect: () => openCard(account.id, name) },
           {
             label: t(isBlocked ? "members.unblock" : "members.block"),
             icon: "block",
@@ -94,15 +107,15 @@ function Actions(props: MemberProps & { readonly account: Account; readonly isMu
             label,
             icon: "people",
             startsGroup: at === 0,
-            onSelect: () =>
-              run(() => client.call("setRole", { ...target, role }), t("members.done")),
+            onSelect: () => setRole(role),
           })),
-          outranks && {
-            label: t(isMuted ? "members.unmute" : "members.mute"),
-            icon: "clock",
-            startsGroup: true,
-            onSelect: () => (isMuted ? mute(0) : setMuting(true)),
-          },
+          outranks &&
+            !deactivated && {
+              label: t(isMuted ? "members.unmute" : "members.mute"),
+              icon: "clock",
+              startsGroup: true,
+              onSelect: () => (isMuted ? mute(0) : setMuting(true)),
+            },
           outranks && removal(false),
           outranks && removal(true),
         ]}

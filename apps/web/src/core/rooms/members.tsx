@@ -5,6 +5,7 @@ import { useChat, useShown } from "../../ui/chat-context.ts";
 import { isRoomAdmin, personName } from "../../ui/format.ts";
 import { type Run, useLoaded } from "../../ui/hooks.ts";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
+import { useRefresh } from "../../ui/refresh.ts";
 import { Person } from "../people/person.tsx";
 import { InviteForm } from "./invite-form.tsx";
 import { t } from "./later-texts.ts";
@@ -12,19 +13,30 @@ import { MemberRow } from "./member-row.tsx";
 import type { RoomPartProps } from "./room-panel.tsx";
 
 const PAGE = 200;
+/** Only the muted person is told of a mute. */
+const REFRESH_MS = 30_000;
 
 export function Members({ room, run: runAction }: RoomPartProps) {
   const { client } = useChat();
   const [wanted, setWanted] = useState(1);
-  const key = [room.id, room.role, room.memberCount, wanted].join();
+  const key = [room.id, room.role, wanted].join();
   const loaded = useLoaded(() => loadMembers(client, room, wanted), key);
+  useRefresh(
+    loaded.reload,
+    REFRESH_MS,
+    ({ event }) => event?.$case === "membershipChanged" && event.value.roomId === room.id,
+  );
   const { members = [], banned = [], hasMore = false } = loaded.value ?? {};
   useShown(members.flatMap(({ account }) => account?.id ?? []));
   const run: Run = (work, done) => runAction(() => work().then(loaded.reload), done);
   const more = t("members.more", { shown: members.length, all: room.memberCount });
   return (
     <>
-      {room.group ? <small>{t("group.fixed")}</small> : <InviteForm room={room} run={run} />}
+      {room.group ? (
+        <small>{t("group.fixed")}</small>
+      ) : (
+        <InviteForm room={room} run={run} members={members} />
+      )}
       <Alert text={loaded.problem} />
       <ul className="people">
         {members.map((one) => (
@@ -64,7 +76,9 @@ function BannedPeople({ room, run, banned }: RoomPartProps & { banned: Account[]
         {banned.map((account) => (
           <li key={account.id}>
             <Person account={account} />
-            <QuietButton label={t("members.inviteAgain")} onClick={() => invite(account)} />
+            {!account.deactivated && (
+              <QuietButton label={t("members.inviteAgain")} onClick={() => invite(account)} />
+            )}
           </li>
         ))}
       </ul>

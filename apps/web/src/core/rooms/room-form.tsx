@@ -5,9 +5,11 @@ import { confirm } from "../../ui/confirm.tsx";
 import { Field, Form, type Submit, Switch } from "../../ui/form.tsx";
 import { isRoomAdmin, isRoomOwner, plainName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
+import { InlineMarkdown } from "../../ui/markdown/markdown.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
 import { enterRoom } from "../../ui/route.ts";
+import { type Typed, Unsaved, useTyped } from "../../ui/typed.tsx";
 import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
@@ -17,12 +19,17 @@ const { ROOM_VISIBILITY_PRIVATE: PRIVATE, ROOM_VISIBILITY_PUBLIC: PUBLIC } = Roo
 export function NewRoom({ onClose }: Closable) {
   const { client } = useChat();
   const { run, isBusy, problem } = useAction();
+  const { texts, forget } = useRoomTexts();
+  const close = () => {
+    forget();
+    onClose();
+  };
   const submit: Submit = (value) =>
-    run(() => enterRoom(client.call("createRoom", fieldsOf(value)), onClose));
+    run(() => enterRoom(client.call("createRoom", fieldsOf(value)), close));
   return (
     <Modal title={t("newRoom.title")} onClose={onClose}>
       <Form onSubmit={submit}>
-        <RoomFields />
+        <RoomFields texts={texts} />
         <Alert text={problem} />
         <PrimaryButton type="submit" label={t("newRoom.create")} disabled={isBusy} />
       </Form>
@@ -49,8 +56,10 @@ export function RoomSettings({ room, run }: RoomPartProps) {
       {isRoomAdmin(room) ? (
         <SettingsForm room={room} run={run} />
       ) : (
-        <p>
-          <bdi>{room.topic === "" ? t("panel.noTopic") : plainName(room.topic)}</bdi>
+        <p className="whole-topic">
+          <bdi>
+            {room.topic ? <InlineMarkdown text={plainName(room.topic)} /> : t("panel.noTopic")}
+          </bdi>
         </p>
       )}
       <footer className="row-buttons">
@@ -70,6 +79,7 @@ export function RoomSettings({ room, run }: RoomPartProps) {
 /** For admins. Only owners can change visibility and history. An empty name keeps the old one. */
 function SettingsForm({ room, run }: RoomPartProps) {
   const { client } = useChat();
+  const { texts, forget } = useRoomTexts(room);
   const mayOpen = isRoomOwner(room) && room.visibility === PRIVATE;
   const submit: Submit = async (value) => {
     const fields = fieldsOf(value);
@@ -81,14 +91,20 @@ function SettingsForm({ room, run }: RoomPartProps) {
     const historyOpen = value("history") !== "";
     const wanted = historyOpen ? ROOM_HISTORY_OPEN : ROOM_HISTORY_FROM_JOINING;
     const isChanged = mayOpen && !isTurnedPublic && historyOpen !== room.historyOpen;
+    const opening = {
+      title: t("members.confirmHistory"),
+      text: t("members.historyText"),
+      action: t("members.openHistory"),
+    };
+    if (isChanged && historyOpen && !(await confirm(opening))) return;
     const history = isChanged ? wanted : ROOM_HISTORY_UNSPECIFIED;
     const clearTopic = fields.topic === "" && room.topic !== "";
     const request = { ...fields, roomId: room.id, visibility, history, clearTopic };
-    void run(() => client.call("updateRoom", request), t("members.changed"));
+    void run(() => client.call("updateRoom", request).then(forget), t("members.changed"));
   };
   return (
     <Form onSubmit={submit}>
-      <RoomFields room={room} />
+      <RoomFields room={room} texts={texts} />
       {mayOpen && (
         <Switch
           key={String(room.historyOpen)}
@@ -98,17 +114,34 @@ function SettingsForm({ room, run }: RoomPartProps) {
         />
       )}
       <PrimaryButton type="submit" label={t("app.save")} />
+      <Unsaved texts={texts} />
     </Form>
   );
 }
 
-function RoomFields({ room }: { readonly room?: Room }) {
+/** The name and the topic. Without a room, those of a new one. */
+function useRoomTexts(room?: Room) {
+  const name = useTyped(`name:${room?.id}`, room?.name ?? "");
+  const topic = useTyped(`topic:${room?.id}`, room?.topic ?? "");
+  const forget = () => {
+    name.forget();
+    topic.forget();
+  };
+  return { texts: [name, topic] as const, forget };
+}
+
+interface RoomFieldsProps {
+  readonly room?: Room;
+  readonly texts: readonly [name: Typed, topic: Typed];
+}
+
+function RoomFields({ room, texts: [name, topic] }: RoomFieldsProps) {
   return (
     <>
       <Field
         label={t("newRoom.name")}
         name="name"
-        defaultValue={room?.name}
+        {...name.field}
         required={room === undefined}
         maxLength={LIMITS.roomNameBytesMax}
         data-first-focus
@@ -116,7 +149,7 @@ function RoomFields({ room }: { readonly room?: Room }) {
       <Field
         label={t("newRoom.topic")}
         name="topic"
-        defaultValue={room?.topic}
+        {...topic.field}
         maxLength={LIMITS.topicBytesMax}
       />
       {(room === undefined || isRoomOwner(room)) && (

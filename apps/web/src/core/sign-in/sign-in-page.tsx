@@ -8,6 +8,7 @@ import { Alert, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
 import { Added } from "../additions.tsx";
 import { invitation } from "../rooms/invitation.ts";
 import { joinLiveliest } from "../rooms/lively-rooms.ts";
+import { deviceName } from "./device.ts";
 import { t } from "./later-texts.ts";
 import { logIn, signInOf, useVisitor, VisitorForm } from "./visitor.tsx";
 
@@ -35,7 +36,8 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
     if (!isNew) return onSignedIn(await logIn(client, username, password));
     const inviteSecret = registration && !registration.invite ? "" : invite;
     const optional = { displayName: value("name").trim(), setupToken: value("setup").trim() };
-    const response = await client.register({ username, password, inviteSecret, ...optional });
+    const request = { username, password, inviteSecret, device: deviceName(), ...optional };
+    const response = await client.register(request);
     const roomId = response.room?.id ?? (await joinLiveliest(client).catch(() => 0));
     onSignedIn(signInOf(client, response), roomId);
   };
@@ -52,7 +54,12 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
       <Added to="signedOut" notice={notice} />
       <Status text={notice} />
       {keepsNothing && <Status text={t("signIn.keepsNothing")} />}
-      {invite !== "" && registration && <Status text={invitation(registration.invite)} />}
+      {invite !== "" && registration && (
+        <Status
+          className={registration.invite ? "greeting" : "notice"}
+          text={invitation(registration.invite)}
+        />
+      )}
       <Credentials isNew={isNew} />
       {isNew && registration?.setupTokenNeeded && (
         <Field label={t("signIn.setupToken")} name="setup" required />

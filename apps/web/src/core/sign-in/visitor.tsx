@@ -4,6 +4,7 @@ import { type PropsWithChildren, useEffect, useState } from "react";
 import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
 import { followNetwork } from "../../chat/network.ts";
 import { Form, type Submit } from "../../ui/form.tsx";
+import { deviceName } from "./device.ts";
 import { t } from "./later-texts.ts";
 
 export function useVisitor() {
@@ -32,8 +33,7 @@ export function signInOf(client: ParleyClient, { account, token, revision }: Ses
 }
 
 export async function logIn(client: ParleyClient, username: string, password: string) {
-  const device = t("signIn.device", { host: location.host });
-  return signInOf(client, await client.login({ username, password, device }));
+  return signInOf(client, await client.login({ username, password, device: deviceName() }));
 }
 
 export function VisitorForm(props: PropsWithChildren<{ lead: string; onSubmit: Submit }>) {

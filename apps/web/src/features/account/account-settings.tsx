@@ -1,30 +1,34 @@
 import { LIMITS, type LoginSession } from "@parley/client/browser";
 import type { SettingProps } from "../../core/feature.ts";
-import { useChat } from "../../ui/chat-context.ts";
+import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { Field, Form, PasswordField, type Submit } from "../../ui/form.tsx";
 import { momentName, plainName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
-import { Button, QuietButton } from "../../ui/parts.tsx";
+import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
+import { useRefresh } from "../../ui/refresh.ts";
+import { Unsaved, useTyped } from "../../ui/typed.tsx";
 import { t } from "./later-texts.ts";
 
+const REFRESH_MS = 5_000;
+
 export function DisplayName({ run }: SettingProps) {
-  const { client, people, accountId } = useChat();
-  const submit: Submit = (value) => {
-    const displayName = value("name").trim();
-    void run(() => client.call("updateProfile", { displayName }), t("settings.nameChanged"));
-  };
+  const { client, accountId } = useChat();
+  const saved = useAccount(accountId) ?? client.account;
+  const name = useTyped("display-name", saved?.displayName ?? "");
+  const save = () =>
+    client.call("updateProfile", { displayName: name.field.value.trim() }).then(name.forget);
   return (
-    <Form className="line" onSubmit={submit}>
+    <Form className="line" onSubmit={() => run(save, t("settings.nameChanged"))}>
       <Field
         label={t("settings.name")}
-        name="name"
         required
         maxLength={LIMITS.displayNameBytesMax}
-        defaultValue={people.nameOf(accountId) || client.account?.displayName}
         autoComplete="name"
+        {...name.field}
       />
       <Button type="submit" label={t("app.change")} />
+      <Unsaved texts={[name]} />
     </Form>
   );
 }
@@ -49,16 +53,24 @@ export function ChangePassword({ run }: SettingProps) {
 
 export function Sessions({ run }: SettingProps) {
   const { client } = useChat();
-  const { value, reload } = useLoaded(() => client.call("listSessions"));
-  const end = ({ id: sessionId }: LoginSession) =>
-    run(() => client.call("revokeSession", { sessionId }).then(reload), t("settings.ended"));
+  const { value, problem, reload } = useLoaded(() => client.call("listSessions"));
+  useRefresh(reload, REFRESH_MS);
+  const nameOf = ({ device }: LoginSession) =>
+    device ? plainName(device) : t("settings.unnamedDevice");
+  const end = async (session: LoginSession) => {
+    const title = t("settings.endQuestion", { device: nameOf(session) });
+    if (!(await confirm({ title, text: t("settings.endText"), action: t("settings.end") }))) return;
+    const request = { sessionId: session.id };
+    await run(() => client.call("revokeSession", request).then(reload), t("settings.ended"));
+  };
   return (
     <section>
       <h3>{t("settings.sessions")}</h3>
+      <Alert text={problem} />
       <ul className="people">
         {value?.sessions.map((session) => (
           <li key={session.id}>
-            <bdi>{session.device ? plainName(session.device) : t("settings.unnamedDevice")}</bdi>
+            <bdi>{nameOf(session)}</bdi>
             <small>
               {t("settings.since", { when: momentName(session.createdAtMs, Date.now()) })}
             </small>

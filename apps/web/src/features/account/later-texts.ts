@@ -3,8 +3,6 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "app.change": "Change",
-
   "command.name": "Change your display name",
 
   "settings.name": "Display name",
@@ -17,6 +15,8 @@ export const { english, t } = catalogue({
   "settings.since": "since {when}",
   "settings.thisOne": "This device",
   "settings.end": "End session",
+  "settings.endQuestion": "End the session on {device}?",
+  "settings.endText": "That device is signed out at once.",
   "settings.ended": "Session ended.",
   "settings.deleteAccount": "Delete account",
   "settings.deleteWhat":

@@ -2,6 +2,7 @@ import { newSecret, passwordPath, RegistrationMode } from "@parley/client/browse
 import { useState } from "react";
 import type { SettingProps } from "../../core/feature.ts";
 import { useChat } from "../../ui/chat-context.ts";
+import { confirm } from "../../ui/confirm.tsx";
 import { Choice, Field, Form, LinkField, type Submit } from "../../ui/form.tsx";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Button } from "../../ui/parts.tsx";
@@ -12,14 +13,22 @@ const MODES = [
   [RegistrationMode.REGISTRATION_MODE_INVITE_ONLY, t("settings.invited")],
   [RegistrationMode.REGISTRATION_MODE_CLOSED, t("settings.nobody")],
 ] as const;
+const OPENING = {
+  title: t("settings.openQuestion"),
+  text: t("settings.openText"),
+  action: t("settings.open"),
+};
 
 export function Registration({ run }: SettingProps) {
   const { client } = useChat();
   const { value, reload } = useLoaded(() => client.call("getRegistration"));
   const label = t("settings.registration");
   const done = t("settings.registrationChanged");
-  const choose = (mode: RegistrationMode) =>
-    run(() => client.call("setRegistration", { mode }).then(reload), done);
+  const choose = async (mode: RegistrationMode) => {
+    const isOpening = mode === RegistrationMode.REGISTRATION_MODE_OPEN && mode !== value?.mode;
+    if (isOpening && !(await confirm(OPENING))) return;
+    await run(() => client.call("setRegistration", { mode }).then(reload), done);
+  };
   return value && <Choice label={label} value={value.mode} options={MODES} onChange={choose} />;
 }
 

@@ -6,7 +6,7 @@ import { t } from "./texts.ts";
 
 const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
 
-/** The files of a sent or unsent message. Pictures come first, as a grid. */
+/** The files of a sent or unsent message. Pictures come first, as a grid, and then the cards. */
 export function Attachments({ files }: { readonly files: readonly (Attachment | OutboxFile)[] }) {
   const open = useOpenDialog();
   if (files.length === 0) return null;
@@ -15,17 +15,29 @@ export function Attachments({ files }: { readonly files: readonly (Attachment | 
     open(({ onClose }) => <Viewer files={pictures} first={first} onClose={onClose} />, {
       isOfRoom: true,
     });
+  const others = files.filter((file) => !("fileId" in file && isPicture(file)));
+  const list = (some: typeof files) =>
+    some.length > 0 && (
+      <ul
+        className="files"
+        data-pictures={some === pictures ? some.length : undefined}
+        aria-label={t(some === pictures ? "files.pictures" : "files.of")}
+      >
+        {some.map((file) =>
+          "clientFileId" in file ? (
+            <li key={file.clientFileId}>
+              <FileChip file={file} />
+            </li>
+          ) : (
+            <OneFile key={file.fileId} file={file} onShow={() => show(file)} />
+          ),
+        )}
+      </ul>
+    );
   return (
-    <ul className="files" data-pictures={pictures.length} aria-label={t("files.of")}>
-      {[...new Set([...pictures, ...files])].map((file) =>
-        "clientFileId" in file ? (
-          <li key={file.clientFileId}>
-            <FileChip file={file} />
-          </li>
-        ) : (
-          <OneFile key={file.fileId} file={file} onShow={() => show(file)} />
-        ),
-      )}
-    </ul>
+    <>
+      {list(pictures)}
+      {list(others)}
+    </>
   );
 }

@@ -1,5 +1,6 @@
 import { LIMITS } from "@parley/client/browser";
 import { useChat } from "../../ui/chat-context.ts";
+import { fileSize } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { t } from "./later-texts.ts";
 
@@ -8,13 +9,12 @@ export function FileUsage() {
   const { client } = useChat();
   const { value } = useLoaded(() => client.call("getAccount"));
   const { fileBytes = 0, allFileBytes = 0, allFileBytesMax = 0 } = value ?? {};
-  const mebibytes = (bytes: number) => Math.ceil(bytes / 1024 / 1024);
   const usage = (key: "settings.files" | "settings.allFiles", bytes: number, max: number) => (
     <p>
       <span className="meter">
         <span style={{ width: `${(100 * bytes) / max}%` }} />
       </span>
-      {t(key, { size: mebibytes(bytes), most: mebibytes(max) })}
+      {t(key, { size: fileSize(bytes), most: fileSize(max) })}
     </p>
   );
   return (

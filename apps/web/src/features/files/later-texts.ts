@@ -4,11 +4,11 @@ import { english as firstScreen } from "./texts.ts";
 export const { english, t } = catalogue({
   ...firstScreen,
   "files.empty": "This file is empty.",
-  "files.sizeLimit": "Files can be up to {mebibytes} MiB.",
+  "files.sizeLimit": "Files can be up to {megabytes} MB.",
   "files.countLimit": "You can attach up to {limit} files at a time.",
   "files.unsentLimit": "You can have up to {limit} unsent files. Send or remove some first.",
   "files.ownLimit":
-    "This would exceed your {mebibytes} MiB of storage. Delete messages with files first.",
+    "This would exceed your {megabytes} MB of storage. Delete messages with files first.",
   "files.allLimit": "File storage is full. Ask the server's owner to raise the limit.",
   "files.coming": "Loading {name}",
   "files.previous": "Previous image",
@@ -17,8 +17,6 @@ export const { english, t } = catalogue({
   "files.zoomIn": "Zoom in",
   "files.zoomOut": "Zoom out",
 
-  "settings.files":
-    "Your files use {size} of {most} MiB. Delete messages with files to free up space.",
-  "settings.allFiles":
-    "All files use {size} of {most} MiB. Raise the limit with parley file-quota.",
+  "settings.files": "Your files use {size} of {most}. Delete messages with files to free up space.",
+  "settings.allFiles": "All files use {size} of {most}. Raise the limit with parley file-quota.",
 });

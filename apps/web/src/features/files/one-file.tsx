@@ -1,9 +1,10 @@
 // Shows pictures inline and offers every file for saving. The page never runs or opens a file.
 import type { Attachment } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
+import { outage } from "../../text/problem-text.ts";
+import { FileIcon } from "../../ui/file-icon.tsx";
 import { fileSize, plainName } from "../../ui/format.ts";
-import { useAction } from "../../ui/hooks.ts";
-import { Icon } from "../../ui/icon.tsx";
+import { useAction, useStore } from "../../ui/hooks.ts";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
 import { SaveButton } from "./save-button.tsx";
 import { t } from "./texts.ts";
@@ -25,13 +26,23 @@ export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void
   const { run, problem } = useAction();
   const label = t("files.showNamed", { name });
   const save = <SaveButton file={file} run={run} />;
-  const alert = <Alert as="small" text={state.kind === "failed" ? state.problem : problem} />;
+  const retry = state.kind === "failed" ? state.retry : undefined;
+  const alert = (
+    <Alert as="small" text={state.kind === "failed" && !retry ? state.problem : problem} />
+  );
   // The tile has its height before the picture loads, so the list does not move.
-  if (state.kind === "shown" || (state.kind === "waiting" && what !== "nothing")) {
+  if (state.kind === "shown" || retry || (state.kind === "waiting" && what !== "nothing")) {
     return (
       <li className="tile">
-        <button type="button" className="picture" aria-label={label} title={name} onClick={onShow}>
+        <button
+          type="button"
+          className="picture"
+          aria-label={retry ? undefined : label}
+          title={name}
+          onClick={retry ?? onShow}
+        >
           {state.kind === "shown" && <img {...state.image} alt={name} />}
+          {retry && <NotLoaded name={name} />}
         </button>
         {save}
         {alert}
@@ -55,18 +66,31 @@ export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void
   );
 }
 
-/** A long name is cut before its extension. */
+function NotLoaded({ name }: { readonly name: string }) {
+  const isOffline = useStore(outage) === "offline";
+  return (
+    <span className="not-loaded">
+      <bdi className="sr-only">{name}</bdi>{" "}
+      <small>{t(isOffline ? "outage.offline" : "files.notLoaded")}</small> {t("app.tryAgain")}
+    </span>
+  );
+}
+
+/** A long name is cut before its extension. A `SaveButton` among the children covers the card. */
 export function FileChip(props: PropsWithChildren<{ file: Pick<Attachment, "name" | "size"> }>) {
   const { name, size } = props.file;
   const [stem, extension] = plainName(name).split(/(?=\.\w{1,8}$)/);
   return (
     <span className="file">
-      <Icon name="file" />{" "}
-      <bdi>
-        <span>{stem}</span>
-        {extension}
-      </bdi>{" "}
-      <small>{fileSize(size)}</small> {props.children}
+      <FileIcon name={name} />
+      <span className="about">
+        <bdi>
+          <span>{stem}</span>
+          {extension}
+        </bdi>{" "}
+        <small>{fileSize(size)}</small>
+      </span>{" "}
+      {props.children}
     </span>
   );
 }

@@ -7,7 +7,7 @@ import { plainName } from "../../ui/format.ts";
 import { useAction, useWindowEvent } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
-import { Alert } from "../../ui/parts.tsx";
+import { Alert, QuietButton } from "../../ui/parts.tsx";
 import { t } from "./later-texts.ts";
 import { SaveButton } from "./save-button.tsx";
 import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
@@ -39,14 +39,14 @@ export function PictureDialog({ files, first, onClose }: PictureDialogProps) {
   const zoomName = isZoomed ? "zoomOut" : "zoomIn";
   return (
     <Modal title={name} onClose={onClose} className="viewer">
-      {/* biome-ignore lint/a11y: keyboards have a button to zoom */}
+      {/* biome-ignore lint/a11y: keyboards have buttons to zoom and to close */}
       <div
         ref={stage}
         className="stage"
         data-zoomed={isZoomed}
         // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must reach what scrolls
         tabIndex={0}
-        onClick={zoom}
+        onClick={({ target }) => (isZoomed || target instanceof Image ? zoom() : onClose())}
         {...swipe}
       >
         {state.kind === "waiting" && (
@@ -56,7 +56,11 @@ export function PictureDialog({ files, first, onClose }: PictureDialogProps) {
         {state.kind === "none" && <p>{t(WHY_NOT_SHOWN[state.why])}</p>}
       </div>
       <footer>
-        <Alert text={state.kind === "failed" ? state.problem : problem} />
+        <Alert text={state.kind === "failed" ? state.problem : problem}>
+          {state.kind === "failed" && state.retry && (
+            <QuietButton label={t("app.tryAgain")} onClick={state.retry} />
+          )}
+        </Alert>
         {count > 1 && (
           <>
             <IconButton icon="back" label={t("files.previous")} onClick={() => step(-1)} />

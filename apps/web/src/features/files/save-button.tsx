@@ -11,6 +11,7 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
   const { client } = useChat();
   const [percent, setPercent] = useState<number>();
   const name = plainName(file.name);
+  const label = t("files.saveNamed", { name });
   async function save() {
     setPercent(0);
     const { downloadFile } = await retryImport(() => import("@parley/client/files"));
@@ -23,10 +24,11 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
     <button
       type="button"
       className="icon-button save"
-      title={t("files.save")}
-      aria-label={t("files.saveNamed", { name })}
-      disabled={percent !== undefined}
-      onClick={() => run(save).then(() => setPercent(undefined))}
+      title={label}
+      aria-label={label}
+      // A disabled button would lose the focus.
+      aria-busy={percent !== undefined}
+      onClick={() => percent === undefined && run(save).then(() => setPercent(undefined))}
     >
       {percent === undefined ? <Icon name="save" /> : t("files.saving", { percent })}
     </button>

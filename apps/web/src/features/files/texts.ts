@@ -4,9 +4,10 @@ import { english as shared } from "../../text/texts.ts";
 export const { english, t } = catalogue({
   ...shared,
   "files.of": "Files",
+  "files.pictures": "Pictures",
+  "files.notLoaded": "Couldn't load this.",
   "files.show": "Show",
   "files.showNamed": "Show {name}",
-  "files.save": "Save",
   "files.saveNamed": "Save {name}",
   "files.saving": "{percent}%",
   "files.noPicture": "No preview available.",

@@ -2,6 +2,7 @@
 
 import type { Attachment } from "@parley/client/browser";
 import { type ComponentProps, useEffect, useState } from "react";
+import { isHopeless, keepLoading } from "../../chat/network.ts";
 import type { Use, whyNotShown } from "../../chat/pictures.ts";
 import { sayProblem } from "../../text/problem-text.ts";
 import { useChat } from "../../ui/chat-context.ts";
@@ -12,7 +13,8 @@ export type PictureState =
   | { readonly kind: "shown"; readonly image: ComponentProps<"img"> }
   /** Not a supported picture, whatever its name. */
   | { readonly kind: "none"; readonly why: ReturnType<typeof whyNotShown> }
-  | { readonly kind: "failed"; readonly problem: string };
+  /** It is tried again when the connection is back. There is no `retry` if that is hopeless. */
+  | { readonly kind: "failed"; readonly problem: string; readonly retry: (() => void) | undefined };
 
 export const WHY_NOT_SHOWN = {
   heic: "files.heic",
@@ -27,14 +29,14 @@ const WAITING: PictureState = { kind: "waiting", percent: 0 };
 export function usePicture(file: Attachment, what: Use | "nothing"): PictureState {
   const { client } = useChat();
   const [state, setState] = useState(WAITING);
+  const [retries, setRetries] = useState(0);
   // biome-ignore lint/correctness/useExhaustiveDependencies: files are immutable
   useEffect(() => {
     if (what === "nothing") return;
-    const abort = new AbortController();
-    const { signal } = abort;
     let url = "";
-    const set = (next: PictureState) => !signal.aborted && setState(next);
-    const load = async () => {
+    const load = async (signal: AbortSignal) => {
+      const set = (next: PictureState) => !signal.aborted && setState(next);
+      set(WAITING);
       const { downloadFile, downloadPreview } = await retryImport(
         () => import("@parley/client/files"),
       );
@@ -51,16 +53,20 @@ export function usePicture(file: Attachment, what: Use | "nothing"): PictureStat
       url = URL.createObjectURL(new Blob([bytes], { type: picture.mediaType }));
       // Only the header was checked. The rest may be broken.
       const onError = () => set({ kind: "none", why: "noPicture" });
-      set({ kind: "shown", image: { src: url, decoding: "async", onError } });
+      const className = picture.mediaType === "image/jpeg" ? undefined : "see-through";
+      set({ kind: "shown", image: { src: url, className, decoding: "async", onError } });
     };
-    setState(WAITING);
-    load().catch((cause: unknown) =>
-      sayProblem(cause, (problem) => set({ kind: "failed", problem })),
-    );
+    const stop = keepLoading(load, (cause, signal) => {
+      const retry = isHopeless(cause) ? undefined : () => setRetries(retries + 1);
+      sayProblem(
+        cause,
+        (problem) => signal.aborted || setState({ kind: "failed", problem, retry }),
+      );
+    });
     return () => {
-      abort.abort();
+      stop();
       if (url !== "") URL.revokeObjectURL(url);
     };
-  }, [client, file.fileId, what]);
+  }, [client, file.fileId, what, retries]);
   return state;
 }

@@ -4,7 +4,7 @@ import { pictureOf, whyNotShown } from "../../chat/pictures.ts";
 import type { PlainKey } from "./later-texts.ts";
 
 export const ZOOM_MAX = 5;
-const FILE_BYTES_MAX = 100_000_000;
+const FILE_BYTES_MAX = 100 * 1024 * 1024;
 const SIDE_PIXELS = 256;
 const QUALITY = 0.8;
 const REFUSALS = {

@@ -41,7 +41,10 @@ export function useNamed(typed: string | undefined, kind?: OpenFilter["kind"]) {
     const own = matches(rooms, text, chat.accountId, recentRooms(chat, kind ? 0 : roomId));
     const known = new Set(rooms.map(({ peer }) => peer?.id));
     // One can only search a conversation that exists.
-    const people = kind === "in" ? [] : asPeople.people.filter(({ id }) => !known.has(id));
+    const people =
+      kind === "in"
+        ? []
+        : asPeople.people.filter(({ id, deactivated }) => !deactivated && !known.has(id));
     return [...own, ...people, ...asRooms.rooms];
   };
   return { named: named(), whenFound };

@@ -9,12 +9,16 @@ import { useAction } from "../../ui/hooks.ts";
 import { useMenu } from "../../ui/menu.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
+import { useTyped } from "../../ui/typed.tsx";
 import { t } from "./later-texts.ts";
 
-interface Draft extends Omit<AccountStatus, "untilMs"> {
+interface Draft {
+  readonly emoji: string;
   /** A number is a duration in milliseconds. */
   readonly end: number | "today" | "custom";
 }
+
+type Preset = Draft & Pick<AccountStatus, "text">;
 
 const ENDS = new Map<Draft["end"], string>([
   [HOUR_MS / 2, t("status.halfHour")],
@@ -24,14 +28,14 @@ const ENDS = new Map<Draft["end"], string>([
   [7 * DAY_MS, t("status.week")],
   ["custom", t("status.custom")],
 ]);
-const PRESETS: readonly Draft[] = [
+const PRESETS: readonly Preset[] = [
   { emoji: "📅", text: t("status.meeting"), end: HOUR_MS },
   { emoji: "🥪", text: t("status.lunch"), end: HOUR_MS / 2 },
   { emoji: "🏡", text: t("status.remote"), end: "today" },
   { emoji: "🤒", text: t("status.sick"), end: "today" },
   { emoji: "🌴", text: t("status.holiday"), end: 7 * DAY_MS },
 ];
-const BLANK: Draft = { emoji: "", text: "", end: "today" };
+const BLANK: Draft = { emoji: "", end: "today" };
 
 /** As a `datetime-local` field takes it. */
 function localTime(ms: number): string {
@@ -41,19 +45,25 @@ function localTime(ms: number): string {
 export function StatusDialog({ onClose }: Closable) {
   const chat = useChat();
   const status = useStatus(useAccount(chat.accountId));
-  const [draft, setDraft] = useState<Draft>(status ? { ...status, end: "custom" } : BLANK);
-  const change = (part: Partial<Draft>) => setDraft({ ...draft, ...part });
-  const { emoji, text, end } = draft;
+  const [draft, setDraft] = useState<Draft>(
+    status ? { emoji: status.emoji, end: "custom" } : BLANK,
+  );
+  const words = useTyped("status", status?.text ?? "");
+  const change = (part: Partial<Preset>) => {
+    setDraft({ ...draft, ...part });
+    if (part.text !== undefined) words.set(part.text);
+  };
+  const { emoji, end } = draft;
   const { run, isBusy, problem } = useAction();
   const picker = useMenu();
   const save: Submit = (value) => {
     const nowMs = serverNowMs(chat);
     const leftMs = { today: dayLeftMs(nowMs), custom: Date.parse(value("until")) - nowMs };
     const durationMs = typeof end === "number" ? end : Math.max(0, Math.ceil(leftMs[end]) || 0);
-    const request = { emoji, text: text.trim(), durationMs };
-    void run(() => chat.client.call("setStatus", request).then(onClose));
+    const request = { emoji, text: words.field.value.trim(), durationMs };
+    void run(() => chat.client.call("setStatus", request).then(words.forget).then(onClose));
   };
-  const clear = () => run(() => chat.client.call("setStatus", {}).then(onClose));
+  const clear = () => run(() => chat.client.call("setStatus", {}).then(words.forget).then(onClose));
   const until = localTime(status?.untilMs ?? serverNowMs(chat) + DAY_MS);
   return (
     <Modal title={t("status.set")} className="set-status" onClose={onClose}>
@@ -70,12 +80,11 @@ export function StatusDialog({ onClose }: Closable) {
             placeholder={t("status.text")}
             dir="auto"
             maxLength={LIMITS.statusBytesMax}
-            value={text}
-            onChange={({ target }) => change({ text: target.value })}
+            {...words.field}
             data-first-focus
           />
         </div>
-        <Presets onPick={setDraft} />
+        <Presets onPick={change} />
         <Choice
           label={t("status.end")}
           value={end}
@@ -103,7 +112,7 @@ export function StatusDialog({ onClose }: Closable) {
   );
 }
 
-function Presets({ onPick }: { readonly onPick: (draft: Draft) => void }) {
+function Presets({ onPick }: { readonly onPick: (preset: Preset) => void }) {
   return (
     <div>
       {PRESETS.map((preset) => (

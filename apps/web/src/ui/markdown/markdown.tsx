@@ -1,6 +1,6 @@
 // Renders the syntax tree as React elements. No HTML is ever built, so user text can't run.
 import type { Message } from "@parley/client/browser";
-import { lineOf, parse, type Syntax } from "@parley/protocol/text";
+import { lineOf, parse, parseInline, type Syntax } from "@parley/protocol/text";
 import { createElement, Fragment, memo, type ReactNode } from "react";
 import { plainName } from "../format.ts";
 import { Icon } from "../icon.tsx";
@@ -27,6 +27,11 @@ export const Markdown = memo(function Markdown({ text, newProse }: MarkdownProps
   if (ONLY_EMOJI.test(text.trim())) return <p className="large-emoji">{text}</p>;
   return elementsOf(parse(text), newProse?.());
 });
+
+/** For a single line, such as a topic: links and emphasis, but no blocks. */
+export function InlineMarkdown({ text }: { readonly text: string }) {
+  return elementsOf(parseInline(text));
+}
 
 function elementsOf(nodes: readonly Syntax[], prose?: Prose): ReactNode {
   return createElement(Fragment, null, ...nodes.map((node) => elementOf(node, prose)));

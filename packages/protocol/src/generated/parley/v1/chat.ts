@@ -138,6 +138,12 @@ import {
   SetRoomPreferenceResponse,
 } from "./preferences.ts";
 import {
+  GetProfileDetailsRequest,
+  GetProfileDetailsResponse,
+  SetProfileDetailsRequest,
+  SetProfileDetailsResponse,
+} from "./profile.ts";
+import {
   CreatePushKeyRequest,
   CreatePushKeyResponse,
   GetPushRequest,
@@ -720,6 +726,28 @@ export const ChatService = {
       Buffer.from(SetReadReceiptsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetReadReceiptsResponse => SetReadReceiptsResponse.decode(value),
   },
+  setProfileDetails: {
+    path: "/parley.v1.Chat/SetProfileDetails" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetProfileDetailsRequest): Buffer =>
+      Buffer.from(SetProfileDetailsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetProfileDetailsRequest => SetProfileDetailsRequest.decode(value),
+    responseSerialize: (value: SetProfileDetailsResponse): Buffer =>
+      Buffer.from(SetProfileDetailsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetProfileDetailsResponse => SetProfileDetailsResponse.decode(value),
+  },
+  getProfileDetails: {
+    path: "/parley.v1.Chat/GetProfileDetails" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetProfileDetailsRequest): Buffer =>
+      Buffer.from(GetProfileDetailsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetProfileDetailsRequest => GetProfileDetailsRequest.decode(value),
+    responseSerialize: (value: GetProfileDetailsResponse): Buffer =>
+      Buffer.from(GetProfileDetailsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetProfileDetailsResponse => GetProfileDetailsResponse.decode(value),
+  },
   getPush: {
     path: "/parley.v1.Chat/GetPush" as const,
     requestStream: false as const,
@@ -1044,6 +1072,8 @@ export interface ChatServer extends UntypedServiceImplementation {
   listPins: handleUnaryCall<ListPinsRequest, ListPinsResponse>;
   setRoomPreference: handleUnaryCall<SetRoomPreferenceRequest, SetRoomPreferenceResponse>;
   setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
+  setProfileDetails: handleUnaryCall<SetProfileDetailsRequest, SetProfileDetailsResponse>;
+  getProfileDetails: handleUnaryCall<GetProfileDetailsRequest, GetProfileDetailsResponse>;
   getPush: handleUnaryCall<GetPushRequest, GetPushResponse>;
   createPushKey: handleUnaryCall<CreatePushKeyRequest, CreatePushKeyResponse>;
   setPush: handleUnaryCall<SetPushRequest, SetPushResponse>;
@@ -1840,6 +1870,36 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetReadReceiptsResponse) => void,
+  ): ClientUnaryCall;
+  setProfileDetails(
+    request: SetProfileDetailsRequest,
+    callback: (error: ServiceError | null, response: SetProfileDetailsResponse) => void,
+  ): ClientUnaryCall;
+  setProfileDetails(
+    request: SetProfileDetailsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetProfileDetailsResponse) => void,
+  ): ClientUnaryCall;
+  setProfileDetails(
+    request: SetProfileDetailsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetProfileDetailsResponse) => void,
+  ): ClientUnaryCall;
+  getProfileDetails(
+    request: GetProfileDetailsRequest,
+    callback: (error: ServiceError | null, response: GetProfileDetailsResponse) => void,
+  ): ClientUnaryCall;
+  getProfileDetails(
+    request: GetProfileDetailsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetProfileDetailsResponse) => void,
+  ): ClientUnaryCall;
+  getProfileDetails(
+    request: GetProfileDetailsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetProfileDetailsResponse) => void,
   ): ClientUnaryCall;
   getPush(
     request: GetPushRequest,

@@ -36,6 +36,7 @@ import { SetNotificationsRequest, SetRoomNotificationsRequest } from "./notifica
 import { CreatePasswordLinkCommand, SetPasswordCommand, UsePasswordLinkCommand } from "./passwords.ts";
 import { PinCommand, SetPinningRequest } from "./pins.ts";
 import { SetReadReceiptsCommand, SetRoomPreferenceCommand } from "./preferences.ts";
+import { SetProfileDetailsRequest } from "./profile.ts";
 import { CreatePushKeyCommand, RecordPushesCommand, SetPushCommand } from "./push.ts";
 import { ReactCommand } from "./reactions.ts";
 import { RegisterCommand, SetRegistrationCommand } from "./registration.ts";
@@ -122,6 +123,7 @@ export interface Command {
     | { $case: "updateSidebar"; value: UpdateSidebarRequest }
     | { $case: "closeConversation"; value: CloseConversationRequest }
     | { $case: "markThreadUnread"; value: MarkThreadUnreadCommand }
+    | { $case: "setProfileDetails"; value: SetProfileDetailsRequest }
     | undefined;
 }
 
@@ -320,6 +322,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "markThreadUnread":
         MarkThreadUnreadCommand.encode(message.op.value, writer.uint32(754).fork()).join();
+        break;
+      case "setProfileDetails":
+        SetProfileDetailsRequest.encode(message.op.value, writer.uint32(762).fork()).join();
         break;
     }
     return writer;
@@ -858,6 +863,17 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "markThreadUnread", value: MarkThreadUnreadCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 95: {
+            if (tag !== 762) {
+              break;
+            }
+
+            message.op = {
+              $case: "setProfileDetails",
+              value: SetProfileDetailsRequest.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

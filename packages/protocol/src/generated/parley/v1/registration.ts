@@ -52,6 +52,8 @@ export interface RegisterRequest {
   setupToken: string;
   /** An invite's secret; empty = none. The account joins the invite's room, if it has one. */
   inviteSecret: string;
+  /** Names the new sign-in, as in LoginRequest. An older server ignores it. */
+  device: string;
 }
 
 export interface RegisterResponse {
@@ -123,7 +125,7 @@ export interface SetRegistrationCommand {
 }
 
 function createBaseRegisterRequest(): RegisterRequest {
-  return { username: "", password: "", displayName: "", requestId: "", setupToken: "", inviteSecret: "" };
+  return { username: "", password: "", displayName: "", requestId: "", setupToken: "", inviteSecret: "", device: "" };
 }
 
 export const RegisterRequest: MessageFns<RegisterRequest> = {
@@ -145,6 +147,9 @@ export const RegisterRequest: MessageFns<RegisterRequest> = {
     }
     if (message.inviteSecret !== "") {
       writer.uint32(50).string(message.inviteSecret);
+    }
+    if (message.device !== "") {
+      writer.uint32(58).string(message.device);
     }
     return writer;
   },
@@ -208,6 +213,14 @@ export const RegisterRequest: MessageFns<RegisterRequest> = {
             }
 
             message.inviteSecret = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.device = reader.string();
             continue;
           }
         }

@@ -126,6 +126,12 @@ import {
   SetRoomPreferenceResponse,
 } from "./preferences.ts";
 import {
+  GetProfileDetailsRequest,
+  GetProfileDetailsResponse,
+  SetProfileDetailsRequest,
+  SetProfileDetailsResponse,
+} from "./profile.ts";
+import {
   CreatePushKeyRequest,
   CreatePushKeyResponse,
   GetPushRequest,
@@ -341,6 +347,8 @@ export interface Request {
     | { $case: "closeConversation"; value: CloseConversationRequest }
     | { $case: "getSidebar"; value: GetSidebarRequest }
     | { $case: "markThreadUnread"; value: MarkThreadUnreadRequest }
+    | { $case: "setProfileDetails"; value: SetProfileDetailsRequest }
+    | { $case: "getProfileDetails"; value: GetProfileDetailsRequest }
     | undefined;
 }
 
@@ -429,6 +437,8 @@ export interface Reply {
     | { $case: "closeConversation"; value: CloseConversationResponse }
     | { $case: "getSidebar"; value: GetSidebarResponse }
     | { $case: "markThreadUnread"; value: MarkThreadUnreadResponse }
+    | { $case: "setProfileDetails"; value: SetProfileDetailsResponse }
+    | { $case: "getProfileDetails"; value: GetProfileDetailsResponse }
     | undefined;
 }
 
@@ -1295,6 +1305,12 @@ export const Request: MessageFns<Request> = {
       case "markThreadUnread":
         MarkThreadUnreadRequest.encode(message.op.value, writer.uint32(754).fork()).join();
         break;
+      case "setProfileDetails":
+        SetProfileDetailsRequest.encode(message.op.value, writer.uint32(762).fork()).join();
+        break;
+      case "getProfileDetails":
+        GetProfileDetailsRequest.encode(message.op.value, writer.uint32(770).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1975,6 +1991,28 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "markThreadUnread", value: MarkThreadUnreadRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 95: {
+            if (tag !== 762) {
+              break;
+            }
+
+            message.op = {
+              $case: "setProfileDetails",
+              value: SetProfileDetailsRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 96: {
+            if (tag !== 770) {
+              break;
+            }
+
+            message.op = {
+              $case: "getProfileDetails",
+              value: GetProfileDetailsRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2237,6 +2275,12 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "markThreadUnread":
         MarkThreadUnreadResponse.encode(message.result.value, writer.uint32(754).fork()).join();
+        break;
+      case "setProfileDetails":
+        SetProfileDetailsResponse.encode(message.result.value, writer.uint32(762).fork()).join();
+        break;
+      case "getProfileDetails":
+        GetProfileDetailsResponse.encode(message.result.value, writer.uint32(770).fork()).join();
         break;
     }
     return writer;
@@ -2945,6 +2989,28 @@ export const Reply: MessageFns<Reply> = {
             message.result = {
               $case: "markThreadUnread",
               value: MarkThreadUnreadResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 95: {
+            if (tag !== 762) {
+              break;
+            }
+
+            message.result = {
+              $case: "setProfileDetails",
+              value: SetProfileDetailsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 96: {
+            if (tag !== 770) {
+              break;
+            }
+
+            message.result = {
+              $case: "getProfileDetails",
+              value: GetProfileDetailsResponse.decode(reader, reader.uint32()),
             };
             continue;
           }
