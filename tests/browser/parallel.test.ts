@@ -16,6 +16,7 @@ import "./parallel/keyboard.ts";
 import "./parallel/later.ts";
 import "./parallel/locales.ts";
 import "./parallel/message-list.ts";
+import "./parallel/mentions-and-drafts.ts";
 import "./parallel/messages.ts";
 import "./parallel/names.ts";
 import "./parallel/notifications.ts";

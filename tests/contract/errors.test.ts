@@ -52,6 +52,7 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   password: [`${me}-password`, "a wrong password"],
   pinned: [true],
   query: ["hello", "from:@nobody", "in:#nowhere"],
+  removedFileIds: [[], [UNKNOWN]],
   role: [1],
   saved: [true],
   secret: [SECRET],

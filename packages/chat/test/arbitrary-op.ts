@@ -256,6 +256,8 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
       seq,
       body: text("hello again", "better"),
       expectedVersion: fc.oneof({ weight: 6, arbitrary: fc.constantFrom(0, 1) }, fc.nat()),
+      removedFileIds: fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, fc.tuple(someId)),
+      allowEmptyBody: fc.constantFrom(false, false, false, true),
     }),
   },
   {

@@ -32,7 +32,6 @@ function plus<N extends CommandName, Field extends keyof CommandOf<N> & string>(
 export const createRoomCommand = plain("createRoom");
 export const deleteCommand = plain("delete");
 export const deleteRoomCommand = plain("deleteRoom");
-export const editCommand = plain("edit");
 export const followThreadCommand = plain("followThread");
 export const leaveRoomCommand = plain("leaveRoom");
 export const markReadCommand = plain("markRead");
@@ -54,6 +53,13 @@ export const setRoleCommand = plus("setRole", "accountId");
 export const endSessionCommand = plus("endSession", "sessionId");
 export const deleteAccountCommand = plus("deleteAccount", "credentialsRevision");
 export const createInviteCommand = plus("createInvite", "secretHash");
+
+export function editCommand(
+  request: Fields<"edit", "removedFileIds" | "allowEmptyBody">,
+  actor: Actor,
+): Command {
+  return plain("edit")({ removedFileIds: [], allowEmptyBody: false, ...request }, actor);
+}
 
 export function createSessionCommand(
   { device, requestId }: WithId & { device: string },

@@ -8,6 +8,7 @@ export {
   Consistency,
   defaultLevel,
   type Event,
+  FILE_EDITS_SINCE,
   type FollowedThread,
   type Invite,
   isResting,

@@ -24,6 +24,7 @@ export interface Connected extends Caller {
   /** The time limit of each request. `call` applies it. */
   readonly deadlineMs: number;
   readonly print: Print;
+  readonly asJson: boolean;
 }
 
 /** Statuses and mutes end by the servers' clock. */
@@ -97,7 +98,7 @@ export async function withGuest<T>(
     return typed(type, await client.call(name, fields, { deadlineMs }));
   };
   const print = await replyPrinter(flags.json);
-  const connected = { client, servers, trust, deadlineMs, call, print };
+  const connected = { client, servers, trust, deadlineMs, call, print, asJson: flags.json };
   await client.start();
   try {
     await waitOnline(connected, flags);

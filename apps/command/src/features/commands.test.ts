@@ -111,6 +111,14 @@ describe("commands for scripts", () => {
     const accounts = await json(["accounts", "b*"]);
     expect(accounts.accounts).toMatchObject([{ username: "bob" }]);
     expect((await json(["rooms"])).rooms).toHaveLength(2);
+
+    await json(["create-room", "nook"]);
+    expect(await run(["send", "nook", "@bob look"])).toMatchObject({
+      code: 0,
+      stderr: "bob isn't in this room, and wasn't notified. To add them: parley invite nook bob\n",
+    });
+    await json(["send", "nook", "@bob look"]);
+    await json(["leave", "nook"]);
   });
 
   it("rooms are looked after by their admins and owners; people choose the name that others see", {

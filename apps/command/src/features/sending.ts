@@ -6,7 +6,7 @@ import type { OutboxFile, OutboxItem, ParleyClient, SendOptions } from "@parley/
 import { whenOf } from "@parley/client/when";
 import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
-import {
+import { type Message,
   LIMITS,
   ParleyError,
   type Room,
@@ -28,6 +28,7 @@ import { typedFile } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
 import { type Due, dueOf, WHEN_HELP } from "../text/later.ts";
 import { absencesIn, roomTitle } from "../text/rooms.ts";
+import { unreachedBy } from "../text/unreached.ts";
 import { uploadPath } from "./file-transfer.ts";
 
 /** Lines of standard input that are being sent at once. */
@@ -151,6 +152,7 @@ export async function sendOne(
     const sent = await queued.committed;
     const stored = `#${sent.message.seq} in ${roomTitle(room)}, on ${sent.replicas} nodes`;
     print(sent, [stored, ...absencesIn(room)].join("; "));
+    if (!connected.asJson) await warnOfUnreached(connected, room, sent.message);
   } catch (cause) {
     const error = ParleyError.from(cause);
     if (error.reason !== "CANCELLED") throw error;
@@ -169,6 +171,13 @@ async function schedule(
 ): Promise<void> {
   const reply = await call("scheduleMessage", { ...message, dueAtMs });
   print(reply, `Message ${reply.id} is scheduled for ${said}. \`parley later\` lists it.`);
+}
+
+async function warnOfUnreached(caller: Connected, room: Room, message: Message): Promise<void> {
+  const name = /^[\p{L}\p{N}._-]+$/u.test(room.name) ? room.name : "ROOM";
+  const howToAdd = (username: string) => `parley invite ${name} ${username}`;
+  const lines = await unreachedBy(caller, message, room.name === "" ? undefined : howToAdd);
+  for (const line of lines) process.stderr.write(`${line}\n`);
 }
 
 /** A lone `-` stands for all of standard input. */

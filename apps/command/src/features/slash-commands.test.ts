@@ -79,6 +79,13 @@ async function annAndBob() {
   return { ann, bob, attic, lobby, chat, lines, shows };
 }
 
+it("naming somebody who is not in the room says so, and how to add them", async () => {
+  const { chat, shows } = await annAndBob();
+  await signUp("cy");
+  chat.enter("@bob and @cy, look");
+  await shows(/^-- cy isn't in this room.*\/invite cy$/);
+});
+
 it("a muted room shows what mentions one, and no other message; a starred one says so", async () => {
   const { bob, attic, chat, lines, shows } = await annAndBob();
   chat.enter("/join attic");

@@ -1,5 +1,6 @@
 // Tab completion.
 import { completableAt, emojiCandidates, type NamedEmoji } from "@parley/client";
+import { ROOM_WORDS } from "@parley/protocol/text";
 
 /** What can be offered. */
 export interface Names {
@@ -57,8 +58,11 @@ function inText(text: string, { people, emoji }: Names): readonly string[] {
   if (found === undefined) return [];
   const before = text.slice(0, found.from);
   if (found.kind === "member") {
-    const names = ["room", ...people].filter((name) => startsWith(name, found.begun));
-    return names.sort().map((name) => `${before}@${name}`);
+    const names = among(["room", ...people], found.begun);
+    // The other words for the room must not get in the way of a person's name.
+    return (names.length > 0 ? names : among(ROOM_WORDS, found.begun)).map(
+      (name) => `${before}@${name}`,
+    );
   }
   const named = emojiCandidates(emoji, found.begun).flatMap(({ emoji: sign, names }) => {
     const name = names.find((one) => one.startsWith(found.begun));

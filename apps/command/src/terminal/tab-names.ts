@@ -1,5 +1,5 @@
 // Collects the names for Tab completion.
-import { type NamedEmoji, othersIn } from "@parley/client";
+import { completableAt, LIMITS, type NamedEmoji, othersIn } from "@parley/client";
 import { listRooms } from "../connect/lookups.ts";
 import { emojiNames } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
@@ -27,6 +27,8 @@ export class TabNames {
   /** Public rooms, loaded when the user starts typing `/join`. */
   #joinable: readonly string[] = [];
   #isJoining = false;
+  /** Members of a room that is too large to load, for the name that is being typed. */
+  #suggested: readonly string[] = [];
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -41,7 +43,7 @@ export class TabNames {
     if (this.#roomId === this.#parts.open.id) return;
     this.#roomId = this.#parts.open.id;
     for (const { account } of this.#roomId === 0 ? [] : await this.#parts.open.members()) {
-      if (account !== undefined) this.see(account.id, account.username);
+      if (account !== undefined && !account.deactivated) this.see(account.id, account.username);
       this.#parts.people.add(account);
     }
   }
@@ -53,6 +55,16 @@ export class TabNames {
     if (this.#isJoining && !wasJoining) {
       this.#joinable = (await listRooms(this.#parts.client, { public: true })).rooms.map(roomTitle);
     } else if (line.includes(":")) this.#emoji = await emojiNames();
+    await this.#suggest(line);
+  }
+
+  async #suggest(line: string): Promise<void> {
+    const { book, client, open } = this.#parts;
+    const name = completableAt(line, line.length);
+    const isLarge = (book.get(open.id)?.memberCount ?? 0) > LIMITS.membersPageMax;
+    if (name?.kind !== "member" || !isLarge) return;
+    const { members } = await client.call("suggestPeople", { roomId: open.id, text: name.begun });
+    this.#suggested = members.map(({ username }) => username);
   }
 
   complete(text: string): readonly string[] {
@@ -62,12 +74,15 @@ export class TabNames {
     const known = text.startsWith("/")
       ? others
       : rooms.flatMap(othersIn).filter((one) => !one.deleted);
+    const people = [
+      ...known.map((one) => one.username),
+      ...this.people.values(),
+      ...this.#suggested,
+    ];
     const joinable = this.#isJoining ? this.#joinable : [];
     return completions(text, this.#parts.commands, {
       rooms: [...new Set([...rooms.map(roomTitle), ...joinable])].map(printable),
-      people: [...new Set([...known.map((one) => one.username), ...this.people.values()])].map(
-        printable,
-      ),
+      people: [...new Set(people)].map(printable),
       emoji: this.#emoji,
       files: filesFrom,
     });

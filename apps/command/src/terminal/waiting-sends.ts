@@ -1,7 +1,8 @@
-// Reports the user's own messages that are slow to commit, or fail.
-import type { OutboxChange, OutboxItem } from "@parley/client";
+// Reports the user's own messages that are slow to commit, fail, or mention people in vain.
+import type { Message, OutboxChange, OutboxItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { printable } from "../text/format.ts";
+import { unreachedBy } from "../text/unreached.ts";
 import type { ChatParts } from "./parts.ts";
 
 const SHOWN_AFTER_MS = 700;
@@ -28,6 +29,7 @@ export class WaitingSends {
       const what = withdrawal === undefined ? "Not sent" : "Not deleted";
       this.#parts.out.warn(`${what}: ${change.error.message}`, `  (${printable(body)})`);
     } else if (change.kind === "removed") this.#shown.delete(id);
+    else if (change.kind === "committed") void this.#tellUnreached(change.result.message);
   }
 
   /** Returns whether the message had been shown as waiting. */
@@ -39,6 +41,14 @@ export class WaitingSends {
   stop(): void {
     for (const timer of this.#timers.values()) clearTimeout(timer);
     this.#timers.clear();
+  }
+
+  async #tellUnreached(message: Message): Promise<void> {
+    const { book, client, open, out } = this.#parts;
+    const { roomId } = message;
+    const howToAdd = book.get(roomId)?.name ? (name: string) => `/invite ${name}` : undefined;
+    for (const line of await unreachedBy(client, message, howToAdd))
+      out.note(roomId === open.id ? line : `[${printable(book.title(roomId))}] ${line}`);
   }
 
   #show({ clientMessageId, roomId, body }: OutboxItem): void {

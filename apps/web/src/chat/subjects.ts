@@ -4,6 +4,7 @@ import type { Message } from "@parley/client/browser";
 /** Unsaved changes to a message. */
 export interface Edit {
   readonly body: string;
+  readonly removedFileIds: readonly number[];
   /** The version that they started from. */
   readonly version: number;
 }
@@ -19,7 +20,8 @@ export class Subjects {
   setEdit({ roomId, seq, body }: Message, edit: Edit | undefined): void {
     const room = this.#edits.get(roomId) ?? new Map<number, Edit>();
     this.#edits.set(roomId, room);
-    if (edit === undefined || edit.body === body) room.delete(seq);
+    if (edit === undefined || (edit.body === body && edit.removedFileIds.length === 0))
+      room.delete(seq);
     else room.set(seq, edit);
   }
 

@@ -11,6 +11,7 @@ export { cluster } from "./cluster/feature.tsx";
 export { files } from "./files/feature.ts";
 export { forward } from "./forward/feature.ts";
 export { leftovers } from "./leftovers/feature.ts";
+export { mentions } from "./mentions/feature.ts";
 export { notifications } from "./notifications/feature.tsx";
 export { ownPicture } from "./own-picture/feature.ts";
 export { pins } from "./pins/feature.tsx";

@@ -28,6 +28,7 @@ export const { english, t, rich } = catalogue({
   "copy.done": "Copied.",
   "copy.selected": "Your browser blocked copying. The text is selected: press {keys}.",
   "copy.failed": "Your browser blocked copying.",
+  "copy.code": "Copy code",
   "copy.all": "Copy all",
 
   "wrong.title": "Something went wrong",

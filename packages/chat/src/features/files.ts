@@ -18,7 +18,7 @@ import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { type Connection, query, scalar } from "../sql/database.ts";
 import { canSeeMessage } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import type { AccountRow } from "../state/tables.ts";
+import type { AccountRow, MessageRow } from "../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
 import {
   chargeOf,
@@ -208,6 +208,25 @@ export function attachFiles(
     previewSize: preview?.length ?? 0,
   }));
   return AttachmentList.encode({ attachments }).finish();
+}
+
+/** The message's AttachmentList without these files, or null if none is left. */
+export function attachmentsWithout(row: MessageRow, ids: readonly number[]): Uint8Array | null {
+  if (ids.length === 0) return row.attachments;
+  const all = AttachmentList.decode(row.attachments ?? NO_BYTES).attachments;
+  if (!ids.every((id) => all.some(({ fileId }) => fileId === id)))
+    throw new ParleyError("FILE_NOT_FOUND", "The message has no such file.");
+  const attachments = all.filter(({ fileId }) => !ids.includes(fileId));
+  return attachments.length === 0 ? null : AttachmentList.encode({ attachments }).finish();
+}
+
+export function dropAttached(context: ApplyContext, row: MessageRow, ids: readonly number[]): void {
+  if (ids.length === 0) return;
+  const files = context.db.all(OF_MESSAGE, row.roomId, row.id);
+  dropFiles(
+    context,
+    files.filter(({ id }) => ids.includes(id)),
+  );
 }
 
 function readyFile(db: Connection, account: AccountRow, clientFileId: string): FileRow {

@@ -42,7 +42,7 @@ import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
-import { attachFiles, checkFileIds } from "./files.ts";
+import { attachFiles, attachmentsWithout, checkFileIds, dropAttached } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
 import { quotedBy, quotedEvent, tellQuoted } from "./quoted.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
@@ -196,15 +196,27 @@ function append(
 }
 
 const edit = write("edit", {
-  since: VERSIONS_0_1_0.edit,
-  normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
+  since: ({ removedFileIds, allowEmptyBody }) =>
+    allowEmptyBody || removedFileIds.length > 0 ? STATE_VERSION_0_3_0 : VERSIONS_0_1_0.edit,
+  normalise(draft) {
+    if (draft.body !== "" || !draft.allowEmptyBody) validateBody(draft.body);
+    return draft;
+  },
   check(command) {
     checkId(command.roomId, "A room");
-    checkBody(command.body);
+    if (command.body !== "" || !command.allowEmptyBody) checkBody(command.body);
+    const { removedFileIds: ids } = command;
+    ensure(ids.length <= LIMITS.filesPerMessageMax && ids.every(isId), "A file is out of range.");
     const isInRange = isId(command.seq) && isWhole(command.expectedVersion);
     ensure(isInRange, "A sequence number or version is out of range.");
   },
-  retryKey: ({ roomId, seq, body, expectedVersion }) => [roomId, seq, body, expectedVersion],
+  retryKey: ({ roomId, seq, body, expectedVersion, removedFileIds }) => [
+    roomId,
+    seq,
+    body,
+    expectedVersion,
+    ...removedFileIds,
+  ],
   remember({ state, revision }, response) {
     if (state.stateVersion < STATE_VERSION_0_2_0_EARLY) return response;
     return EditResponse.encode({ message: undefined, revision }).finish();
@@ -213,7 +225,7 @@ const edit = write("edit", {
     const row = context.state.messages.bySeq(roomId, seq);
     return { message: kept.message ?? (row && ownMessage(context, row)) };
   },
-  apply(context, account, { roomId, seq, body, expectedVersion }) {
+  apply(context, account, { roomId, seq, body, expectedVersion, removedFileIds }) {
     const membership = membershipOf(context, roomId, account);
     checkNotMuted(context, membership);
     checkNotBlocked(context, membership);
@@ -224,7 +236,11 @@ const edit = write("edit", {
         "VERSION_CONFLICT",
         "The message was edited elsewhere. Check it and try again.",
       );
+    const attachments = attachmentsWithout(row, removedFileIds);
+    ensure(body !== "" || attachments !== null, "The message is empty.", "message");
+    dropAttached(context, row, removedFileIds);
     const change = {
+      attachments,
       body: storedBody(context, body),
       version: row.version + 1,
       editedAtMs: context.dateMs,

@@ -10,7 +10,8 @@ export interface Completable {
   readonly begun: string;
 }
 
-const MEMBER = /(?:^|[\s(])@([\p{L}\p{N}_.-]{0,64})$/u;
+/** Not inside a word, unless its script has no capitals, and so perhaps no spaces. */
+const MEMBER = /(?<![\p{LC}\p{N}\\])[@＠]([\p{L}\p{N}_.-]{0,64})$/u;
 /** Needs two characters, so that `:)` and `:D` are left alone. So is `10:30`. */
 const EMOJI = /(?:^|[\s(]):([\p{L}\p{N}_+-]{2,32})$/u;
 /** Longer than either pattern can match. */

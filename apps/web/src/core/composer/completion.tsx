@@ -1,29 +1,19 @@
 // Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
-import type { Account } from "@parley/client/browser";
-import { type ReactNode, useEffect, useState, useSyncExternalStore } from "react";
+import { useEffect, useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
 import { emojiFinder } from "../../ui/emoji/emoji.ts";
-import { isDirect, personName, plainName } from "../../ui/format.ts";
+import { isDirect, plainName } from "../../ui/format.ts";
 import { useLoaded, useWindowEvent } from "../../ui/hooks.ts";
 import { Listbox, useListbox } from "../../ui/listbox.tsx";
-import { Avatar } from "../people/avatar.tsx";
-import { usePeopleNamed } from "../people/find-people.ts";
 import { usageOf, useCommands } from "./commands.tsx";
 import { edit } from "./edits.ts";
 import { keepFocus } from "./format-bar.tsx";
 import { t } from "./later-texts.ts";
-import { matching, tokenOf } from "./suggest.ts";
+import { usePeopleOffers } from "./people-offers.tsx";
+import { matching, type Offer, tokenOf } from "./suggest.ts";
 import type { FieldKey, FieldRef } from "./text-field.tsx";
 
 const LOW_SCREEN_MAX = 4;
-
-interface Offer {
-  /** What is inserted. */
-  readonly word: string;
-  readonly name: string;
-  readonly sign?: ReactNode;
-  readonly hint?: string;
-}
 
 export function useCompletion(field: FieldRef, roomId: number, hasCommands: boolean) {
   const [token, setToken] = useState("");
@@ -91,19 +81,11 @@ function offerView({ sign, name, hint }: Offer) {
   );
 }
 
-function offerOf(person: Account): Offer {
-  const name = personName(person);
-  const word = `@${person.username}`;
-  return { word, name, sign: <Avatar id={person.id} name={name} />, hint: plainName(word) };
-}
-
-/** A command may name people outside the room. */
 function useOffers(roomId: number, token: string, isCommand: boolean): readonly Offer[] {
-  const { people, sync } = useChat();
+  const { sync } = useChat();
   const commands = useCommands();
-  const [sign, typed] = [token[0], token.slice(1)];
-  const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
-  const others = usePeopleNamed(isCommand && sign === "@" ? typed : "").people;
+  const [sign, typed] = [token[0]?.replace("＠", "@"), token.slice(1)];
+  const people = usePeopleOffers(roomId, sign === "@" ? typed : undefined, isCommand);
   // The table loads at the first `:`. If that fails, nothing is offered.
   const { value: findEmoji } = useLoaded(
     async () => (sign === ":" ? await emojiFinder() : undefined),
@@ -112,11 +94,8 @@ function useOffers(roomId: number, token: string, isCommand: boolean): readonly 
   const best = (offers: readonly Offer[]) =>
     matching(offers, typed, ({ word, name }) => [word.slice(1), sign === "@" ? name : ""]);
   switch (sign) {
-    case "@": {
-      const byId = new Map([...members, ...others].map((one) => [one.id, offerOf(one)]));
-      const everyone = { word: "@room", name: "@room", hint: t("composer.everyone") };
-      return best([...byId.values(), ...(isCommand ? [] : [everyone])]);
-    }
+    case "@":
+      return best(people);
     case "#": {
       // "#12" is more likely a ticket than part of a room's name.
       if (/^\d+$/.test(typed)) return [];

@@ -1,9 +1,12 @@
-import { LIMITS, type Message } from "@parley/client/browser";
+import { type Attachment, FILE_EDITS_SINCE, LIMITS, type Message } from "@parley/client/browser";
+import { hasMentionSign, namingsIn, proseOf } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
-import { useChat } from "../../ui/chat-context.ts";
+import type { Edit } from "../../chat/subjects.ts";
+import { useChat, useClient } from "../../ui/chat-context.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
-import { tooLongText } from "../../ui/format.ts";
+import { fileSize, plainName, tooLongText } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
+import { Icon, IconButton } from "../../ui/icon.tsx";
 import { wordsOf } from "../../ui/markdown/markdown.tsx";
 import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
 import { rich, t } from "./later-texts.ts";
@@ -24,8 +27,13 @@ export function MessageEditor({ message, onDone }: MessageEditorProps) {
     if (key === "Escape") edit.close();
     return key === "Escape";
   };
+  const remove = (file: Attachment) => {
+    edit.remove(file);
+    field.current?.focus();
+  };
   return (
     <div className="message-editor">
+      <EditedFiles files={edit.files} onRemove={edit.canRemove ? remove : undefined} />
       <TextField
         field={field}
         roomId={message.roomId}
@@ -38,6 +46,7 @@ export function MessageEditor({ message, onDone }: MessageEditorProps) {
         onHugeText={edit.refuse}
       />
       <Status text={edit.isStale ? t("composer.editedElsewhere", { now: wordsOf(message) }) : ""} />
+      <Status className="note" text={edit.namesMore ? t("composer.editSilent") : ""} />
       <Alert text={edit.problem} />
       <div className="row-buttons">
         <small className="for-keyboards spacer">
@@ -50,22 +59,63 @@ export function MessageEditor({ message, onDone }: MessageEditorProps) {
   );
 }
 
+interface EditedFilesProps {
+  readonly files: readonly Attachment[];
+  readonly onRemove: ((file: Attachment) => void) | undefined;
+}
+
+function EditedFiles({ files, onRemove }: EditedFilesProps) {
+  if (files.length === 0) return null;
+  return (
+    <ul className="uploads" aria-label={t("files.chosen")}>
+      {files.map((file) => (
+        <li key={file.fileId}>
+          <Icon name="file" />
+          <span className="about">
+            <bdi>{plainName(file.name)}</bdi> <small>{fileSize(file.size)}</small>
+          </span>
+          {onRemove && (
+            <IconButton
+              icon="close"
+              label={t("files.removeNamed", { name: plainName(file.name) })}
+              onClick={() => onRemove(file)}
+            />
+          )}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function namingsOf(text: string): number {
+  return hasMentionSign(text) ? [...namingsIn(proseOf(text).join("\n"))].length : 0;
+}
+
 function useEdit(message: Message, onDone: () => void) {
   const { client, subjects } = useChat();
   const { roomId, seq, body: saved, version } = message;
-  const [edit, setEdit] = useState(() => subjects.editOf(message) ?? { body: saved, version });
+  const [edit, setEdit] = useState<Edit>(
+    () => subjects.editOf(message) ?? { body: saved, version, removedFileIds: [] },
+  );
   const [refusal, setRefusal] = useState("");
   const { run, isBusy, problem: failure, dismiss } = useAction();
   const isOpen = useRef(true);
   const text = edit.body;
   const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
-  const canSave = !isBusy && tooLong === "" && text.trim() !== "";
-  const change = (body: string) => {
+  const canRemove = useClient(({ stateVersion }) => stateVersion >= FILE_EDITS_SINCE);
+  const isRemoved = ({ fileId }: Attachment) => edit.removedFileIds.includes(fileId);
+  const files = message.attachments.filter((file) => !isRemoved(file));
+  const isEmpty = text.trim() === "";
+  const canSave = !isBusy && tooLong === "" && (!isEmpty || (canRemove && files.length > 0));
+  const keep = (next: Edit) => {
     setRefusal("");
     dismiss();
-    setEdit({ ...edit, body });
-    subjects.setEdit(message, { ...edit, body });
+    setEdit(next);
+    subjects.setEdit(message, next);
   };
+  const change = (body: string) => keep({ ...edit, body });
+  const remove = ({ fileId }: Attachment) =>
+    keep({ ...edit, removedFileIds: [...edit.removedFileIds, fileId] });
   const close = () => {
     // A save that finishes after Cancel must not close the next edit.
     if (!isOpen.current) return;
@@ -74,9 +124,12 @@ function useEdit(message: Message, onDone: () => void) {
     onDone();
   };
   const store = async () => {
-    if (text !== saved) {
+    // Another device may have removed some of them since.
+    const removedFileIds = message.attachments.filter(isRemoved).map(({ fileId }) => fileId);
+    if (text !== saved || removedFileIds.length > 0) {
       const body = await withEmoji(text.trimEnd());
-      await client.call("edit", { roomId, seq, body, expectedVersion: version });
+      const ofFiles = { removedFileIds, allowEmptyBody: isEmpty };
+      await client.call("edit", { roomId, seq, body, expectedVersion: version, ...ofFiles });
     }
     close();
   };
@@ -84,5 +137,7 @@ function useEdit(message: Message, onDone: () => void) {
   const refuse = (huge: string) => setRefusal(tooLongText(huge, LIMITS.bodyBytesMax));
   const isStale = !isBusy && !message.deleted && version !== edit.version && text !== saved;
   const problem = tooLong || refusal || failure;
-  return { text, problem, isBusy, isStale, canSave, change, close, save, refuse };
+  const namesMore = namingsOf(text) > namingsOf(saved);
+  const state = { text, files, problem, isBusy, isStale, canSave, canRemove, namesMore };
+  return { ...state, change, remove, close, save, refuse };
 }

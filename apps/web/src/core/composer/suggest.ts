@@ -1,14 +1,28 @@
 // What is being typed at the cursor, and which names fit it.
 import { completableAt } from "@parley/client/browser";
-import { isCodeOpen } from "@parley/protocol/text";
+import { isCodeOpen, MENTION_SIGN } from "@parley/protocol/text";
+import type { ReactNode } from "react";
 import { folded } from "../../ui/format.ts";
 
 const SHOWN_MAX = 8;
 /** Longer than any pattern can match. */
 const LOOKED_AT = 140;
 /** A name may have a second word. */
-const NAME =
-  /(?<=^|[\s(,、。，])[@#](?:[\p{L}\p{M}\p{N}_.'-]{1,64}(?: [\p{L}\p{M}\p{N}'-]{1,64})?)?$/u;
+const NAME = new RegExp(
+  String.raw`(?:${MENTION_SIGN.source}|(?<=^|[\s(,、。，])#)` +
+    String.raw`(?:[\p{L}\p{M}\p{N}_.'-]{1,64}(?: [\p{L}\p{M}\p{N}'-]{1,64})?)?$`,
+  "u",
+);
+/** A time such as ":30", or a face such as ":-D". Enter must send those. */
+const NO_SHORTCODE = /^:(?:\d+|-\D.*)$/;
+
+export interface Offer {
+  /** What is inserted. */
+  readonly word: string;
+  readonly name: string;
+  readonly sign?: ReactNode;
+  readonly hint?: string;
+}
 
 /** The `@person`, `#room`, `:emoji` or `/command` that `before` ends with, or "". */
 export function tokenOf(before: string): string {
@@ -16,7 +30,7 @@ export function tokenOf(before: string): string {
   const emoji = completableAt(before, before.length);
   const token =
     emoji?.kind === "emoji" ? before.slice(emoji.from) : NAME.exec(before.slice(-LOOKED_AT))?.[0];
-  return token === undefined || isCodeOpen(before) ? "" : token;
+  return token === undefined || NO_SHORTCODE.test(token) || isCodeOpen(before) ? "" : token;
 }
 
 /**

@@ -14,23 +14,21 @@ import { t } from "./texts.ts";
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
   const { body, deleted } = message;
   const [isShown, setIsShown] = useState(false);
+  const isHidden = isBlocked && !isShown;
   const newProse = useCallback(() => referencesIn(message), [message]);
   return (
     <div className="body" dir="auto">
       {deleted ? (
         <p className="deleted">{t("message.deleted")}</p>
-      ) : isBlocked && !isShown ? (
+      ) : isHidden ? (
         <p className="deleted">
           {t("message.blocked")}{" "}
           <QuietButton label={t("app.show")} onClick={() => setIsShown(true)} />
         </p>
       ) : (
-        <>
-          <Folded text={body}>
-            <Markdown text={body} newProse={newProse} />
-          </Folded>
-          <Added to="attachments" files={message.attachments} />
-        </>
+        <Folded text={body}>
+          <Markdown text={body} newProse={newProse} />
+        </Folded>
       )}
       {!deleted && <Added to="messageMarks" message={message} />}
       {message.version > 0 && !deleted && (
@@ -38,6 +36,7 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
           {t("message.edited")}
         </small>
       )}
+      {!deleted && !isHidden && <Added to="attachments" files={message.attachments} />}
     </div>
   );
 }

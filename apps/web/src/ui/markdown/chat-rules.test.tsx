@@ -46,7 +46,8 @@ test.each([
   ["- a\n  - b", "<ul><li><p>a</p><ul><li><p>b</p></li></ul></li></ul>"],
   ["- old\n+ new", "<p>- old</p><p>+ new</p>"],
   ["> a\nb", "</blockquote><p>b</p>"],
-  ["```let a\nlet b```\nc", "<code>let a\nlet b</code></pre><p>c</p>"],
+  ["```let a\nlet b```\nc", "<code>let a\nlet b</code></pre>"],
+  ["```let a\nlet b```\nc", "</div><p>c</p>"],
   ["\tQ1\tQ2\nMünchen\t90\t85", "<tr><td>München</td><td>90</td><td>85</td></tr>"],
   ["|a|\n|-|\n|b\\|c|d|", "<td>b|c</td><td>d</td>"],
 ])("%j is formatted", (text, expected) => expect(html(text)).toContain(expected));

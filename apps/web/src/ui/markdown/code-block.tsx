@@ -1,12 +1,16 @@
 // Fenced code. It is plain until a worker has coloured it, or if that fails. The grammars are
 // large, and some take quadratic time on odd input, which must not hold up the page (P11).
 import { setNewest } from "@parley/client/browser";
-import { memo, useMemo } from "react";
+import { memo, useEffect, useMemo, useState } from "react";
+import { t } from "../../text/texts.ts";
+import { isCopied } from "../copy-button.tsx";
 import { useLoaded } from "../hooks.ts";
+import { IconButton } from "../icon.tsx";
 import type { Piece } from "./highlight.ts";
 
 type Pieces = readonly Piece[] | undefined;
 
+const SAID_MS = 2_500;
 /** So many blocks keep their colours when they scroll back into view. */
 const KEPT_MAX = 200;
 const kept = new Map<string, Pieces>();
@@ -48,21 +52,45 @@ export const CodeBlock = memo(function CodeBlock({ code, language }: CodeBlockPr
   );
   const pieces = known ?? (value?.key === key ? value.pieces : undefined);
   return (
-    <pre>
-      <code>
-        {pieces === undefined
-          ? code
-          : pieces.map(({ text, kind }, at) =>
-              kind === "" ? (
-                text
-              ) : (
-                // biome-ignore lint/suspicious/noArrayIndexKey: pieces never move
-                <span key={at} className={kind}>
-                  {text}
-                </span>
-              ),
-            )}
-      </code>
-    </pre>
+    <div className="code">
+      <pre>
+        <code>
+          {pieces === undefined
+            ? code
+            : pieces.map(({ text, kind }, at) =>
+                kind === "" ? (
+                  text
+                ) : (
+                  // biome-ignore lint/suspicious/noArrayIndexKey: pieces never move
+                  <span key={at} className={kind}>
+                    {text}
+                  </span>
+                ),
+              )}
+        </code>
+      </pre>
+      <CopyCode code={code} />
+    </div>
   );
 });
+
+function CopyCode({ code }: { readonly code: string }) {
+  const [isDone, setIsDone] = useState<boolean>();
+  useEffect(() => {
+    if (isDone === undefined) return;
+    const timer = setTimeout(setIsDone, SAID_MS, undefined);
+    return () => clearTimeout(timer);
+  }, [isDone]);
+  return (
+    <span className="copy-code">
+      {isDone !== undefined && (
+        <small role="status">{t(isDone ? "copy.done" : "copy.failed")}</small>
+      )}
+      <IconButton
+        icon={isDone ? "check" : "copy"}
+        label={t("copy.code")}
+        onClick={() => isCopied(code).then(setIsDone)}
+      />
+    </span>
+  );
+}

@@ -61,11 +61,15 @@ export interface SendCommand {
 export interface EditRequest {
   roomId: number;
   seq: number;
-  /** The new text, as in Send. It can't be empty. */
+  /** The new text, as in Send. It can be empty only with `allow_empty_body`. */
   body: string;
   /** Message.version, as the caller last saw it. */
   expectedVersion: number;
   requestId: string;
+  /** Attachments to remove and delete. Like the next field, it needs state version 22. */
+  removedFileIds: number[];
+  /** Lets `body` be empty, if the message keeps a file. */
+  allowEmptyBody: boolean;
 }
 
 export interface EditResponse {
@@ -78,6 +82,8 @@ export interface EditCommand {
   seq: number;
   body: string;
   expectedVersion: number;
+  removedFileIds: number[];
+  allowEmptyBody: boolean;
 }
 
 /** Deletes up to 100 of the caller's messages. Room admins and owners can delete anyone's. */
@@ -471,7 +477,7 @@ export const SendCommand: MessageFns<SendCommand> = {
 };
 
 function createBaseEditRequest(): EditRequest {
-  return { roomId: 0, seq: 0, body: "", expectedVersion: 0, requestId: "" };
+  return { roomId: 0, seq: 0, body: "", expectedVersion: 0, requestId: "", removedFileIds: [], allowEmptyBody: false };
 }
 
 export const EditRequest: MessageFns<EditRequest> = {
@@ -490,6 +496,16 @@ export const EditRequest: MessageFns<EditRequest> = {
     }
     if (message.requestId !== "") {
       writer.uint32(42).string(message.requestId);
+    }
+    if (message.removedFileIds.length !== 0) {
+      writer.uint32(50).fork();
+      for (const v of message.removedFileIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    if (message.allowEmptyBody !== false) {
+      writer.uint32(56).bool(message.allowEmptyBody);
     }
     return writer;
   },
@@ -545,6 +561,32 @@ export const EditRequest: MessageFns<EditRequest> = {
             }
 
             message.requestId = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag === 48) {
+              message.removedFileIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 50) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.removedFileIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.allowEmptyBody = reader.bool();
             continue;
           }
         }
@@ -618,7 +660,7 @@ export const EditResponse: MessageFns<EditResponse> = {
 };
 
 function createBaseEditCommand(): EditCommand {
-  return { roomId: 0, seq: 0, body: "", expectedVersion: 0 };
+  return { roomId: 0, seq: 0, body: "", expectedVersion: 0, removedFileIds: [], allowEmptyBody: false };
 }
 
 export const EditCommand: MessageFns<EditCommand> = {
@@ -634,6 +676,16 @@ export const EditCommand: MessageFns<EditCommand> = {
     }
     if (message.expectedVersion !== 0) {
       writer.uint32(32).uint32(message.expectedVersion);
+    }
+    if (message.removedFileIds.length !== 0) {
+      writer.uint32(42).fork();
+      for (const v of message.removedFileIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    if (message.allowEmptyBody !== false) {
+      writer.uint32(48).bool(message.allowEmptyBody);
     }
     return writer;
   },
@@ -681,6 +733,32 @@ export const EditCommand: MessageFns<EditCommand> = {
             }
 
             message.expectedVersion = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag === 40) {
+              message.removedFileIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 42) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.removedFileIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.allowEmptyBody = reader.bool();
             continue;
           }
         }

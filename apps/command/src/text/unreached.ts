@@ -1,0 +1,33 @@
+// Tells a writer whom their mentions have failed to reach.
+import { LIMITS, type Message } from "@parley/protocol";
+import type { Caller } from "../connect/connection.ts";
+import { printable } from "./format.ts";
+
+/**
+ * One line for each failure. `howToAdd` gives the command that adds a person, and is left out for a
+ * conversation. Never rejects: the message is sent, and an older server can't tell.
+ */
+export async function unreachedBy(
+  caller: Caller,
+  { roomId, body }: Message,
+  howToAdd?: (username: string) => string,
+): Promise<string[]> {
+  if (!/[@＠]/.test(body)) return [];
+  const missed = await caller.call("checkMentions", { roomId, body }).catch(() => undefined);
+  if (missed === undefined) return [];
+  const lines = [
+    ...missed.outsiders.map(({ username }) =>
+      howToAdd
+        ? `${username} isn't in this room, and wasn't notified. To add them: ${howToAdd(username)}`
+        : `${username} isn't in this conversation, and wasn't notified.`,
+    ),
+    ...missed.deactivated.map(({ username }) => `${username} is deactivated, and wasn't notified.`),
+  ];
+  if (missed.roomRefused) {
+    const size = `more than ${LIMITS.roomMentionMembersMax} members`;
+    lines.push(`The room wasn't notified. With ${size}, only admins can notify everyone.`);
+  }
+  if (missed.excessCount > 0)
+    lines.push(`Only the first ${LIMITS.mentionsMax} people you named were notified.`);
+  return lines.map((line) => printable(line));
+}

@@ -1,0 +1,23 @@
+import { catalogue } from "../../text/catalogue.ts";
+import { english as shared } from "../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "mention.outside": {
+    one: "{names} isn't in this room, and wasn't notified.",
+    other: "{names} aren't in this room, and weren't notified.",
+  },
+  "mention.outsideDirect": {
+    one: "{names} isn't in this conversation, and wasn't notified.",
+    other: "{names} aren't in this conversation, and weren't notified.",
+  },
+  "mention.deactivated": {
+    one: "{names} is deactivated, and wasn't notified.",
+    other: "{names} are deactivated, and weren't notified.",
+  },
+  "mention.roomRefused":
+    "The room wasn't notified. With more than {most} members, only admins can notify everyone.",
+  "mention.excess": "Only the first {most} people you named were notified.",
+  "mention.add": "Add to room",
+  "mention.added": "Added {names}. Mention them again to notify them.",
+});

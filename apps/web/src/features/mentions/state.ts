@@ -1,0 +1,42 @@
+import type { CallResult, Message, ParleyClient } from "@parley/client/browser";
+import { hasMentionSign } from "@parley/protocol/text";
+import { perChat } from "../../chat/per-chat.ts";
+import { Store } from "../../chat/store.ts";
+
+export type Missed = CallResult<"checkMentions"> & {
+  /** The writer has added the outsiders since. */
+  readonly isAdded?: boolean;
+};
+
+/** The latest message with a problem, for each room and thread. It stays until it is dismissed. */
+class Unreached extends Store {
+  readonly #byPlace = new Map<string, Missed>();
+
+  constructor(client: ParleyClient) {
+    super();
+    const check = async ({ roomId, threadRootSeq, body }: Message) => {
+      const missed = await client.call("checkMentions", { roomId, body });
+      const count = missed.outsiders.length + missed.deactivated.length + missed.excessCount;
+      if (count > 0 || missed.roomRefused) this.set(roomId, threadRootSeq, missed);
+    };
+    this.onClose.push(
+      client.onOutbox((change) => {
+        if (change.kind !== "committed" || !hasMentionSign(change.item.body)) return;
+        // An older server can't tell.
+        check(change.result.message).catch(() => {});
+      }),
+    );
+  }
+
+  in(roomId: number, threadRootSeq: number): Missed | undefined {
+    return this.#byPlace.get(`${roomId}:${threadRootSeq}`);
+  }
+
+  set(roomId: number, threadRootSeq: number, missed: Missed | undefined): void {
+    if (missed) this.#byPlace.set(`${roomId}:${threadRootSeq}`, missed);
+    else this.#byPlace.delete(`${roomId}:${threadRootSeq}`);
+    this.notify();
+  }
+}
+
+export const unreachedOf = perChat(({ client }) => new Unreached(client));
