@@ -132,8 +132,8 @@ describe.skipIf(CHROMIUM === undefined)("mentions and drafts", SUITE, () => {
       await say(page, "@Tomm Okafor thanks, ok...@tomm Baker too");
       await delivered(page, "@Tomm Okafor thanks, ok...@Tomm Baker too");
       expect(await last()).toMatchObject({ mentions: [okafor, baker] });
-    await client.send(roomId, "@Tomm Baker, from a script");
-    await delivered(page, "@Tomm Baker, from a script");
+      await client.send(roomId, "@Tomm Baker, from a script");
+      await delivered(page, "@Tomm Baker, from a script");
 
       await composer(page).pressSequentially("请＠oka");
       await option(page, "Tomm Okafor").click();

@@ -6,7 +6,7 @@ import type { OutboxFile, OutboxItem, ParleyClient, SendOptions } from "@parley/
 import { whenOf } from "@parley/client/when";
 import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
-import { type Message,
+import {
   LIMITS,
   ParleyError,
   type Room,
@@ -89,7 +89,8 @@ export const commands: Commands = {
             replyToSeq: replyToSeq ?? 0,
             threadRootSeq: threadRootSeq ?? 0,
           };
-          return await schedule(connected, message, due);
+          await schedule(connected, message, due);
+          return await warnOfUnreached(connected, room, body);
         }
         const options = { replyToSeq, threadRootSeq, clientMessageId, files };
         const send = (text: string) => sendOne(connected, room, text, options);
@@ -152,7 +153,7 @@ export async function sendOne(
     const sent = await queued.committed;
     const stored = `#${sent.message.seq} in ${roomTitle(room)}, on ${sent.replicas} nodes`;
     print(sent, [stored, ...absencesIn(room)].join("; "));
-    if (!connected.asJson) await warnOfUnreached(connected, room, sent.message);
+    await warnOfUnreached(connected, room, body);
   } catch (cause) {
     const error = ParleyError.from(cause);
     if (error.reason !== "CANCELLED") throw error;
@@ -173,10 +174,15 @@ async function schedule(
   print(reply, `Message ${reply.id} is scheduled for ${said}. \`parley later\` lists it.`);
 }
 
-async function warnOfUnreached(caller: Connected, room: Room, message: Message): Promise<void> {
+async function warnOfUnreached(connected: Connected, room: Room, body: string): Promise<void> {
+  if (connected.asJson) return;
   const name = /^[\p{L}\p{N}._-]+$/u.test(room.name) ? room.name : "ROOM";
   const howToAdd = (username: string) => `parley invite ${name} ${username}`;
-  const lines = await unreachedBy(caller, message, room.name === "" ? undefined : howToAdd);
+  const lines = await unreachedBy(
+    connected,
+    { roomId: room.id, body },
+    room.name === "" ? undefined : howToAdd,
+  );
   for (const line of lines) process.stderr.write(`${line}\n`);
 }
 

@@ -9,7 +9,7 @@ import { printable } from "./format.ts";
  */
 export async function unreachedBy(
   caller: Caller,
-  { roomId, body }: Message,
+  { roomId, body }: Pick<Message, "roomId" | "body">,
   howToAdd?: (username: string) => string,
 ): Promise<string[]> {
   if (!/[@＠]/.test(body)) return [];

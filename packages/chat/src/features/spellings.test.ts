@@ -28,7 +28,15 @@ test("P2: line ends become LF with the upgrade, and a retry across it is recogni
   const late = send("late");
   expect(late?.body).toBe("one\ntwo\nthree\n");
   expect(send("late")).toEqual(late);
-  const change = { roomId, seq: 1, body: "uno\r\ndos", expectedVersion: 0, removedFileIds: [], allowEmptyBody: false, requestId: "" };
+  const change = {
+    roomId,
+    seq: 1,
+    body: "uno\r\ndos",
+    expectedVersion: 0,
+    removedFileIds: [],
+    allowEmptyBody: false,
+    requestId: "",
+  };
   const edit = commandOf("edit", change, ann, world.id());
   for (const command of [edit, edit])
     expect(EditResponse.decode(world.ok(command)).message?.body).toBe("uno\ndos");
