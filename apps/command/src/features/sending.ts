@@ -19,6 +19,7 @@ import { unconnected } from "../connect/kinds.ts";
 import { destination } from "../connect/lookups.ts";
 import { ROOM } from "../connect/options.ts";
 import { withAccount } from "../connect/sign-in.ts";
+import { unreachedBy } from "../connect/unreached.ts";
 import { fromOne } from "../framework/arguments.ts";
 import { type Action, type Commands, flag, option, rest } from "../framework/entry.ts";
 import { describeError, exitCodeOf } from "../framework/errors.ts";
@@ -28,7 +29,6 @@ import { typedFile } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
 import { type Due, dueOf, WHEN_HELP } from "../text/later.ts";
 import { absencesIn, roomTitle } from "../text/rooms.ts";
-import { unreachedBy } from "../text/unreached.ts";
 import { uploadPath } from "./file-transfer.ts";
 
 /** Lines of standard input that are being sent at once. */

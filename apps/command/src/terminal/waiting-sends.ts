@@ -1,8 +1,8 @@
 // Reports the user's own messages that are slow to commit, fail, or mention people in vain.
 import type { Message, OutboxChange, OutboxItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
+import { unreachedBy } from "../connect/unreached.ts";
 import { printable } from "../text/format.ts";
-import { unreachedBy } from "../text/unreached.ts";
 import type { ChatParts } from "./parts.ts";
 
 const SHOWN_AFTER_MS = 700;

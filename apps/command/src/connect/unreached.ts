@@ -1,7 +1,7 @@
 // Tells a writer whom their mentions have failed to reach.
 import { LIMITS, type Message } from "@parley/protocol";
-import type { Caller } from "../connect/connection.ts";
-import { printable } from "./format.ts";
+import { printable } from "../text/format.ts";
+import type { Caller } from "./connection.ts";
 
 /**
  * One line for each failure. `howToAdd` gives the command that adds a person, and is left out for a
