@@ -67,7 +67,7 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await fillClipboard("many words ".repeat(2_000));
     await composer(page).press("Control+v");
     await page.getByText("22,000 of 16,384 bytes").waitFor();
-    expect(await page.getByRole("button", { name: "Send" }).isDisabled()).toBe(true);
+    expect(await page.getByRole("button", { name: "Send", exact: true }).isDisabled()).toBe(true);
     await composer(page).press("Enter");
     expect(await composer(page).inputValue()).toBe("many words ".repeat(2_000));
     await page.reload();

@@ -29,7 +29,7 @@ export async function chooseLarge(
 }
 
 export async function sendFiles(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "Send" }).click();
+  await page.getByRole("button", { name: "Send", exact: true }).click();
   await until(async () => (await page.locator(".uploads li").count()) === 0, "the message taken");
 }
 

@@ -214,7 +214,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await composer(page).fill("from a phone");
     await composer(page).press("Enter");
     await composer(page).pressSequentially("in two lines");
-    await page.getByRole("button", { name: "Send" }).tap();
+    await page.getByRole("button", { name: "Send", exact: true }).tap();
     const own = page.locator(".message", { hasText: "from a phone" });
     await expect.poll(() => own.locator(".body").textContent()).toBe("from a phone\nin two lines");
     await delivered(page, "from a phone");
