@@ -1,6 +1,7 @@
 // These tests mostly wait, so three run at once. That needs them in one file. None is timed.
 import "./serial.ts";
 import "./parallel/colours.ts";
+import "./parallel/activity.ts";
 import "./parallel/blocks.ts";
 import "./parallel/changed-servers.ts";
 import "./parallel/composer.ts";

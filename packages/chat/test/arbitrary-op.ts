@@ -198,6 +198,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
   op1("sendScheduled", { id: laterId, requestId: fc.constant("") }),
   op1("removeLater", { id: laterId, requestId: fc.constant("") }),
   { weight: 3, arbitrary: op1("fireLater", { id: laterId }) },
+  op1("markActivityRead", { noticeIds: fc.array(fc.nat(80), { maxLength: 51, size: "max" }) }),
   op1("block", { accountId, blocked: fc.boolean() }),
   {
     weight: 8,

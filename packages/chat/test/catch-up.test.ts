@@ -88,6 +88,7 @@ class Subscriber {
   /** By room: who added the account, and the replies that have quoted it since. */
   readonly addressed = new Map<number, unknown[]>();
   sidebar: unknown;
+  activityRevision = 0;
   readonly profiles = new Map<number, unknown>();
   readonly #gone = new Set<number>();
 
@@ -179,6 +180,9 @@ class Subscriber {
         return;
       case "sidebar":
         this.sidebar = it.value;
+        return;
+      case "activityRead":
+        this.activityRevision = it.value.readRevision;
         return;
       case "blocked":
         this.blocked = it.value.accountIds;

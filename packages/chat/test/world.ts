@@ -87,6 +87,20 @@ export class World {
     return this.applyBytes(stampCommand(Command.encode(command).finish(), this.nowMs));
   }
 
+  /** As one batch, which is faster for thousands. They must not change who may do what. */
+  applyAll(commands: readonly Command[]): void {
+    const entries = commands.map((command, at) => ({
+      index: this.revision + 1 + at,
+      term: Math.max(1, this.machine.appliedTerm),
+      command: stampCommand(Command.encode(command).finish(), this.nowMs),
+    }));
+    this.log.push(...entries);
+    for (const { index, changes } of this.machine.apply(entries).entries) {
+      this.accessCache.advance(index, changes);
+    }
+    this.machine.commit();
+  }
+
   /** The encoded response; throws the refusal. */
   ok(command: Command): Uint8Array {
     const { outcome } = this.apply(command);

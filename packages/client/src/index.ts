@@ -1,8 +1,11 @@
 // The fault-tolerant client of a Parley cluster. Transports and durable outboxes are in entries of
 // their own (`@parley/client/grpc`, `@parley/client/file-outbox`), so that a browser loads neither.
 export {
+  ACTIVITY_SINCE,
   type Account,
   type AccountStatus,
+  type ActivityItem,
+  ActivityKind,
   type Attachment,
   type ClusterView,
   Consistency,

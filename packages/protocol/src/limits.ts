@@ -7,6 +7,8 @@ export const PROTOCOL_VERSION = 1;
 export const PEOPLE_SINCE = 21;
 /** The state version that brought reminders, scheduled messages and room events. */
 export const LATER_SINCE = 22;
+/** The state version that brought the lists of activity and of threads. */
+export const ACTIVITY_SINCE = 22;
 /** The state version that brought notification settings to the account. */
 export const NOTIFICATIONS_SINCE = 22;
 /** The state version from which a reply can be marked unread. */

@@ -25,6 +25,7 @@ export const FEATURES: Catalog<Feature> = {
     ["react", () => import("./reactions.ts")],
   ],
   "Read and find messages": [
+    ["activity threads", () => import("./activity.ts")],
     ["history subscribe", () => import("./history.ts")],
     ["thread follow", () => import("./threads.ts")],
     ["unread read", () => import("./unread.ts")],

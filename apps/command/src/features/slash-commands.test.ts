@@ -8,6 +8,7 @@ import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { parley } from "../../../../tests/harness/command.ts";
 import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
 import { until } from "../../../../tests/harness/until.ts";
 import { allSlashCommands } from "../chat.ts";
@@ -119,6 +120,28 @@ it("/rooms leaves out a closed conversation until it has a new message", async (
   await bob.send(roomId, "wait");
   await until(() => chat.book.get(roomId)?.lastSeq === 2, "the new message");
   expect(await listed()).toMatch(/bob.*direct/);
+});
+
+it("/activity and /threads list what is for one, and read only what they show whole", async () => {
+  const { ann, bob, attic, chat, shows } = await annAndBob();
+  await ann.send(attic, "Lunch?");
+  await bob.send(attic, "Soup", { threadRootSeq: 1 });
+  await bob.call("react", { roomId: attic, seq: 1, emoji: "👍", add: true });
+  chat.enter("/threads");
+  await shows(/^\* \[attic\] thread #1: Lunch\? \(1 new\)/);
+  chat.enter("/activity unread");
+  await shows(/^\* \[attic\] bob reacted \(new\)/);
+  const unread = async () => (await ann.call("listActivity", { unreadOnly: true })).items;
+  await until(async () => (await unread()).length === 1, "the reaction is read");
+  expect(await unread()).toMatchObject([{ messages: [{ body: "Soup" }] }]);
+  const env = { XDG_STATE_HOME: state, PARLEY_SERVER: server.address, NO_COLOR: "1" };
+  const asAnn = ["--username", "ann", "--password", "correct horse"];
+  const [text, json] = await Promise.all([
+    parley(["activity", ...asAnn], { cwd: state, env }),
+    parley(["threads", "--json", ...asAnn], { cwd: state, env }),
+  ]);
+  expect(text.stdout).toMatch(/^\* \[attic\] thread #1.*\n.*Soup\n {2}\[attic\] bob reacted\n/);
+  expect(JSON.parse(json.stdout).items).toMatchObject([{ room_id: attic, unread_count: 1 }]);
 });
 
 it("a room that is marked unread waits on all devices, and opens where it was marked", async () => {

@@ -39,6 +39,8 @@ export interface Entries {
   shortcuts: Shortcut;
   settings: Setting;
   views: MainView;
+  /** On the welcome page of somebody who has rooms, unless it has a notice to show. */
+  welcome: Part;
 
   // The sidebar.
   /** Above the rooms. On a phone, those with a `barRank` are in the bar, after Home and Direct. */

@@ -6,6 +6,7 @@ export { rooms } from "../core/rooms/feature.ts";
 export { sidebar } from "../core/sidebar/feature.ts";
 
 export { account } from "./account/feature.ts";
+export { activity } from "./activity/feature.tsx";
 export { administration } from "./administration/feature.ts";
 export { cluster } from "./cluster/feature.tsx";
 export { files } from "./files/feature.ts";

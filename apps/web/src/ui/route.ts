@@ -22,7 +22,8 @@ export interface Route {
 const NO_ROOM: Route = { roomId: 0, seq: 0, thread: 0 };
 
 const changes = new Store();
-let current = parse(here());
+const first = parse(here());
+let current = first;
 /** How many history entries of this page lie behind the current one. Each entry stores its own. */
 let depth = Number(globalThis.history?.state ?? 0);
 /** Closes each open dialog, popup or panel, the topmost last. */
@@ -92,6 +93,9 @@ export function pathOf({ view, roomId, seq, thread }: Route): string {
   const query = thread === 0 ? "" : `?thread=${thread}`;
   return (seq === 0 ? `/r/${roomId}` : `/r/${roomId}/${seq}`) + query;
 }
+
+/** Whether the address has changed since the page was opened. */
+export const hasMoved = (): boolean => current !== first;
 
 function changed(by: Way = "correction"): void {
   way = by;

@@ -1,5 +1,6 @@
 import type { Feature } from "../feature.ts";
 import { ACCOUNTS_FEATURE } from "./accounts.ts";
+import { ACTIVITY_FEATURE } from "./activity.ts";
 import { ADDITIONS_FEATURE } from "./additions.ts";
 import { ADMINISTRATION_FEATURE } from "./administration.ts";
 import { AVATARS_FEATURE } from "./avatars.ts";
@@ -15,6 +16,7 @@ import { MENTION_HELP_FEATURE } from "./mention-help.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
 import { MESSAGES_FEATURE } from "./messages.ts";
 import { MUTING_FEATURE } from "./muting.ts";
+import { NOTICES_FEATURE } from "./notices.ts";
 import { NOTIFICATIONS_FEATURE } from "./notifications.ts";
 import { PASSWORDS_FEATURE } from "./passwords.ts";
 import { PINS_FEATURE } from "./pins.ts";
@@ -75,4 +77,6 @@ export const FEATURES: readonly Feature[] = [
   DATES_FEATURE,
   SIDEBAR_FEATURE,
   PROFILE_FEATURE,
+  NOTICES_FEATURE,
+  ACTIVITY_FEATURE,
 ];

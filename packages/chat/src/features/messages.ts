@@ -44,6 +44,7 @@ import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, attachmentsWithout, checkFileIds, dropAttached } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
+import { noteQuote } from "./notices.ts";
 import { quotedBy, quotedEvent, tellQuoted } from "./quoted.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
 import { readMarker, repliesUpTo } from "./unread-counts.ts";
@@ -100,6 +101,7 @@ const send = write("send", {
     if (mentions) addMentions(context, row, mentions.called);
     if (root) addReply(context, membership, root, row, mentions?.called.accountIds ?? []);
     if (mentions) correctCounts(context, room, row);
+    if (row.replyToSeq > 0) noteQuote(context, room, row, mentions?.called);
     return sendResponse(message);
   },
 });

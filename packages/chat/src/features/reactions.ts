@@ -12,6 +12,7 @@ import { reactionsOf } from "../state/messages.ts";
 import type { MessageRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validateEmoji } from "../text.ts";
+import { noteReaction, noteWithdrawal } from "./notices.ts";
 
 export const REACTIONS = new Table("reactions", {
   tag: 8,
@@ -50,10 +51,12 @@ const react = write("react", {
       reaction.count += 1;
       checkLimits(all);
       db.insert(REACTIONS, { id: revision, messageId: row.id, emoji, accountId: account.id });
+      noteReaction(context, row, account.id);
     } else {
       reaction.count -= 1;
       reaction.accountIds = reaction.accountIds.filter((id) => id !== account.id);
       db.delete(REACTIONS, [given]);
+      noteWithdrawal(context, row, account.id);
     }
     // The earliest accounts are shown, so a free place goes to the next in line.
     const shown = reaction.accountIds;

@@ -171,6 +171,9 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   const { account } = await say("bob", "setAvatar", { data: png(9) });
   await say("ann", "getAvatar", { accountId: account?.id ?? 0 });
   await say("bob", "saveMessage", { roomId, seq: 1, saved: true });
+  await say("bob", "listActivity", {});
+  await say("bob", "listThreads", {});
+  await say("bob", "markActivityRead", { noticeIds: [1] });
   await say("bob", "listSaved", {});
   for (const name of ["createPushKey", "setPush", "getPush"] as const) await say("bob", name, {});
   const dueAtMs = Math.ceil((account?.status?.untilMs ?? 0) / 1e9) * 1e9;

@@ -1,4 +1,5 @@
 // The features of the SDK, one line each, with what they give to applications.
+export { ActivityList, type ActivityOptions, type ActivityPages, activityKey } from "./activity.ts";
 export { BlockedAccounts } from "./blocking.ts";
 export { LaterList } from "./later.ts";
 export { ownTimeZone, timeIn } from "./local-time.ts";

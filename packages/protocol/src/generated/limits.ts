@@ -5,6 +5,12 @@ export const LIMITS = {
   accountsPageMax: 200,
   /** That page, if the request names no size. */
   accountsPageDefault: 50,
+  /** A page of ListActivity or ListThreads, unless another size is asked for. */
+  activityPageDefault: 30,
+  /** The largest such page. */
+  activityPageMax: 50,
+  /** The unread messages that one item of ListActivity or ListThreads counts. */
+  activityUnreadMax: 100,
   /** The link that sets a new account's first password. It is long, since it must be handed out first. */
   firstLinkTtlMsMax: 7776000000,
   /** That link, if the request names no lifetime. */

@@ -9,7 +9,7 @@ export type Writing = ReturnType<typeof useWriting>;
 
 /** The list of messages above the composer. */
 interface WrittenTo extends ListPlace {
-  readonly view: TimelineView;
+  readonly view: Pick<TimelineView, "messages">;
 }
 
 /** What a composer is replying to, and the `acts` that change it. */

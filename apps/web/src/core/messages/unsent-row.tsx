@@ -20,7 +20,7 @@ const NotDeleted = lazyPart(async () => (await import("./failed-message.tsx")).N
 interface UnsentRowProps {
   readonly item: OutboxItem;
   readonly isGrouped: boolean;
-  readonly acts: MessageActs;
+  readonly acts: Pick<MessageActs, "rewritten">;
 }
 
 export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: UnsentRowProps) {

@@ -9,8 +9,6 @@ export const { english, t, rich } = catalogue({
   "welcome.first": "Everyone can join #{room}.",
   "welcome.others": "Or join one of these:",
   "welcome.open": "Open #{room}",
-  "welcome.new": "While you were away:",
-  "welcome.newIn": { one: "{count} new message", other: "{count} new messages" },
   "welcome.choose": "Pick a room from the sidebar, or press {keys} to jump to one.",
   "welcome.newRoom": "New room",
   "welcome.find": "Find rooms and people",

@@ -3,16 +3,16 @@ import { type Room, RoomVisibility } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { keyNames } from "../../text/keys.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
-import { plainName, roomName, waitingIn } from "../../ui/format.ts";
+import { plainName } from "../../ui/format.ts";
 import { type Run, useAction, useLoaded } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
-import { enterRoom, goTo } from "../../ui/route.ts";
+import { enterRoom } from "../../ui/route.ts";
+import { Added } from "../additions.tsx";
 import { useName } from "../people/names.tsx";
 import { DirectoryDialog, NewRoomDialog } from "../rooms/dialogs.ts";
 import { Joinable } from "../rooms/directory.tsx";
 import { GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
-import { RoomMark } from "../rooms/room-mark.tsx";
 import { rich, t } from "./later-texts.ts";
 
 interface WelcomeProps {
@@ -43,7 +43,7 @@ export function Welcome({ isMissing, notice }: WelcomeProps) {
         <OpenRooms run={run} />
       ) : (
         <>
-          <News rooms={rooms} />
+          {notice === "" && !isMissing && <Added to="welcome" />}
           <p>{rich("welcome.choose", { keys: <kbd>{keyNames("Ctrl K")}</kbd> })}</p>
         </>
       )}
@@ -84,30 +84,6 @@ function OpenRooms({ run }: { readonly run: Run }) {
       <ul className="picks news">
         {rooms.map((room) => (
           <Joinable key={room.id} room={room} onJoin={() => join(room)} />
-        ))}
-      </ul>
-    </>
-  );
-}
-
-function News({ rooms }: { readonly rooms: readonly Room[] }) {
-  const { accountId } = useChat();
-  const waiting = rooms
-    .filter((room) => waitingIn(room) > 0)
-    .sort((one, other) => waitingIn(other) - waitingIn(one));
-  if (waiting.length === 0) return null;
-  return (
-    <>
-      <p>{t("welcome.new")}</p>
-      <ul className="picks news">
-        {waiting.slice(0, SHOWN_MAX).map((room) => (
-          <li key={room.id}>
-            <button type="button" onClick={() => goTo(room.id)}>
-              <RoomMark room={room} />
-              <bdi>{roomName(room, accountId)}</bdi>
-              <span className="action">{t("welcome.newIn", { count: waitingIn(room) })}</span>
-            </button>
-          </li>
         ))}
       </ul>
     </>

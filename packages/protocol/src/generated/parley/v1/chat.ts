@@ -32,6 +32,14 @@ import {
   UpdateProfileResponse,
 } from "./accounts.ts";
 import {
+  ListActivityRequest,
+  ListActivityResponse,
+  ListThreadsRequest,
+  ListThreadsResponse,
+  MarkActivityReadRequest,
+  MarkActivityReadResponse,
+} from "./activity.ts";
+import {
   CreateAccountRequest,
   CreateAccountResponse,
   SetAccountActiveRequest,
@@ -267,6 +275,36 @@ export const ChatService = {
     responseSerialize: (value: DeleteAccountResponse): Buffer =>
       Buffer.from(DeleteAccountResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): DeleteAccountResponse => DeleteAccountResponse.decode(value),
+  },
+  listActivity: {
+    path: "/parley.v1.Chat/ListActivity" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListActivityRequest): Buffer => Buffer.from(ListActivityRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListActivityRequest => ListActivityRequest.decode(value),
+    responseSerialize: (value: ListActivityResponse): Buffer =>
+      Buffer.from(ListActivityResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListActivityResponse => ListActivityResponse.decode(value),
+  },
+  listThreads: {
+    path: "/parley.v1.Chat/ListThreads" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListThreadsRequest): Buffer => Buffer.from(ListThreadsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListThreadsRequest => ListThreadsRequest.decode(value),
+    responseSerialize: (value: ListThreadsResponse): Buffer => Buffer.from(ListThreadsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListThreadsResponse => ListThreadsResponse.decode(value),
+  },
+  markActivityRead: {
+    path: "/parley.v1.Chat/MarkActivityRead" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MarkActivityReadRequest): Buffer =>
+      Buffer.from(MarkActivityReadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MarkActivityReadRequest => MarkActivityReadRequest.decode(value),
+    responseSerialize: (value: MarkActivityReadResponse): Buffer =>
+      Buffer.from(MarkActivityReadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MarkActivityReadResponse => MarkActivityReadResponse.decode(value),
   },
   createAccount: {
     path: "/parley.v1.Chat/CreateAccount" as const,
@@ -1025,6 +1063,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   listAccounts: handleUnaryCall<ListAccountsRequest, ListAccountsResponse>;
   updateProfile: handleUnaryCall<UpdateProfileRequest, UpdateProfileResponse>;
   deleteAccount: handleUnaryCall<DeleteAccountRequest, DeleteAccountResponse>;
+  listActivity: handleUnaryCall<ListActivityRequest, ListActivityResponse>;
+  listThreads: handleUnaryCall<ListThreadsRequest, ListThreadsResponse>;
+  markActivityRead: handleUnaryCall<MarkActivityReadRequest, MarkActivityReadResponse>;
   createAccount: handleUnaryCall<CreateAccountRequest, CreateAccountResponse>;
   setAccountActive: handleUnaryCall<SetAccountActiveRequest, SetAccountActiveResponse>;
   transferOwnership: handleUnaryCall<TransferOwnershipRequest, TransferOwnershipResponse>;
@@ -1174,6 +1215,51 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: DeleteAccountResponse) => void,
+  ): ClientUnaryCall;
+  listActivity(
+    request: ListActivityRequest,
+    callback: (error: ServiceError | null, response: ListActivityResponse) => void,
+  ): ClientUnaryCall;
+  listActivity(
+    request: ListActivityRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListActivityResponse) => void,
+  ): ClientUnaryCall;
+  listActivity(
+    request: ListActivityRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListActivityResponse) => void,
+  ): ClientUnaryCall;
+  listThreads(
+    request: ListThreadsRequest,
+    callback: (error: ServiceError | null, response: ListThreadsResponse) => void,
+  ): ClientUnaryCall;
+  listThreads(
+    request: ListThreadsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListThreadsResponse) => void,
+  ): ClientUnaryCall;
+  listThreads(
+    request: ListThreadsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListThreadsResponse) => void,
+  ): ClientUnaryCall;
+  markActivityRead(
+    request: MarkActivityReadRequest,
+    callback: (error: ServiceError | null, response: MarkActivityReadResponse) => void,
+  ): ClientUnaryCall;
+  markActivityRead(
+    request: MarkActivityReadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MarkActivityReadResponse) => void,
+  ): ClientUnaryCall;
+  markActivityRead(
+    request: MarkActivityReadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MarkActivityReadResponse) => void,
   ): ClientUnaryCall;
   createAccount(
     request: CreateAccountRequest,

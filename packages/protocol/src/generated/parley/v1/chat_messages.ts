@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
+import { ActivityRead } from "./activity.ts";
 import { BlockList } from "./blocks.ts";
 import { LaterCounts } from "./later.ts";
 import { MembershipChanged } from "./members.ts";
@@ -68,6 +69,9 @@ export interface Event {
     | //
     /** The subscriber changed it on one of their devices. */
     { $case: "sidebar"; value: Sidebar }
+    | //
+    /** The subscriber called MarkActivityRead from one of their devices. */
+    { $case: "activityRead"; value: ActivityRead }
     | undefined;
 }
 
@@ -142,6 +146,9 @@ export const Event: MessageFns<Event> = {
         break;
       case "sidebar":
         Sidebar.encode(message.event.value, writer.uint32(146).fork()).join();
+        break;
+      case "activityRead":
+        ActivityRead.encode(message.event.value, writer.uint32(154).fork()).join();
         break;
     }
     return writer;
@@ -305,6 +312,14 @@ export const Event: MessageFns<Event> = {
             }
 
             message.event = { $case: "sidebar", value: Sidebar.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 19: {
+            if (tag !== 154) {
+              break;
+            }
+
+            message.event = { $case: "activityRead", value: ActivityRead.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -8,6 +8,7 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { DeleteAccountCommand, UpdateProfileCommand } from "./accounts.ts";
+import { MarkActivityReadCommand } from "./activity.ts";
 import { CreateAccountCommand, SetAccountActiveCommand, TransferOwnershipCommand } from "./administration.ts";
 import { SetAvatarCommand } from "./avatars.ts";
 import { BlockCommand } from "./blocks.ts";
@@ -124,6 +125,7 @@ export interface Command {
     | { $case: "closeConversation"; value: CloseConversationRequest }
     | { $case: "markThreadUnread"; value: MarkThreadUnreadCommand }
     | { $case: "setProfileDetails"; value: SetProfileDetailsRequest }
+    | { $case: "markActivityRead"; value: MarkActivityReadCommand }
     | undefined;
 }
 
@@ -325,6 +327,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "setProfileDetails":
         SetProfileDetailsRequest.encode(message.op.value, writer.uint32(762).fork()).join();
+        break;
+      case "markActivityRead":
+        MarkActivityReadCommand.encode(message.op.value, writer.uint32(794).fork()).join();
         break;
     }
     return writer;
@@ -874,6 +879,14 @@ export const Command: MessageFns<Command> = {
               $case: "setProfileDetails",
               value: SetProfileDetailsRequest.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 99: {
+            if (tag !== 794) {
+              break;
+            }
+
+            message.op = { $case: "markActivityRead", value: MarkActivityReadCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

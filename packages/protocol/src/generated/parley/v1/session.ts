@@ -18,6 +18,14 @@ import {
   UpdateProfileResponse,
 } from "./accounts.ts";
 import {
+  ListActivityRequest,
+  ListActivityResponse,
+  ListThreadsRequest,
+  ListThreadsResponse,
+  MarkActivityReadRequest,
+  MarkActivityReadResponse,
+} from "./activity.ts";
+import {
   CreateAccountRequest,
   CreateAccountResponse,
   SetAccountActiveRequest,
@@ -349,6 +357,9 @@ export interface Request {
     | { $case: "markThreadUnread"; value: MarkThreadUnreadRequest }
     | { $case: "setProfileDetails"; value: SetProfileDetailsRequest }
     | { $case: "getProfileDetails"; value: GetProfileDetailsRequest }
+    | { $case: "listActivity"; value: ListActivityRequest }
+    | { $case: "listThreads"; value: ListThreadsRequest }
+    | { $case: "markActivityRead"; value: MarkActivityReadRequest }
     | undefined;
 }
 
@@ -439,6 +450,9 @@ export interface Reply {
     | { $case: "markThreadUnread"; value: MarkThreadUnreadResponse }
     | { $case: "setProfileDetails"; value: SetProfileDetailsResponse }
     | { $case: "getProfileDetails"; value: GetProfileDetailsResponse }
+    | { $case: "listActivity"; value: ListActivityResponse }
+    | { $case: "listThreads"; value: ListThreadsResponse }
+    | { $case: "markActivityRead"; value: MarkActivityReadResponse }
     | undefined;
 }
 
@@ -1311,6 +1325,15 @@ export const Request: MessageFns<Request> = {
       case "getProfileDetails":
         GetProfileDetailsRequest.encode(message.op.value, writer.uint32(770).fork()).join();
         break;
+      case "listActivity":
+        ListActivityRequest.encode(message.op.value, writer.uint32(778).fork()).join();
+        break;
+      case "listThreads":
+        ListThreadsRequest.encode(message.op.value, writer.uint32(786).fork()).join();
+        break;
+      case "markActivityRead":
+        MarkActivityReadRequest.encode(message.op.value, writer.uint32(794).fork()).join();
+        break;
     }
     return writer;
   },
@@ -2013,6 +2036,30 @@ export const Request: MessageFns<Request> = {
             };
             continue;
           }
+          case 97: {
+            if (tag !== 778) {
+              break;
+            }
+
+            message.op = { $case: "listActivity", value: ListActivityRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 98: {
+            if (tag !== 786) {
+              break;
+            }
+
+            message.op = { $case: "listThreads", value: ListThreadsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 99: {
+            if (tag !== 794) {
+              break;
+            }
+
+            message.op = { $case: "markActivityRead", value: MarkActivityReadRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2281,6 +2328,15 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "getProfileDetails":
         GetProfileDetailsResponse.encode(message.result.value, writer.uint32(770).fork()).join();
+        break;
+      case "listActivity":
+        ListActivityResponse.encode(message.result.value, writer.uint32(778).fork()).join();
+        break;
+      case "listThreads":
+        ListThreadsResponse.encode(message.result.value, writer.uint32(786).fork()).join();
+        break;
+      case "markActivityRead":
+        MarkActivityReadResponse.encode(message.result.value, writer.uint32(794).fork()).join();
         break;
     }
     return writer;
@@ -3011,6 +3067,33 @@ export const Reply: MessageFns<Reply> = {
             message.result = {
               $case: "getProfileDetails",
               value: GetProfileDetailsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 97: {
+            if (tag !== 778) {
+              break;
+            }
+
+            message.result = { $case: "listActivity", value: ListActivityResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 98: {
+            if (tag !== 786) {
+              break;
+            }
+
+            message.result = { $case: "listThreads", value: ListThreadsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 99: {
+            if (tag !== 794) {
+              break;
+            }
+
+            message.result = {
+              $case: "markActivityRead",
+              value: MarkActivityReadResponse.decode(reader, reader.uint32()),
             };
             continue;
           }

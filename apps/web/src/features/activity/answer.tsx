@@ -1,0 +1,70 @@
+// The room's own composer, under an item. So an answer shares the room's draft and the outbox.
+import type { Message } from "@parley/client/browser";
+import { type KeyboardEvent, useEffect, useEffectEvent, useRef, useState } from "react";
+import { Composer } from "../../core/composer/composer.tsx";
+import { useWriting } from "../../core/composer/writing.ts";
+import type { ListPlace } from "../../core/feature.ts";
+import { UnsentRow } from "../../core/messages/unsent-row.tsx";
+import { useChat, useOutbox } from "../../ui/chat-context.ts";
+import type { Run } from "../../ui/hooks.ts";
+import { isFreeEscape } from "../../ui/modal.tsx";
+import { step } from "./keys.ts";
+import { ShownMessages } from "./shown-messages.tsx";
+
+interface AnswerProps extends ListPlace {
+  /** The messages that are shown above it. */
+  readonly above: readonly Message[];
+  readonly quoted?: Message | undefined;
+  readonly run: Run;
+  /** The outbox has stored an answer. */
+  readonly onSent?: () => void;
+  readonly onClose: () => void;
+}
+
+export function Answer({ room, threadRootSeq, above, quoted, run, onSent, onClose }: AnswerProps) {
+  const chat = useChat();
+  const field = useRef<HTMLTextAreaElement>(null);
+  const writing = useWriting({ room, threadRootSeq, view: { messages: above } }, field);
+  const isHere = (one: { roomId: number; threadRootSeq?: number | undefined }) =>
+    one.roomId === room.id && (one.threadRootSeq ?? 0) === threadRootSeq;
+  const [sent, setSent] = useState<readonly Message[]>([]);
+  useEffect(() =>
+    chat.client.onOutbox((change) => {
+      const message = change.kind === "committed" ? change.result.message : undefined;
+      if (message && isHere(message)) setSent((before) => [...before, message]);
+    }),
+  );
+  const onOpen = useEffectEvent(() => {
+    chat.people.load(room.id);
+    field.current?.focus();
+    field.current?.closest(".answer")?.scrollIntoView({ block: "nearest" });
+    // A draft from the room keeps what it replies to. A quote that got no answer must not stay.
+    const opened = field.current;
+    if (quoted === undefined || opened?.value !== "") return undefined;
+    writing.acts.reply(quoted);
+    return () => void (opened.value === "" && writing.acts.cancel());
+  });
+  useEffect(() => onOpen(), []);
+  const tell = useEffectEvent(() => onSent?.());
+  useEffect(() => void (writing.sends > 0 && tell()), [writing.sends]);
+  const onKey = (event: KeyboardEvent) => {
+    if (!isFreeEscape(event)) return;
+    event.preventDefault();
+    step(event.currentTarget, 0);
+    onClose();
+  };
+  const unsent = useOutbox().filter(isHere);
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: the key comes from the field inside
+    <div className="answer" onKeyDown={onKey}>
+      <ShownMessages
+        messages={sent.filter(({ id }) => !above.some((one) => one.id === id))}
+        run={run}
+      />
+      {unsent.map((item) => (
+        <UnsentRow key={item.clientMessageId} item={item} isGrouped={false} acts={writing.acts} />
+      ))}
+      <Composer key={writing.key} writing={writing} onEditLast={() => {}} />
+    </div>
+  );
+}
