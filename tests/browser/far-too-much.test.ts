@@ -168,7 +168,7 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await told;
     await openDirectory(page);
     await page.getByPlaceholder("Search by name").fill("room 09");
-    await page.getByText("No rooms found").waitFor();
+    await page.getByRole("dialog").getByRole("button", { name: "room 0900" }).waitFor();
     expect(await longest()).toBeLessThan(TASK_MS_MAX);
     expect(stan.complaints).toEqual([]);
     await client.close();

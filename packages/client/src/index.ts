@@ -12,6 +12,7 @@ export {
   defaultLevel,
   type Event,
   FILE_EDITS_SINCE,
+  FINDING_SINCE,
   type FollowedThread,
   type Invite,
   isResting,

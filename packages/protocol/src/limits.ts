@@ -15,6 +15,8 @@ export const NOTIFICATIONS_SINCE = 22;
 export const THREAD_UNREAD_SINCE = 22;
 /** The state version from which an edit can remove files, and leave a file without text. */
 export const FILE_EDITS_SINCE = 22;
+/** The state version that brought going to a date, and pins by ordinary members. */
+export const FINDING_SINCE = 22;
 
 /** What a client's frame or unary request may cost to decode. */
 export const CLIENT_FRAME_BOUNDS = {

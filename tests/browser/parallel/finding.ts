@@ -5,8 +5,9 @@ import { CHROMIUM, hasNoViolations, isReadable, Person, PHONE } from "../chromiu
 import { stage } from "../parallel.ts";
 import { createRooms, sdkPerson } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
-import { listPanel, lookFor, searchEntry } from "../steps/search.ts";
-import { signIn } from "../steps/shell.ts";
+import { actOn } from "../steps/messages.ts";
+import { listPanel, lookFor, openDirectory, searchEntry, searchMessages } from "../steps/search.ts";
+import { openRoomSettings, signIn } from "../steps/shell.ts";
 
 const SLOW = { tags: "slow" } as const;
 const GONE = { state: "detached" } as const;
@@ -121,4 +122,100 @@ describe.skipIf(CHROMIUM === undefined)("finding", { timeout: 300_000, concurren
     expect(complaints).toEqual([]);
     await Promise.all([context.close(), client.close()]);
   });
+
+  test(
+    "a public room is read from a hit, a link and the directory, and joined only by its bar",
+    SLOW,
+    async ({ expect }) => {
+      const [host, own] = await Promise.all([
+        sdkPerson(stage.cluster, "hosta"),
+        sdkPerson(stage.cluster, "visita"),
+      ]);
+      const [roomId = 0] = await createRooms(host, ["launchpad"]);
+      await createRooms(own, ["launch notes"]);
+      await host.call("updateRoom", { roomId, topic: "Rockets and dates" });
+      await host.send(roomId, "We liftoff - on Friday!");
+      await host.send(roomId, "at dawn", { threadRootSeq: 1 });
+      const file = { clientFileId: "plan", name: "Q3-zeppelin-forecast.pdf", size: 1 };
+      const data = new Uint8Array(1);
+      await host.call("upload", {
+        ...file,
+        data,
+        sha256: new Uint8Array(await crypto.subtle.digest("SHA-256", data)),
+      });
+      await host.call("send", { roomId, clientMessageId: "file", clientFileIds: ["plan"] });
+      const visitor = await stage.browserOf(own, { path: `/r/${roomId}/2?thread=1` });
+      const { page } = visitor;
+      const thread = page.getByRole("complementary");
+      await target(page, "at dawn").waitFor();
+      await host.send(roomId, "bring coffee", { threadRootSeq: 1 });
+      await thread.getByText("bring coffee").waitFor();
+      await thread.getByRole("button", { name: "Close thread" }).click();
+
+      await searchMessages(page, "zeppelin forecast");
+      await option(page, "#launchpad").locator(".hit-file mark").first().click();
+      await target(page, file.name).waitFor();
+      await hasNoViolations(page);
+      const field = page.getByRole("combobox");
+      await field.fill("liftoffs");
+      await page.getByRole("button", { name: "Search for “liftoff” instead" }).click();
+      await option(page, "on Friday").waitFor();
+      await field.fill("liftoff to:hosta");
+      await page.getByText("since it isn't a filter").waitFor();
+      await field.fill("“We liftoff” - on Friday! is:thread");
+      await page.getByText("1 result").waitFor();
+      await page.keyboard.press("Escape");
+
+      await openDirectory(page);
+      await page.getByPlaceholder("Search by name").fill("launch");
+      const directory = page.getByRole("dialog");
+      await directory.getByRole("button", { name: "launch notes" }).waitFor();
+      await hasNoViolations(page);
+      await directory.getByRole("button", { name: "Rockets and dates" }).click();
+      await host.send(roomId, "still counting");
+      await page.getByText("still counting").waitFor();
+      expect([
+        (await own.call("listRooms", {})).rooms.length,
+        await composer(page).count(),
+      ]).toEqual([1, 0]);
+      await page.getByRole("button", { name: "Join room" }).click();
+      await composer(page).waitFor();
+      await host.send(roomId, "welcome aboard");
+      await page.getByText("welcome aboard").waitFor();
+      expect(visitor.complaints).toEqual([]);
+      await Promise.all([stage.dismiss(visitor), host.close(), own.close()]);
+    },
+  );
+
+  test(
+    "one jumps to a date, and members pin where the room allows it",
+    SLOW,
+    async ({ expect }) => {
+      const client = await sdkPerson(stage.cluster, "datum");
+      const roomId = await stage.enter(client, "almanac");
+      for (const text of ["first entry", "second entry"]) await client.send(roomId, text);
+      const [admin, member] = await Promise.all([
+        stage.browserOf(client, { room: "almanac" }),
+        stage.member("pinna", { room: "almanac" }),
+      ]);
+      const { page } = member;
+      await page.getByRole("button", { name: "Room options" }).click();
+      await page.getByRole("menuitem", { name: "Jump to date" }).click();
+      await page.getByLabel("Date", { exact: true }).fill("2001-02-03");
+      await hasNoViolations(page);
+      await page.keyboard.press("Enter");
+      await target(page, "first entry").waitFor();
+      await admin.page.getByRole("button", { name: "Today" }).last().click();
+      await admin.page.getByRole("menuitem", { name: "Jump to last week" }).click();
+      await target(admin.page, "first entry").waitFor();
+
+      await openRoomSettings(admin.page);
+      await admin.page.getByRole("switch", { name: "All members can pin" }).click();
+      await admin.page.getByText("Room updated.").waitFor();
+      await actOn(page.locator(".message", { hasText: "second entry" }), "Pin");
+      await page.locator(".message .pinned").waitFor();
+      expect([...admin.complaints, ...member.complaints]).toEqual([]);
+      await Promise.all([stage.dismiss(admin, member), client.close()]);
+    },
+  );
 });

@@ -143,7 +143,8 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       await button(page, "@mada").click();
       await page.getByRole("dialog", { name: "mada" }).press("Escape");
       await page.locator(".body .room-link").click();
-      await page.getByRole("dialog").getByRole("button", { name: "tea nook" }).first().click();
+      await page.getByRole("button", { name: "Join room" }).click();
+      await page.locator(".composer").waitFor();
       await page.getByRole("heading", { name: "tea nook" }).waitFor();
       await client.call("updateRoom", { roomId: other, name: "scullery" });
       await createRooms(client, ["tea nook"]);

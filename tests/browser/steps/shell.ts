@@ -48,6 +48,7 @@ export async function joinRoom(page: Page, name: string): Promise<void> {
     .getByRole("option", { name: `${name} Not joined` })
     .first()
     .click();
+  await page.getByRole("button", { name: "Join room" }).click();
   // The previous room's composer may still be there.
   await page.getByRole("heading", { name }).waitFor();
   await composer(page).waitFor();

@@ -150,6 +150,11 @@ export class Chat {
     return () => this.#goneListeners.delete(listener);
   }
 
+  /** Forgets a room that was read without joining, since no events keep its messages current. */
+  endVisit(roomId: number): void {
+    if (!this.sync.rooms.getSnapshot().rooms.some(({ id }) => id === roomId)) this.#purge(roomId);
+  }
+
   /** The SDK purges its own cache. Unsent messages stay in the outbox, to be copied. */
   #purge(roomId: number): void {
     const isOfRoom = (key: string) => key.startsWith(`${roomId}:`);

@@ -1,6 +1,6 @@
 // What a room's timeline and a thread share. Events, history and send responses arrive in any
 // order. Each message keeps its highest revision (P5).
-import type { Message } from "@parley/client/browser";
+import type { Event, Message } from "@parley/client/browser";
 import { sayProblem } from "../text/problem-text.ts";
 import { Store } from "./store.ts";
 
@@ -38,6 +38,7 @@ export abstract class PagedMessages extends Store {
   abstract show(seq: number): Promise<void>;
   abstract loadOlder(): Promise<void>;
   abstract loadNewer(): Promise<void>;
+  abstract apply(event: Event): void;
 
   /** Starts over with the newest messages. */
   protected abstract load(): Promise<void>;

@@ -74,5 +74,9 @@ export function useAdded<Name extends List>(name: Name): readonly Entries[Name][
 /** Draws all parts of the list `to`. They get the other props. */
 export function Added({ to, ...props }: AddedProps) {
   const parts = useAdded(to) as readonly Part[];
-  return parts.map(({ rank, View }) => <View key={rank} {...props} />);
+  const isVisitor = "room" in props && props.room.role === 0;
+  return parts.map(
+    ({ rank, View, isForVisitors }) =>
+      (isForVisitors || !isVisitor) && <View key={rank} {...props} />,
+  );
 }

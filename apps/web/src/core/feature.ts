@@ -52,6 +52,8 @@ export interface Entries {
   roomButtons: Part<{ room: Room }>;
   /** Each draws a `MenuEntry`, or nothing. */
   roomMenu: Part<{ room: Room }>;
+  /** In the settings of a room, for its admins. Each saves its own changes. */
+  roomSettings: Part<{ room: Room; run: Run }>;
   panels: Panel;
 
   // A list of messages, be it a room's or a thread's.
@@ -93,6 +95,8 @@ interface Ranked {
 
 export interface Part<Props = object> extends Ranked {
   readonly View: FC<Readonly<Props>>;
+  /** A part that gets a `room` is drawn only for its members, unless this is set. */
+  readonly isForVisitors?: boolean;
 }
 
 export interface Shortcut extends Ranked {

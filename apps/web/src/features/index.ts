@@ -9,6 +9,7 @@ export { account } from "./account/feature.ts";
 export { activity } from "./activity/feature.tsx";
 export { administration } from "./administration/feature.ts";
 export { cluster } from "./cluster/feature.tsx";
+export { dates } from "./dates/feature.ts";
 export { files } from "./files/feature.ts";
 export { forward } from "./forward/feature.ts";
 export { leftovers } from "./leftovers/feature.ts";

@@ -12,6 +12,7 @@ import type { Place } from "./place.ts";
 import { stillSelected } from "./selection.ts";
 
 const MessagePopup = lazyPart(async () => (await import("./message-menu.tsx")).MessagePopup);
+const JoinBar = lazyPart(async () => (await import("./join-bar.tsx")).JoinBar);
 const SelectionBar = lazyPart(async () => (await import("./selection-bar.tsx")).SelectionBar);
 
 interface ConversationProps extends Place, Pick<ListProps, "empty"> {
@@ -60,7 +61,9 @@ export function Conversation({ field, whyClosed, ...place }: ConversationProps) 
       <Added to="underMessages" room={room} threadRootSeq={threadRootSeq} />
       {seqs && <SelectionBar roomId={room.id} seqs={seqs} onDone={stopSelecting} />}
       <Alert text={problem} onDismiss={dismiss} />
-      {whyClosed ? (
+      {room.role === 0 ? (
+        <JoinBar {...place} />
+      ) : whyClosed ? (
         <p className="empty">{whyClosed}</p>
       ) : (
         <Composer key={writing.key} writing={writing} onEditLast={acts.editLast} />

@@ -9,6 +9,7 @@ import { showFromPanel } from "../../ui/open-panel.ts";
 import { useRoute } from "../../ui/route.ts";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
+import { useOtherRoom } from "../rooms/other-rooms.ts";
 import { t } from "./later-texts.ts";
 
 export function Excerpt({ message, children }: PropsWithChildren<{ readonly message: Message }>) {
@@ -16,7 +17,9 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
   const { authorId, roomId, sentAtMs } = message;
   const author = useName(authorId, message.author);
   const text = useBlocked().has(authorId) ? t("message.blocked") : children;
-  const room = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
+  const own = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
+  const other = useOtherRoom(own ? 0 : roomId);
+  const room = own ?? other;
   const where = room
     ? `${room.group ? "" : isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`
     : t("search.elsewhere");

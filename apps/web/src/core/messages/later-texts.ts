@@ -26,6 +26,9 @@ export const { english, t } = catalogue({
   "selection.countMost": "{count} selected (the maximum)",
   "selection.done": "Done",
 
+  "visit.viewing": "You're viewing #{room}",
+  "visit.join": "Join room",
+
   "search.elsewhere": "a room you're not in",
 });
 

@@ -30,11 +30,12 @@ export function MessageActions({ message, acts }: ActionProps) {
   );
   return (
     <div className="actions">
-      <QuickReactions message={message} acts={acts} />
-      {button("react", t("message.reactOther"), (event) =>
-        acts.open("emoji", message, event.currentTarget),
-      )}
-      {button("reply", t("message.reply"), () => acts.reply(message))}
+      {acts.isMember && <QuickReactions message={message} acts={acts} />}
+      {acts.isMember &&
+        button("react", t("message.reactOther"), (event) =>
+          acts.open("emoji", message, event.currentTarget),
+        )}
+      {acts.isMember && button("reply", t("message.reply"), () => acts.reply(message))}
       {tools.map(({ icon, label, run }) => button(icon, label, () => run(message)))}
       {button("more", t("message.more"), (event) =>
         acts.open("menu", message, event.currentTarget),

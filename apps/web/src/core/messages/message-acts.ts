@@ -29,11 +29,14 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
     () => listed(source, isInRoom).findLast((one) => subjects.editOf(one))?.seq,
   );
   const isAdmin = isRoomAdmin(room);
+  const isMember = room.role > 0;
   const acts = useMemo(() => {
-    const mayRemove = (one: Message) => !one.deleted && (isAdmin || one.authorId === accountId);
+    const mayRemove = (one: Message) =>
+      isMember && !one.deleted && (isAdmin || one.authorId === accountId);
     return {
       ...writing,
       isInRoom,
+      isMember,
       mayRemove,
       open: (kind: Popup["kind"], message: Message, anchor: Element) =>
         setPopup({ kind, message, anchor }),
@@ -59,7 +62,7 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
         );
       },
     };
-  }, [client, accountId, source, isInRoom, isAdmin, writing, field, run]);
+  }, [client, accountId, source, isInRoom, isAdmin, isMember, writing, field, run]);
   const closePopup = () => setPopup(undefined);
   return {
     acts,

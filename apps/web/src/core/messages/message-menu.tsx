@@ -32,7 +32,7 @@ export function MessagePopup(props: MessagePopupProps) {
   }
   return (
     <MenuPopup label={t("message.actions")} className="message-menu" items={items} {...popup}>
-      {kind === "sheet" && (
+      {kind === "sheet" && acts.isMember && (
         <div className="quick-reactions">
           <QuickReactions message={message} acts={acts} role="menuitem" onClick={onClose} />
         </div>
@@ -63,16 +63,20 @@ function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessageP
       action: t("app.delete"),
     })) && run(() => client.call("delete", { roomId, seqs: [seq] }));
   return [
-    isSheet && item("react", "message.reactOther", () => acts.open("emoji", message, anchor)),
-    isSheet && item("reply", "message.reply", () => acts.reply(message)),
+    isSheet &&
+      acts.isMember &&
+      item("react", "message.reactOther", () => acts.open("emoji", message, anchor)),
+    isSheet && acts.isMember && item("reply", "message.reply", () => acts.reply(message)),
     ...(isSheet ? tools : []).map((tool) => ({ ...tool, onSelect: () => tool.run(message) })),
-    message.authorId === accountId && item("edit", "message.edit", () => acts.edit(message)),
+    acts.isMember &&
+      message.authorId === accountId &&
+      item("edit", "message.edit", () => acts.edit(message)),
     message.reactions.length > 0 &&
       item("people", "message.reactors", () => acts.open("reactors", message, anchor)),
     body !== "" && item("copy", "message.copyText", () => copy(body)),
     item("link", "message.copyLink", () => copy(location.origin + path)),
     <Added key="added" to="messageMenu" message={message} room={room} run={run} />,
-    acts.isInRoom && item("unread", "message.markUnread", markUnread),
+    acts.isInRoom && acts.isMember && item("unread", "message.markUnread", markUnread),
     acts.isInRoom && mayRemove && item("select", "message.select", () => acts.select(message)),
     mayRemove && { ...item("delete", "app.delete", remove), isDanger: true, startsGroup: true },
   ];

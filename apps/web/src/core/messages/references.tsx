@@ -1,16 +1,14 @@
 // Turns @names and #rooms in a message into links.
 import type { Account, Message, Room } from "@parley/client/browser";
 import { beginsWithName, foldName, NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
-import { type MouseEvent, useSyncExternalStore } from "react";
+import { useSyncExternalStore } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
 import type { Prose } from "../../ui/markdown/markdown.tsx";
-import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
-import { DirectoryDialog } from "../rooms/dialogs.ts";
 import { publicRooms } from "../rooms/public-rooms.ts";
 import { findRoom } from "./room-names.ts";
 
@@ -109,23 +107,18 @@ function Mention({ text, word, message }: ReferenceProps & { readonly word: stri
   );
 }
 
-/** Shows the room's current name. A room that the user is not in opens in the directory. */
+/** Shows the room's current name. */
 function RoomLink({ text, message }: ReferenceProps) {
   const chat = useChat();
-  const open = useOpenDialog();
   const own = useStore(chat.sync.rooms).rooms;
   const key = useHealth().kind + message.version;
   const { value: others = [] } = useLoaded(() => directory(chat, message.revision), key);
   const found = findRoom(text.slice(1), [own, others], message.sentAtMs);
   if (found === undefined) return text;
   const room = own.find(({ id }) => id === found.room.id) ?? found.room;
-  const onClick = (event: MouseEvent) => {
-    event.preventDefault();
-    open(DirectoryDialog, { text: room.name });
-  };
   return (
     <>
-      <a className="room-link" {...linkTo(room.id)} {...(!own.includes(room) && { onClick })}>
+      <a className="room-link" {...linkTo(room.id)}>
         #<bdi>{plainName(room.name)}</bdi>
       </a>
       {text.slice(1 + found.end)}

@@ -35,9 +35,23 @@ export function RoomHeader({
     icon: "settings",
     onSelect: () => onPanel("settings"),
   } as const;
+  const back = (
+    <IconButton icon="back" label={t("room.back")} className="back" onClick={goUpToList} />
+  );
+  const added = <Added key="added" to="roomMenu" room={room} />;
+  if (room.role === 0) {
+    return (
+      <header>
+        {back}
+        <Title room={room} />
+        <Added to="roomButtons" room={room} />
+        <Menu label={t("room.more")} items={[added]} />
+      </header>
+    );
+  }
   return (
     <header>
-      <IconButton icon="back" label={t("room.back")} className="back" onClick={goUpToList} />
+      {back}
       <Title room={room} />
       <IconButton
         icon={muted ? "bellOff" : "bell"}
@@ -69,7 +83,7 @@ export function RoomHeader({
           },
           star,
           mute,
-          <Added key="added" to="roomMenu" room={room} />,
+          added,
           !isDirect(room) && settings,
         ]}
       />

@@ -72,7 +72,7 @@ function EmptyRoom({ room, onInvite }: { readonly room: Room; readonly onInvite:
     <div className="empty-room">
       <RoomMark room={room} />
       <p>{t(room.peer?.id === accountId ? "list.emptyNotes" : "list.empty")}</p>
-      {!isDirect(room) && <Button label={t("list.invite")} onClick={onInvite} />}
+      {!isDirect(room) && room.role > 0 && <Button label={t("list.invite")} onClick={onInvite} />}
     </div>
   );
 }

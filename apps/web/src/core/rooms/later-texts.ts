@@ -58,7 +58,9 @@ export const { english, t } = catalogue({
   "directory.name": "Name",
   "directory.hint": "Search by name",
   "directory.rooms": "Rooms you can join",
-  "directory.noRooms": "No rooms to join",
+  "directory.own": "Your rooms",
+  "directory.more": "Show more rooms",
+  "directory.joinNamed": "Join {room}",
   "directory.noSuchRooms": "No rooms found",
   "directory.join": "Join",
 

@@ -10,6 +10,7 @@ import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton } from "../../ui/parts.tsx";
 import { enterRoom } from "../../ui/route.ts";
 import { type Typed, Unsaved, useTyped } from "../../ui/typed.tsx";
+import { Added } from "../additions.tsx";
 import { t } from "./later-texts.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 
@@ -62,6 +63,7 @@ export function RoomSettings({ room, run }: RoomPartProps) {
           </bdi>
         </p>
       )}
+      {isRoomAdmin(room) && <Added to="roomSettings" room={room} run={run} />}
       <footer className="row-buttons">
         {exit("leaveRoom", t("members.leave"), t("members.confirmLeave", named))}
         {isRoomOwner(room) &&

@@ -4,7 +4,7 @@ import { english as firstScreen } from "./texts.ts";
 export const { english, t, rich } = catalogue({
   ...firstScreen,
   "welcome.loading": "Loading your rooms…",
-  "welcome.missing": "You're not in that room. If it's public, look under “Find rooms and people”.",
+  "welcome.missing": "You're not in that room. It may be private or deleted.",
   "welcome.hello": "Welcome, {name}",
   "welcome.first": "Everyone can join #{room}.",
   "welcome.others": "Or join one of these:",

@@ -2,7 +2,6 @@
 import type { ParleyError } from "@parley/client/browser";
 import { useEffect } from "react";
 import { Boundary, WentWrong } from "../../ui/boundary.tsx";
-import { useRooms } from "../../ui/chat-context.ts";
 import { Confirmations } from "../../ui/confirm.tsx";
 import { fetchParts, lazyPart } from "../../ui/lazy.tsx";
 import { DialogContext } from "../../ui/open-dialog.ts";
@@ -15,6 +14,7 @@ import { Sidebar } from "../sidebar/sidebar.tsx";
 import { useDialogs } from "./dialogs.tsx";
 import { useGlobalKeys } from "./global-keys.ts";
 import { KeepingBanner } from "./keeping-notice.tsx";
+import { useOpenRoom } from "./open-room.ts";
 import { PanelBeside } from "./panel-beside.tsx";
 import { useRoomRemoved } from "./room-removed.ts";
 import { t } from "./texts.ts";
@@ -29,7 +29,7 @@ interface ShellProps {
 export function Shell({ durability, onSignOut }: ShellProps) {
   const route = useRoute();
   const { roomId } = route;
-  const room = useRooms().rooms.find(({ id }) => id === roomId);
+  const { room, isLoading } = useOpenRoom(roomId);
   const view = useAdded("views").find(({ name }) => name === route.view);
   const dialogs = useDialogs(room, onSignOut);
   const notice = useRoomRemoved(roomId, room, dialogs.closeOfRoom);
@@ -64,9 +64,9 @@ export function Shell({ durability, onSignOut }: ShellProps) {
             {view !== undefined ? (
               <view.View />
             ) : room === undefined ? (
-              <Welcome isMissing={roomId !== 0} notice={notice} />
+              <Welcome isLoading={isLoading} isMissing={roomId !== 0} notice={notice} />
             ) : (
-              <RoomPage room={room} route={route} />
+              <RoomPage key={Number(room.role > 0)} room={room} route={route} />
             )}
           </Boundary>
           <PanelBeside room={room} />

@@ -16,18 +16,20 @@ import { GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
 import { rich, t } from "./later-texts.ts";
 
 interface WelcomeProps {
+  /** It is not known yet whether the room in the URL is public. */
+  readonly isLoading: boolean;
   /** The URL names a room that the user is not in. */
   readonly isMissing: boolean;
   readonly notice: string;
 }
 
-export function Welcome({ isMissing, notice }: WelcomeProps) {
+export function Welcome({ isLoading, isMissing, notice }: WelcomeProps) {
   const chat = useChat();
   const open = useOpenDialog();
   const { loaded, rooms } = useRooms();
   const { run, problem } = useAction();
   const name = useName(chat.accountId, chat.signIn.username);
-  if (!loaded)
+  if (!loaded || isLoading)
     return (
       <div className="welcome">
         <h1 className="sr-only">{t("app.name")}</h1>

@@ -5,7 +5,7 @@ import { ForwardDialog } from "./forward-dialog.tsx";
 import { t } from "./later-texts.ts";
 
 export const additions: LaterAdditions = {
-  messageMenu: [{ rank: 10, View: ForwardItem }],
+  messageMenu: [{ rank: 10, View: ForwardItem, isForVisitors: true }],
 };
 
 function ForwardItem({ message }: MessageMenuProps) {

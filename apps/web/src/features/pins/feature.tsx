@@ -12,7 +12,7 @@ import { t } from "./texts.ts";
 const Pins = lazyPart(async () => (await import("./pins-panel.tsx")).PinsPanel);
 
 export const pins: Feature = {
-  roomButtons: [{ rank: 20, View: PinsButton }],
+  roomButtons: [{ rank: 20, View: PinsButton, isForVisitors: true }],
   messageMarks: [{ rank: 10, View: PinnedMark }],
   later: () => import("./later.tsx"),
 };

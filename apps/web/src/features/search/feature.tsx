@@ -8,7 +8,7 @@ import { t } from "./texts.ts";
 import "./search.css";
 
 export const search: Feature = {
-  roomButtons: [{ rank: 10, View: SearchButton }],
+  roomButtons: [{ rank: 10, View: SearchButton, isForVisitors: true }],
   shortcuts: [
     {
       rank: 20,

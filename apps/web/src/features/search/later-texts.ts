@@ -11,7 +11,7 @@ export const { english, t } = catalogue({
   "search.badFilter": "Add a value right after {named}: with no space.",
   "search.badHas": "Follow has: with one of these: {named}.",
   "search.badDay": "Enter a date like 2026-01-31.",
-  "search.unknown": "“{named}” isn't a filter, so it was searched for as text.",
+  "search.unknown": "Searched for “{named}” as text, since it isn't a filter.",
   "search.or": "OR isn't supported. Results have all of your words.",
   "search.cut": "That's a long search, so only its beginning was used.",
   "search.tooLong": "That's too long. The limit is {limit} bytes.",

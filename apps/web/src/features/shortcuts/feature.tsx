@@ -10,7 +10,7 @@ import "./shortcuts.css";
 const List = lazyPart(async () => (await import("./shortcuts-dialog.tsx")).ShortcutsDialog);
 
 export const shortcuts: Feature = {
-  roomButtons: [{ rank: 30, View: HelpButton }],
+  roomButtons: [{ rank: 30, View: HelpButton, isForVisitors: true }],
   shortcuts: [
     {
       rank: 30,

@@ -38,8 +38,6 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
     } else if (filter) change(filter.before + filterOf(filter.kind, one));
     else if ("username" in one) {
       void run(() => enterRoom(client.call("openDirect", { username: one.username }), onClose));
-    } else if (one.role === 0) {
-      void run(() => enterRoom(client.call("joinRoom", { roomId: one.id }), onClose));
     } else {
       onClose();
       goTo(one.id);

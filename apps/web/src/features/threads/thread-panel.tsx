@@ -38,7 +38,7 @@ export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: 
     <aside className="thread-panel" aria-label={label} onKeyDown={onKey}>
       <header>
         <ThreadTitle room={room} root={thread.root} />
-        {(followed || !isClosed) && (
+        {room.role > 0 && (followed || !isClosed) && (
           <QuietButton
             label={t(followed ? "thread.following" : "thread.follow")}
             aria-pressed={followed !== undefined}
@@ -57,7 +57,7 @@ export function ThreadPanel({ room, route: { thread: rootSeq, seq }, onClose }: 
           whyClosed={isClosed ? t("thread.over") : undefined}
         />
       </MarkContext>
-      {!isClosed && <AlsoToRoom room={room} rootSeq={rootSeq} />}
+      {room.role > 0 && !isClosed && <AlsoToRoom room={room} rootSeq={rootSeq} />}
     </aside>
   );
 }
