@@ -235,7 +235,9 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       const image = (name: string) =>
         page.getByRole("log").getByRole("img", { name }).boundingBox();
       await image("50mp.jpg");
-      expect((await image("wide.jpg"))?.y).toBe((await image("50mp.jpg"))?.y);
+      // The list may still be moving to its end between two measurements.
+      const isOneRow = async () => (await image("wide.jpg"))?.y === (await image("50mp.jpg"))?.y;
+      await expect.poll(isOneRow).toBe(true);
       await button(page, "Show tall.jpg").click();
       const viewer = page.getByRole("dialog");
       await viewer.getByText("2 of 3").waitFor();
