@@ -38,7 +38,7 @@ describe.skipIf(CHROMIUM === undefined)("finding", { timeout: 300_000, concurren
     await page.getByText("1 result").waitFor();
     await page.keyboard.press("Escape");
     await listPanel(page).waitFor(GONE);
-    await page.locator(".composer textarea:focus").waitFor();
+    await searchEntry(page).and(page.locator(":focus")).waitFor();
     expect(fina.complaints).toEqual([]);
     await Promise.all([stage.dismiss(fina), client.close()]);
   });
