@@ -12,7 +12,7 @@ export const additions: LaterAdditions = {
   sidebarEntries: [{ rank: 50, View: LaterEntry }],
   messageMenu: [{ rank: 25, View: RemindItem }],
   composerButtons: [{ rank: 10, View: SendLaterButton }],
-  underMessages: [{ rank: 5, View: ScheduledLine }],
+  underMessages: [{ rank: 7, View: ScheduledLine }],
   commands: [
     { rank: 52, name: "remind", syntax: "any", about: t("command.remind"), run: remindCommand },
     {
