@@ -35,6 +35,7 @@ import "./parallel/sidebar.ts";
 import "./parallel/signing-out.ts";
 import "./parallel/strangers.ts";
 import "./parallel/threads.ts";
+import "./parallel/told.ts";
 import "./parallel/typing.ts";
 import "./parallel/unusual-input.ts";
 import "./parallel/errors.ts";

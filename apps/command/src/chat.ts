@@ -1,6 +1,5 @@
 // `parley chat`, and the slash commands that are about the terminal chat itself.
 
-import type { Notify } from "@parley/client";
 import { askAnyStatus } from "./connect/cluster-client.ts";
 import { unconnected } from "./connect/kinds.ts";
 import { INVITE } from "./connect/registration.ts";
@@ -8,16 +7,17 @@ import { FEATURES } from "./features/index.ts";
 import { type Commands, flag } from "./framework/entry.ts";
 import { statusLines } from "./operator/status-table.ts";
 import { withHelp } from "./terminal/help.ts";
-import { NOTIFY, saveNotifyChoice } from "./terminal/kept.ts";
+import { type BellChoice, NOTIFY, saveNotifyChoice } from "./terminal/kept.ts";
 import type { SlashCommand } from "./terminal/slash.ts";
 import { slash } from "./terminal/slash.ts";
 
 const STATUS_TIMEOUT_MS = 2_000;
 
-const NOTIFY_TEXTS: Readonly<Record<Notify, string>> = {
+const NOTIFY_TEXTS: Readonly<Record<BellChoice, string>> = {
   none: "the bell is off",
-  mentions: "the bell rings for mentions and direct messages",
+  mentions: "the bell rings for mentions, direct messages, replies and keywords",
   all: "the bell rings for every message",
+  default: "the bell follows your account's notification settings",
 };
 
 export const commands: Commands = {
@@ -37,8 +37,8 @@ export const commands: Commands = {
 
 export const slashCommands = [
   slash(
-    "/notify [all|mentions|none]",
-    "choose when the terminal bell rings",
+    "/notify [all|mentions|none|default]",
+    "choose when the bell rings on this machine",
     ({ out, bell }, args) => {
       bell.choice = args.choice(NOTIFY) ?? bell.choice;
       if (args.first !== "") saveNotifyChoice(bell.choice);

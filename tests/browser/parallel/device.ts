@@ -262,7 +262,9 @@ describe.skipIf(CHROMIUM === undefined)(
       expect((await saved(page, "plain.txt")).toString()).toBe("text");
       await openAccount(page);
       await page.getByText("This connection isn't secure").waitFor();
-      expect(await page.getByLabel("Notify me about").count()).toBe(0);
+      await page.getByRole("tab", { name: "Notifications" }).click();
+      await page.getByLabel("Play a sound").waitFor();
+      expect(await page.getByText("needs permission").count()).toBe(0);
       await hasNoViolations(page);
       expect(rita.complaints).toEqual([]);
       await rita.context.close();

@@ -71,9 +71,9 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         await sayIn(page, text);
         await delivered(page, text);
       };
-      await openAccount(page);
+      await openAccount(page, "Notifications");
       expect(await page.getByLabel("Notify me about").textContent()).toBe(
-        "Mentions and direct messages",
+        "Direct messages, mentions and replies",
       );
       await page.keyboard.press("Escape");
       expect(await offer.count()).toBe(0);
@@ -88,7 +88,10 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       await offer.waitFor();
       await context.grantPermissions(["notifications"]);
       await page.getByRole("button", { name: "Turn on notifications" }).click();
-      await expect.poll(() => page.evaluate(() => localStorage["parley:notify"])).toBe("mentions");
+      await offer.waitFor({ state: "detached" });
+      await openAccount(page, "Notifications");
+      expect(await page.getByLabel("Show notifications").isChecked()).toBe(true);
+      expect(await page.getByText("needs permission").count()).toBe(0);
       await context.close();
     });
 
@@ -119,8 +122,9 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       const tabs = [person.page, await person.tab(`${stage.originOf(1)}/`)];
       const [first, second] = tabs as [Page, Page];
       await first.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
-      await openAccount(first);
+      await openAccount(first, "Notifications");
       await chooseOption(first.getByLabel("Notify me about"), "All messages");
+      await first.getByLabel("Notify me about").getByText("All messages").waitFor();
       await first.keyboard.press("Escape");
       for (const tab of tabs) await setLookedAt(tab, false);
 
@@ -146,7 +150,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       const isThere = (page: Page) => page.url().endsWith(`/r/${roomId}/3`);
       await until(async () => tabs.some(isThere), "a tab shows the message");
 
-      await openAccount(second);
+      await openAccount(second, "Notifications");
       await chooseOption(second.getByLabel("Do not disturb"), "Until tomorrow morning");
       await hasNoViolations(second, "the settings");
       await second.keyboard.press("Escape");

@@ -173,6 +173,60 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
     });
 
     test(
+      "a push neither repeats a toast, nor shows nothing while Chromium counts",
+      SLOW,
+      async (context) => {
+        const { expect } = context;
+        const { page, home, service, saved, write, deliver, each, worker } = await scene(context);
+        await expect.poll(saved).toBeDefined();
+        await openAccount(page);
+        await page.getByRole("dialog").waitFor();
+        await write("@zoe toasted");
+        await page.locator(".toasts").getByText("@zoe toasted").waitFor();
+        await page.goto(`${home}/livez`);
+        await worker.evaluate(`{
+        clients.matchAll = async () => [];
+        // Holds back what the worker leaves for after the push.
+        self.setTimeout = (work) => { self.afterwards = work; };
+        undefined;
+      }`);
+        await deliver(await service.arrival("@zoe toasted"));
+        await expect.poll(() => each("one.silent")).toEqual([true]);
+        await worker.evaluate("afterwards()");
+        await expect.poll(() => each("one.silent")).toEqual([]);
+      },
+    );
+
+    test(
+      "in Safari, a tab leaves it to a push that works, and tells if none does",
+      SLOW,
+      async (context) => {
+        const { expect } = context;
+        const { page, service, saved, isFailing, write, deliver, each, worker } =
+          await scene(context);
+        await expect.poll(saved).toBeDefined();
+        const asSafari = `{
+        Object.defineProperty(navigator, "userAgent", { value: "AppleWebKit/605.1.15 Safari/605.1.15" });
+        Notification.prototype.close = () => {};
+        undefined;
+      }`;
+        for (const one of [page, worker]) await one.evaluate(asSafari);
+        await openAccount(page);
+        await page.getByRole("dialog").waitFor();
+        await write("@zoe in front");
+        await deliver(await service.arrival("@zoe in front"));
+        expect(await page.locator(".toasts .toast").count()).toBe(0);
+        await expect.poll(() => each("[one.body, one.silent]")).toEqual([["@zoe in front", false]]);
+        const byTab = await hide(page);
+        service.answers.push(403);
+        await write("@zoe behind");
+        await until(isFailing, "the failure to be recorded");
+        await write("@zoe by the tab");
+        await expect.poll(byTab).toEqual(["@zoe by the tab"]);
+      },
+    );
+
+    test(
       "settings reach the servers, hidden text stays there, and signing out clears everything",
       SLOW,
       async (context) => {
@@ -182,7 +236,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
           ALLOW_LOOPBACK,
           false,
         );
-        await openAccount(page);
+        await openAccount(page, "Notifications");
         await page.getByLabel(SWITCH).check();
         await page.locator(".notify-prompt").waitFor({ state: "detached" });
         await chooseOption(page.getByLabel("Do not disturb"), "For 1 hour");
@@ -193,9 +247,8 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         await chooseOption(page.getByLabel("Do not disturb"), "Off");
         await chooseOption(page.getByLabel("Notify me about"), "All messages");
         await page.getByLabel("Show message text").uncheck();
-        await expect
-          .poll(saved)
-          .toMatchObject({ allMessages: true, hideText: true, quietUntilMs: 0 });
+        await page.getByLabel("Notify me about").getByText("All messages").waitFor();
+        await expect.poll(saved).toMatchObject({ hideText: true, quietUntilMs: 0 });
         await isReadable(page, "the push settings");
         await page.goto("about:blank");
         await write("a secret");
@@ -259,7 +312,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         await hasNoViolations(page);
         await page.getByRole("button", { name: "Dismiss" }).click();
         await page.evaluate(() => localStorage.setItem("isBroken", "1"));
-        await openAccount(page);
+        await openAccount(page, "Notifications");
         await page.getByLabel(SWITCH).check();
         await page.getByText("Your browser couldn't turn on push").waitFor();
         context.expect(service.connections).toBe(0);
@@ -333,14 +386,14 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
       await write("@zoe refused");
       await until(isFailing, "the failure to be recorded");
       await page.goto(home);
-      await openAccount(page);
+      await openAccount(page, "Notifications");
       await page.getByRole("dialog").getByText("notification couldn't be delivered").waitFor();
     });
 
     test("an iPhone is told to install the page", SLOW, async () => {
       const { page, context } = await shared.member("isolde");
       await page.evaluate("navigator.standalone = false; delete window.Notification");
-      await openAccount(page);
+      await openAccount(page, "Notifications");
       await page.getByText("Add to Home Screen").waitFor();
       await context.close();
     });

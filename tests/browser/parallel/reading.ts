@@ -6,7 +6,7 @@ import { stage } from "../parallel.ts";
 import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer, say } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
-import { openAccount } from "../steps/shell.ts";
+import { chooseOption, openAccount } from "../steps/shell.ts";
 import { fromRowMenu, fromSidebarMenu, hasUnread, unreadInSidebar } from "../steps/sidebar.ts";
 
 const icon = (page: Page) => page.locator('link[rel="icon"]').getAttribute("href");
@@ -238,7 +238,10 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await fromRowMenu(ned.page, "zebra", "Add to starred");
     await first(ned.page, "zebra");
     await first(other.page, "zebra");
-    await ned.page.getByRole("button", { name: "Mute this room" }).click();
+    await chooseOption(
+      ned.page.getByRole("button", { name: "Notifications", exact: true }),
+      "Only mentions (mute)",
+    );
     const zebra = other.page.getByRole("navigation").getByRole("link", { name: "zebra" });
     await zebra.getByTitle("Muted").waitFor();
     await hasNoViolations(ned.page);
@@ -257,7 +260,10 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await other.page.reload();
     await first(other.page, "zebra");
     await zebra.click();
-    await other.page.getByRole("button", { name: "Mute this room", pressed: true }).click();
+    await chooseOption(
+      other.page.getByRole("button", { name: "Notifications: muted" }),
+      "Mentions and replies (default)",
+    );
     await fromRowMenu(other.page, "zebra", "Remove from starred");
     await first(ned.page, "abacus");
     await until(async () => (await ned.page.getByTitle("Muted").count()) === 0, "no mute");

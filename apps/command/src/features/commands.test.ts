@@ -447,3 +447,26 @@ it("search uses local days on a terminal, and UTC days if piped or with --json",
   expect((await run(["chat"], { ...abroad, input: `/search ${query}\n` })).stdout).toContain(hit);
   expect((await json(["search", query], onTerminal)).hits).toEqual([]);
 });
+
+it("notification settings are shown and changed", { ...SLOW, tags: "slow" }, async () => {
+  const nina = { as: "nina", env: { PARLEY_PASSWORD: "battery staple", TZ: "Europe/Berlin" } };
+  await json(["register", "--username", "nina"], nina);
+  await json(["create-room", "incidents"], nina);
+  await json(["notifications", "keywords", "outage, on call"], nina);
+  await json(["notifications", "quiet", "22:30-7"], nina);
+  expect((await json(["notifications", "level", "mentions"], nina)).settings).toEqual({
+    level: "NOTIFICATION_LEVEL_MENTIONS",
+    keywords: ["outage", "on call"],
+    quiet_hours: { start_minute: 1_350, end_minute: 420, time_zone: "Europe/Berlin" },
+    rooms: [],
+  });
+  const refused = await run(["notifications", "keywords", "x"], nina);
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("too short")]);
+  await json(["notifications", "room", "incidents", "all"], nina);
+  expect((await run(["notifications"], nina)).stdout.trim().split("\n")).toEqual([
+    "Notified of: only mentions",
+    "Keywords: outage, on call",
+    "Quiet hours: 22:30-07:00 in Europe/Berlin",
+    "In incidents: all messages",
+  ]);
+});

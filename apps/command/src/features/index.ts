@@ -13,6 +13,7 @@ export const FEATURES: Catalog<Feature> = {
     ["passwd reset-password password-link use-password-link", () => import("./passwords.ts")],
     ["whois profile display-name my-status picture", () => import("./profile.ts")],
     ["block unblock blocked", () => import("./blocking.ts")],
+    ["notifications", () => import("./notifications.ts")],
   ],
   "Find and join rooms": [
     ["rooms create-room join leave star unstar mute unmute", () => import("./rooms.ts")],

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
-import { RoomVisibility } from "@parley/protocol";
+import { LEVELS, RoomVisibility } from "@parley/protocol";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { parley } from "../../../../tests/harness/command.ts";
 import { type RunningServer, startServer } from "../../../../tests/harness/running-server.ts";
@@ -281,6 +281,33 @@ it("the bell rings for direct messages and mentions, or as one has chosen", asyn
   await shows(/bell is off/);
   expect(await rings("@ann, hello?")).toBe(false);
   expect(notifyChoice()).toBe("none");
+});
+
+it("the bell follows the account's settings, and rings for answers and for being added", async () => {
+  const { ann, bob, attic, lobby, chat, lines, shows } = await annAndBob();
+  const rings = async (text: string, options = {}, roomId = attic) => {
+    const before = lines.length;
+    await bob.send(roomId, text, options);
+    await until(() => lines.slice(before).some((line) => line.includes(text)), text);
+    return lines.slice(before).filter((line) => line === "(bell)").length;
+  };
+  const { seq } = (await ann.send(attic, "a question")).message;
+  await ann.call("setNotifications", { keywords: ["outage"] });
+  expect(await rings("an answer", { replyToSeq: seq })).toBe(1);
+  expect(await rings("an Outage", { threadRootSeq: seq })).toBe(1);
+  expect(await rings("not for ann", { replyToSeq: seq + 1 })).toBe(0);
+  chat.enter("/notifications nothing");
+  await shows(/this room notifies you of nothing/);
+  expect(await rings("@ann, unheard", {}, lobby)).toBe(0);
+  const { room } = await bob.call("createRoom", { name: "cellar", visibility: 2 });
+  await bob.call("inviteMember", { roomId: room?.id ?? 0, username: "ann" });
+  await shows(/you joined cellar/);
+  expect(lines.at(-2)).toBe("(bell)");
+  await ann.call("setNotifications", { level: LEVELS.all });
+  expect(await rings("plain talk")).toBe(1);
+  chat.enter("/notify mentions");
+  await shows(/rings for mentions/);
+  expect(await rings("more talk")).toBe(0);
 });
 
 it("the Tab key knows who is in the open room, also who has said nothing yet", async () => {

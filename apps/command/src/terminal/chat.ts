@@ -15,12 +15,12 @@ import type { Message } from "@parley/protocol";
 import { explainOldServer } from "../connect/connection.ts";
 import { withEmoji } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
+import { Bell } from "./bell.ts";
 import { Cursors } from "./cursors.ts";
 import { DueItems } from "./due.ts";
 import { greet } from "./greeting.ts";
 import { Incoming } from "./incoming.ts";
 import { parseInput } from "./input.ts";
-import { notifyChoice } from "./kept.ts";
 import { OpenRoom } from "./open-room.ts";
 import { OutboxSlot } from "./outbox-slot.ts";
 import { Output } from "./output.ts";
@@ -117,7 +117,7 @@ export class Chat {
       book: this.book,
       open: this.open,
       cursors: new Cursors(),
-      bell: { choice: notifyChoice() },
+      bell: new Bell(this.client),
       ownId: () => this.client.account?.id ?? 0,
       named: (message) => this.#named(message),
       send: (...what) => this.#send(...what),
@@ -223,7 +223,7 @@ export class Chat {
       await this.client.online();
       const onItem = (item: SubscriptionItem) => this.#incoming.take(item);
       this.client.subscribe({ maxCatchUpEvents: 10_000, onItem });
-      await this.book.reload(this.client);
+      await Promise.all([this.book.reload(this.client), this.#parts.bell.account.load()]);
       await this.#incoming.loadBlocked().catch(() => {});
       if (!this.#options.isPlain) await this.people.loadAll(this.client);
       await greet(this.#parts);

@@ -1,8 +1,13 @@
 // Decides which events are shown, and how.
-import { followedThread, isToldOf, mentionsAccount, type SubscriptionItem } from "@parley/client";
+import {
+  followedThread,
+  mentionsAccount,
+  type Occasion,
+  Occasions,
+  type SubscriptionItem,
+} from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { type Event, type Message, RoomRole } from "@parley/protocol";
-import { serverTime } from "../connect/connection.ts";
 import { clockTime, printable } from "../text/format.ts";
 import { messageLine } from "../text/messages.ts";
 import { mutedText } from "../text/people.ts";
@@ -15,6 +20,8 @@ import type { TabNames } from "./tab-names.ts";
 import type { WaitingSends } from "./waiting-sends.ts";
 
 const FOR_ME = pc.yellow("  @you");
+
+type Said = Extract<Occasion, { kind: "message" }>;
 
 interface Parts
   extends Pick<ChatParts, "client" | "book" | "open" | "out" | "bell" | "ownId" | "named"> {
@@ -31,11 +38,12 @@ interface Parts
 
 export class Incoming {
   readonly #parts: Parts;
+  readonly #occasions = new Occasions();
   #blocked = { accountIds: new Set<number>(), revision: 0 };
   /** The revision of the latest thread reply. */
   #repliedAt = 0;
   /** The latest reply that was not shown. The next event may say that we now follow its thread. */
-  #skipped: Message | undefined;
+  #skipped: Said | undefined;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -43,9 +51,10 @@ export class Incoming {
 
   take(item: SubscriptionItem): void {
     if (item.kind === "event") {
-      const { book, people, ownId, onChange } = this.#parts;
+      const { book, people, bell, ownId, onChange } = this.#parts;
       book.apply(item.event, ownId());
       people.apply(item.event);
+      bell.account.apply(item.event);
       this.#show(item.event);
       onChange();
     } else this.#resync().catch(() => {});
@@ -67,9 +76,9 @@ export class Incoming {
 
   /** Reopens the room, or the messages we missed would count as read with the next one. */
   async #resync(): Promise<void> {
-    const { client, book, open, out, people } = this.#parts;
+    const { client, book, open, out, people, bell } = this.#parts;
     out.note("rooms reloaded");
-    await book.reload(client);
+    await Promise.all([book.reload(client), bell.account.load()]);
     await people.loadAll(client);
     void this.#parts.due.show();
     const room = book.get(open.id);
@@ -78,16 +87,16 @@ export class Incoming {
 
   #show({ event, revision }: Event): void {
     const { book, open, out, names, ownId, isHandling } = this.#parts;
+    const occasion = this.#occasions.of({ event, revision }, ownId());
+    if (occasion?.kind === "message") this.#showMessage(occasion);
+    else if (occasion !== undefined) this.#ring(occasion);
     switch (event?.$case) {
-      case "message":
-        this.#showMessage(event.value);
-        return;
       case "messageChanged":
         this.#showChange(event.value, revision);
         return;
       case "threadMarker": {
         const reply = this.#skipped;
-        if (!event.value.following || reply?.id !== revision) return;
+        if (!event.value.following || reply?.message.id !== revision) return;
         this.#skipped = undefined;
         this.#showMessage(reply);
         return;
@@ -129,8 +138,19 @@ export class Incoming {
     }
   }
 
-  #showMessage(message: Message): void {
-    const { client, book, open, out, bell, screen, names, waiting, named } = this.#parts;
+  /** Returns whether it rang. */
+  #ring(occasion: Occasion): boolean {
+    const { book, open, bell, screen, ownId } = this.#parts;
+    const { roomId } = occasion;
+    const at = { accountId: ownId(), room: book.get(roomId), blockedIds: this.#blocked.accountIds };
+    const rings = bell.ringsFor(occasion, at);
+    if (rings) screen.ring(roomId === open.id);
+    return rings;
+  }
+
+  #showMessage(said: Said): void {
+    const { book, open, out, names, waiting, named } = this.#parts;
+    const { message } = said;
     const accountId = this.#parts.ownId();
     const { authorId, roomId, threadRootSeq, mentions } = message;
     const room = book.get(roomId);
@@ -139,9 +159,7 @@ export class Incoming {
     const isBlocked = this.isBlocked(authorId);
     names.see(authorId, message.author);
     if (isBlocked && !isHere) return;
-    const nowMs = serverTime(client);
-    const rings = !isBlocked && isToldOf(bell.choice, { message, room, accountId, nowMs });
-    if (rings) screen.ring(isHere);
+    const hasRung = this.#ring(said);
 
     // In a thread, only a mention by name counts.
     const isReply = threadRootSeq > 0;
@@ -152,8 +170,8 @@ export class Incoming {
     if (isReply) {
       this.#repliedAt = message.id;
       open.quotes.keep(message);
-      if (!isOwn && !isForMe && !(room && followedThread(room, threadRootSeq))) {
-        this.#skipped = message;
+      if (!isOwn && !isForMe && !hasRung && !(room && followedThread(room, threadRootSeq))) {
+        this.#skipped = said;
         return;
       }
     }

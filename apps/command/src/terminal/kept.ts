@@ -6,7 +6,9 @@ import { attempt } from "@parley/platform/errors";
 import { LIMITS } from "@parley/protocol";
 import { keepState, stateFolder } from "../connect/state-folder.ts";
 
-export const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
+/** "default" follows the account's level. */
+export type BellChoice = Notify | "default";
+export const NOTIFY: readonly BellChoice[] = ["none", "mentions", "all", "default"];
 
 function load(path: string): unknown {
   return attempt(() => JSON.parse(readFileSync(path, "utf8")));
@@ -14,12 +16,12 @@ function load(path: string): unknown {
 
 const notifyPath = () => join(stateFolder(), "notify.json");
 
-export function notifyChoice(): Notify {
+export function notifyChoice(): BellChoice {
   const saved = load(notifyPath());
-  return NOTIFY.find((one) => one === saved) ?? "mentions";
+  return NOTIFY.find((one) => one === saved) ?? "default";
 }
 
-export function saveNotifyChoice(choice: Notify): void {
+export function saveNotifyChoice(choice: BellChoice): void {
   keepState(notifyPath(), JSON.stringify(choice));
 }
 

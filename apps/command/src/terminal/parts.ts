@@ -1,7 +1,8 @@
 // What a running chat offers to slash commands and to its other parts. Each picks what it needs.
-import type { Notify, ParleyClient, SendOptions } from "@parley/client";
+import type { ParleyClient, SendOptions } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import type { Message } from "@parley/protocol";
+import type { Bell } from "./bell.ts";
 import type { Cursors } from "./cursors.ts";
 import type { OpenRoom } from "./open-room.ts";
 import type { Output } from "./output.ts";
@@ -17,7 +18,7 @@ export interface ChatParts {
   readonly open: OpenRoom;
   readonly cursors: Cursors;
   /** Which messages ring the terminal's bell. */
-  readonly bell: { choice: Notify };
+  readonly bell: Bell;
   /** The account's id, or 0 until a server has told it. */
   readonly ownId: () => number;
   /** The message with its author as people read it. Pipes get the bare username. */

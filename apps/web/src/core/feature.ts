@@ -109,8 +109,14 @@ export interface Shortcut extends Ranked {
 }
 
 export interface Setting extends Part<SettingProps> {
-  /** In "general" and "security", each setting brings its own `<section>`. */
-  readonly group: "profile" | "privacy" | "general" | "security" | "administration";
+  /** In "general", "notifications" and "security", each setting brings its own `<section>`. */
+  readonly group:
+    | "profile"
+    | "privacy"
+    | "general"
+    | "notifications"
+    | "security"
+    | "administration";
 }
 
 export interface SettingProps {

@@ -71,6 +71,11 @@ export function useCloseOnBack(onClose: () => void): void {
   }, []);
 }
 
+/** Closes all that stands over the page, so that the place to which the user goes can be seen. */
+export function closeLayers(): void {
+  for (const close of [...layers].reverse()) close();
+}
+
 function here(): string {
   return globalThis.location === undefined ? "/" : location.pathname + location.search;
 }

@@ -28,8 +28,8 @@ export function RoomHeader({
   const chat = useChat();
   const openCard = useOpenCard();
   const peer = peerOf(room);
-  const { muted, memberCount } = room;
-  const { star, mute } = preferenceItems(chat.client, { room, run });
+  const { memberCount } = room;
+  const { star } = preferenceItems(chat.client, { room, run });
   const settings = {
     label: t("members.change"),
     icon: "settings",
@@ -53,14 +53,6 @@ export function RoomHeader({
     <header>
       {back}
       <Title room={room} />
-      <IconButton
-        icon={muted ? "bellOff" : "bell"}
-        label={t("room.mute")}
-        aria-pressed={muted}
-        title={t(muted ? "room.muteOn" : "room.muteOff")}
-        className="for-keyboards"
-        onClick={mute.onSelect}
-      />
       <Added to="roomButtons" room={room} />
       {!peer && (
         <button
@@ -82,7 +74,6 @@ export function RoomHeader({
             onSelect: () => openCard(peer.id, personName(peer)),
           },
           star,
-          mute,
           added,
           !isDirect(room) && settings,
         ]}

@@ -4,8 +4,6 @@ import { english as shared } from "../../text/texts.ts";
 export const { english, t } = catalogue({
   ...shared,
   "room.membersHint": "Members and room settings",
-  "room.muteOn": "Muted: only mentions notify you",
-  "room.muteOff": "Mute everything except mentions",
   "room.readTopic": "Read more about this room",
   "room.about": "About this room",
   "room.groupMembers": "Members",

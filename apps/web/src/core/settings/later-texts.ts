@@ -8,7 +8,8 @@ export const { english, t } = catalogue({
   "settings.signOut": "Sign out",
   "settings.insecure":
     "This connection isn't secure. Notifications, one-click copying and reloading while the server is down all need HTTPS.",
-  "settings.telling": "Notifications and privacy",
+  "settings.privacy": "Privacy",
+  "settings.notifications": "Notifications",
   "settings.everybodys": "Administration",
   "settings.general": "General",
   "settings.security": "Security",

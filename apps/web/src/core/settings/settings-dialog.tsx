@@ -28,7 +28,7 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
       </section>
       <section>{settingsOf("profile")}</section>
       <section>
-        <h3>{t("settings.telling")}</h3>
+        <h3>{t("settings.privacy")}</h3>
         {settingsOf("privacy")}
       </section>
       {settingsOf("general")}
@@ -42,6 +42,7 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
         initial={t("settings.general")}
         tabs={[
           [t("settings.general"), general],
+          [t("settings.notifications"), settingsOf("notifications")],
           [t("settings.security"), settingsOf("security")],
           client.account?.owner === true && [t("settings.everybodys"), administration],
         ]}

@@ -1,34 +1,30 @@
 import { useEffect } from "react";
 import type { LaterAdditions } from "../../core/feature.ts";
 import { useChat } from "../../ui/chat-context.ts";
-import { wordsOf } from "../../ui/markdown/markdown.tsx";
-import { goTo, parse as parseRoute, pathOf } from "../../ui/route.ts";
-import { type NotifyOptions, notifyOf } from "./notifications.ts";
+import { AccountSettings } from "./account-settings.tsx";
+import { BrowserSettings } from "./browser-settings.tsx";
+import { prepareChime } from "./chime.ts";
+import { ListMark } from "./in-view.tsx";
+import { notifyOf } from "./notifications.ts";
 import { NotifyPrompt } from "./notify-prompt.tsx";
-import { NotifyChoice, QuietChoice } from "./notify-settings.tsx";
 import { keepPushing } from "./push.ts";
+import { RoomLevels } from "./room-level.tsx";
 
 export const additions: LaterAdditions = {
   background: [{ rank: 20, View: Notifier }],
   banners: [{ rank: 20, View: NotifyPrompt }],
+  overMessages: [{ rank: 95, View: ListMark }],
+  roomMenu: [{ rank: 5, View: RoomLevels }],
   settings: [
-    { rank: 50, group: "privacy", View: NotifyChoice },
-    { rank: 60, group: "privacy", View: QuietChoice },
+    { rank: 50, group: "notifications", View: AccountSettings },
+    { rank: 60, group: "notifications", View: BrowserSettings },
   ],
 };
 
 function Notifier() {
   const chat = useChat();
-  useEffect(() => notifyOf(chat, OPTIONS), [chat]);
+  useEffect(() => notifyOf(chat), [chat]);
   useEffect(() => keepPushing(chat), [chat]);
+  useEffect(prepareChime, []);
   return null;
 }
-
-const OPTIONS: NotifyOptions = {
-  wordsOf: (message) => (message.body === "" ? `📎 ${wordsOf(message)}` : wordsOf(message)),
-  pathOf: ({ roomId, seq, threadRootSeq }) => pathOf({ roomId, seq, thread: threadRootSeq }),
-  open: (path) => {
-    const { roomId, seq, thread } = parseRoute(path);
-    goTo(roomId, seq, thread);
-  },
-};

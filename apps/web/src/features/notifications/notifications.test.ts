@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Chat } from "../../chat/chat.ts";
 import { notifyOf } from "./notifications.ts";
 import { chooseHiddenText, keepQuiet } from "./notify-choice.ts";
-import { pushedElsewhere } from "./push.ts";
+import { leftToPush } from "./push.ts";
 import { OWN_PUSH } from "./shared-cookie.ts";
 import { ANSWER_MS } from "./tab-agreement.ts";
 
@@ -13,13 +13,18 @@ const BLOCKED = 3;
 const PUBLIC = 1;
 const DIRECT = 3;
 
+vi.mock("../../ui/route.ts", async (original) => ({
+  ...(await original<typeof import("../../ui/route.ts")>()),
+  goTo: (roomId: number, seq: number) => opened.push(`/r/${roomId}/${seq}`),
+}));
+
 const ROOMS = [
   messageOf(Room, { id: 1, name: "lobby", visibility: PUBLIC }),
   messageOf(Room, { id: 2, name: "noisy", visibility: PUBLIC, muted: true }),
   messageOf(Room, { id: 3, visibility: DIRECT }),
 ];
 
-let listener: (events: readonly Event[]) => void = () => {};
+let listeners: ((events: readonly Event[]) => void)[];
 let shown: { readonly by: string; readonly title: string; readonly options: NotificationOptions }[];
 let opened: string[];
 let pageIsSeen = false;
@@ -39,29 +44,29 @@ function setUp(choice: string, worker: "active" | "none"): void {
   const registration = worker === "active" ? { active: {}, showNotification } : undefined;
   Object.assign(container, { getRegistration: async () => registration });
   vi.stubGlobal("navigator", { serviceWorker: container });
+  const parts: { close(): void }[] = [];
   const chat = {
+    own: (part: { close(): void }) => parts.push(part) && part,
     accountId: ME,
     scope: "c:1",
-    client: { state: { clockOffsetMs: 0, pages: [] } },
+    client: { state: { clockOffsetMs: 0, pages: [] }, stateVersion: 21, onState: () => () => {} },
     people: { lookUp: async () => "" },
     blocked: { getSnapshot: () => new Set([BLOCKED]) },
     sync: {
       rooms: { getSnapshot: () => ({ loaded: true, rooms: ROOMS }) },
-      onEvents: (one: typeof listener) => {
-        listener = one;
-        return () => {};
-      },
+      onEvents: (one: (typeof listeners)[number]) => listeners.push(one),
+      onReset() {},
     },
   } as unknown as Chat;
-  stop = notifyOf(chat, {
-    wordsOf: ({ body }) => body,
-    pathOf: ({ roomId, seq }) => `/r/${roomId}/${seq}`,
-    open: (path) => opened.push(path),
-  });
+  notifyOf(chat);
+  stop = () => {
+    for (const part of parts) part.close();
+  };
 }
 
 beforeEach(() => {
   vi.useFakeTimers();
+  listeners = [];
   shown = [];
   opened = [];
   pageIsSeen = false;
@@ -98,7 +103,8 @@ afterEach(() => {
 async function comes(fields: Partial<Message>): Promise<void> {
   const base = { roomId: 1, seq: 7, authorId: ANN, author: "ann", body: "hello" };
   const message = { ...messageOf(Message, { ...base, sentAtMs: Date.now() }), ...fields };
-  listener([{ revision: 9, event: { $case: "message", value: message } }]);
+  for (const listener of listeners)
+    listener([{ revision: 9, event: { $case: "message", value: message } }]);
   await vi.advanceTimersByTimeAsync(2 * ANSWER_MS);
 }
 
@@ -168,7 +174,7 @@ test.each([
   expect(shown).toHaveLength(times);
 });
 
-test("nothing while somebody looks at the page, or does not want to be disturbed", async () => {
+test("no notification while somebody looks at the page, or does not want to be disturbed", async () => {
   setUp("all", "active");
   pageIsSeen = true;
   await comes({});
@@ -187,8 +193,8 @@ test("only another address's push subscription is looked up", async () => {
   const chat = { scope: "c", client: { call, state: { pages: [] } } } as unknown as Chat;
   vi.stubGlobal("document", { cookie: "parley-push-c-localhost=latest" });
   localStorage.setItem(OWN_PUSH, "latest");
-  expect(await pushedElsewhere(chat, 0)).toBe("none");
+  expect(await leftToPush(chat, 0)).toBe("none");
   expect(call).not.toHaveBeenCalled();
   localStorage.setItem(OWN_PUSH, "replaced");
-  expect(await pushedElsewhere(chat, 0)).toBe("all");
+  expect(await leftToPush(chat, 0)).toBe("all");
 });

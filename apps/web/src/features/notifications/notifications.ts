@@ -1,76 +1,73 @@
-// Notifies once per message while no tab is focused. It prefers the service worker: phones require
-// it, and its notifications outlive the tab.
-import { isToldOf, type Message, RoomVisibility } from "@parley/client/browser";
+// Asks the one rule about each event, and makes a notice of what the user is to be told.
+import {
+  type Notify,
+  type Occasion,
+  Occasions,
+  type Room,
+  whyToldHere,
+} from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
-import { isLookedAt } from "../../ui/looked-at.ts";
+import { serverNowMs } from "../../ui/chat-context.ts";
+import { isDirect, plainName } from "../../ui/format.ts";
+import { wordsOf } from "../../ui/markdown/markdown.tsx";
+import { announcerOf } from "./announcer.ts";
+import { isInView } from "./in-view.tsx";
 import { t } from "./later-texts.ts";
-import { inTurn } from "./notified.ts";
-import { canNotify, hidesText, notifyChoice, quietUntil } from "./notify-choice.ts";
-import { pushedElsewhere } from "./push.ts";
-import { sharedCookie } from "./shared-cookie.ts";
-import { tabAgreement } from "./tab-agreement.ts";
-
-/** Longer than a message can notify. */
-const CLAIM_SECONDS = 120;
-
-export interface NotifyOptions {
-  readonly wordsOf: (message: Message) => string;
-  /** The path works on every node. */
-  readonly pathOf: (message: Message) => string;
-  readonly open: (path: string) => void;
-}
+import { hidesText, notifyChoice, quietUntil } from "./notify-choice.ts";
+import { notificationsOf } from "./state.ts";
 
 /** Returns how to stop it. */
-export function notifyOf(chat: Chat, { wordsOf, pathOf, open }: NotifyOptions): () => void {
-  const { accountId, client, sync } = chat;
-  const tabs = globalThis.BroadcastChannel && new BroadcastChannel(`parley-notify:${chat.scope}`);
-  const agreement = tabAgreement(sharedCookie(chat, "claims", CLAIM_SECONDS), isLookedAt, tabs);
-  // The worker picks one tab to handle a click on its notification.
-  const onWord = ({ data }: MessageEvent<{ open?: unknown } | null>) => {
-    if (typeof data?.open === "string") open(data.open);
+export function notifyOf(chat: Chat): () => void {
+  const occasions = new Occasions();
+  const own = notificationsOf(chat);
+  // It also handles clicks on notifications from before this page was opened.
+  const announcer = announcerOf(chat);
+  const tell = async (occasion: Occasion, revision: number) => {
+    await own.loaded;
+    const { roomId, actorId, atMs } = occasion;
+    const room = chat.sync.rooms.getSnapshot().rooms.find(({ id }) => id === roomId);
+    const whyWith = (choice: Notify) =>
+      whyToldHere(occasion, {
+        accountId: chat.accountId,
+        room,
+        settings: own.getSnapshot(),
+        choice,
+        nowMs: serverNowMs(chat),
+        blockedIds: chat.blocked.getSnapshot(),
+      });
+    const why = quietUntil.getSnapshot() === 0 ? whyWith(notifyChoice()) : undefined;
+    if (room === undefined || why === undefined) return;
+    const message = occasion.kind === "message" ? occasion.message : undefined;
+    const route = { roomId, seq: message?.seq ?? 0, thread: message?.threadRootSeq ?? 0 };
+    const name = plainName((await chat.people.lookUp(actorId)) || (message?.author ?? ""));
+    await announcer.announce({
+      tag: message ? `${roomId}:${message.seq}` : `added:${revision}`,
+      title: titleOf(room, name || t("notification.somebody")),
+      body: bodyOf(occasion),
+      from: { id: actorId, name },
+      route,
+      atMs,
+      isPersonal: why !== "all",
+      isInView: () => isInView(roomId, route.thread),
+      isPushed: (choice) => whyWith(choice) !== undefined,
+    });
   };
-  const stopping = new AbortController();
-  const { signal } = stopping;
-  navigator.serviceWorker?.addEventListener("message", onWord, { signal });
-  const notify = async (message: Message) => {
-    const room = sync.rooms.getSnapshot().rooms.find(({ id }) => id === message.roomId);
-    const noticed = { message, room, accountId, nowMs: Date.now() + client.state.clockOffsetMs };
-    if (room === undefined || !isToldOf(notifyChoice(), noticed)) return;
-    if (chat.blocked.getSnapshot().has(message.authorId)) return;
-    if (!isLookedAt() && isToldOf(await pushedElsewhere(chat, message.sentAtMs), noticed)) return;
-    const tag = `${message.roomId}:${message.seq}`;
-    if (signal.aborted || !(await agreement.claim(tag))) return;
-    const author = (await chat.people.lookUp(message.authorId)) || message.author;
-    const isDirect = room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;
-    const who = room.group ? t("notification.group", { author }) : author;
-    const title = isDirect ? who : t("notification.title", { author, room: room.name });
-    const body = hidesText() ? t("notification.hidden") : wordsOf(message);
-    // Notifications can't show SVG icons.
-    const options = { body, tag, icon: "/icon.png", data: { path: pathOf(message) } };
-    await inTurn(tag, (isFirst) => isFirst && !signal.aborted && show(title, options));
-  };
-  const show = async (title: string, options: NotificationOptions) => {
-    const registration = await navigator.serviceWorker?.getRegistration();
-    if (registration?.active) return await registration.showNotification(title, options);
-    const notification = new Notification(title, options);
-    const close = () => notification.close();
-    signal.addEventListener("abort", close);
-    notification.onclose = () => signal.removeEventListener("abort", close);
-    notification.onclick = () => {
-      window.focus();
-      open(options.data.path);
-      close();
-    };
-  };
-  const stop = sync.onEvents((events) => {
-    if (!canNotify() || Notification.permission !== "granted" || quietUntil.getSnapshot()) return;
-    for (const { event } of events) {
-      if (event?.$case === "message") notify(event.value).catch(console.warn);
+  return chat.sync.onEvents((events) => {
+    for (const event of events) {
+      const occasion = occasions.of(event, chat.accountId);
+      if (occasion !== undefined) tell(occasion, event.revision).catch(console.warn);
     }
   });
-  return () => {
-    stop();
-    agreement.close();
-    stopping.abort();
-  };
+}
+
+function titleOf(room: Room, author: string): string {
+  if (!isDirect(room)) return t("notification.title", { author, room: plainName(room.name) });
+  return room.group ? t("notification.group", { author }) : author;
+}
+
+function bodyOf(occasion: Occasion): string {
+  if (occasion.kind === "added") return t("notification.added");
+  if (hidesText()) return t("notification.hidden");
+  const { message } = occasion;
+  return message.body === "" ? `📎 ${wordsOf(message)}` : wordsOf(message);
 }

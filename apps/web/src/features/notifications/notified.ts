@@ -5,6 +5,11 @@ export const STOPPED_TAG = "stopped";
 const KEY = "/notified";
 const TAGS_MAX = 500;
 
+/** On iOS every browser is. It must show each push, and can't take a notification back at once. */
+export function isSafari(): boolean {
+  return /AppleWebKit(?!.*Chrome)/.test(navigator.userAgent);
+}
+
 /** Runs `show` while no tab or worker does. `isFirst` is true once per tag. */
 export async function inTurn(tag: string, show: (isFirst: boolean) => unknown): Promise<void> {
   let hasRun = false;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
-  chooseNotify,
+  askPermission,
   keepQuiet,
   notifyChoice,
   QUIET_ALWAYS,
@@ -52,12 +52,11 @@ test("it ends by itself, and who shows it is told", () => {
   stop();
 });
 
-test("without the browser's leave the choice is nothing", async () => {
+test("a refused permission leaves the toasts on", async () => {
   vi.stubGlobal("isSecureContext", true);
-  const ask = vi.fn(async () => "denied");
-  vi.stubGlobal("Notification", { requestPermission: ask });
-  expect(await chooseNotify("all")).toBe("none");
-  ask.mockResolvedValue("granted");
-  expect(await chooseNotify("all")).toBe("all");
-  expect(notifyChoice()).toBe("all");
+  const browser = { permission: "denied", requestPermission: async () => {} };
+  vi.stubGlobal("Notification", browser);
+  expect([await askPermission(), notifyChoice()]).toEqual([false, "mentions"]);
+  browser.permission = "granted";
+  expect(await askPermission()).toBe(true);
 });

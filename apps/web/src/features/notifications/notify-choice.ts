@@ -15,6 +15,7 @@ const OFFERED_KEY = "parley:notify-offered";
 const QUIET_KEY = "parley:quiet-until";
 const PUSH_KEY = "parley:push";
 const HIDE_KEY = "parley:notify-hide-text";
+const SILENT_KEY = "parley:notify-silent";
 const HOUR_MS = 60 * 60 * 1000;
 const MORNING_HOUR = 8;
 /** Before this hour, "tomorrow morning" means later today. */
@@ -30,6 +31,11 @@ export function canNotify(): boolean {
   return globalThis.isSecureContext && "Notification" in globalThis;
 }
 
+export function mayNotify(): boolean {
+  return canNotify() && Notification.permission === "granted";
+}
+
+/** "none" silences this browser. The others count only until the account has chosen a level. */
 export function notifyChoice(): Notify {
   const saved = read(NOTIFY_KEY);
   return NOTIFY.find((one) => one === saved) ?? "mentions";
@@ -66,14 +72,25 @@ export function stopOffering(): void {
   write(OFFERED_KEY, "1");
 }
 
-/** Asks for permission if needed. Resolves with "none" if that is denied. */
-export async function chooseNotify(choice: Notify): Promise<Notify> {
-  const isAllowed =
-    choice === "none" || (canNotify() && (await Notification.requestPermission()) === "granted");
-  const chosen = isAllowed ? choice : "none";
-  write(NOTIFY_KEY, chosen);
+export function chooseNotify(choice: Notify): void {
+  write(NOTIFY_KEY, choice);
   notifySettings.notify();
-  return chosen;
+}
+
+/** Resolves with whether the browser now allows notifications. A toast needs no permission. */
+export async function askPermission(): Promise<boolean> {
+  if (canNotify()) await Notification.requestPermission();
+  notifySettings.notify();
+  return mayNotify();
+}
+
+export function hasSound(): boolean {
+  return read(SILENT_KEY) === undefined;
+}
+
+export function chooseSound(isOn: boolean): void {
+  write(SILENT_KEY, isOn ? undefined : "1");
+  notifySettings.notify();
 }
 
 /** By this device's clock. */

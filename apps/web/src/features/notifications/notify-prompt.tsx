@@ -6,9 +6,8 @@ import { Icon } from "../../ui/icon.tsx";
 import { PrimaryButton, QuietButton } from "../../ui/parts.tsx";
 import { t } from "./later-texts.ts";
 import {
-  chooseNotify,
+  askPermission,
   choosePush,
-  notifyChoice,
   notifySettings,
   pushChoice,
   shouldOffer,
@@ -47,7 +46,7 @@ export function NotifyPrompt() {
     setShown(false);
     setAccepted(isWanted);
     if (canPush && !pushChoice()) choosePush(isWanted);
-    if (isWanted) void chooseNotify(notifyChoice());
+    if (isWanted) void askPermission();
   };
   return (
     <div className="banner notify-prompt">

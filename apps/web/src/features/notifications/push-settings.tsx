@@ -3,13 +3,7 @@ import { Switch } from "../../ui/form.tsx";
 import { useStore } from "../../ui/hooks.ts";
 import { Alert } from "../../ui/parts.tsx";
 import { t } from "./later-texts.ts";
-import {
-  chooseHiddenText,
-  choosePush,
-  hidesText,
-  notifySettings,
-  pushChoice,
-} from "./notify-choice.ts";
+import { choosePush, notifySettings, pushChoice } from "./notify-choice.ts";
 import { type PushState, pushStatus } from "./push.ts";
 
 export const PUSH_PROBLEMS: Partial<Record<PushState, string>> = {
@@ -22,7 +16,6 @@ export const PUSH_PROBLEMS: Partial<Record<PushState, string>> = {
 export function PushSettings() {
   const state = useStore(pushStatus);
   const isOn = useSyncExternalStore(notifySettings.subscribe, pushChoice) === true;
-  const isHidden = useSyncExternalStore(notifySettings.subscribe, hidesText);
   const isUnavailable = state === "unavailable";
   return (
     <>
@@ -38,11 +31,6 @@ export function PushSettings() {
         </div>
       )}
       {PUSH_PROBLEMS[state] && <Alert text={PUSH_PROBLEMS[state]} />}
-      <Switch
-        label={t("notify.showText")}
-        checked={!isHidden}
-        onChange={({ target }) => chooseHiddenText(!target.checked)}
-      />
     </>
   );
 }

@@ -5,11 +5,12 @@ import { Consistency, type Notify, ParleyError, PEOPLE_SINCE } from "@parley/cli
 import type { Chat } from "../../chat/chat.ts";
 import { read, write } from "../../chat/local-storage.ts";
 import { Store } from "../../chat/store.ts";
-import { STOPPED_TAG } from "./notified.ts";
+import { isSafari, STOPPED_TAG } from "./notified.ts";
 import {
   canNotify,
   choosePush,
   hidesText,
+  mayNotify,
   notifyChoice,
   pushChoice,
   quietUntil,
@@ -99,14 +100,20 @@ export function keepPushing(chat: Chat): () => void {
   };
 }
 
-/** What this browser is pushed through another address. In doubt, nothing. */
-export async function pushedElsewhere(chat: Chat, atMs: number): Promise<Notify> {
+/**
+ * What a tab leaves to the push, because the two could not be merged: whatever is pushed through
+ * another address, and in Safari through its own too. In doubt, nothing.
+ */
+export async function leftToPush(chat: Chat, atMs: number): Promise<Notify> {
   const siblingId = latestId(chat).get();
-  if (siblingId === "" || siblingId === read(OWN_PUSH)) return "none";
+  const isElsewhere = siblingId !== "" && siblingId !== read(OWN_PUSH);
+  const isHere = isSafari() && mayNotify() && pushChoice() === true;
+  if (!isElsewhere && !isHere) return "none";
   const asked = chat.client.call("getPush", { siblingId }, { deadlineMs: ASK_MS_MAX });
-  const { available, sibling } = (await asked.catch(() => undefined)) ?? {};
-  if (!available || !sibling || sibling.failing || atMs < sibling.quietUntilMs) return "none";
-  return sibling.allMessages ? "all" : "mentions";
+  const { available, sibling, subscription, failing } = (await asked.catch(() => undefined)) ?? {};
+  const to = isHere && subscription ? { ...subscription, failing } : sibling;
+  if (!available || !to || to.failing || atMs < to.quietUntilMs) return "none";
+  return to.allMessages ? "all" : "mentions";
 }
 
 async function reconcile(chat: Chat, browser: PushManager): Promise<PushState> {

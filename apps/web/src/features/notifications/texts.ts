@@ -10,6 +10,8 @@ export const { english, t } = catalogue({
   "title.catchUp": "Catch up",
   "title.later": "Later",
   "title.direct": "Direct messages",
+  "room.notifications": "Notifications",
+  "room.notificationsMuted": "Notifications: muted",
   "sidebar.quiet": "Do not disturb",
   "sidebar.quietUntil": "Do not disturb until {when}",
   "sidebar.quietEnd": "Turn off",

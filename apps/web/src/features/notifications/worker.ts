@@ -1,7 +1,7 @@
 // What the service worker does for notifications: it shows pushes, and handles clicks on them.
 
 import { lineOf } from "@parley/protocol/text";
-import { inTurn, STOPPED_TAG } from "./notified.ts";
+import { inTurn, isSafari, STOPPED_TAG } from "./notified.ts";
 import { english as texts } from "./worker-texts.ts";
 
 declare const self: ServiceWorkerGlobalScope;
@@ -18,14 +18,22 @@ interface Pushed {
   readonly room: string;
   readonly isGroup: boolean;
   readonly text: string;
-  /** A notice during "do not disturb". */
+  /** A notice during "do not disturb" or quiet hours. */
   readonly isQuiet?: boolean;
+  /** Of what is no message. */
+  readonly tag?: string;
 }
+
+/** Chromium counts the notifications after a push has been handled. A repeat stays until then. */
+const REPEAT_SHOWN_MS = 2_000;
 
 export async function onPush({ data }: PushEvent): Promise<void> {
   if (data === null) return;
   const pushed: Pushed = data.json();
-  const tag = `${pushed.roomId}:${pushed.seq}`;
+  const { tag = `${pushed.roomId}:${pushed.seq}` } = pushed;
+  const tabs = await self.clients.matchAll({ type: "window" });
+  // A focused page shows a toast instead, except in Safari, where it leaves that to the push.
+  if (tabs.some(({ focused }) => focused) && !isSafari()) return;
   await inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst));
 }
 
@@ -52,28 +60,26 @@ export async function showSignedOut(): Promise<void> {
 
 /**
  * Browsers revoke a subscription whose pushes show nothing. So a repeat silently replaces its
- * notification, or closes at once if that was dismissed.
+ * notification, or closes soon if that was dismissed.
  */
 async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<void> {
-  const { registration, clients } = self;
+  const { registration } = self;
   const { roomId, seq, threadRootSeq, text } = pushed;
-  const isFocused = (await clients.matchAll({ type: "window" })).some(({ focused }) => focused);
-  const isNews = isFirst && !isFocused;
-  // Safari makes no exception for a focused page, and does not replace by tag.
-  const isSafari = /AppleWebKit(?!.*Chrome)/.test(navigator.userAgent);
-  if (isFocused && !isSafari) return;
   const thread = threadRootSeq ? `?thread=${threadRootSeq}` : "";
   const [earlier] = await registration.getNotifications({ tag });
-  if (isSafari) earlier?.close();
+  // Safari does not replace by tag.
+  if (isSafari()) earlier?.close();
   await registration.showNotification(titleOf(pushed), {
     body: lineOf(text) || texts["notification.hidden"],
     tag,
     icon: "/icon.png",
-    silent: !isNews || pushed.isQuiet === true,
+    silent: !isFirst || pushed.isQuiet === true,
     data: { path: roomId === 0 ? "/" : `/r/${roomId}/${seq}${thread}` },
   });
-  if (isNews || earlier !== undefined) return;
-  for (const shown of await registration.getNotifications({ tag })) shown.close();
+  if (isFirst || earlier !== undefined) return;
+  setTimeout(async () => {
+    for (const shown of await registration.getNotifications({ tag })) shown.close();
+  }, REPEAT_SHOWN_MS);
 }
 
 /** Says why no more notifications will come, unless the page is there to be seen. */

@@ -1,0 +1,159 @@
+// The notification settings that hold on all devices.
+import {
+  defaultLevel,
+  isTooShortKeyword,
+  keywordsIn,
+  LEVELS,
+  LIMITS,
+  NOTIFICATIONS_SINCE,
+  type NotificationLevel,
+  type NotificationSettings,
+  type QuietHours,
+} from "@parley/client/browser";
+import { useId, useState, useSyncExternalStore } from "react";
+import type { SettingProps } from "../../core/feature.ts";
+import { useChat, useClient } from "../../ui/chat-context.ts";
+import { Choice, Field, Form, Switch } from "../../ui/form.tsx";
+import { bytesOf, clockTime } from "../../ui/format.ts";
+import { useStore } from "../../ui/hooks.ts";
+import { Alert, Button } from "../../ui/parts.tsx";
+import { t } from "./later-texts.ts";
+import { chooseNotify, notifyChoice, notifySettings } from "./notify-choice.ts";
+import { notificationsOf } from "./state.ts";
+
+const LEVEL_OPTIONS = [
+  [LEVELS.all, t("level.all")],
+  [LEVELS.personal, t("level.personal")],
+  [LEVELS.mentions, t("level.mentions")],
+  [LEVELS.nothing, t("level.nothing")],
+] as const;
+const HALF_HOURS = Array.from({ length: 48 }, (_, at) => at * 30);
+const NIGHT = { startMinute: 22 * 60, endMinute: 7 * 60 };
+
+type Change = Partial<Omit<NotificationSettings, "rooms">> & {
+  readonly clearKeywords?: boolean;
+  readonly clearQuietHours?: boolean;
+};
+
+interface PartProps {
+  readonly settings: NotificationSettings;
+  readonly change: (fields: Change, done?: string) => Promise<boolean>;
+}
+
+export function AccountSettings({ run }: SettingProps) {
+  const chat = useChat();
+  const own = notificationsOf(chat);
+  const settings = useStore(own);
+  const choice = useSyncExternalStore(notifySettings.subscribe, notifyChoice);
+  const isShared = useClient(({ stateVersion }) => stateVersion >= NOTIFICATIONS_SINCE);
+  const change: PartProps["change"] = (fields, done) =>
+    run(() => chat.client.call("setNotifications", fields).then(() => own.load()), done);
+  // With older servers, a browser has only its own two levels.
+  const choose = (level: NotificationLevel) =>
+    isShared ? change({ level }) : chooseNotify(level === LEVELS.all ? "all" : "mentions");
+  return (
+    <section>
+      {isShared && <h3>{t("settings.everywhere")}</h3>}
+      <Choice<NotificationLevel>
+        label={t("settings.notify")}
+        value={defaultLevel(settings, choice === "all")}
+        options={isShared ? LEVEL_OPTIONS : LEVEL_OPTIONS.slice(0, 2)}
+        onChange={choose}
+      />
+      {isShared && <Keywords settings={settings} change={change} />}
+      {isShared && <QuietHoursChoice settings={settings} change={change} />}
+    </section>
+  );
+}
+
+function Keywords({ settings, change }: PartProps) {
+  const hintId = useId();
+  const [draft, setDraft] = useState<string>();
+  const [problem, setProblem] = useState("");
+  const text = draft ?? settings.keywords.join(", ");
+  const save = async () => {
+    const keywords = keywordsIn(text);
+    const wrong = problemOf(keywords);
+    setProblem(wrong);
+    if (wrong !== "") return;
+    const fields = { keywords, clearKeywords: keywords.length === 0 };
+    if (await change(fields, t("keywords.saved")))
+      setDraft((now) => (now === text ? undefined : now));
+  };
+  return (
+    <div className="keywords">
+      <Form className="line" onSubmit={save}>
+        <Field
+          label={t("keywords.label")}
+          dir="auto"
+          value={text}
+          aria-describedby={hintId}
+          aria-invalid={problem !== ""}
+          onChange={({ target }) => setDraft(target.value)}
+        />
+        <Button type="submit" label={t("keywords.save")} />
+      </Form>
+      <small id={hintId}>{t("keywords.hint")}</small>
+      <Alert text={problem} />
+    </div>
+  );
+}
+
+/** Empty if the servers will take them. */
+function problemOf(keywords: readonly string[]): string {
+  const short = keywords.find(isTooShortKeyword);
+  if (short !== undefined) return t("keywords.short", { keyword: short });
+  if (keywords.some((one) => bytesOf(one) > LIMITS.keywordBytesMax)) return t("keywords.long");
+  const { keywordsMax: count } = LIMITS;
+  return keywords.length > count ? t("keywords.many", { count }) : "";
+}
+
+function QuietHoursChoice({ settings: { quietHours: hours }, change }: PartProps) {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  const set = (fields: Partial<QuietHours>) =>
+    change({ quietHours: { ...NIGHT, timeZone, ...hours, ...fields } });
+  return (
+    <>
+      <Switch
+        label={t("hours.label")}
+        checked={hours !== undefined}
+        onChange={() => (hours ? change({ clearQuietHours: true }) : set({}))}
+      />
+      {hours && (
+        <>
+          <Choice
+            label={t("hours.from")}
+            value={hours.startMinute}
+            options={timesOf(hours.startMinute, hours.endMinute)}
+            onChange={(startMinute) => set({ startMinute })}
+          />
+          <Choice
+            label={t("hours.until")}
+            value={hours.endMinute}
+            options={timesOf(hours.endMinute, hours.startMinute)}
+            onChange={(endMinute) => set({ endMinute })}
+          />
+          <div className="line">
+            <small>{t("hours.zone", { zone: zoneName(hours.timeZone) })}</small>
+            {hours.timeZone !== timeZone && (
+              <Button
+                label={t("hours.useZone", { zone: zoneName(timeZone) })}
+                onClick={() => set({ timeZone })}
+              />
+            )}
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+const zoneName = (zone: string) => zone.replaceAll("_", " ");
+
+/** The command can set any minute, so the chosen one is always listed. */
+function timesOf(chosen: number, otherEnd: number): (readonly [number, string])[] {
+  const minutes = [...new Set([...HALF_HOURS, chosen])].filter((one) => one !== otherEnd);
+  // No zone changed its clocks on that day.
+  const nameOf = (minute: number) => clockTime(new Date(2025, 0, 15, 0, minute).getTime());
+  return minutes.sort((x, y) => x - y).map((minute) => [minute, nameOf(minute)]);
+}

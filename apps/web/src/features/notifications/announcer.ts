@@ -1,0 +1,85 @@
+// Tells of each notice once, among all tabs and the push: by a toast in the focused tab, or else by
+// a notification. For that it prefers the service worker: phones require it, and its notifications
+// outlive the tab.
+import type { Chat } from "../../chat/chat.ts";
+import { perChat } from "../../chat/per-chat.ts";
+import { isLookedAt } from "../../ui/looked-at.ts";
+import { goTo, parse, pathOf } from "../../ui/route.ts";
+import type { Notice } from "./notice.ts";
+import { inTurn } from "./notified.ts";
+import { mayNotify } from "./notify-choice.ts";
+import { leftToPush } from "./push.ts";
+import { sharedCookie } from "./shared-cookie.ts";
+import { Signs } from "./signs.tsx";
+import { tabAgreement } from "./tab-agreement.ts";
+
+/** Longer than a message can notify. */
+const CLAIM_SECONDS = 120;
+
+export const announcerOf = perChat((chat) => new Announcer(chat));
+
+class Announcer {
+  readonly #chat: Chat;
+  readonly #agreement: ReturnType<typeof tabAgreement>;
+  readonly #signs = new Signs();
+  readonly #stopping = new AbortController();
+
+  constructor(chat: Chat) {
+    const tabs = globalThis.BroadcastChannel && new BroadcastChannel(`parley-notify:${chat.scope}`);
+    this.#chat = chat;
+    this.#agreement = tabAgreement(sharedCookie(chat, "claims", CLAIM_SECONDS), isLookedAt, tabs);
+    // The worker picks one tab to handle a click on its notification.
+    const onWord = ({ data }: MessageEvent<{ open?: unknown } | null>) => {
+      if (typeof data?.open === "string") open(data.open);
+    };
+    navigator.serviceWorker?.addEventListener("message", onWord, { signal: this.#stopping.signal });
+  }
+
+  /** The caller has decided that the user wants to be told. */
+  async announce(notice: Notice): Promise<void> {
+    const { tag } = notice;
+    const { signal } = this.#stopping;
+    const isSeen = () => isLookedAt() && notice.isInView();
+    // A tab that can show nothing must not take the notice from one that can.
+    if (!isLookedAt() && !mayNotify()) return;
+    if (!isSeen() && notice.isPushed(await leftToPush(this.#chat, notice.atMs))) return;
+    if (signal.aborted) return;
+    const wasSeen = isSeen();
+    const isOurs = await this.#agreement.claim(tag);
+    if (!isOurs && !isLookedAt()) return;
+    await inTurn(tag, async (isFirst) => {
+      if (!isFirst || signal.aborted) return;
+      if (isOurs) await this.#notify(notice);
+      else if (!wasSeen && !isSeen()) this.#signs.show(notice);
+    });
+  }
+
+  close(): void {
+    this.#agreement.close();
+    this.#signs.close();
+    this.#stopping.abort();
+  }
+
+  async #notify({ title, body, tag, route }: Notice): Promise<void> {
+    const path = pathOf(route);
+    // Notifications can't show SVG icons.
+    const options = { body, tag, icon: "/icon.png", data: { path } };
+    const registration = await navigator.serviceWorker?.getRegistration();
+    if (registration?.active) return await registration.showNotification(title, options);
+    const { signal } = this.#stopping;
+    const notification = new Notification(title, options);
+    const close = () => notification.close();
+    signal.addEventListener("abort", close);
+    notification.onclose = () => signal.removeEventListener("abort", close);
+    notification.onclick = () => {
+      window.focus();
+      open(path);
+      close();
+    };
+  }
+}
+
+function open(path: string): void {
+  const { roomId, seq, thread } = parse(path);
+  goTo(roomId, seq, thread);
+}

@@ -1,0 +1,100 @@
+// The notification settings of this browser alone.
+import { useState, useSyncExternalStore } from "react";
+import { Choice, Switch } from "../../ui/form.tsx";
+import { momentName } from "../../ui/format.ts";
+import { useStore } from "../../ui/hooks.ts";
+import { Alert, Button } from "../../ui/parts.tsx";
+import { chime } from "./chime.ts";
+import { t } from "./later-texts.ts";
+import {
+  askPermission,
+  canNotify,
+  chooseHiddenText,
+  chooseNotify,
+  chooseSound,
+  hasSound,
+  hidesText,
+  keepQuiet,
+  mayNotify,
+  notifyChoice,
+  notifySettings,
+  QUIET_ALWAYS,
+  type Quiet,
+  quietUntil,
+} from "./notify-choice.ts";
+import { PushSettings } from "./push-settings.tsx";
+
+const useChoice = <T,>(read: () => T): T => useSyncExternalStore(notifySettings.subscribe, read);
+
+export function BrowserSettings() {
+  const isOn = useChoice(notifyChoice) !== "none";
+  const isAudible = useChoice(hasSound);
+  const isHidden = useChoice(hidesText);
+  const toggleSound = () => {
+    chooseSound(!isAudible);
+    if (!isAudible) chime();
+  };
+  return (
+    <section>
+      <h3>{t("settings.here")}</h3>
+      <Switch
+        label={t("settings.notifyHere")}
+        checked={isOn}
+        onChange={() => chooseNotify(isOn ? "none" : "mentions")}
+      />
+      {isOn && (
+        <>
+          <SystemNotifications />
+          <Switch label={t("settings.sound")} checked={isAudible} onChange={toggleSound} />
+          <Switch
+            label={t("notify.showText")}
+            checked={!isHidden}
+            onChange={() => chooseHiddenText(!isHidden)}
+          />
+        </>
+      )}
+      <QuietChoice />
+    </section>
+  );
+}
+
+/** What it takes to be told while the page is not in front. */
+function SystemNotifications() {
+  const isAllowed = useChoice(mayNotify);
+  const [isRefused, setRefused] = useState(false);
+  // Safari on iOS has `standalone`, and notifies only once the page is installed.
+  const needsInstall = globalThis.isSecureContext && Reflect.get(navigator, "standalone") === false;
+  if (!canNotify()) return needsInstall ? <p className="notice">{t("push.install")}</p> : null;
+  if (isAllowed) return <PushSettings />;
+  const ask = async () => setRefused(!(await askPermission()));
+  return (
+    <>
+      <div className="line">
+        <small>{t("notify.needed")}</small>
+        <Button label={t("notify.allow")} onClick={ask} />
+      </div>
+      {isRefused && <Alert text={t("settings.notifyRefused")} />}
+    </>
+  );
+}
+
+const PAUSES = [
+  ["off", t("settings.quietOff")],
+  ["hour", t("settings.quietHour")],
+  ["morning", t("settings.quietMorning")],
+  ["always", t("settings.quietAlways")],
+] as const;
+
+function QuietChoice() {
+  const untilMs = useStore(quietUntil);
+  const value = untilMs === 0 ? "off" : untilMs === QUIET_ALWAYS ? "always" : "on";
+  const until = () => t("settings.quietUntil", { when: momentName(untilMs, Date.now()) });
+  return (
+    <Choice<Quiet | "on" | "off">
+      label={t("settings.quiet")}
+      value={value}
+      options={value === "on" ? [["on", until()], ...PAUSES] : PAUSES}
+      onChange={(pause) => pause !== "on" && keepQuiet(pause === "off" ? undefined : pause)}
+    />
+  );
+}
