@@ -30,6 +30,7 @@ export function RoomLevels({ room }: { readonly room: Room }) {
   const id = useId();
   const settings = useStore(notificationsOf(chat));
   const hasLevels = useClient(({ stateVersion }) => stateVersion >= NOTIFICATIONS_SINCE);
+  if (room.role === 0) return null;
   const wantsAll = notifyChoice() === "all";
   // Every direct message is personal, so the two loud levels are one there.
   const shown = (level: NotificationLevel) =>
