@@ -223,7 +223,8 @@ export class Chat {
       await this.client.online();
       const onItem = (item: SubscriptionItem) => this.#incoming.take(item);
       this.client.subscribe({ maxCatchUpEvents: 10_000, onItem });
-      await Promise.all([this.book.reload(this.client), this.#parts.bell.account.load()]);
+      await this.book.reload(this.client);
+      await this.#parts.bell.account.load();
       await this.#incoming.loadBlocked().catch(() => {});
       if (!this.#options.isPlain) await this.people.loadAll(this.client);
       await greet(this.#parts);

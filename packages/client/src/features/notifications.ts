@@ -23,31 +23,31 @@ export type Notify = "none" | "mentions" | "all";
 /** What is older, such as what happened while the device slept, only counts as unread. */
 const AGE_MS_MAX = 60_000;
 
-/** The account's notification settings. Hand it all events, and `load` it after a resync. */
+/** The account's notification settings. Hand it all events; `load` it first and after a resync. */
 export class OwnNotifications extends ObservableValue<NotificationSettings> {
   /** Resolves when the latest load has ended, even in failure. */
   loaded: Promise<void> = Promise.resolve();
   readonly #client: ParleyClient;
   #revision = 0;
-  #hasAsked = false;
+  #mustRetry = false;
 
   constructor(client: ParleyClient) {
     super(NO_NOTIFICATION_SETTINGS);
     this.#client = client;
     // Tries again after a failure or a stale answer, and once the cluster is new enough.
-    this.onClose.push(client.onState(() => this.#hasAsked || void this.load()));
+    this.onClose.push(client.onState(() => this.#mustRetry && void this.load()));
   }
 
   load(): Promise<void> {
-    if (this.#client.stateVersion < NOTIFICATIONS_SINCE) return this.loaded;
-    this.#hasAsked = true;
+    this.#mustRetry = this.#client.stateVersion < NOTIFICATIONS_SINCE;
+    if (this.#mustRetry) return this.loaded;
     this.loaded = this.#client.call("getNotifications", {}).then(
       ({ settings, revision, stale }) => {
-        this.#hasAsked = !stale;
+        this.#mustRetry = stale;
         this.#take(settings, revision);
       },
       () => {
-        this.#hasAsked = false;
+        this.#mustRetry = true;
       },
     );
     return this.loaded;
