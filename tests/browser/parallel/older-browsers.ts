@@ -16,6 +16,8 @@ const NEWER = `
   Iterator.prototype.toArray Set.prototype.difference Set.prototype.intersection Set.prototype.union
   String.prototype.isWellFormed String.prototype.toWellFormed window.requestIdleCallback`;
 
+const TOO_OLD = "This browser is too old for Parley";
+
 describe.skipIf(CHROMIUM === undefined)("older browsers", { timeout: 300_000 }, () => {
   test("sign up, write and read", { concurrent: true }, async ({ expect }) => {
     const oriane = await stage.arrive("oriane");
@@ -33,6 +35,23 @@ describe.skipIf(CHROMIUM === undefined)("older browsers", { timeout: 300_000 }, 
     await page.getByText("👩🏽‍💻", { exact: true }).first().waitFor();
     expect(await page.locator(".message .avatar").first().textContent()).toBe("O");
     expect(complaints).toEqual([]);
+    expect(await page.getByText(TOO_OLD).isVisible()).toBe(false);
+    await context.close();
+  });
+
+  test("one that is older still gets a sentence, without any script", async ({ expect }) => {
+    const context = await stage.browser.newContext();
+    await context.route("**/*.js", (route) => route.abort());
+    await context.route("**/*.css", async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({
+        response,
+        body: (await response.text()).replaceAll("1lh", "1unknown"),
+      });
+    });
+    const page = await context.newPage();
+    await page.goto(stage.originOf(1));
+    expect(await page.getByText(TOO_OLD).isVisible()).toBe(true);
     await context.close();
   });
 });
