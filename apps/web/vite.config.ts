@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { promisify } from "node:util";
+import { brotliCompress, gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import subsetFont from "subset-font";
 import { defineConfig, type Plugin } from "vite";
@@ -50,13 +51,15 @@ function standaloneWorker(): Plugin {
 function packedFiles(): Plugin {
   return {
     name: "parley-packed-files",
-    writeBundle({ dir = "." }, bundle) {
-      for (const [name, file] of Object.entries(bundle)) {
+    async writeBundle({ dir = "." }, bundle) {
+      const packing = Object.entries(bundle).map(async ([name, file]) => {
         const bytes = Buffer.from(file.type === "chunk" ? file.code : file.source);
-        // This `memLevel` makes shorter blocks than the default, which suit the script better.
-        const packed = gzipSync(bytes, { level: 9, memLevel: 7 });
-        if (packed.length < bytes.length) writeFileSync(join(dir, `${name}.gz`), packed);
-      }
+        const gzip = gzipSync(bytes, { level: 9 });
+        if (name.endsWith(".woff2") || gzip.length >= bytes.length) return;
+        writeFileSync(join(dir, `${name}.gz`), gzip);
+        writeFileSync(join(dir, `${name}.br`), await promisify(brotliCompress)(bytes));
+      });
+      await Promise.all(packing);
     },
   };
 }

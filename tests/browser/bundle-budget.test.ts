@@ -12,10 +12,10 @@ test("the page's script is at most 180 KB, compressed, and the build lists all o
     ([, path]) => path,
   );
   expect(scripts.length).toBeGreaterThan(0);
-  const sizes = scripts.map((path) => statSync(`${DIST}${path}.gz`).size);
+  const sizes = scripts.map((path) => statSync(`${DIST}${path}.br`).size);
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(SCRIPT_BYTES_MAX);
   const worker = readFileSync(`${DIST}sw.js`, "utf8");
-  const names = readdirSync(`${DIST}assets`).filter((name) => !name.endsWith(".gz"));
+  const names = readdirSync(`${DIST}assets`).filter((name) => !/\.(gz|br)$/.test(name));
   for (const name of names) expect(worker).toContain(`/assets/${name}`);
   expect(worker).not.toContain("__PARLEY_BUILD__");
   expect(worker, "the worker is one file").not.toMatch(/\bimport\b/);

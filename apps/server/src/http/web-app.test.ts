@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { brotliCompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { WebApp } from "./web-app.ts";
 
@@ -17,6 +17,7 @@ test("a file goes as the build packed it to whoever takes that, and as it is to 
   writeFileSync(join(folder, "index.html"), "the page");
   writeFileSync(join(folder, "assets/a.js"), script);
   writeFileSync(join(folder, "assets/a.js.gz"), gzipSync(script));
+  writeFileSync(join(folder, "assets/a.js.br"), brotliCompressSync(script));
   const app = WebApp.load(folder);
   expect(app?.has("/assets/a.js.gz")).toBe(false);
   const server = createServer((request, response) =>
@@ -33,7 +34,8 @@ test("a file goes as the build packed it to whoever takes that, and as it is to 
         buffer(response).then((body) => resolve([encoding, body]), reject);
       }).on("error", reject);
     });
-  const [encoding, packed] = await ask("/assets/a.js", "gzip, br");
+  expect(await ask("/assets/a.js", "gzip, br")).toEqual(["br", brotliCompressSync(script)]);
+  const [encoding, packed] = await ask("/assets/a.js", "gzip, deflate");
   expect(encoding).toBe("gzip");
   expect(packed.length).toBeLessThan(script.length / 10);
   expect(gunzipSync(packed).toString()).toBe(script);

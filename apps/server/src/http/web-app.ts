@@ -9,8 +9,8 @@ import { fileURLToPath } from "node:url";
 interface WebFile {
   readonly type: string;
   readonly bytes: Buffer;
-  /** Undefined if compression would not help. */
-  readonly gzip: Buffer | undefined;
+  /** The compressed forms that the build made, the smallest first. */
+  readonly packed: readonly { readonly encoding: string; readonly bytes: Buffer }[];
   readonly etag: string;
   /** Its name changes with its contents. */
   readonly isHashed: boolean;
@@ -31,6 +31,11 @@ const TYPES: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
   ".webmanifest": "application/manifest+json",
 };
+/** Browsers ask for Brotli only over HTTPS and on loopback. */
+const ENCODINGS = [
+  { encoding: "br", suffix: ".br" },
+  { encoding: "gzip", suffix: ".gz" },
+] as const;
 /** Routes that the page handles itself. */
 const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|activity|threads|catch-up|later|direct)?$/;
 
@@ -56,7 +61,9 @@ export class WebApp {
       files.set(path, {
         type,
         bytes,
-        gzip: existsSync(`${file}.gz`) ? readFileSync(`${file}.gz`) : undefined,
+        packed: ENCODINGS.filter(({ suffix }) => existsSync(file + suffix)).map(
+          ({ encoding, suffix }) => ({ encoding, bytes: readFileSync(file + suffix) }),
+        ),
         etag: `"${createHash("sha256").update(bytes).digest("base64url").slice(0, 22)}"`,
         isHashed: path.startsWith("/assets/"),
       });
@@ -95,10 +102,10 @@ export class WebApp {
       return;
     }
     if (!isPage) response.setHeader("etag", file.etag);
-    const takesGzip = /\bgzip\b/.test(String(request.headers["accept-encoding"] ?? ""));
-    const gzip = takesGzip ? file.gzip : undefined;
-    const body = gzip ?? file.bytes;
-    if (gzip !== undefined) response.setHeader("content-encoding", "gzip");
+    const taken = String(request.headers["accept-encoding"] ?? "").split(/\W+/);
+    const packed = file.packed.find(({ encoding }) => taken.includes(encoding));
+    const body = (packed ?? file).bytes;
+    if (packed !== undefined) response.setHeader("content-encoding", packed.encoding);
     response.setHeader("content-length", body.length);
     response.writeHead(200);
     response.end(request.method === "HEAD" ? undefined : body);
