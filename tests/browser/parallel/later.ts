@@ -118,8 +118,7 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     await button(page, /^In 1 hour/).click();
     await page.getByText(/^Reminder set/).waitFor();
     await hurry(client);
-    const told = page.locator(".toast", { hasText: "Reminder: The code is" });
-    await told.getByRole("button", { name: "Show" }).click();
+    await page.locator(".toast a", { hasText: /Reminder.*The code is/ }).click();
     await card(page, "The code is 1234").getByRole("button", { name: "Snooze" }).click();
     await button(page, /^Next week/).click();
     await page.getByRole("region", { name: "Reminders" }).getByText("The code is").waitFor();

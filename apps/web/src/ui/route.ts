@@ -147,7 +147,7 @@ export function goToView(view: ViewName): void {
   navigate({ ...NO_ROOM, view });
 }
 
-function navigate(route: Route): void {
+export function navigate(route: Route): void {
   const path = pathOf(route);
   if (path !== here()) history.pushState(++depth, "", path);
   // Even the same address is a new route, so that a list goes to its message again.
@@ -193,7 +193,7 @@ export function linkToView(view: ViewName) {
   return linkOf({ ...NO_ROOM, view });
 }
 
-function linkOf(route: Route) {
+export function linkOf(route: Route) {
   const onClick = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();

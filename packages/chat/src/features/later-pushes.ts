@@ -31,6 +31,7 @@ export function laterPushes(
     // It has the form of a direct message in room 0, which older service workers can show too.
     const payload = JSON.stringify({
       ...{ roomId: 0, seq: messageId, threadRootSeq: 0, room: "", isGroup: false },
+      isLater: true,
       author: item.isMessage ? "Scheduled message not sent" : "Reminder",
       text:
         (!to.hideText && shortened(textOf(context, to.accountId, item))) ||

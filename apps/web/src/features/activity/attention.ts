@@ -1,11 +1,12 @@
 // The tab's title and the installed app's badge count what is addressed to the user. The tab's icon
 // has a dot for anything unread.
-import { addressedIn, type Room } from "@parley/client/browser";
+import type { Room } from "@parley/client/browser";
 import { useEffect } from "react";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { isDirect, isUnread, roomName } from "../../ui/format.ts";
 import { useRoute, type ViewName } from "../../ui/route.ts";
-import { t } from "./texts.ts";
+import { t } from "./later-texts.ts";
+import { useWaiting } from "./waiting.ts";
 
 const SHOWN_MAX = 999;
 
@@ -23,7 +24,7 @@ export function Attention() {
   const { roomId, view } = useRoute();
   const room = rooms.find(({ id }) => id === roomId);
   const place = view ? t(VIEW_TITLES[view]) : room && titleOf(room, accountId);
-  const addressed = rooms.reduce((sum, one) => sum + addressedIn(one), 0);
+  const addressed = useWaiting().count;
   const hasUnread = rooms.some(isUnread);
   useEffect(() => {
     const title = place ? t("title.place", { place }) : t("app.name");

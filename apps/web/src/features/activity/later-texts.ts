@@ -3,6 +3,13 @@ import { english as firstScreen } from "./texts.ts";
 
 export const { english, t, rich } = catalogue({
   ...firstScreen,
+  "title.counted": "({count}) {title}",
+  "title.place": "{place} · Parley",
+  "title.activity": "Activity",
+  "title.threads": "Threads",
+  "title.catchUp": "Catch up",
+  "title.later": "Later",
+  "title.direct": "Direct messages",
   "activity.new": "New",
   "activity.newNotices": "New reactions and rooms",
   "activity.earlier": "Earlier",

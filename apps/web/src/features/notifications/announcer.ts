@@ -4,7 +4,7 @@
 import type { Chat } from "../../chat/chat.ts";
 import { perChat } from "../../chat/per-chat.ts";
 import { isLookedAt } from "../../ui/looked-at.ts";
-import { goTo, parse, pathOf } from "../../ui/route.ts";
+import { navigate, parse, pathOf } from "../../ui/route.ts";
 import type { Notice } from "./notice.ts";
 import { inTurn } from "./notified.ts";
 import { mayNotify } from "./notify-choice.ts";
@@ -30,7 +30,7 @@ class Announcer {
     this.#agreement = tabAgreement(sharedCookie(chat, "claims", CLAIM_SECONDS), isLookedAt, tabs);
     // The worker picks one tab to handle a click on its notification.
     const onWord = ({ data }: MessageEvent<{ open?: unknown } | null>) => {
-      if (typeof data?.open === "string") open(data.open);
+      if (typeof data?.open === "string") navigate(parse(data.open));
     };
     navigator.serviceWorker?.addEventListener("message", onWord, { signal: this.#stopping.signal });
   }
@@ -73,13 +73,8 @@ class Announcer {
     notification.onclose = () => signal.removeEventListener("abort", close);
     notification.onclick = () => {
       window.focus();
-      open(path);
+      navigate(route);
       close();
     };
   }
-}
-
-function open(path: string): void {
-  const { roomId, seq, thread } = parse(path);
-  goTo(roomId, seq, thread);
 }

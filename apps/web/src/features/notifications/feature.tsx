@@ -1,4 +1,4 @@
-// Tells of new messages: in the tab's title, by notifications, and by push if the page is closed.
+// Tells of new messages: by toasts and notifications, and by push if the page is closed.
 
 import type { Room } from "@parley/client/browser";
 import type { Feature } from "../../core/feature.ts";
@@ -8,7 +8,6 @@ import { Icon } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Menu } from "../../ui/menu.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
-import { Attention } from "./attention.ts";
 import { keepQuiet, QUIET_ALWAYS, quietUntil } from "./notify-choice.ts";
 import { t } from "./texts.ts";
 import "./notifications.css";
@@ -17,7 +16,6 @@ const RoomLevels = lazyPart(async () => (await import("./room-level.tsx")).RoomL
 const SignedOut = lazyPart(async () => (await import("./signed-out.ts")).SignedOut);
 
 export const notifications: Feature = {
-  background: [{ rank: 10, View: Attention }],
   signedOut: [{ rank: 10, View: SignedOut }],
   roomButtons: [{ rank: 5, View: Bell }],
   sidebarFooter: [{ rank: 10, View: QuietLine }],

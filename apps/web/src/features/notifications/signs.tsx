@@ -3,7 +3,7 @@ import { ObservableValue } from "@parley/client/browser";
 import { type MouseEvent, useEffect, useState } from "react";
 import { Avatar } from "../../core/people/avatar.tsx";
 import { useStore } from "../../ui/hooks.ts";
-import { closeLayers, linkTo, useRoute } from "../../ui/route.ts";
+import { closeLayers, linkOf, pathOf, useRoute } from "../../ui/route.ts";
 import { toast } from "../../ui/toast.tsx";
 import { chime } from "./chime.ts";
 import { t } from "./later-texts.ts";
@@ -72,11 +72,11 @@ export class Signs {
 function BurstLink({ burst, onDone }: Pick<Sign, "burst"> & { readonly onDone: () => void }) {
   const { notice, more } = useStore(burst);
   const { title, body, from, route } = notice;
-  const link = linkTo(route.roomId, route.seq, route.thread);
+  const link = linkOf(route);
   const here = useRoute();
   const [atFirst] = useState(here);
   // The user has gone there by another way.
-  const isThere = here !== atFirst && here.roomId === route.roomId && here.thread === route.thread;
+  const isThere = here !== atFirst && pathOf({ ...here, seq: 0 }) === pathOf({ ...route, seq: 0 });
   useEffect(() => void (isThere && more === 0 && onDone()));
   const open = (event: MouseEvent) => {
     closeLayers();

@@ -22,6 +22,8 @@ interface Pushed {
   readonly isQuiet?: boolean;
   /** Of what is no message. */
   readonly tag?: string;
+  /** It is a reminder, or a scheduled message that was not sent. */
+  readonly isLater?: boolean;
 }
 
 /** Chromium counts the notifications after a push has been handled. A repeat stays until then. */
@@ -66,6 +68,7 @@ async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<
   const { registration } = self;
   const { roomId, seq, threadRootSeq, text } = pushed;
   const thread = threadRootSeq ? `?thread=${threadRootSeq}` : "";
+  const home = pushed.isLater ? "/later" : "/";
   const [earlier] = await registration.getNotifications({ tag });
   // Safari does not replace by tag.
   if (isSafari()) earlier?.close();
@@ -74,7 +77,7 @@ async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<
     tag,
     icon: "/icon.png",
     silent: !isFirst || pushed.isQuiet === true,
-    data: { path: roomId === 0 ? "/" : `/r/${roomId}/${seq}${thread}` },
+    data: { path: roomId === 0 ? home : `/r/${roomId}/${seq}${thread}` },
   });
   if (isFirst || earlier !== undefined) return;
   setTimeout(async () => {

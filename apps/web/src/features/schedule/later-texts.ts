@@ -13,7 +13,6 @@ export const { english, t } = catalogue({
 
   "later.reminder": "Reminder",
   "later.notSent": "Scheduled message not sent",
-  "later.told": "{title}: {words}",
   "later.remind": "Remind me",
   "later.newReminder": "New reminder",
   "later.about": "Remind me to…",
