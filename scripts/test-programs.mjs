@@ -13,6 +13,9 @@ if (process.argv.includes("--all")) {
     { name: "nginx", package: "nginx-light" },
     ...["caddy", "docker-compose", "iptables", "mmdebstrap", "runc", "podman"].map(namedAlike),
     ...["aardvark-dns", "netavark", "prometheus", "faketime", "age", "memcached"].map(namedAlike),
+    namedAlike("firefox-esr"),
+    { name: "WebKitWebDriver", package: "webkit2gtk-driver" },
+    { name: "Xvfb", package: "xvfb" },
     { name: "swift/proxy", package: "python3-swift" },
     { name: "noto/NotoColorEmoji.ttf", package: "fonts-noto-color-emoji" },
   );
