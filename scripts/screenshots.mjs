@@ -162,6 +162,17 @@ try {
   await shot(ben, "dark");
   await cleo.mouse.move(200, 5);
   await shot(cleo, "phone");
+  await ada.getByRole("link", { name: /^Activity/ }).click();
+  await say(cleo, "@ada the dome's key is under the mat.");
+  await ben.getByRole("link", { name: "release 4.2" }).click();
+  await say(ben, "@ada can you sign off the notes today?");
+  await ben.getByRole("link", { name: /^Ada Okafor(?!,)/ }).click();
+  await say(ben, "Yes please! From the station, at half past nine?");
+  await ada.getByText("From the station").waitFor();
+  await shot(ada, "activity");
+  for (const page of [ada, ben]) {
+    await page.locator(".sidebar").getByRole("link", { name: "observatory" }).click();
+  }
   // The node that Ada is connected to dies, and the leader; she goes on.
   await ada.locator(".composer textarea").fill("");
   const serving = await servingNode(ada);

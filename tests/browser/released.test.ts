@@ -26,6 +26,7 @@ import {
 import { createRooms } from "./sdk-person.ts";
 import { composer, say } from "./steps/composer.ts";
 import { actOn, bodies, delivered } from "./steps/messages.ts";
+import { listPanel } from "./steps/search.ts";
 import { chooseOption, connected, openAccount } from "./steps/shell.ts";
 import { choose, saved, sendFiles } from "./with-files.ts";
 
@@ -33,7 +34,7 @@ const SUITE = { tags: "slow", timeout: 600_000 };
 const AVATAR = { x: 0, y: 0, width: 64, height: 64 };
 // An open dialog hides the sidebar from screen readers.
 const NEW_FEATURES = {
-  name: /^Saved|Set a status|Upload picture|Save for later/,
+  name: /^Saved|Set a status|Upload picture|Save for later|Remind me|Send later/,
   includeHidden: true,
 };
 const NOT_YET = "after they're upgraded";
@@ -223,7 +224,7 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
       await openRoom(page, /Cleopatra/);
       await expect.poll(() => bodies(page)).toEqual(["us three", "count me in"]);
       await say(page, "/saved");
-      await page.getByRole("dialog").getByText("welcome").waitFor();
+      await listPanel(page).getByText("welcome").waitFor();
       await page.keyboard.press("Escape");
       await openAccount(page);
       await expect.poll(() => page.getByRole("button", NEW_FEATURES).count()).toBe(3);
@@ -263,8 +264,7 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
       expect(await composer(page).inputValue()).toBe(line);
     }
     await say(page, "/saved");
-    await page
-      .getByRole("dialog")
+    await listPanel(page)
       .getByText(/Nothing saved|upgraded/)
       .waitFor();
     await page.keyboard.press("Escape");
@@ -274,6 +274,9 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
     await page.getByText("Name updated.").waitFor();
     await page.getByText("Not available on this server.").waitFor();
     expect(await page.getByRole("button", NEW_FEATURES).count()).toBe(0);
+    expect(
+      await page.getByRole("link", { name: /^Activity|^Threads/, includeHidden: true }).count(),
+    ).toBe(0);
     expect(await page.getByRole("alert").allTextContents()).toEqual([]);
     await page.keyboard.press("Escape");
     await attach(page, "new.txt");

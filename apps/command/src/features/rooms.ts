@@ -1,6 +1,6 @@
 // Finding, creating, joining and leaving rooms, and one's own preferences for them.
 
-import { isClosed, SIDEBAR_SINCE } from "@parley/client";
+import { isClosed, SINCE_0_3_0 } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { type Room, RoomVisibility } from "@parley/protocol";
 import { inRoom, signedIn } from "../connect/kinds.ts";
@@ -77,7 +77,7 @@ export const slashCommands = [
   slash("/rooms", "list your rooms and those you can join", async ({ client, out, book }) => {
     await book.reload(client);
     // Older servers know no closed conversations.
-    const isKnown = client.stateVersion >= SIDEBAR_SINCE;
+    const isKnown = client.stateVersion >= SINCE_0_3_0;
     const sidebar = isKnown ? (await client.call("getSidebar")).sidebar : undefined;
     const own = book.rooms.filter((room) => !(sidebar && isClosed(room, sidebar)));
     if (book.rooms.length === 0) out.print("You haven't joined any rooms yet.");

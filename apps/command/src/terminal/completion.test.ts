@@ -22,6 +22,7 @@ describe("the Tab key", () => {
       "/read",
       "/receipts",
       "/registration",
+      "/remind",
       "/rename",
       "/reply",
     ]);

@@ -1,5 +1,5 @@
 // Prints reminders as they come due, and scheduled messages that could not be sent.
-import { LATER_SINCE } from "@parley/protocol";
+import { SINCE_0_3_0 } from "@parley/protocol";
 import { laterLine } from "../text/later.ts";
 import type { ChatParts } from "./parts.ts";
 import type { ChatScreen } from "./screen/screen.ts";
@@ -19,7 +19,7 @@ export class DueItems {
   /** Shows what has not been shown yet, each once. Never rejects: /later has the list too. */
   async show(): Promise<void> {
     const { client, book, out, screen } = this.#parts;
-    if (client.stateVersion < LATER_SINCE) return;
+    if (client.stateVersion < SINCE_0_3_0) return;
     const listed = await client.call("listLater", {}).catch(() => undefined);
     const due = listed?.items.filter(({ dueRevision }) => dueRevision > this.#shownUpTo) ?? [];
     if (due.length === 0) return;

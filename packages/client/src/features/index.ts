@@ -22,7 +22,7 @@ export { SavedMessages } from "./saved.ts";
 export { fileNamesOf, type SnippetPart, snippetOf } from "./search.ts";
 export { searchLocalDays } from "./search-days.ts";
 export { shorterSearch } from "./shorter-search.ts";
-export { type Arrangement, isClosed, OwnSidebar, SIDEBAR_SINCE } from "./sidebar.ts";
+export { type Arrangement, isClosed, OwnSidebar } from "./sidebar.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./status.ts";
 export { followedThread } from "./threads.ts";
 export { type RoomTypist, Typists, typingText } from "./typing.ts";

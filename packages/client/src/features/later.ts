@@ -1,5 +1,5 @@
 // Reminders and scheduled messages.
-import { type Event, LATER_SINCE, type LaterItem } from "@parley/protocol";
+import { type Event, type LaterItem, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
 import type { EventFeed } from "../views/event-feed.ts";
 import { type Observable, View } from "../views/observable.ts";
@@ -57,7 +57,7 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
 
   /** One read at a time, however many events there are. */
   async #load(): Promise<void> {
-    if (this.#isLoading || !this.#isOutdated || this.#client.stateVersion < LATER_SINCE) return;
+    if (this.#isLoading || !this.#isOutdated || this.#client.stateVersion < SINCE_0_3_0) return;
     [this.#isLoading, this.#isOutdated] = [true, false];
     const listed = await this.#client.call("listLater", {}).catch(() => undefined);
     this.#isLoading = false;

@@ -4,12 +4,12 @@ import {
   levelIn,
   type Message,
   NO_NOTIFICATION_SETTINGS,
-  NOTIFICATIONS_SINCE,
   type NotificationSettings,
   type Occasion,
   occasionOf,
   type Room,
   RoomVisibility,
+  SINCE_0_3_0,
   type WhyTold,
   whyTold,
 } from "@parley/protocol";
@@ -39,7 +39,7 @@ export class OwnNotifications extends ObservableValue<NotificationSettings> {
   }
 
   load(): Promise<void> {
-    this.#mustRetry = this.#client.stateVersion < NOTIFICATIONS_SINCE;
+    this.#mustRetry = this.#client.stateVersion < SINCE_0_3_0;
     if (this.#mustRetry) return this.loaded;
     this.loaded = this.#client.call("getNotifications", {}).then(
       ({ settings, revision, stale }) => {

@@ -1,5 +1,5 @@
 // Who joined or left a room between its messages, and who changed its name or topic.
-import { type Event, LATER_SINCE, LIMITS, type RoomEvent } from "@parley/protocol";
+import { type Event, LIMITS, type RoomEvent, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
 import { setNewest } from "../set-newest.ts";
 import type { EventFeed } from "../views/event-feed.ts";
@@ -34,7 +34,7 @@ export class RoomEvents extends View implements Observable<number> {
       }),
       feed.onReset(() => this.#outdate(() => true)),
       client.onState(() => {
-        if (client.stateVersion >= LATER_SINCE) this.#outdate(({ isWaiting }) => isWaiting);
+        if (client.stateVersion >= SINCE_0_3_0) this.#outdate(({ isWaiting }) => isWaiting);
       }),
     );
   }
@@ -54,7 +54,7 @@ export class RoomEvents extends View implements Observable<number> {
       const fresh = { events: [], isOutdated: true, isLoading: false, isWaiting: false };
       const page = this.#pages.get(key) ?? { ...fresh, roomId, fromSeq: start };
       setNewest(this.#pages, key, page, PAGES_MAX);
-      if (this.#client.stateVersion < LATER_SINCE) page.isWaiting = true;
+      if (this.#client.stateVersion < SINCE_0_3_0) page.isWaiting = true;
       else if (page.isOutdated && !page.isLoading) void this.#load(page);
     }
   }

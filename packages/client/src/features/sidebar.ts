@@ -1,12 +1,9 @@
 // How the account has arranged its list of rooms, and when each room last had a message.
-import type { Room, Sidebar } from "@parley/protocol";
+import { type Room, SINCE_0_3_0, type Sidebar } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
 import type { EventFeed } from "../views/event-feed.ts";
 import { ObservableValue } from "../views/observable.ts";
 import { unreadOf } from "./unread.ts";
-
-/** The state version that brought it. */
-export const SIDEBAR_SINCE = 22;
 
 /** Whether the room is a closed conversation. A newer message or an unread one brings it back. */
 export function isClosed(room: Room, { closed }: Pick<Sidebar, "closed">): boolean {
@@ -51,7 +48,7 @@ export class OwnSidebar extends ObservableValue<Arrangement> {
   }
 
   async #load(client: ParleyClient): Promise<void> {
-    if (client.stateVersion < SIDEBAR_SINCE) return;
+    if (client.stateVersion < SINCE_0_3_0) return;
     this.#hasAsked = true;
     const answer = await client.call("getSidebar", { withNewest: true }).catch(() => undefined);
     if (answer === undefined || answer.stale) this.#hasAsked = false;

@@ -1,4 +1,4 @@
-import { type Attachment, FILE_EDITS_SINCE, LIMITS, type Message } from "@parley/client/browser";
+import { type Attachment, LIMITS, type Message, SINCE_0_3_0 } from "@parley/client/browser";
 import { hasMentionSign, namingsIn, proseOf } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Edit } from "../../chat/subjects.ts";
@@ -102,7 +102,7 @@ function useEdit(message: Message, onDone: () => void) {
   const isOpen = useRef(true);
   const text = edit.body;
   const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
-  const canRemove = useClient(({ stateVersion }) => stateVersion >= FILE_EDITS_SINCE);
+  const canRemove = useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
   const isRemoved = ({ fileId }: Attachment) => edit.removedFileIds.includes(fileId);
   const files = message.attachments.filter((file) => !isRemoved(file));
   const isEmpty = text.trim() === "";

@@ -1,4 +1,4 @@
-import { OwnSidebar, SIDEBAR_SINCE, type Sidebar } from "@parley/client/browser";
+import { OwnSidebar, SINCE_0_3_0, type Sidebar } from "@parley/client/browser";
 import { keptValue, sidebarKey, write } from "../../chat/local-storage.ts";
 import { perChat } from "../../chat/per-chat.ts";
 import { useChat, useClient } from "../../ui/chat-context.ts";
@@ -22,5 +22,5 @@ export const useArrangement = () => useStore(sidebarOf(useChat()));
 
 /** Whether the servers keep an arrangement. Assumed until one answers. */
 export function useCanArrange(): boolean {
-  return useClient(({ cluster, stateVersion }) => !cluster || stateVersion >= SIDEBAR_SINCE);
+  return useClient(({ cluster, stateVersion }) => !cluster || stateVersion >= SINCE_0_3_0);
 }

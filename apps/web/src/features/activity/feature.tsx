@@ -1,6 +1,6 @@
 // Three answers to "what needs me?": Activity, Threads and Catch up. Each takes the room's place.
 
-import { ACTIVITY_SINCE } from "@parley/client/browser";
+import { SINCE_0_3_0 } from "@parley/client/browser";
 import type { Feature } from "../../core/feature.ts";
 import { useClient } from "../../ui/chat-context.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
@@ -30,7 +30,7 @@ export const activity: Feature = {
 
 /** Assumed until a server answers. */
 function useHasLists(): boolean {
-  return useClient((client) => !client.cluster || client.stateVersion >= ACTIVITY_SINCE);
+  return useClient((client) => !client.cluster || client.stateVersion >= SINCE_0_3_0);
 }
 
 function ActivityEntry() {

@@ -1,12 +1,12 @@
 // How much waits for the user. The rooms' own counts have most of it, even without a network.
 // The servers add what a room does not count: quotes, reactions and additions.
 import {
-  ACTIVITY_SINCE,
   type ActivityItem,
   ActivityKind,
   ActivityList,
   addressedIn,
   type Observable,
+  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useEffect, useSyncExternalStore } from "react";
 import { perChat } from "../../chat/per-chat.ts";
@@ -25,7 +25,7 @@ const NOT_ASKED: Observable<undefined> = {
 };
 
 export function useIsListed(): boolean {
-  return useClient((client) => client.stateVersion >= ACTIVITY_SINCE);
+  return useClient((client) => client.stateVersion >= SINCE_0_3_0);
 }
 
 function useUncounted(): readonly ActivityItem[] {

@@ -1,4 +1,4 @@
-import { FINDING_SINCE, type Room } from "@parley/client/browser";
+import { type Room, SINCE_0_3_0 } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import type { LaterAdditions } from "../../core/feature.ts";
 import { sayProblem } from "../../text/problem-text.ts";
@@ -27,7 +27,7 @@ export const additions: LaterAdditions = {
   ],
 };
 
-const useCanJump = () => useClient(({ stateVersion }) => stateVersion >= FINDING_SINCE);
+const useCanJump = () => useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
 
 /** As a date field takes it, in this device's time zone. */
 function dayOf(ms: number): string {

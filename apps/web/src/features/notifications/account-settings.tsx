@@ -5,10 +5,10 @@ import {
   keywordsIn,
   LEVELS,
   LIMITS,
-  NOTIFICATIONS_SINCE,
   type NotificationLevel,
   type NotificationSettings,
   type QuietHours,
+  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useId, useState, useSyncExternalStore } from "react";
 import type { SettingProps } from "../../core/feature.ts";
@@ -45,7 +45,7 @@ export function AccountSettings({ run }: SettingProps) {
   const own = notificationsOf(chat);
   const settings = useStore(own);
   const choice = useSyncExternalStore(notifySettings.subscribe, notifyChoice);
-  const isShared = useClient(({ stateVersion }) => stateVersion >= NOTIFICATIONS_SINCE);
+  const isShared = useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
   const change: PartProps["change"] = (fields, done) =>
     run(() => chat.client.call("setNotifications", fields).then(() => own.load()), done);
   // With older servers, a browser has only its own two levels.

@@ -3,9 +3,9 @@ import {
   defaultLevel,
   LEVELS,
   levelIn,
-  NOTIFICATIONS_SINCE,
   type NotificationLevel,
   type Room,
+  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useId } from "react";
 import { sayProblem } from "../../text/problem-text.ts";
@@ -29,7 +29,7 @@ export function RoomLevels({ room }: { readonly room: Room }) {
   const chat = useChat();
   const id = useId();
   const settings = useStore(notificationsOf(chat));
-  const hasLevels = useClient(({ stateVersion }) => stateVersion >= NOTIFICATIONS_SINCE);
+  const hasLevels = useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
   if (room.role === 0) return null;
   const wantsAll = notifyChoice() === "all";
   // Every direct message is personal, so the two loud levels are one there.

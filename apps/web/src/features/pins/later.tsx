@@ -1,4 +1,4 @@
-import { FINDING_SINCE } from "@parley/client/browser";
+import { SINCE_0_3_0 } from "@parley/client/browser";
 import type { LaterAdditions, MessageMenuProps } from "../../core/feature.ts";
 import type { RoomPartProps } from "../../core/rooms/room-panel.tsx";
 import { useChat, useClient } from "../../ui/chat-context.ts";
@@ -39,7 +39,7 @@ function PinningSwitch({ room, run }: RoomPartProps) {
   const set = (membersPin: boolean) =>
     run(() => client.call("setPinning", { roomId: room.id, membersPin }), t("pins.changed"));
   return (
-    useClient(({ stateVersion }) => stateVersion >= FINDING_SINCE) && (
+    useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0) && (
       <Switch
         label={t("pins.byMembers")}
         checked={room.membersPin === true}

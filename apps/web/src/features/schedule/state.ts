@@ -1,4 +1,4 @@
-import { LATER_SINCE, type LaterItem, LaterList } from "@parley/client/browser";
+import { type LaterItem, LaterList, SINCE_0_3_0 } from "@parley/client/browser";
 import { perChat } from "../../chat/per-chat.ts";
 import { useChat, useClient } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
@@ -10,6 +10,6 @@ export const laterOf = perChat(({ client, sync }) => new LaterList(client, sync)
 export const useLater = (): readonly LaterItem[] | undefined => useStore(laterOf(useChat()));
 
 export const useHasLater = (): boolean =>
-  useClient(({ stateVersion }) => stateVersion >= LATER_SINCE);
+  useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
 
 export const isDue = ({ dueRevision }: LaterItem): boolean => dueRevision > 0;
