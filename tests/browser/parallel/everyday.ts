@@ -149,7 +149,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     const tab = await hal.tab(hal.page.url());
     await composer(tab).waitFor();
     // A mention is completed from two letters, and counted until read.
-    await gus.page.getByRole("link", { name: "beta" }).click();
+    await gus.page.getByRole("navigation").getByRole("link", { name: "beta" }).click();
     await hal.page.getByRole("navigation").getByRole("button", { name: "New room" }).click();
     await hal.page.getByLabel("Name", { exact: true }).fill("cabin");
     await hal.page.getByRole("button", { name: "Create room" }).click();
@@ -161,7 +161,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await expect.poll(() => composer(gus.page).inputValue()).toBe("come, @hal ");
     await composer(gus.page).press("Enter");
     await hal.page.getByText("1 mention").waitFor();
-    await hal.page.getByRole("link", { name: "beta" }).click();
+    await hal.page.getByRole("navigation").getByRole("link", { name: "beta" }).click();
     await hal.page.locator(".message.for-me").waitFor();
     await until(async () => (await hal.page.locator(".badge.mention").count()) === 0, "it read");
     await refusedEarlier(hal.page, "never sent");
@@ -177,7 +177,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await confirming(gus.page, () => actOnMember(gus.page, "hal", "Remove"));
     for (const page of [hal.page, again]) {
       await page.getByText("gus removed you from beta.").waitFor();
-      await expect.poll(() => page.getByRole("link", { name: "beta" }).count()).toBe(0);
+      await expect.poll(() => page.getByRole("navigation").getByRole("link", { name: "beta" }).count()).toBe(0);
       await expect.poll(() => page.locator(".message").count()).toBe(0);
       await page.getByText("1 unsent message for a room you're no longer in").waitFor();
     }

@@ -49,12 +49,12 @@ describe.skipIf(CHROMIUM === undefined)("finding", { timeout: 300_000, concurren
     async ({ expect }) => {
       const [own, other] = await Promise.all([
         sdkPerson(stage.cluster, "ordo"),
-        sdkPerson(stage.cluster, "zelkova"),
-        sdkPerson(stage.cluster, "zelig").then((client) => client.close()),
+        sdkPerson(stage.cluster, "zylkova"),
+        sdkPerson(stage.cluster, "zylig").then((client) => client.close()),
       ]);
       const names = ["aa idle", "bb seen", "cc open", "dd noisy", "ee calling"];
       const [, seen, , noisy = 0, calling = 0] = await createRooms(own, names);
-      await createRooms(other, ["zeltplatz"]);
+      await createRooms(other, ["zyltplatz"]);
       for (const roomId of [noisy, calling]) await other.call("joinRoom", { roomId });
       await other.send(noisy, "chatter");
       await other.send(calling, "@ordo, look");
@@ -70,9 +70,9 @@ describe.skipIf(CHROMIUM === undefined)("finding", { timeout: 300_000, concurren
       await searchEntry(page).click();
       await expect
         .poll(offered)
-        .toEqual(["zelkova", "ee calling", "dd noisy", "bb seen", "aa idle", "cc open"]);
-      await page.keyboard.type("zel");
-      await expect.poll(offered).toEqual(["zel", "zelkova", "zelig", "zeltplatz"]);
+        .toEqual(["zylkova", "ee calling", "dd noisy", "bb seen", "aa idle", "cc open"]);
+      await page.keyboard.type("zyl");
+      await expect.poll(offered).toEqual(["zyl", "zylkova", "zylig", "zyltplatz"]);
       await isReadable(page, "the search field");
       await page.getByRole("combobox").fill("chatter in:dd");
       await option(page, "dd noisy").click();

@@ -39,9 +39,9 @@ function nextChange(month: 3 | 10): string {
 
 describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurrent: true }, () => {
   test("a draft is scheduled by keyboard, and arrives when it is due", async ({ expect }) => {
-    const client = await sdkPerson(stage.cluster, "lars");
-    const lars = await stage.browserOf(client, { room: "dispatch" });
-    const { page } = lars;
+    const client = await sdkPerson(stage.cluster, "lennart");
+    const lennart = await stage.browserOf(client, { room: "dispatch" });
+    const { page } = lennart;
     await composer(page).fill("Good morning :wave:");
     await button(page, "Send later").press("Enter");
     await button(page, /^Tomorrow/).press("Enter");
@@ -52,7 +52,7 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     await message(page, "Good morning 👋").waitFor();
     await entry(page).waitFor({ state: "detached" });
     await client.close();
-    await stage.dismiss(lars);
+    await stage.dismiss(lennart);
   });
 
   test("a scheduled reply keeps its file, and one that fails is kept", SLOW, async ({ expect }) => {
@@ -160,11 +160,11 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     SLOW,
     async ({ expect }) => {
       const boss = await sdkPerson(stage.cluster, "lisa");
-      const roomId = await stage.enter(boss, "porch");
-      const luke = await stage.member("luke", { room: "porch" });
-      const { page } = luke;
+      const roomId = await stage.enter(boss, "loggia");
+      const ludger = await stage.member("ludger", { room: "loggia" });
+      const { page } = ludger;
       await boss.send(roomId, "Welcome");
-      await expect.poll(() => lines(page)).toEqual(["luke joined"]);
+      await expect.poll(() => lines(page)).toEqual(["ludger joined"]);
       await boss.send(roomId, "Oops");
       await boss.send(roomId, "In a thread", { threadRootSeq: 1 });
       const guests = [];
@@ -174,12 +174,12 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
       }
       await boss.call("delete", { roomId, seqs: [2] });
       await boss.send(roomId, "Hello, all");
-      await boss.call("updateRoom", { roomId, name: "veranda", topic: "Sit **down**" });
+      await boss.call("updateRoom", { roomId, name: "lanai", topic: "Sit **down**" });
       await guests[0]?.call("leaveRoom", { roomId });
       const all = [
-        "luke joined",
+        "ludger joined",
         "lev, lou, lyn and 1 other joined",
-        "lisa renamed the room to “veranda”",
+        "lisa renamed the room to “lanai”",
         "lisa set the topic to “Sit **down**”",
         "lia left",
       ];
@@ -187,11 +187,11 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
       await page.reload();
       await expect.poll(() => lines(page)).toEqual(all);
       expect(await page.getByRole("log").textContent()).toMatch(
-        /luke joined.*Welcome.*other joined.*Hello, all.*renamed/,
+        /ludger joined.*Welcome.*other joined.*Hello, all.*renamed/,
       );
       await isReadable(page, "the lines");
       await Promise.all([boss, ...guests].map((one) => one.close()));
-      await stage.dismiss(luke);
+      await stage.dismiss(ludger);
     },
   );
 });

@@ -73,7 +73,7 @@ function strangers(page: Page): Promise<string[]> {
           continue;
         }
         const parent = node.parentElement;
-        if (!(node instanceof Text) || parent === null || parent.closest("noscript, script, style"))
+        if (!(node instanceof Text) || parent === null || parent.closest("noscript, .too-old, script, style"))
           continue;
         let rest = "";
         for (const letter of node.data) {
@@ -254,6 +254,12 @@ async function views(page: Page, look: (view: string) => Promise<void>): Promise
   await page.locator(".thread-panel").waitFor();
   await look("a thread");
   await page.getByRole("button", { name: said("room.closeThread") }).click();
+  for (const view of ["activity", "threads", "catch-up"]) {
+    await nav(page).locator(`[data-view="${view}"]`).click();
+    await page.locator(".view h1").waitFor();
+    await look(view);
+  }
+  await nav(page).locator("a.room").click();
 }
 
 describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurrent: true }, () => {

@@ -201,12 +201,12 @@ describe.skipIf(CHROMIUM === undefined)("mentions and drafts", SUITE, () => {
     "an edit removes a file or the words, and code is copied by key and touch",
     SLOW,
     async (context) => {
-      const { client, person, page, roomId, last, expect } = await writer("wanda", context);
+      const { client, person, page, roomId, last, expect } = await writer("wilhelmina", context);
       await choose(page, file("right.txt"), file("wrong.txt"));
       await say(page, "the files");
       await delivered(page, "the files");
       await composer(page).press("ArrowUp");
-      await editor(page).fill("the file, @wanda");
+      await editor(page).fill("the file, @wilhelmina");
       await page.getByText("won't notify anyone").waitFor();
       await isReadable(page, "the editor with files");
       await page.keyboard.press("Shift+Tab");

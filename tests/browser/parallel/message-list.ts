@@ -117,7 +117,7 @@ describe.skipIf(CHROMIUM === undefined)("the list", { timeout: 300_000, concurre
     SLOW,
     async ({ expect }) => {
       const [client, other] = await Promise.all([
-        sdkPerson(stage.cluster, "wanda"),
+        sdkPerson(stage.cluster, "winifred"),
         sdkPerson(stage.cluster, "wilbur"),
       ]);
       const roomId = await stage.enter(client, "loom");
@@ -128,11 +128,11 @@ describe.skipIf(CHROMIUM === undefined)("the list", { timeout: 300_000, concurre
       for (const text of ["merino", "or alpaca"])
         await other.send(roomId, text, { threadRootSeq: 1 });
       await other.send(roomId, "not me", { threadRootSeq: 2 });
-      const [wanda, wilbur] = await Promise.all([
+      const [winifred, wilbur] = await Promise.all([
         stage.browserOf(client, { room: "loom" }),
         stage.browserOf(other, { node: 2, path: `/r/${roomId}?thread=1` }),
       ]);
-      const { page } = wanda;
+      const { page } = winifred;
       const [room, panel] = [page.locator(".room-page"), page.locator(".thread-panel")];
       const unread = async () =>
         (await client.call("thread", { roomId, threadRootSeq: 1 })).followed?.unreadCount;
@@ -172,15 +172,15 @@ describe.skipIf(CHROMIUM === undefined)("the list", { timeout: 300_000, concurre
       expect(await unread()).toBe(2);
       await panel.getByRole("button", { name: "Close thread" }).click();
       await panel.waitFor({ state: "detached" });
-      await room.getByRole("link", { name: /^Replied in a thread: wanda Which wool/ }).click();
+      await room.getByRole("link", { name: /^Replied in a thread: winifred Which wool/ }).click();
       await expect.poll(unread, SOON).toBe(0);
 
       // A deleted root stays, as the way into its thread.
       await client.call("delete", { roomId, seqs: [2] });
       await row(room, "This message was deleted.").getByRole("link", { name: "1 reply" }).waitFor();
       await room.getByRole("button", { name: "1 new reply in a thread" }).waitFor();
-      expect([...wanda.complaints, ...wilbur.complaints]).toEqual([]);
-      await Promise.all([stage.dismiss(wanda, wilbur), client.close(), other.close()]);
+      expect([...winifred.complaints, ...wilbur.complaints]).toEqual([]);
+      await Promise.all([stage.dismiss(winifred, wilbur), client.close(), other.close()]);
     },
   );
 });

@@ -34,7 +34,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await pat.page.getByText("quill was added.").waitFor();
       await actOnMember(pat.page, "quill", "Make admin");
       await pat.page.getByText("@quill, admin").waitFor();
-      await quill.page.getByRole("link", { name: "council" }).click();
+      await quill.page.getByRole("navigation").getByRole("link", { name: "council" }).click();
       await openRoomSettings(quill.page);
       await quill.page.getByRole("dialog").getByLabel("Name", { exact: true }).fill("senate");
       await quill.page.getByRole("dialog").getByLabel("Topic").fill("laws and roads");
@@ -53,15 +53,15 @@ describe.skipIf(CHROMIUM === undefined)(
       const ban = await confirming(pat.page, () => actOnMember(pat.page, "quill", "Ban"));
       await pat.page.getByText("quill was banned.").waitFor();
       await quill.page.getByText("pat banned you from senate.").waitFor();
-      await quill.page.getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
+      await quill.page.getByRole("navigation").getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
       const banned = pat.page.getByRole("dialog").getByText("Banned", { exact: true });
       await banned.waitFor();
       await pat.page.getByRole("button", { name: "Invite again" }).press("Enter");
-      await quill.page.getByRole("link", { name: "senate" }).waitFor();
+      await quill.page.getByRole("navigation").getByRole("link", { name: "senate" }).waitFor();
       await banned.waitFor({ state: "detached" });
       await openTab(pat.page, "Settings");
       const deletion = await confirming(pat.page, () => press(pat.page, "Delete room"));
-      await pat.page.getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
+      await pat.page.getByRole("navigation").getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
       expect([ban, deletion]).toEqual([
         "Ban quill from this room? They can't rejoin until an admin invites them.",
         "Delete #senate? All its messages will be deleted for everyone.",
@@ -81,10 +81,10 @@ describe.skipIf(CHROMIUM === undefined)(
       const roomId = room?.id ?? 0;
       for (let line = 1; line <= 60; line += 1) await sage.send(roomId, `before ${line}`);
       const owner = await stage.browserOf(sage);
-      await owner.page.getByRole("link", { name: "crypt" }).click();
+      await owner.page.getByRole("navigation").getByRole("link", { name: "crypt" }).click();
       const thyme = await stage.member("thyme", { node: 2 });
       await sage.call("inviteMember", { roomId, username: "thyme" });
-      await thyme.page.getByRole("link", { name: "crypt" }).click();
+      await thyme.page.getByRole("navigation").getByRole("link", { name: "crypt" }).click();
       await thyme.page.getByText("Messages from before you joined").waitFor();
       const { message } = await sage.send(roomId, "welcome, thyme", { replyToSeq: 60 });
       await thyme.page.getByText("welcome, thyme").waitFor();

@@ -89,13 +89,13 @@ describe.skipIf(CHROMIUM === undefined)(
     test("rows stay under the pointer; folding, hiding and closing follow the account", {
       tags: "slow",
     }, async ({ expect }) => {
-      const { own, other, direct, rooms } = await colleagues("fay", ["f-ant", "f-bee", "f-cat"]);
+      const { own, other, direct, rooms } = await colleagues("fayola", ["f-ant", "f-bee", "f-cat"]);
       await own.send(direct, "Thanks!");
-      const fay = await stage.browserOf(own, { path: `/r/${rooms["f-ant"]}` });
-      const second = await stage.returns("fay", { node: 3, path: "/direct" });
-      const { page } = fay;
+      const fayola = await stage.browserOf(own, { path: `/r/${rooms["f-ant"]}` });
+      const second = await stage.returns("fayola", { node: 3, path: "/direct" });
+      const { page } = fayola;
       await roomRow(page, "f-bee").hover();
-      await other.send(rooms["f-cat"], "@fay hello");
+      await other.send(rooms["f-cat"], "@fayola hello");
       await roomRow(page, "f-cat").getByText("1 mention").waitFor();
       expect(await namesIn(page, "rooms")).toEqual(["f-ant", "f-bee", "f-cat"]);
       await composer(page).hover();
@@ -113,7 +113,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await expect.poll(() => namesIn(page, "rooms")).toEqual(["f-ant"]);
       await expect.poll(() => namesIn(second.page, "rooms")).toEqual([]);
       await other.send(rooms["f-bee"], "chatter");
-      await other.send(rooms["f-cat"], "@fay again");
+      await other.send(rooms["f-cat"], "@fayola again");
       await expect.poll(() => namesIn(second.page, "forYou")).toEqual(["f-cat"]);
       await roomRow(page, "f-cat").getByText("1 mention").waitFor();
       await isReadable(second.page, "a folded section");
@@ -150,8 +150,8 @@ describe.skipIf(CHROMIUM === undefined)(
       await other.send(direct, "One more thing");
       await expect.poll(() => namesIn(second.page, "forYou")).toEqual(["faypal"]);
       await roomRow(page, "faypal").waitFor();
-      expect([...fay.complaints, ...second.complaints]).toEqual([]);
-      await Promise.all([stage.dismiss(fay, second), own.close(), other.close()]);
+      expect([...fayola.complaints, ...second.complaints]).toEqual([]);
+      await Promise.all([stage.dismiss(fayola, second), own.close(), other.close()]);
     });
 
     test("keys reach every part, the next unread room and what lies beyond the list's edges", {
@@ -232,14 +232,14 @@ describe.skipIf(CHROMIUM === undefined)(
     test("a phone has a bar, a Home in the order of activity, and a Back that leaves", {
       tags: "slow",
     }, async ({ expect }) => {
-      const { own, other, direct, rooms } = await colleagues("pim", ["p-a", "p-b", "p-c", "p-d"]);
+      const { own, other, direct, rooms } = await colleagues("pimm", ["p-a", "p-b", "p-c", "p-d"]);
       await replied(own, other, rooms["p-d"]);
       for (const name of ["p-b", "p-c"] as const) await other.send(rooms[name], "news");
       await other.send(direct, "Lunch?");
       const phone = { viewport: PHONE, hasTouch: true, isMobile: true };
       const context = await stage.browser.newContext({ ...ORDINARY, ...phone });
-      const { page, complaints } = await Person.in(context, "pim", stage.originOf(1));
-      await signIn(page, "pim");
+      const { page, complaints } = await Person.in(context, "pimm", stage.originOf(1));
+      await signIn(page, "pimm");
       const tab = (name: string) => page.locator(".phone-bar .switch", { hasText: name });
       await tab("Home").tap();
       await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-c", "p-b", "p-a"]);

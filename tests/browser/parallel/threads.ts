@@ -40,7 +40,7 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await say(thea.page, "lunch?");
     await delivered(thea.page, "lunch?");
     // Thea and Tia look elsewhere.
-    for (const { page } of [thea, tia]) await page.getByRole("link", { name: "shed" }).click();
+    for (const { page } of [thea, tia]) await page.getByRole("navigation").getByRole("link", { name: "shed" }).click();
 
     await inRoom(theo.page, "lunch?").waitFor();
     await openThreadOf(theo.page, "lunch?");
@@ -54,12 +54,12 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
 
     // Thea wrote the message and follows; for Tia there is nothing but the message itself.
     const badge = (page: Page) =>
-      page.getByRole("link", { name: "kitchen" }).locator(".badge:not(.mention)");
+      page.getByRole("navigation").getByRole("link", { name: "kitchen" }).locator(".badge:not(.mention)");
     await badge(thea.page)
       .filter({ hasText: /^1 unread$/ })
       .waitFor();
-    await thea.page.getByRole("link", { name: "kitchen" }).click();
-    await tia.page.getByRole("link", { name: "kitchen" }).click();
+    await thea.page.getByRole("navigation").getByRole("link", { name: "kitchen" }).click();
+    await tia.page.getByRole("navigation").getByRole("link", { name: "kitchen" }).click();
     await room(tia.page)
       .getByRole("link", { name: /^1 reply · last \d/ })
       .waitFor();
@@ -100,14 +100,14 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     // After unfollowing, only a mention counts as unread.
     await panel(page).getByRole("button", { name: "Following" }).click();
     await panel(page).getByRole("button", { name: "Follow", exact: true }).waitFor();
-    await page.getByRole("link", { name: "shed" }).click();
+    await page.getByRole("navigation").getByRole("link", { name: "shed" }).click();
     await reply(theo.page, "or at two");
     await delivered(panel(theo.page), "or at two");
     await reply(theo.page, "@thea?");
-    await page.getByRole("link", { name: "kitchen" }).locator(".badge.mention").waitFor();
+    await page.getByRole("navigation").getByRole("link", { name: "kitchen" }).locator(".badge.mention").waitFor();
     await expect.poll(() => page.title()).toMatch(/^\(1\) #.* · Parley$/);
     // One click reaches new replies, however old the root is.
-    await page.getByRole("link", { name: "kitchen" }).click();
+    await page.getByRole("navigation").getByRole("link", { name: "kitchen" }).click();
     const news = room(page).getByRole("button", { name: "1 new reply to “lunch?”" });
     await news.waitFor();
     await hasNoViolations(page);

@@ -132,7 +132,7 @@ describe("being told", { timeout: 300_000, concurrent: true }, () => {
     SLOW,
     async ({ expect }) => {
       const { own, other, here, there, person, page, sounds, takeToast, end } =
-        await scene("odile");
+        await scene("odalys");
       const saved = async () => (await own.call("getNotifications", {})).settings;
       await openAccount(page, "Notifications");
       const keywords = page.getByLabel("Keywords");
@@ -157,7 +157,7 @@ describe("being told", { timeout: 300_000, concurrent: true }, () => {
       });
       await page.getByText("Time zone: Asia/Tokyo").waitFor();
       await isReadable(page, "the notification settings");
-      await other.send(there, "@odile at night");
+      await other.send(there, "@odalys at night");
       await page.getByLabel("Quiet hours").click();
       await page.getByLabel("Every day from").waitFor({ state: "detached" });
       await page.keyboard.press("Escape");
@@ -173,8 +173,8 @@ describe("being told", { timeout: 300_000, concurrent: true }, () => {
       await level("(default)").waitFor();
       await hasNoViolations(page, "a room's levels");
       await level("All messages").click();
-      await open("odile-there");
-      await page.getByRole("heading", { name: "odile-there" }).waitFor();
+      await open("odalys-there");
+      await page.getByRole("heading", { name: "odalys-there" }).waitFor();
       await page.setViewportSize(PHONE);
       await page.locator(".room-page > header").getByRole("button").last().click();
       await level("Nothing").click();
@@ -184,7 +184,7 @@ describe("being told", { timeout: 300_000, concurrent: true }, () => {
       ];
       await expect.poll(saved).toMatchObject({ rooms });
       await page.getByRole("button", { name: "All rooms" }).click();
-      await other.send(there, "@odile unheard");
+      await other.send(there, "@odalys unheard");
       await other.send(here, "plain talk");
       expect(await takeToast("plain talk")).toHaveLength(2);
       expect(person.complaints).toEqual([]);
