@@ -227,7 +227,7 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
       await listPanel(page).getByText("welcome").waitFor();
       await page.keyboard.press("Escape");
       await openAccount(page);
-      await expect.poll(() => page.getByRole("button", NEW_FEATURES).count()).toBe(3);
+      await expect.poll(() => page.getByRole("button", NEW_FEATURES).count()).toBe(4);
     },
   );
 
