@@ -26,9 +26,6 @@ test.for([firefox, webkit])(
     await haveGeneral(cluster);
     const { tab, home } = await opened(engine);
     const origin = `http://${cluster.node(1).http}`;
-    onTestFinished(async () =>
-      writeFileSync(`/tmp/w/shots/${engine.name}-end.png`, await tab.screenshot()),
-    ); // TEMP
     await signUp(tab, origin);
     // WebKit's test browser has no undo, not even in a bare field.
     if (engine === firefox) await undo(tab);
@@ -96,7 +93,6 @@ async function catchUp(tab: Tab, cluster: DevCluster, url: string): Promise<void
   await tab.ask("Navigate", { url });
   await tab.see(".item[data-unread=true]", "Production is down");
   await expect.poll(() => tab.value("document.title")).toBe("(1) Activity · Parley");
-  writeFileSync(`/tmp/w/shots/act-${Date.now()}.png`, await tab.screenshot()); // TEMP
   await tab.click(".sidebar a.room", "tom");
   await tab.see(SENT, "Production is down");
   await expect.poll(() => tab.value("document.title")).toBe("tom · Parley");

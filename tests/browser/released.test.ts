@@ -272,8 +272,9 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
     await page.getByLabel("Display name").fill("Ada new");
     await page.keyboard.press("Enter");
     await page.getByText("Name updated.").waitFor();
-    await page.getByText("Not available on this server.").waitFor();
     expect(await page.getByRole("button", NEW_FEATURES).count()).toBe(0);
+    await page.getByRole("tab", { name: "Notifications" }).click();
+    await page.getByText("Not available on this server.").waitFor();
     expect(
       await page.getByRole("link", { name: /^Activity|^Threads/, includeHidden: true }).count(),
     ).toBe(0);

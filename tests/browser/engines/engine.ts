@@ -22,8 +22,7 @@ export type Command =
   | "FindElement"
   | "ElementClick"
   | "ElementSendKeys"
-  | "PerformActions"
-  | "TakeScreenshot";
+  | "PerformActions";
 
 /** Resolves to the command's `value`. A command on an element takes its `id`. */
 export type Driver = (command: Command, parameters?: Record<string, unknown>) => Promise<unknown>;

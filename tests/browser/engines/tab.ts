@@ -28,12 +28,12 @@ export class Tab {
     return this.value(`${SHOWN}.length`, selector, words);
   }
 
+  /** A failure says what the page shows instead. */
   async see(selector: string, words = ""): Promise<void> {
-    await until(
-      async () => (await this.count(selector, words)) > 0,
-      `${selector} ${words}`,
-      15_000,
-    );
+    const isShown = async () => (await this.count(selector, words)) > 0;
+    await until(isShown, `${selector} ${words}`, 12_000).catch(async (cause) => {
+      throw new Error(await this.value("location + ' ' + document.body.innerText"), { cause });
+    });
   }
 
   async click(selector: string, words = ""): Promise<void> {
@@ -53,10 +53,5 @@ export class Tab {
   async choose(selector: string, path: string): Promise<void> {
     const element = await this.ask("FindElement", { using: "css selector", value: selector });
     await this.ask("ElementSendKeys", { id: Object.values(element as object)[0], text: path });
-  }
-
-  async screenshot(): Promise<Buffer> {
-    const picture = await this.ask("TakeScreenshot", { full: false });
-    return Buffer.from(String(picture), "base64");
   }
 }

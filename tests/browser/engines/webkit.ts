@@ -18,7 +18,6 @@ const PATHS: Record<Command, string> = {
   ElementClick: "element/ID/click",
   ElementSendKeys: "element/ID/value",
   PerformActions: "actions",
-  TakeScreenshot: "screenshot",
 };
 
 export const webkit: Engine = {
@@ -49,7 +48,7 @@ export const webkit: Engine = {
     const { sessionId } = await ask("session", { capabilities: { alwaysMatch } });
     return (command, { id, ...parameters } = {}) => {
       const path = `session/${sessionId}/${PATHS[command].replace("ID", String(id))}`;
-      return ask(path, command === "TakeScreenshot" ? undefined : parameters);
+      return ask(path, parameters);
     };
   },
 };

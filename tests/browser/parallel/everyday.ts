@@ -177,7 +177,9 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await confirming(gus.page, () => actOnMember(gus.page, "hal", "Remove"));
     for (const page of [hal.page, again]) {
       await page.getByText("gus removed you from beta.").waitFor();
-      await expect.poll(() => page.getByRole("navigation").getByRole("link", { name: "beta" }).count()).toBe(0);
+      await expect
+        .poll(() => page.getByRole("navigation").getByRole("link", { name: "beta" }).count())
+        .toBe(0);
       await expect.poll(() => page.locator(".message").count()).toBe(0);
       await page.getByText("1 unsent message for a room you're no longer in").waitFor();
     }

@@ -73,7 +73,11 @@ function strangers(page: Page): Promise<string[]> {
           continue;
         }
         const parent = node.parentElement;
-        if (!(node instanceof Text) || parent === null || parent.closest("noscript, .too-old, script, style"))
+        if (
+          !(node instanceof Text) ||
+          parent === null ||
+          parent.closest("noscript, .too-old, script, style")
+        )
           continue;
         let rest = "";
         for (const letter of node.data) {

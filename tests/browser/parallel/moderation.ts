@@ -53,7 +53,10 @@ describe.skipIf(CHROMIUM === undefined)(
       const ban = await confirming(pat.page, () => actOnMember(pat.page, "quill", "Ban"));
       await pat.page.getByText("quill was banned.").waitFor();
       await quill.page.getByText("pat banned you from senate.").waitFor();
-      await quill.page.getByRole("navigation").getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
+      await quill.page
+        .getByRole("navigation")
+        .getByRole("link", { name: "senate" })
+        .waitFor({ state: "detached" });
       const banned = pat.page.getByRole("dialog").getByText("Banned", { exact: true });
       await banned.waitFor();
       await pat.page.getByRole("button", { name: "Invite again" }).press("Enter");
@@ -61,7 +64,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await banned.waitFor({ state: "detached" });
       await openTab(pat.page, "Settings");
       const deletion = await confirming(pat.page, () => press(pat.page, "Delete room"));
-      await pat.page.getByRole("navigation").getByRole("link", { name: "senate" }).waitFor({ state: "detached" });
+      await pat.page
+        .getByRole("navigation")
+        .getByRole("link", { name: "senate" })
+        .waitFor({ state: "detached" });
       expect([ban, deletion]).toEqual([
         "Ban quill from this room? They can't rejoin until an admin invites them.",
         "Delete #senate? All its messages will be deleted for everyone.",

@@ -40,7 +40,8 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await say(thea.page, "lunch?");
     await delivered(thea.page, "lunch?");
     // Thea and Tia look elsewhere.
-    for (const { page } of [thea, tia]) await page.getByRole("navigation").getByRole("link", { name: "shed" }).click();
+    for (const { page } of [thea, tia])
+      await page.getByRole("navigation").getByRole("link", { name: "shed" }).click();
 
     await inRoom(theo.page, "lunch?").waitFor();
     await openThreadOf(theo.page, "lunch?");
@@ -54,7 +55,10 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
 
     // Thea wrote the message and follows; for Tia there is nothing but the message itself.
     const badge = (page: Page) =>
-      page.getByRole("navigation").getByRole("link", { name: "kitchen" }).locator(".badge:not(.mention)");
+      page
+        .getByRole("navigation")
+        .getByRole("link", { name: "kitchen" })
+        .locator(".badge:not(.mention)");
     await badge(thea.page)
       .filter({ hasText: /^1 unread$/ })
       .waitFor();
@@ -104,7 +108,11 @@ describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurren
     await reply(theo.page, "or at two");
     await delivered(panel(theo.page), "or at two");
     await reply(theo.page, "@thea?");
-    await page.getByRole("navigation").getByRole("link", { name: "kitchen" }).locator(".badge.mention").waitFor();
+    await page
+      .getByRole("navigation")
+      .getByRole("link", { name: "kitchen" })
+      .locator(".badge.mention")
+      .waitFor();
     await expect.poll(() => page.title()).toMatch(/^\(1\) #.* · Parley$/);
     // One click reaches new replies, however old the root is.
     await page.getByRole("navigation").getByRole("link", { name: "kitchen" }).click();

@@ -36,7 +36,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.keyboard.press("Escape");
       await openRoomSettings(page);
       await page.getByLabel("Let all members read the full history").check();
-      await confirming(page, () => page.getByRole("dialog").getByRole("button", { name: "Save" }).click());
+      await confirming(page, () =>
+        page.getByRole("dialog").getByRole("button", { name: "Save" }).click(),
+      );
       await page.getByText("Room updated.").waitFor();
       await page.getByText("Invite links").click();
       await page.getByRole("button", { name: "Create link" }).click();

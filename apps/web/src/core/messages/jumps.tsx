@@ -24,7 +24,8 @@ export function Jumps(props: JumpsProps) {
   const { room, threadRootSeq, view, sends, list, rows, unreadAt, aimAt } = props;
   const { reads } = useChat();
   const nowMs = useServerNowMs();
-  const count = (threadRootSeq === 0 ? room : followedThread(room, threadRootSeq))?.unreadCount;
+  const unread = threadRootSeq === 0 ? room : followedThread(room, threadRootSeq);
+  const count = unread?.unreadCount;
   const toUnread = () => {
     const seq = props.readTo() + 1;
     props.onMissed(seq);
@@ -35,8 +36,10 @@ export function Jumps(props: JumpsProps) {
     if (props.target > 0) goTo(room.id, 0, threadRootSeq);
   };
   // The button says how many it skips, so that is the user's choice. Sending is not.
+  // It does not say that a mention is among them, so then they stay unread.
   const skipToEnd = () => {
-    if (count && !props.isHeld) reads.seen(room.id, room.lastSeq, threadRootSeq);
+    if (count && !unread.mentionCount && !props.isHeld)
+      reads.seen(room.id, room.lastSeq, threadRootSeq);
     toEnd();
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: once per send
@@ -74,5 +77,7 @@ export function Jumps(props: JumpsProps) {
 function dayAbove(rows: readonly Row[], top: number): number | undefined {
   // Headings stand at most a few rows from a message.
   const near = rows.slice(Math.max(0, top - 2), top + 1);
-  return near.findLast((row) => row.kind === "message")?.message.sentAtMs;
+  // At a room's start, the first heading has no message above it.
+  const below = top === 0 ? [] : rows.slice(top, top + 3);
+  return [...near.toReversed(), ...below].find((row) => row.kind === "message")?.message.sentAtMs;
 }

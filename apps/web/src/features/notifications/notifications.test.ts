@@ -15,7 +15,8 @@ const DIRECT = 3;
 
 vi.mock("../../ui/route.ts", async (original) => ({
   ...(await original<typeof import("../../ui/route.ts")>()),
-  navigate: ({ roomId, seq }: { roomId: number; seq: number }) => opened.push(`/r/${roomId}/${seq}`),
+  navigate: ({ roomId, seq }: { roomId: number; seq: number }) =>
+    opened.push(`/r/${roomId}/${seq}`),
 }));
 
 const ROOMS = [
