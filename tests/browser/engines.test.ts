@@ -85,6 +85,7 @@ async function keepDraft(tab: Tab): Promise<void> {
 }
 
 async function catchUp(tab: Tab, cluster: DevCluster, url: string): Promise<void> {
+  // The page is left while it still loads, and WebKit keeps it frozen for Back.
   await tab.ask("Navigate", { url: "about:blank" });
   const tom = await sdkPerson(cluster, "tom");
   onTestFinished(() => tom.close());

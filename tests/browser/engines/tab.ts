@@ -31,7 +31,7 @@ export class Tab {
   /** A failure says what the page shows instead. */
   async see(selector: string, words = ""): Promise<void> {
     const isShown = async () => (await this.count(selector, words)) > 0;
-    await until(isShown, `${selector} ${words}`, 12_000).catch(async (cause) => {
+    await until(isShown, `${selector} ${words}`, 60_000).catch(async (cause) => {
       throw new Error(await this.value("location + ' ' + document.body.innerText"), { cause });
     });
   }

@@ -14,7 +14,7 @@ import {
 } from "../sync/chat-cache.ts";
 import { rangeAt, withRange } from "../sync/seq-ranges.ts";
 import { roomOf } from "../views/rooms.ts";
-import { atomically, guarded } from "./storage-error.ts";
+import { atomically, guarded, untilFrozen } from "./storage-error.ts";
 
 interface CacheSchema extends DBSchema {
   /** By room id. */
@@ -74,7 +74,7 @@ export class IndexedDbCache implements ChatCacheStore {
         },
         blocking: () => this.#database?.close(),
       });
-      const transaction = this.#database.transaction(["rooms", "cursor"]);
+      const transaction = untilFrozen(this.#database.transaction(["rooms", "cursor"]));
       const rooms = await transaction.objectStore("rooms").getAll();
       const cursor = (await transaction.objectStore("cursor").get(CURSOR)) ?? 0;
       const complete = (await transaction.objectStore("cursor").get(COMPLETE)) ?? 0;
@@ -161,7 +161,7 @@ export class IndexedDbCache implements ChatCacheStore {
 
   messages(roomId: number, beforeSeq: number, limit: number): Promise<readonly Message[]> {
     return guarded(async () => {
-      const transaction = this.#connected().transaction(["rooms", "messages"]);
+      const transaction = untilFrozen(this.#connected().transaction(["rooms", "messages"]));
       const row = await transaction.objectStore("rooms").get(roomId);
       const to = beforeSeq - 1;
       const range = rangeAt(row?.ranges ?? [], to);
@@ -191,7 +191,9 @@ export class IndexedDbCache implements ChatCacheStore {
   #change(action: (change: Change, cursor: number) => Promise<void>): Promise<void> {
     return guarded(() => {
       const durability = "relaxed";
-      const change = this.#connected().transaction([...STORES], "readwrite", { durability });
+      const change = untilFrozen(
+        this.#connected().transaction([...STORES], "readwrite", { durability }),
+      );
       const cursor = change.objectStore("cursor").get(CURSOR);
       const steps = cursor.then((have = 0) => action(change, have));
       return atomically(change, steps);

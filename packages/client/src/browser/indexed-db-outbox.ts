@@ -3,7 +3,7 @@
 import { type DBSchema, deleteDB, type IDBPDatabase, openDB } from "idb";
 import { GroupCommit } from "../outbox/group-commit.ts";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
-import { atomically, guarded, storageError } from "./storage-error.ts";
+import { atomically, guarded, storageError, untilFrozen } from "./storage-error.ts";
 
 interface OutboxSchema extends DBSchema {
   messages: { key: number; value: OutboxItem; indexes: { id: string } };
@@ -85,7 +85,9 @@ export class IndexedDbOutbox implements OutboxStore {
 }
 
 function commit(database: Database, batch: readonly Write[]): Promise<void> {
-  const transaction = database.transaction("messages", "readwrite", { durability: "strict" });
+  const transaction = untilFrozen(
+    database.transaction("messages", "readwrite", { durability: "strict" }),
+  );
   const write = async ({ store }: typeof transaction) => {
     for (const { id, item } of batch) {
       const key = await store.index("id").getKey(id);

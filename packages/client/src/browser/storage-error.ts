@@ -30,13 +30,29 @@ export async function atomically(transaction: Transaction, steps: Promise<void>)
   try {
     await steps;
   } catch (cause) {
-    try {
-      transaction.abort();
-    } catch {
-      // It has already aborted.
-    }
+    abort(transaction);
     const end = await ended;
     throw end instanceof Error && end.name !== "AbortError" ? end : cause;
   }
   await transaction.done;
+}
+
+/**
+ * WebKit freezes a page that it keeps for Back, even within a transaction. That one would never
+ * end, and every later page would wait for it. So it is aborted first.
+ */
+export function untilFrozen<T extends Transaction>(transaction: T): T {
+  const onHide = ({ persisted }: PageTransitionEvent) => persisted && abort(transaction);
+  const forget = () => globalThis.removeEventListener?.("pagehide", onHide);
+  globalThis.addEventListener?.("pagehide", onHide);
+  transaction.done.then(forget, forget);
+  return transaction;
+}
+
+function abort(transaction: Transaction): void {
+  try {
+    transaction.abort();
+  } catch {
+    // It has ended, or is committing.
+  }
 }
