@@ -283,6 +283,10 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await isClean(page, "a room on a phone");
     await nav(page).waitFor({ state: "hidden" });
     await page.getByRole("button", { name: said("room.back") }).click();
+    await isClean(page, "a view on a phone");
+    await nav(page)
+      .getByRole("link", { name: said("sidebar.home") })
+      .click();
     await isClean(page, "the sidebar on a phone");
     await nav(page)
       .getByRole("button", { name: said("sidebar.account") })

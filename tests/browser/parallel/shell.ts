@@ -194,6 +194,8 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     });
     const { page, complaints } = await Person.in(context, "thumb", stage.originOf(1));
     await signIn(page, "thumb");
+    await page.getByRole("heading", { name: "Activity" }).waitFor();
+    await page.getByRole("link", { name: "Home" }).tap();
     const row = page.getByRole("link", { name: "veranda" });
     await row.getByText("Pilar Ruiz: At noon").waitFor();
     await page

@@ -134,22 +134,22 @@ describe.skipIf(CHROMIUM === undefined)(
       await expect.poll(() => namesIn(page, "rooms")).toEqual(["f-ant", "f-bee", "f-cat"]);
 
       const close = async () => {
-        await roomRow(page, "faypal").hover();
-        await button(page, "Options for faypal").click();
+        await roomRow(page, "fayolapal").hover();
+        await button(page, "Options for fayolapal").click();
         await item(page, "Close conversation").click();
-        await roomRow(second.page, "faypal").waitFor({ state: "detached" });
-        await roomRow(page, "faypal").waitFor({ state: "detached" });
+        await roomRow(second.page, "fayolapal").waitFor({ state: "detached" });
+        await roomRow(page, "fayolapal").waitFor({ state: "detached" });
         await hasFocus(page, ".sidebar .fold");
       };
       await close();
       await button(page, "Undo").click();
-      await roomRow(second.page, "faypal").waitFor();
+      await roomRow(second.page, "fayolapal").waitFor();
       await close();
       await second.page.getByText("No conversations here.").waitFor();
       await second.page.getByRole("heading", { level: 1 }).hover();
       await other.send(direct, "One more thing");
-      await expect.poll(() => namesIn(second.page, "forYou")).toEqual(["faypal"]);
-      await roomRow(page, "faypal").waitFor();
+      await expect.poll(() => namesIn(second.page, "forYou")).toEqual(["fayolapal"]);
+      await roomRow(page, "fayolapal").waitFor();
       expect([...fayola.complaints, ...second.complaints]).toEqual([]);
       await Promise.all([stage.dismiss(fayola, second), own.close(), other.close()]);
     });
@@ -243,7 +243,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const tab = (name: string) => page.locator(".phone-bar .switch", { hasText: name });
       await tab("Home").tap();
       await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-c", "p-b", "p-a"]);
-      expect(await namesIn(page, "forYou")).toEqual(["pimpal", "p-d"]);
+      expect(await namesIn(page, "forYou")).toEqual(["pimmpal", "p-d"]);
       expect((await roomRow(page, "p-a").boundingBox())?.height).toBe(44);
       await other.send(rooms["p-a"], "newer");
       await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-a", "p-c", "p-b"]);
@@ -266,8 +266,8 @@ describe.skipIf(CHROMIUM === undefined)(
       await isIn(page, "Direct messages");
       await isReadable(page, "Direct");
       expect(await tab("Direct").textContent()).toContain("1 unread");
-      await page.getByRole("link", { name: /^pimpal.*Lunch\?/ }).tap();
-      await isIn(page, "pimpal");
+      await page.getByRole("link", { name: /^pimmpal.*Lunch\?/ }).tap();
+      await isIn(page, "pimmpal");
       await page.locator(".room-page .back").tap();
       await isIn(page, "Direct messages");
       await page.goBack();
