@@ -96,7 +96,7 @@ async function arrive(name, id, options = {}) {
   await signUp(page, name);
   await openAccount(page);
   await page.getByLabel("Display name").fill(PEOPLE[name].name);
-  await click(page, "Change");
+  await page.keyboard.press("Enter");
   await choosePicture(page, await portrait(PEOPLE[name]));
   await click(page, "Save");
   await page.locator(".crop").waitFor({ state: "detached" });

@@ -153,7 +153,8 @@ export class ClientCore implements ConnectionListener {
 
   onUnfit(address: string): void {
     this.calls.unfit(address);
-    // `unreached` changes by time alone: when this failure begins to count, and when it no longer does.
+    // `unreached` changes by time alone: when this failure begins to count, and when it no longer
+    // does.
     this.#unreachedAlarm.set(TIMING.unreachedShownMs, () => {
       this.changed();
       this.#unreachedAlarm.set(UNREACHED_MS_MAX - TIMING.unreachedShownMs, this.changed);

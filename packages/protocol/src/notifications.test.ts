@@ -31,7 +31,8 @@ const RECIPIENT: Recipient = {
 
 // biome-ignore format: a table
 test.each<[string, Occasion, string, Partial<Recipient>?]>([
-  //                                                                                         all     personal mentions
+  //                                                                                         all
+  // personal mentions
   ["talk",                       said({}),                                                  "all     -        -"],
   ["a name",                     said({ mentions: [ME], threadRootSeq: OTHER_THREAD }),     "mention mention  mention"],
   ["@room",                      said({ mentionsRoom: true }),                              "mention mention  mention"],

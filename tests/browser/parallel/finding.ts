@@ -1,3 +1,4 @@
+import { uploadFile } from "@parley/client/files";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { ORDINARY } from "../browser-pool.ts";
@@ -136,14 +137,8 @@ describe.skipIf(CHROMIUM === undefined)("finding", { timeout: 300_000, concurren
       await host.call("updateRoom", { roomId, topic: "Rockets and dates" });
       await host.send(roomId, "We liftoff - on Friday!");
       await host.send(roomId, "at dawn", { threadRootSeq: 1 });
-      const file = { clientFileId: "plan", name: "Q3-zeppelin-forecast.pdf", size: 1 };
-      const data = new Uint8Array(1);
-      await host.call("upload", {
-        ...file,
-        data,
-        sha256: new Uint8Array(await crypto.subtle.digest("SHA-256", data)),
-      });
-      await host.call("send", { roomId, clientMessageId: "file", clientFileIds: ["plan"] });
+      const file = { clientFileId: "plan", name: "Q3-zeppelin-forecast.pdf", bytes: Buffer.of(0) };
+      await host.send(roomId, "", { files: [await uploadFile(host, file)] });
       const visitor = await stage.browserOf(own, { path: `/r/${roomId}/2?thread=1` });
       const { page } = visitor;
       const thread = page.getByRole("complementary");

@@ -210,7 +210,7 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         Notification.prototype.close = () => {};
         undefined;
       }`;
-        for (const one of [page, worker]) await one.evaluate(asSafari);
+        await Promise.all([page.evaluate(asSafari), worker.evaluate(asSafari)]);
         await openAccount(page);
         await page.getByRole("dialog").waitFor();
         await write("@zoe in front");

@@ -116,7 +116,8 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
       await page.getByRole("heading", { name }).waitFor();
     };
     await hasUnread(page, 200);
-    // Once from a stale timeline in memory, and once after a reload. Without the focus, none is read.
+    // Once from a stale timeline in memory, and once after a reload. Without the focus, none is
+    // read.
     for (const again of [false, true]) {
       if (again) await page.reload();
       await setLookedAt(page, false);

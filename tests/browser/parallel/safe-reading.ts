@@ -69,6 +69,21 @@ describe.skipIf(CHROMIUM === undefined)(
       await Promise.all([stage.dismiss(person), writer.close(), reader.close()]);
     });
 
+    test("a jump to the end leaves an unseen mention unread", SLOW, async ({ expect }) => {
+      const { writer, reader, roomId, write, stored } = await readerOf("leap");
+      await write(60);
+      await writer.send(roomId, "@leap-reader look");
+      await write(60);
+      const person = await stage.browserOf(reader, { room: "leap" });
+      const { page } = person;
+      await page.getByRole("button", { name: /^Jump to latest \(\d+ unread/ }).click();
+      await page.locator('.message[data-seq="121"]').waitFor();
+      await leftOff(page).click();
+      await expect.poll(async () => (await stored()).readSeq, TOLD).toBeGreaterThan(5);
+      expect((await stored()).mentionCount).toBe(1);
+      await Promise.all([stage.dismiss(person), writer.close(), reader.close()]);
+    });
+
     test(
       "half a room counts as read, and its place lasts over other rooms, Back, a panel and a reload",
       SLOW,

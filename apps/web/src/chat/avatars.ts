@@ -17,7 +17,9 @@ export class Avatars {
     return this.#urls.get(`${accountId}:${version}`);
   }
 
-  /** Undefined if the picture is gone. Rejects as `call` does, and then the next call tries again. */
+  /**
+   * Undefined if the picture is gone. Rejects as `call` does, and then the next call tries again.
+   */
   load(accountId: number, version: number): Promise<string | undefined> {
     const key = `${accountId}:${version}`;
     const load = this.#loads.get(key) ?? this.#fetch(accountId, key);

@@ -158,7 +158,9 @@ export function tooLongText(text: string, most: number): string {
   return bytes <= most ? "" : t("composer.tooLong", { bytes, most });
 }
 
-/** Counts in 1,024s, so that the limits are round. Rounds up, so that too much never looks allowed. */
+/**
+ * Counts in 1,024s, so that the limits are round. Rounds up, so that too much never looks allowed.
+ */
 export function fileSize(bytes: number): string {
   const [kilobytes, tenths] = [Math.ceil(bytes / 1024), Math.ceil((bytes * 10) / 1024 ** 2)];
   if (kilobytes < 1024) return t("files.size", { size: kilobytes });

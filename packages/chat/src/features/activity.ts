@@ -1,5 +1,6 @@
-// The lists of what is addressed to an account, and of the threads that it follows. A read takes one
-// row for each of the account's own places. It looks at messages only until its page is certain.
+// The lists of what is addressed to an account, and of the threads that it follows. A read takes
+// one row for each of the account's own places. It looks at messages only until its page is
+// certain.
 import { ActivityItem, ActivityKind, LIMITS, type Message, messageOf } from "@parley/protocol";
 import { ensure } from "../checks.ts";
 import type { Feature } from "../feature.ts";
@@ -26,7 +27,9 @@ import { NOTICES, type NoticeRow } from "./notices.ts";
 
 const { ACTIVITY_KIND_ADDED: ADDED, ACTIVITY_KIND_REACTION: REACTION } = ActivityKind;
 
-/** An item's rank is its part of the list plus the revision that it is about. Higher comes first. */
+/**
+ * An item's rank is its part of the list plus the revision that it is about. Higher comes first.
+ */
 const READ = 0;
 const UNREAD_NOTICE = 2 ** 50;
 const UNREAD_MESSAGE = 2 * UNREAD_NOTICE;

@@ -47,7 +47,9 @@ const EARLIEST = scalar(
   "SELECT due_at_ms FROM later WHERE due_revision = 0 AND due_at_ms > 0 ORDER BY due_at_ms LIMIT 1",
 );
 
-/** Its only entry is the earliest date that anything waits for. So the job needs no query to idle. */
+/**
+ * Its only entry is the earliest date that anything waits for. So the job needs no query to idle.
+ */
 export const NEXT_DUE = new CachedMap<number>("later");
 
 export function nextDueChange(db: Connection): AccessChange {

@@ -31,23 +31,22 @@ import {
   readableRoom,
   visibleMessage,
 } from "../state/access.ts";
-import type { Source } from "../state/catch-up.ts";
-import { chunked, LAST_ID, lastSeqAt, pending } from "../state/catch-up.ts";
-import type { ApplyContext, Rows } from "../state/context.ts";
+import type { ApplyContext } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
-import { messageChangedEvent, messageEvent, messageView } from "../state/messages.ts";
+import { messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
-import type { AccountRow, MemberRow } from "../state/tables.ts";
+import type { AccountRow } from "../state/tables.ts";
 import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
 import { attachFiles, attachmentsWithout, checkFileIds, dropAttached } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
+import { missedMessages } from "./missed-messages.ts";
 import { noteQuote } from "./notices.ts";
-import { quotedBy, quotedEvent, tellQuoted } from "./quoted.ts";
+import { tellQuoted } from "./quoted.ts";
 import { addReply, liveRoot, summaryWithout } from "./threads.ts";
-import { readMarker, repliesUpTo } from "./unread-counts.ts";
+import { repliesUpTo } from "./unread-counts.ts";
 
 const BETWEEN = "m.room_id = ? AND m.seq > ? AND m.seq < ? ORDER BY m.seq";
 const ASCENDING = messagesWhere(`${BETWEEN} LIMIT ?`);
@@ -375,58 +374,11 @@ function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
   return messageView(isSeen ? row : { ...row, ...untouched }, author);
 }
 
-const NEW_MESSAGES = messagesWhere("m.room_id = ? AND m.seq > ? ORDER BY m.seq LIMIT ?");
-
-const CHANGED_MESSAGES = messagesWhere(
-  `m.room_id = ? AND m.changed_revision > 0 AND (m.changed_revision, m.id) > (?, ?)
-   AND (m.id <= ? OR m.deleted = 1) AND m.seq > ? ORDER BY m.changed_revision, m.id LIMIT ?`,
-);
-
-function* newMessages(rows: Rows, membership: Membership, base: number): Source {
-  const { room, member } = membership;
-  let seq = lastSeqAt(rows, room, base);
-  for (const { row, message } of chunked(rows, NEW_MESSAGES, () => [room.id, seq])) {
-    seq = row.seq;
-    if (quotedBy(rows, row) === member.accountId)
-      yield pending(row.id, (at) => quotedEvent(at, row));
-    yield pending(row.id, (at) => messageEvent(at, encode(Message, message)));
-    if (isSilentFor(member, row)) yield readMarker(rows, membership, row.id);
-  }
-}
-
-/** Older messages that changed after `base`, and all that were deleted after it. */
-function* messageChanges(rows: Rows, membership: Membership, base: number): Source {
-  const { room, member } = membership;
-  let after = [base, LAST_ID];
-  let correctedAt = 0;
-  const values = () => [room.id, ...after, base, historyFloor(room, member)];
-  for (const { row, message } of chunked(rows, CHANGED_MESSAGES, values)) {
-    const { revision } = message;
-    after = [revision, row.id];
-    yield pending(revision, (at) => messageChangedEvent(at, encode(Message, message)));
-    if (row.deleted && isSilentFor(member, row)) correctedAt = revision;
-    // Repeated after each deletion of this revision, since clients subtract those from the marker.
-    if (revision === correctedAt) yield readMarker(rows, membership, revision);
-  }
-}
-
-/** Such a mention needs a marker to correct the count. In threads the follow row does that. */
-function isSilentFor(member: MemberRow, { mentions, threadRootSeq }: MessageRow): boolean {
-  if (mentions === null || threadRootSeq > 0) return false;
-  return MentionList.decode(mentions).silentIds.includes(member.accountId);
-}
-
 export const MESSAGES_FEATURE: Feature = {
   operations: [send, edit, deleteMessages, history],
   tables: [
     keptAfterAccount(MESSAGES, "What somebody wrote stays part of the conversation."),
     keptAfterAccount(SENDERS, "It only counts messages, which stay."),
   ],
-  *catchUp({ rows, rooms }) {
-    for (const { room, member, base } of rooms) {
-      if (room.activityRevision <= base) continue;
-      yield newMessages(rows, { room, member }, base);
-      yield messageChanges(rows, { room, member }, base);
-    }
-  },
+  catchUp: missedMessages,
 };

@@ -5,7 +5,9 @@ export function ownTimeZone(): string {
   return new Intl.DateTimeFormat().resolvedOptions().timeZone ?? "";
 }
 
-/** Hours and minutes at the Unix time `ms`. Empty without a zone, or for one unknown to this device. */
+/**
+ * Hours and minutes at the Unix time `ms`. Empty without a zone, or for one unknown to this device.
+ */
 export function timeIn(timeZone: string, ms: number, locale?: string): string {
   try {
     return new Intl.DateTimeFormat(locale, { timeStyle: "short", timeZone }).format(ms);

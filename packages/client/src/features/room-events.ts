@@ -19,7 +19,9 @@ interface Page {
   isWaiting: boolean;
 }
 
-/** Loads what is wanted. The snapshot counts changes: after each, want again what is still shown. */
+/**
+ * Loads what is wanted. The snapshot counts changes: after each, want again what is still shown.
+ */
 export class RoomEvents extends View implements Observable<number> {
   readonly #client: ParleyClient;
   readonly #pages = new Map<string, Page>();

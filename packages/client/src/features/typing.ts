@@ -42,7 +42,9 @@ export class Typists extends View {
     this.onClose.push(stop, () => this.#alarm.cancel());
   }
 
-  /** Who is typing in the room or its threads, by when they began. The same array until it changes. */
+  /**
+   * Who is typing in the room or its threads, by when they began. The same array until it changes.
+   */
   of(roomId: number): readonly RoomTypist[] {
     return this.#rooms.get(roomId) ?? NOBODY;
   }

@@ -33,7 +33,9 @@ export async function withNamesOf({ client, people }: Chat, room: Room, text: st
   return withUsernames(text, [...members.values()], [...people.known]);
 }
 
-/** Replaces the display name of one of `members` after each sign. `others` only keep their names. */
+/**
+ * Replaces the display name of one of `members` after each sign. `others` only keep their names.
+ */
 export function withUsernames(text: string, members: readonly Person[], others: readonly Person[]) {
   const byKey = new Map([...others, ...members].map((one) => [foldName(one.username), one]));
   let result = text;

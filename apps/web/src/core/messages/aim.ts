@@ -1,5 +1,5 @@
-// Where a list is to go: to a linked message, to where the user was, to the first unread message, or
-// to its end.
+// Where a list is to go: to a linked message, to where the user was, to the first unread message,
+// or to its end.
 import { followedThread } from "@parley/client/browser";
 import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { keptSpots, type Spot } from "../../chat/kept-spots.ts";

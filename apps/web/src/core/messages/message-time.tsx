@@ -7,7 +7,9 @@ import { t } from "./texts.ts";
 
 const never = () => () => {};
 
-/** The link to a message. Once its row `isVisited`, the tooltip says how many disks have it (P1). */
+/**
+ * The link to a message. Once its row `isVisited`, the tooltip says how many disks have it (P1).
+ */
 export function MessageTime({ message, isVisited }: { message: Message; isVisited: boolean }) {
   const { roomId, seq, threadRootSeq, sentAtMs, authorId, clientMessageId, revision } = message;
   const { deliveries, accountId } = useChat();

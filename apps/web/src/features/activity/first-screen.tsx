@@ -11,7 +11,9 @@ import { isDue } from "../schedule/state.ts";
 import { t } from "./later-texts.ts";
 import { useIsListed, useWaiting } from "./waiting.ts";
 
-/** A phone's installed app is seldom loaded anew. Coming back after this long is like opening it. */
+/**
+ * A phone's installed app is seldom loaded anew. Coming back after this long is like opening it.
+ */
 const AWAY_MS = 30 * 60 * 1000;
 
 export function FirstScreen() {

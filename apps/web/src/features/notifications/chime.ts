@@ -12,7 +12,9 @@ const LATE_MS = 1_000;
 
 let context: AudioContext | undefined;
 
-/** Safari lets a page play later only if it began in a click. Returns how to stop waiting for one. */
+/**
+ * Safari lets a page play later only if it began in a click. Returns how to stop waiting for one.
+ */
 export function prepareChime(): () => void {
   const begin = () => {
     context ??= new AudioContext();

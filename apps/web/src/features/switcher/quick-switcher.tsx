@@ -60,7 +60,7 @@ export function QuickSwitcher({ onClose }: Closable): ReactNode {
         enterKeyHint="search"
       />
       <Alert text={problem} />
-      {/* biome-ignore lint/a11y/noStaticElementInteractions: it only keeps the focus in the field */}
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: it keeps the field focused */}
       <div onMouseDown={(event) => event.preventDefault()}>
         <Listbox list={list} className="picks" label={t("switcher.matches")} onPick={pick}>
           {(one) =>
