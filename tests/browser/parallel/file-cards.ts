@@ -12,9 +12,9 @@ describe.skipIf(CHROMIUM === undefined)(
   "file cards",
   { timeout: 300_000, concurrent: true },
   () => {
-    test("cards are even, show their kind, and download at a click on the name", async ({
-      expect,
-    }) => {
+    test("cards are even, show their kind, and download at a click on the name", {
+      tags: "slow",
+    }, async ({ expect }) => {
       const person = await stage.member("archivist", { room: "cabinet" });
       const { page } = person;
       await choose(

@@ -33,9 +33,9 @@ const mounted = (page: Page) =>
   page.locator(".message").evaluateAll((rows) => rows.map((row) => row.getAttribute("data-seq")));
 
 describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurrent: true }, () => {
-  test("unread stands in the sidebar and the icon; a message is marked unread on all devices and waits over a reload; all is read at once", async ({
-    expect,
-  }) => {
+  test("unread stands in the sidebar and the icon; a message is marked unread on all devices and waits over a reload; all is read at once", {
+    tags: "slow",
+  }, async ({ expect }) => {
     const device = await sdkPerson(stage.cluster, "lea");
     const lea = await stage.browserOf(device, { room: "library" });
     const max = await sdkPerson(stage.cluster, "max");

@@ -8,9 +8,9 @@ import { actOn } from "../steps/messages.ts";
 import { lookFor } from "../steps/search.ts";
 
 describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurrent: true }, () => {
-  test("words and filters lead to a message in its place, within two clicks and by keyboard alone", async ({
-    expect,
-  }) => {
+  test("words and filters lead to a message in its place, within two clicks and by keyboard alone", {
+    tags: "slow",
+  }, async ({ expect }) => {
     const client = await sdkPerson(stage.cluster, "noah");
     const roomId = await stage.enter(client, "old papers");
     const papers = Array.from({ length: 60 }, (_, at) => `paper ${at + 1}`);

@@ -28,9 +28,9 @@ async function openThreadOf(page: Page, text: string): Promise<void> {
 }
 
 describe.skipIf(CHROMIUM === undefined)("threads", { timeout: 300_000, concurrent: true }, () => {
-  test("replies stand in the panel and not in the room; who follows is told, others are not", async ({
-    expect,
-  }) => {
+  test("replies stand in the panel and not in the room; who follows is told, others are not", {
+    tags: "slow",
+  }, async ({ expect }) => {
     const [thea, theo, tia] = await Promise.all([
       stage.member("thea", { room: "shed" }),
       stage.member("theo", { node: 2, room: "kitchen" }),

@@ -80,7 +80,9 @@ async function annAndBob() {
   return { ann, bob, attic, lobby, chat, lines, shows };
 }
 
-it("naming somebody who is not in the room says so, and how to add them", async () => {
+it("naming somebody who is not in the room says so, and how to add them", {
+  tags: "slow",
+}, async () => {
   const { chat, shows } = await annAndBob();
   await signUp("cy");
   chat.enter("@bob and @cy, look");
@@ -105,7 +107,9 @@ it("a muted room shows what mentions one, and no other message; a starred one sa
   await shows(/★ attic.*\(muted\)/);
 });
 
-it("/rooms leaves out a closed conversation until it has a new message", async () => {
+it("/rooms leaves out a closed conversation until it has a new message", {
+  tags: "slow",
+}, async () => {
   const { ann, bob, chat, lines } = await annAndBob();
   const roomId = (await ann.call("openDirect", { username: "bob" })).room?.id ?? 0;
   await ann.send(roomId, "bye");
@@ -283,7 +287,9 @@ it("the bell rings for direct messages and mentions, or as one has chosen", asyn
   expect(notifyChoice()).toBe("none");
 });
 
-it("the bell follows the account's settings, and rings for answers and for being added", async () => {
+it("the bell follows the account's settings, and rings for answers and for being added", {
+  tags: "slow",
+}, async () => {
   const { ann, bob, attic, lobby, chat, lines, shows } = await annAndBob();
   const rings = async (text: string, options = {}, roomId = attic) => {
     const before = lines.length;

@@ -98,8 +98,12 @@ export function chatStoreContract(name: string, makeHarness: () => ChatStoreHarn
     test("a new file has applied nothing, and has the membership that it was given", async () => {
       const state = await store.open(THREE_VOTERS);
       expect(state.accessCache).toMatchObject({ appliedIndex: 0, appliedTerm: 0 });
-      // Nobody is there yet, and no room.
-      expect(state.accessCache.changes.map(({ kind }) => kind)).toEqual(["time", "files"]);
+      // Nobody is there yet, no room, and nothing is due.
+      expect(state.accessCache.changes.map(({ kind }) => kind)).toEqual([
+        "time",
+        "files",
+        "cached",
+      ]);
       expect(state.confState).toEqual(THREE_VOTERS);
     });
 
