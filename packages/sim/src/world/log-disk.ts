@@ -61,6 +61,8 @@ export class LogDisk {
   #failsNextSync = false;
   /** A failed write has left something in the page cache alone, which a power cut may take. */
   #hasFailed = false;
+  /** The term that the log has acknowledged, or has given to a process at its start. */
+  #promisedTerm = 0;
   #store: VirtualLogStore | undefined;
   /** The write that is under way. It has reached the page cache, or does so if the process dies. */
   #writing: (() => void) | undefined;
@@ -134,6 +136,7 @@ export class LogDisk {
   /** The process has died. Nothing that the log acknowledged may be missing. */
   leave(isPowerCut: boolean): void {
     const pending = [...(this.#store?.pending ?? [])];
+    const hasOpened = this.#store?.hasOpened === true;
     if (this.#random.chance(0.7)) this.#writing?.();
     this.#writing = undefined;
     this.#store = undefined;
@@ -145,7 +148,10 @@ export class LogDisk {
     const lost = this.missing(before).find(({ index }) => index < Math.min(...firsts));
     // A snapshot whose install was under way may have replaced the log.
     const isReplaced = entries.length === compacted.index && compacted.index > before.compacted;
-    if ((lost && !isReplaced && !this.#hasFailed) || hardState.term < before.hardState.term) {
+    // A failed write's term is promised only once a start has found it, and written it again.
+    const { term } = before.hardState;
+    this.#promisedTerm = hasOpened || !this.#hasFailed ? term : Math.min(term, this.#promisedTerm);
+    if ((lost && !isReplaced && !this.#hasFailed) || hardState.term < this.#promisedTerm) {
       this.#observer.onBroken(`${this.name} has lost entry ${lost?.index}, or its term`);
     }
     for (const { entries: written } of pending) {

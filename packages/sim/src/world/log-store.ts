@@ -8,6 +8,8 @@ import type { LogDisk } from "./log-disk.ts";
 export class VirtualLogStore extends DiskLogStore {
   /** Handed over, and not acknowledged yet. */
   readonly pending = new Set<LogWrite>();
+  /** From then on, its process relies on what the log has found. */
+  hasOpened = false;
   readonly #disk: LogDisk;
   readonly #observer: DiskObserver;
 
@@ -20,6 +22,7 @@ export class VirtualLogStore extends DiskLogStore {
   override async open(): Promise<LogState> {
     const state = await super.open();
     this.#disk.doubt = state.doubt;
+    this.hasOpened = true;
     return state;
   }
 
