@@ -39,8 +39,7 @@ export function useRooms(): RoomList {
   const batches = useStore(held);
   const list = useStore(sync.rooms);
   const seen = useStore(reads);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `seen` and `batches` say when to ask
-  // again
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the stores say when to ask again
   return useMemo(() => {
     const rooms = list.rooms.map((room) => held.asHeld(reads.asSeen(room)));
     return rooms.every((room, at) => room === list.rooms[at]) ? list : { ...list, rooms };
