@@ -5,14 +5,7 @@ import type { LoginSession } from "@parley/protocol";
 import { asGuest, signedIn } from "../connect/kinds.ts";
 import { INVITE, inviteSecretOf } from "../connect/registration.ts";
 import { savedSignIns } from "../connect/saved-sign-ins.ts";
-import {
-  deviceName,
-  logIn,
-  newPassword,
-  passwordFor,
-  saveSignIn,
-  usernameFor,
-} from "../connect/sign-in.ts";
+import { logIn, newPassword, passwordFor, saveSignIn, usernameFor } from "../connect/sign-in.ts";
 import { fromOne } from "../framework/arguments.ts";
 import { argument, type Commands, group, option, YES } from "../framework/entry.ts";
 import { confirmDeletion } from "../framework/prompt.ts";
@@ -41,7 +34,7 @@ export const commands: Commands = {
       const { displayName = "", setupToken = process.env.PARLEY_SETUP_TOKEN ?? "" } = flags;
       const inviteSecret = flags.invite === undefined ? "" : inviteSecretOf(flags.invite);
       const fields = { username, password, displayName, setupToken, inviteSecret };
-      const reply = await client.register({ ...fields, device: deviceName() }, { deadlineMs });
+      const reply = await client.register(fields, { deadlineMs });
       saveSignIn(connected, reply.revision);
       print(
         typed("RegisterResponse", reply),

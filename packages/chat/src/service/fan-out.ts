@@ -52,6 +52,8 @@ export interface LiveSubscriber {
   /** It has everything up to here already; deliveries at or below are not for it. */
   readonly liveAfter: number;
   readonly outlet: Pick<Outlet, "event" | "notify">;
+  /** Whether it has not asked for events of this kind. */
+  skips?(event: Uint8Array): boolean;
   /** The log jumped (a snapshot was installed): it must catch up from where it is. */
   fallBack(): void;
 }
@@ -308,7 +310,8 @@ function share({ audience, event }: AppliedEntry["deliveries"][number]): SharedD
 }
 
 function deliverTo(subscriber: LiveSubscriber, revision: number, event: SharedEvent): void {
-  if (revision > subscriber.liveAfter) subscriber.outlet.event(revision, event);
+  if (revision <= subscriber.liveAfter || subscriber.skips?.(event.event)) return;
+  subscriber.outlet.event(revision, event);
 }
 
 /** Whether a member sees the message that the event is about; as of now, as History shows it. */

@@ -3,6 +3,7 @@
 // may see up to `position`, once.
 
 import { LIMITS, ParleyError } from "@parley/protocol";
+import { isQuotedEvent } from "../features/quoted.ts";
 import { expectAnswer } from "../queries.ts";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./frame-writer.ts";
@@ -35,6 +36,8 @@ export interface SubscriptionStart {
   readonly afterRevision: number;
   /** More events than this are answered with a resync; 0 = no limit. */
   readonly eventsMax: number;
+  /** It has asked for Quoted events. */
+  readonly hasQuotes?: boolean | undefined;
   /** Why the cursor is of no use at all; undefined = it is this cluster's. */
   readonly resyncReason: string | undefined;
 }
@@ -81,6 +84,10 @@ export class Subscription implements LiveSubscriber {
 
   get liveAfter(): number {
     return this.#position;
+  }
+
+  skips(event: Uint8Array): boolean {
+    return !this.#start.hasQuotes && isQuotedEvent(event);
   }
 
   fallBack(): void {
@@ -171,7 +178,7 @@ export class Subscription implements LiveSubscriber {
       await this.#reachState(page.revision);
       if (this.#ended) return;
       for (const { revision, event } of page.events) {
-        this.outlet.event(revision, new SharedEvent(event));
+        if (!this.skips(event)) this.outlet.event(revision, new SharedEvent(event));
       }
       this.#position = Math.max(this.#position, page.upToRevision);
       this.outlet.flush();
@@ -192,6 +199,7 @@ export class Subscription implements LiveSubscriber {
     const missing: { revision: number; event: SharedEvent }[] = [];
     let bytes = 0;
     for (const recent of fanOut.recentFor(this.accountId, this.#position)) {
+      if (this.skips(recent.event.event)) continue;
       missing.push(recent);
       bytes += recent.event.event.length;
       if (bytes > fanOut.limits.handOverBytesMax) return false;

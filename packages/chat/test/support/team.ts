@@ -37,7 +37,12 @@ async function person(world: World, name: string) {
     /** Subscribes from now on. The result gives the events of this kind so far. */
     async listen(kind: NonNullable<Event["event"]>["$case"]) {
       const client = world.connect();
-      client.hello({ token, subscribe: true, afterRevision: world.log.appliedRevision });
+      client.hello({
+        token,
+        subscribe: true,
+        quotes: true,
+        afterRevision: world.log.appliedRevision,
+      });
       await world.clock.advance(100);
       return async () => {
         await world.clock.advance(100);

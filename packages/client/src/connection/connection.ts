@@ -235,6 +235,7 @@ export class Connection implements LinkListener {
       subscribe: subscription !== undefined,
       afterRevision: subscription?.received ?? 0,
       maxCatchUpEvents: subscription?.maxCatchUpEvents ?? 0,
+      ...(subscription && { quotes: true }),
     });
   }
 

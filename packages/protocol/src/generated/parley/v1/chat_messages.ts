@@ -64,7 +64,7 @@ export interface Event {
     /** They were changed on one of the subscriber's devices. */
     { $case: "notificationSettings"; value: NotificationSettings }
     | //
-    /** It comes just before that reply, in the same revision. */
+    /** It comes just before that reply, in the same revision, if the session's Hello asked for it. */
     { $case: "quoted"; value: Quoted }
     | //
     /** The subscriber changed it on one of their devices. */

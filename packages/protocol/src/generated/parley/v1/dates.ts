@@ -11,7 +11,8 @@ import { Consistency } from "./types.ts";
 
 /**
  * Finds the first message that a room shows at or after a time, or else its last one. Replies in
- * threads don't count, nor do messages that are hidden from the caller. The one found may be deleted.
+ * threads don't count, nor do messages that are hidden from the caller. The one found may be
+ * deleted.
  */
 export interface FindMessageAtRequest {
   roomId: number;

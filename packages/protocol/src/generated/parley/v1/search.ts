@@ -15,14 +15,12 @@ import { Consistency, Message } from "./types.ts";
  * `hel*` a prefix. The last word is a prefix too, unless it is quoted or a single letter. In Korean
  * and in scripts without spaces, a word matches anywhere. Typographic quotation marks count too,
  * and signs between the words are skipped. Filters:
- * - `from:@ann`: the author. If repeated, any of them. `from:me` is the caller, unless an account has
- *   that name.
- * - `in:#room`, `in:"a room"`, `in:@ann`, `in:@ann,ben`: a joined, public or direct room. If
- *   repeated, any.
- * - `before:2026-01-31`, `after:2026-01-31`: excluding that day, in UTC. `on:2026-01-31`: that day.
- * - `is:thread`: a reply in a thread, or a message that has replies.
- * - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller).
- * A malformed query fails with INVALID_ARGUMENT and an explanation.
+ * - `from:@ann`: the author. If repeated, any of them. `from:me` is the caller, unless an account
+ * has   that name. - `in:#room`, `in:"a room"`, `in:@ann`, `in:@ann,ben`: a joined, public or
+ * direct room. If   repeated, any. - `before:2026-01-31`, `after:2026-01-31`: excluding that day,
+ * in UTC. `on:2026-01-31`: that day. - `is:thread`: a reply in a thread, or a message that has
+ * replies. - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller). A
+ * malformed query fails with INVALID_ARGUMENT and an explanation.
  */
 export interface SearchRequest {
   /** 1–512 bytes of UTF-8; at most 16 words, phrases and filters, two of which may end in `*`. */
@@ -37,8 +35,8 @@ export interface SearchRequest {
   /** Also matches the names of attached files. An older server ignores this. */
   fileNames: boolean;
   /**
-   * For what a person has typed or pasted. A query that is too long is cut, and a malformed filter is
-   * taken as words; `note` then says so. People may be named by their display names.
+   * For what a person has typed or pasted. A query that is too long is cut, and a malformed filter
+   * is taken as words; `note` then says so. People may be named by their display names.
    */
   lenient: boolean;
 }

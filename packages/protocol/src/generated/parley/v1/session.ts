@@ -249,6 +249,8 @@ export interface Hello {
   afterRevision: number;
   /** If catching up takes more events than this, the node sends a Resync; 0 = no limit. */
   maxCatchUpEvents: number;
+  /** Also asks for Quoted events. */
+  quotes?: boolean | undefined;
 }
 
 /** The node's answer to a hello. */
@@ -868,7 +870,15 @@ export const ClusterView: MessageFns<ClusterView> = {
 };
 
 function createBaseHello(): Hello {
-  return { protocolVersion: 0, token: "", clusterId: "", subscribe: false, afterRevision: 0, maxCatchUpEvents: 0 };
+  return {
+    protocolVersion: 0,
+    token: "",
+    clusterId: "",
+    subscribe: false,
+    afterRevision: 0,
+    maxCatchUpEvents: 0,
+    quotes: undefined,
+  };
 }
 
 export const Hello: MessageFns<Hello> = {
@@ -890,6 +900,9 @@ export const Hello: MessageFns<Hello> = {
     }
     if (message.maxCatchUpEvents !== 0) {
       writer.uint32(48).uint32(message.maxCatchUpEvents);
+    }
+    if (message.quotes !== undefined) {
+      writer.uint32(56).bool(message.quotes);
     }
     return writer;
   },
@@ -953,6 +966,14 @@ export const Hello: MessageFns<Hello> = {
             }
 
             message.maxCatchUpEvents = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.quotes = reader.bool();
             continue;
           }
         }
