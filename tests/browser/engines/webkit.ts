@@ -31,6 +31,8 @@ export const webkit: Engine = {
       DISPLAY: await display(onEnd),
       WEBKIT_DISABLE_COMPOSITING_MODE: "1",
       NO_AT_BRIDGE: "1",
+      // Otherwise it starts a message bus, which outlives it.
+      DBUS_SESSION_BUS_ADDRESS: "disabled:",
       GIO_USE_PROXY_RESOLVER: "dummy",
     };
     const args = [`--port=${port}`, "--host=127.0.0.1"];
