@@ -29,8 +29,8 @@ export class StateVersion implements Checker {
   readonly property = PROPERTY;
   readonly #report: Report;
   readonly #coverage: Coverage;
-  /** The version that each member has applied, by raft id. */
-  readonly #applied = new Map<number, number>();
+  /** The entries that raised each member's version, oldest first, by raft id. */
+  readonly #raises = new Map<number, { index: number; stateVersion: number }[]>();
   /** When the first of each was acknowledged. */
   readonly #servedAt = new Map<string, number>();
 
@@ -43,13 +43,15 @@ export class StateVersion implements Checker {
     for (const { index, changes } of entries) {
       for (const change of changes) {
         if (change.kind !== "state-version") continue;
-        const before = this.#applied.get(nodeId) ?? 0;
-        // A chat file may be rolled back and applied again.
+        const known = this.#raises.get(nodeId) ?? [];
+        // A chat file that was rolled back or lost applies its entries again.
+        const earlier = known.filter((raise) => raise.index < index);
+        const before = earlier.at(-1)?.stateVersion ?? 0;
         if (change.stateVersion < before) {
           this.#violated(`entry ${index} lowers the version from ${before} on ${nodeId}`);
         }
-        if (before === 0) this.#coverage.add("state-versions-raised");
-        this.#applied.set(nodeId, change.stateVersion);
+        if (known.length === 0) this.#coverage.add("state-versions-raised");
+        this.#raises.set(nodeId, [...earlier, { index, stateVersion: change.stateVersion }]);
       }
     }
   }
