@@ -47,7 +47,7 @@ export default defineConfig(({ mode }) => {
           description:
             "Takes minutes, or repeats what a quicker one shows: `npm run test:all` alone runs it.",
         },
-        { name: "ci", description: "Slow, but `.ci/run` runs it too: upgrades and packages." },
+        { name: "ci", description: "Slow, but `.ci/run` runs it too." },
       ],
       // Two noisy cores: bounds are generous, tests wait for conditions and never for a time.
       testTimeout: 120_000,

@@ -60,7 +60,9 @@ async function loseMessages(away: 1 | 2, keeper: 1 | 2) {
   return { ...running, early, lost, later: await ann.say("later", 3) };
 }
 
-test("a server that alone has acknowledged messages stops, says so, and saves them", async () => {
+test("a server that alone has acknowledged messages stops, says so, and saves them", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { three, ann, said, allShow, early, lost, later } = await loseMessages(2, 1);
   await three.start(1);
   await said(1, "it has stopped serving, because the leader of term");

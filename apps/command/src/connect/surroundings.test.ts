@@ -48,25 +48,29 @@ afterAll(async () => {
 test.each([
   ["a file", () => join(folder, "file")],
   ["/proc", () => "/proc"],
-])("what was done is reported as done where nothing can be kept: below %s", async (name, place) => {
-  writeFileSync(join(folder, "file"), "");
-  const env = { XDG_STATE_HOME: place() };
-  const room = `below ${name}`;
-  await run(["create-room", room]);
-  const signedIn = await run(["login", ...AS_ANN, "--json"], { env });
-  expect([signedIn.code, signedIn.stderr]).toEqual([0, expect.stringContaining("Can't save")]);
-  const { token } = JSON.parse(signedIn.stdout);
-  const sent = await run(["send", room, "kept nowhere"], {
-    env: { ...env, PARLEY_TOKEN: token },
-  });
-  expect([sent.code, sent.stderr]).toEqual([0, ""]);
-  const chat = await run(["chat", ...AS_ANN], { env, input: `/join ${room}\nfrom the chat\n` });
-  expect([chat.code, chat.stdout]).toEqual([
-    0,
-    expect.stringContaining("unsent messages can't be kept"),
-  ]);
-  expect(await bodies(room)).toEqual(["kept nowhere", "from the chat"]);
-});
+])(
+  "what was done is reported as done where nothing can be kept: below %s",
+  { tags: ["slow", "ci"] },
+  async (name, place) => {
+    writeFileSync(join(folder, "file"), "");
+    const env = { XDG_STATE_HOME: place() };
+    const room = `below ${name}`;
+    await run(["create-room", room]);
+    const signedIn = await run(["login", ...AS_ANN, "--json"], { env });
+    expect([signedIn.code, signedIn.stderr]).toEqual([0, expect.stringContaining("Can't save")]);
+    const { token } = JSON.parse(signedIn.stdout);
+    const sent = await run(["send", room, "kept nowhere"], {
+      env: { ...env, PARLEY_TOKEN: token },
+    });
+    expect([sent.code, sent.stderr]).toEqual([0, ""]);
+    const chat = await run(["chat", ...AS_ANN], { env, input: `/join ${room}\nfrom the chat\n` });
+    expect([chat.code, chat.stdout]).toEqual([
+      0,
+      expect.stringContaining("unsent messages can't be kept"),
+    ]);
+    expect(await bodies(room)).toEqual(["kept nowhere", "from the chat"]);
+  },
+);
 
 test("one refused line ends no stream, and is told with its number", async () => {
   const input = `one\n   \n${"x".repeat(20_000)}\nfour\n`;
@@ -75,7 +79,9 @@ test("one refused line ends no stream, and is told with its number", async () =>
   expect(await bodies("log")).toEqual(["one", "four"]);
 });
 
-test("who reads the output may go: what was to be sent is sent, and who only follows ends", async () => {
+test("who reads the output may go: what was to be sent is sent, and who only follows ends", {
+  tags: ["slow", "ci"],
+}, async () => {
   const lines = Array.from({ length: 50 }, (_, at) => `line ${at}`);
   const sent = await run(["send", "log", "--stdin"], {
     input: lines.join("\n"),

@@ -89,7 +89,9 @@ it("naming somebody who is not in the room says so, and how to add them", {
   await shows(/^-- cy isn't in this room.*\/invite cy$/);
 });
 
-it("a muted room shows what mentions one, and no other message; a starred one says so", async () => {
+it("a muted room shows what mentions one, and no other message; a starred one says so", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { bob, attic, chat, lines, shows } = await annAndBob();
   chat.enter("/join attic");
   chat.enter("/star");
@@ -148,7 +150,9 @@ it("/activity and /threads list what is for one, and read only what they show wh
   expect(JSON.parse(json.stdout).items).toMatchObject([{ room_id: attic, unread_count: 1 }]);
 });
 
-it("a room that is marked unread waits on all devices, and opens where it was marked", async () => {
+it("a room that is marked unread waits on all devices, and opens where it was marked", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, lobby, chat, lines, shows } = await annAndBob();
   for (const text of ["one", "two", "three"]) await bob.send(lobby, text);
   await shows(/three/);
@@ -194,7 +198,9 @@ it("what can't be sent is said, and what was meant for a room that did not open 
   expect(messages.map(({ body }) => body)).toEqual(["hello"]);
 });
 
-it("what was said while the past was out of reach is shown before it counts as read", async () => {
+it("what was said while the past was out of reach is shown before it counts as read", {
+  tags: ["slow", "ci"],
+}, async () => {
   const subscribe = vi.spyOn(ParleyClient.prototype, "subscribe");
   const { bob, lobby, chat, lines, shows } = await annAndBob();
   const { onItem } = subscribe.mock.calls[0]?.[0] ?? {};
@@ -213,7 +219,9 @@ it("what was said while the past was out of reach is shown before it counts as r
   expect(lines.filter((line) => /#[12] bob/.test(line))).toHaveLength(2);
 });
 
-it("an emoji is given, its givers are named, and it is taken back", async () => {
+it("an emoji is given, its givers are named, and it is taken back", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, lobby, chat, shows } = await annAndBob();
   await bob.send(lobby, "cake");
   await shows(/#1 bob: cake/);
@@ -236,7 +244,7 @@ it("an emoji is given, its givers are named, and it is taken back", async () => 
   await shows(/^-- you removed word from #1$/);
 });
 
-it("what becomes of a message is said as what it is", async () => {
+it("what becomes of a message is said as what it is", { tags: ["slow", "ci"] }, async () => {
   const { bob, lobby, shows } = await annAndBob();
   await bob.send(lobby, "lunch at twelve?");
   await shows(/#1 bob: lunch/);
@@ -248,7 +256,9 @@ it("what becomes of a message is said as what it is", async () => {
   await shows(/^-- bob's #1 was deleted$/);
 });
 
-it("whoever wrote a message sees the first reply in its thread as it comes, like those after it", async () => {
+it("whoever wrote a message sees the first reply in its thread as it comes, like those after it", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { bob, lobby, chat, lines, shows } = await annAndBob();
   chat.enter("lunch at twelve?");
   await shows(/#1 ann: lunch/);
@@ -321,7 +331,7 @@ it("the Tab key knows who is in the open room, also who has said nothing yet", a
   await until(() => chat.names.complete("and you, @b").includes("and you, @bob"), "bob");
 });
 
-it("the Tab key knows public rooms that one could join", async () => {
+it("the Tab key knows public rooms that one could join", { tags: ["slow", "ci"] }, async () => {
   const { bob, chat } = await annAndBob();
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   await bob.call("createRoom", { name: "garden", visibility });
@@ -329,7 +339,9 @@ it("the Tab key knows public rooms that one could join", async () => {
   await until(() => chat.names.complete("/join g").includes("/join garden"), "garden");
 });
 
-it("how far others have read is shown, until one turns it off", async () => {
+it("how far others have read is shown, until one turns it off", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { bob, lobby, chat, shows } = await annAndBob();
   await bob.send(lobby, "one");
   await bob.send(lobby, "two");
@@ -342,7 +354,9 @@ it("how far others have read is shown, until one turns it off", async () => {
   await shows(/no read receipts/);
 });
 
-it("a muted member's message fails and says why; their admin mutes and unmutes by name", async () => {
+it("a muted member's message fails and says why; their admin mutes and unmutes by name", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, lobby, chat, shows } = await annAndBob();
   await bob.call("muteMember", { roomId: lobby, username: "ann", muted: true, durationMs: 60_000 });
   await shows(/you are muted until .* by an admin: lobby/);
@@ -366,7 +380,9 @@ it("a muted member's message fails and says why; their admin mutes and unmutes b
   await shows(/bob can post here/);
 });
 
-it("an admin finds whom they have banned, and lets them in again", async () => {
+it("an admin finds whom they have banned, and lets them in again", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, chat, lines, shows } = await annAndBob();
   chat.enter("/banned");
   await shows(/Only room admins and owners can see who is banned/);
@@ -387,7 +403,9 @@ it("an admin finds whom they have banned, and lets them in again", async () => {
   expect((await bob.call("listMembers", { roomId })).members).toHaveLength(2);
 });
 
-it("an owner renames a room, gives roles by name, and deletes it when its name is typed", async () => {
+it("an owner renames a room, gives roles by name, and deletes it when its name is typed", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, chat, lines, shows } = await annAndBob();
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   const { room } = await ann.call("createRoom", { name: "study", visibility });
@@ -421,7 +439,9 @@ it("an owner renames a room, gives roles by name, and deletes it when its name i
   await expect(bob.call("history", { roomId })).rejects.toMatchObject({ reason: "ROOM_NOT_FOUND" });
 });
 
-it("others see the display name that one chooses; a sign-in that is forgotten elsewhere is ended by its number", async () => {
+it("others see the display name that one chooses; a sign-in that is forgotten elsewhere is ended by its number", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, chat, lines, shows } = await annAndBob();
   chat.enter("/name Ann of the attic");
   await shows(/your display name is Ann of the attic/);
@@ -443,7 +463,9 @@ it("others see the display name that one chooses; a sign-in that is forgotten el
   await until(() => elsewhere.token === "", "the end");
 });
 
-it("authors have their current display names, and deactivated people are marked", async () => {
+it("authors have their current display names, and deactivated people are marked", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { ann, bob, lobby, chat, shows } = await annAndBob();
   await bob.call("updateProfile", { displayName: "Bob Ross" });
   await bob.send(lobby, "hello");
@@ -456,7 +478,9 @@ it("authors have their current display names, and deactivated people are marked"
   await shows(/bob \(Bob Ross\) {2}deactivated {2}owner/);
 });
 
-it("a status has an end, and others see it when they open a conversation", async () => {
+it("a status has an end, and others see it when they open a conversation", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { bob, lobby, chat, shows } = await annAndBob();
   chat.enter("/dm bob");
   chat.enter("/my-status :pizza: Out for lunch for 2 Hours");
@@ -475,7 +499,9 @@ it("a status has an end, and others see it when they open a conversation", async
   await shows(/bob's status: Painting/);
 });
 
-it("a message is saved, and forwarded to a group that is found in any order", async () => {
+it("a message is saved, and forwarded to a group that is found in any order", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { bob, lobby, chat, shows } = await annAndBob();
   await signUp("cleo");
   await bob.send(lobby, "cake at four");
@@ -493,7 +519,9 @@ it("a message is saved, and forwarded to a group that is found in any order", as
   await shows(/commas and no spaces/);
 });
 
-it("a direct message never goes to a room that is named like the person", async () => {
+it("a direct message never goes to a room that is named like the person", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { bob, attic, chat, shows } = await annAndBob();
   await bob.call("updateRoom", { roomId: attic, name: "@bob" });
   await until(() => chat.book.title(attic) === "@bob", "the new name");
