@@ -27,6 +27,7 @@ const HOOKS = [
   "onDownload",
   "onMembers",
   "onShown",
+  "onAnswer",
   "onSubscriberLost",
   "atEnd",
 ] as const satisfies readonly Hook[];

@@ -8,11 +8,11 @@ import {
   ParleyError,
 } from "@parley/client";
 import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
-import { type Message, OPERATIONS, type RequestOf } from "@parley/protocol";
+import { type ActivityItem, type Message, OPERATIONS, type RequestOf } from "@parley/protocol";
 import { outcomeOf } from "./checkers/p7-no-errors.ts";
 import type { ClientHost } from "./client-host.ts";
 import type { History } from "./history.ts";
-import type { Operation, Sought } from "./observer.ts";
+import type { Answer, Operation, Sought } from "./observer.ts";
 
 /** A file's first bytes stand for its picture, so whoever has both can tell that they match. */
 const PREVIEW_BYTES = 24;
@@ -21,7 +21,7 @@ const PREVIEW_BYTES = 24;
 const hash = async (bytes: Uint8Array): Promise<Uint8Array> =>
   createHash("sha256").update(bytes).digest();
 
-interface Answer {
+interface Dated {
   readonly revision: number;
   readonly stale: boolean;
   readonly staleMs: number;
@@ -44,18 +44,21 @@ export class Calls {
     const requestId = this.#host.uuid7();
     const operation = this.#host.invoke({ kind: "write", name, requestId, fields });
     const response = await this.#call(operation, name, { ...fields, requestId });
-    if (response !== undefined) this.#written(operation, response as unknown as Answer);
+    if (response !== undefined) this.#written(operation, response as unknown as Dated);
     return response;
   }
 
-  /** Any read whose content is not checked: its revision must not go back. */
+  /** Any other read. Its revision must not go back, and a checker may judge its content. */
   async look<N extends CallName>(
     name: N,
     fields: Partial<RequestOf<N>>,
   ): Promise<CallResult<N> | undefined> {
     const operation = this.#host.invoke({ kind: "unread", linearizable: false });
     const response = await this.#call(operation, name, fields);
-    if (response !== undefined) this.#read(operation, response as unknown as Answer);
+    if (response === undefined) return undefined;
+    this.#read(operation, response as unknown as Dated);
+    const answer = { name, response } as unknown as Answer;
+    this.#history.answered(this.#host.name, this.#host.accountId, answer);
     return response;
   }
 
@@ -99,6 +102,17 @@ export class Calls {
     const { messages = [], revision = 0 } = (await this.look("listSaved", {})) ?? {};
     for (const message of messages) this.#shown(message.roomId, revision, [message]);
     return messages;
+  }
+
+  /** The first page of the Activity, or of the followed threads. */
+  async items(
+    name: "listActivity" | "listThreads",
+    request: Partial<RequestOf<"listThreads">>,
+  ): Promise<readonly ActivityItem[]> {
+    const { items = [], revision = 0 } = (await this.look(name, request)) ?? {};
+    for (const { roomId, root, messages } of items)
+      this.#shown(roomId, revision, root === undefined ? messages : [root, ...messages]);
+    return items;
   }
 
   /** Returns the replies. */
@@ -161,8 +175,8 @@ export class Calls {
     );
     const response = await this.#call(operation, name, fields);
     if (response === undefined) throw new ParleyError("CANCELLED", "the outcome was recorded");
-    if (kind === "write") this.#written(operation, response as unknown as Answer, "");
-    else this.#read(operation, response as unknown as Answer);
+    if (kind === "write") this.#written(operation, response as unknown as Dated, "");
+    else this.#read(operation, response as unknown as Dated);
     return response;
   };
 
@@ -183,17 +197,12 @@ export class Calls {
     }
   }
 
-  #written(operation: Operation, { revision }: Answer, response = `revision ${revision}`): void {
+  #written(operation: Operation, { revision }: Dated, response = `revision ${revision}`): void {
     this.#history.complete(operation, { kind: "written", revision, response });
     this.#host.saw(revision);
   }
 
-  #read(
-    operation: Operation,
-    answer: Answer,
-    messages: readonly Message[] = [],
-    lastSeq = 0,
-  ): void {
+  #read(operation: Operation, answer: Dated, messages: readonly Message[] = [], lastSeq = 0): void {
     const { revision } = answer;
     const stale = answer.stale || answer.staleMs > 0;
     this.#history.complete(operation, { kind: "read", revision, stale, messages, lastSeq });

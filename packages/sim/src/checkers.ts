@@ -2,6 +2,7 @@
 // A new one is added here.
 import type { Audience } from "./audience.ts";
 import { Absence } from "./checkers/absence.ts";
+import { ActivityChecker } from "./checkers/activity.ts";
 import { Admission } from "./checkers/admission.ts";
 import { Autopilot } from "./checkers/autopilot.ts";
 import { Blocking } from "./checkers/blocking.ts";
@@ -32,6 +33,7 @@ import { ReadReceiptsChecker } from "./checkers/read-receipts.ts";
 import { Renewals } from "./checkers/renewals.ts";
 import { RoomAccess } from "./checkers/room-access.ts";
 import { Search } from "./checkers/search.ts";
+import { Settings } from "./checkers/settings.ts";
 import { Spellings } from "./checkers/spellings.ts";
 import { StateMachineSafety } from "./checkers/state-machine-safety.ts";
 import { StateVersion } from "./checkers/state-version.ts";
@@ -147,6 +149,8 @@ export class Checkers {
       new Renewals(report, coverage, tuning),
       new Blocking(report, coverage),
       new Personal(report),
+      new Settings(report, coverage),
+      new ActivityChecker(report, coverage),
       new Absence(report, coverage),
       new Spellings(report, coverage),
       new HiddenHistory(visibility, report, coverage),

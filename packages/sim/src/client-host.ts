@@ -117,6 +117,7 @@ export class ClientHost {
       clock: new ProcessClock(this.#machine, scheduler, process),
       random: new ProcessRandom(this.random.branch(process.name)),
       preferLeader: this.random.chance(0.2),
+      allEvents: this.random.chance(0.5),
     });
     this.sdk = sdk;
     trace.add(this.name, `starts (${process.name})`);

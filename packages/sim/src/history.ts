@@ -2,7 +2,7 @@
 // checkers read it as it is written.
 import type { Message, RoomMember } from "@parley/protocol";
 import type { Audience } from "./audience.ts";
-import type { Operation, OperationKind, Outcome, SubscriptionItem } from "./observer.ts";
+import type { Answer, Operation, OperationKind, Outcome, SubscriptionItem } from "./observer.ts";
 import type { Trace } from "./world/trace.ts";
 
 export class History {
@@ -135,6 +135,10 @@ export class History {
     for (const tell of this.#audience.of.onShown) {
       tell(client, accountId, roomId, revision, messages);
     }
+  }
+
+  answered(client: string, accountId: number, answer: Answer): void {
+    for (const tell of this.#audience.of.onAnswer) tell(client, accountId, answer);
   }
 
   subscriberLost(client: string): void {

@@ -1,7 +1,7 @@
 // What the world shows to its checkers. They look from outside, at frames, disks, applied batches
 // and what clients were told, never into the node: a checker must not share the node's mistakes.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
-import type { CallName } from "@parley/client";
+import type { CallName, CallResult } from "@parley/client";
 import type { LogWrite, Membership } from "@parley/cluster";
 import type { Message as ChatMessage, Event, Reason, RoomMember } from "@parley/protocol";
 import type { ConfState, Entry } from "@parley/raft";
@@ -105,6 +105,11 @@ export type Outcome =
   | { readonly kind: "refused"; readonly reason: Reason; readonly detail: string }
   | { readonly kind: "unknown"; readonly reason: string };
 
+/** The response to a read, with the read's name. */
+export type Answer = {
+  [N in CallName]: { readonly name: N; readonly response: CallResult<N> };
+}[CallName];
+
 /** What a subscriber was handed, in the order in which it was. */
 export type SubscriptionItem =
   | { readonly kind: "event"; readonly event: Event }
@@ -188,6 +193,8 @@ export interface Checker {
     revision: number,
     messages: readonly ChatMessage[],
   ): void;
+  /** The whole response to any read that has no kind of operation of its own. */
+  onAnswer?(client: string, accountId: number, answer: Answer): void;
   /** A subscriber lost everything that it had (its process died) and starts from nothing. */
   onSubscriberLost?(client: string): void;
   /** After the quiet tail: everything healed, all nodes up and equal. */

@@ -20,6 +20,7 @@ import { FirstApplied } from "./first-applied.ts";
 const PROPERTY = "P2 once";
 /** A state version. */
 const NAMES_FORGOTTEN_SINCE = 22;
+const READ_MARKS = ["markRead", "markActivityRead"];
 const DELETED = { username: "deleted account", displayName: "deleted account" };
 
 type Accounts = Map<number, Extract<AccessChange, { kind: "account" }>>;
@@ -51,7 +52,7 @@ export class P2Once implements Checker {
         if (change.kind === "account") this.#accounts.set(change.accountId, change);
       if (applied.outcome.kind !== "ok") continue;
       // A read position is a maximum: moving it again to the same place is harmless by nature.
-      if (command.op?.$case === "markRead") continue;
+      if (READ_MARKS.includes(command.op?.$case ?? "")) continue;
       const send = command.op?.$case === "send" ? command.op.value : undefined;
       const isSend = send !== undefined;
       const id = isSend ? `send ${send.clientMessageId}` : command.requestId;
@@ -133,7 +134,7 @@ function isComparedWrite(
   operation: Operation,
 ): operation is Operation & { readonly kind: { readonly kind: "write" } } {
   const { kind } = operation;
-  return kind.kind === "write" && !["markRead", "upload", "edit"].includes(kind.name);
+  return kind.kind === "write" && ![...READ_MARKS, "upload", "edit"].includes(kind.name);
 }
 
 /** Omits what may differ in a retry: a retried sign-in has its own token, with expiry 0. */

@@ -5,13 +5,9 @@ import { type Command, type RoomMember, RoomRole, RoomVisibility } from "@parley
 import type { Coverage } from "../coverage.ts";
 import type { Checker, Report, SubscriptionItem } from "../observer.ts";
 import { FirstApplied } from "./first-applied.ts";
+import { asOf, type Since } from "./timelines.ts";
 
 const PROPERTY = "room access";
-
-interface Since<T> {
-  readonly revision: number;
-  readonly value: T;
-}
 
 type Standing = "member" | "outside" | "banned";
 
@@ -145,9 +141,4 @@ export class RoomAccess implements Checker {
   #say(detail: string): void {
     this.#report({ property: PROPERTY, detail });
   }
-}
-
-/** The value as of a revision; the list ascends. */
-function asOf<T>(list: readonly Since<T>[], revision: number): T | undefined {
-  return list.findLast((one) => one.revision <= revision)?.value;
 }

@@ -5,6 +5,7 @@ import { type Command, Event, type Message } from "@parley/protocol";
 import type { Checker, Operation, Outcome, Report, Sought } from "../observer.ts";
 import { commandOf } from "./first-applied.ts";
 import type { Visibility } from "./hidden-history.ts";
+import { asOf, type Since } from "./timelines.ts";
 
 const PROPERTY = "search";
 const NO_COMMAND = new Uint8Array(0);
@@ -13,16 +14,6 @@ const BEGINNING_LENGTH_MIN = 2;
 /** A message, and the words of its body in lower case. */
 interface Searched extends Message {
   readonly words: ReadonlySet<string>;
-}
-
-interface Since<T> {
-  readonly revision: number;
-  readonly value: T;
-}
-
-/** The value as of a revision; the list ascends. */
-function asOf<T>(list: readonly Since<T>[], revision: number): T | undefined {
-  return list.findLast((one) => one.revision <= revision)?.value;
 }
 
 export class Search implements Checker {

@@ -23,6 +23,14 @@ const LATER: { readonly [N in CallName]?: CoverageName } = {
   setReadReceipts: "receipts-hidden",
   muteMember: "members-muted",
   upload: "file-pieces-uploaded",
+  markActivityRead: "notices-read",
+  markThreadUnread: "replies-marked-unread",
+  updateSidebar: "sidebars-arranged",
+  closeConversation: "conversations-closed",
+  setNotifications: "notifications-set",
+  setRoomNotifications: "room-levels-set",
+  setProfileDetails: "profile-details-set",
+  setPinning: "pinning-set",
 };
 
 export class StateVersion implements Checker {

@@ -228,6 +228,32 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 4,
   },
   {
+    name: "mention-missed-when-muted",
+    what: "the Activity leaves a muted room out altogether, with its mentions",
+    edits: [
+      {
+        file: "packages/chat/src/features/activity-sources.ts",
+        search: 'newestIn("mentions", account)),',
+        replacement: 'newestIn("mentions", account).concat(" AND m.muted = 0")),',
+      },
+    ],
+    caughtBy: ["nobody misses a message"],
+    seedsMax: 4,
+  },
+  {
+    name: "anybody-pins",
+    what: "ordinary members pin, whether or not their room allows it",
+    edits: [
+      {
+        file: "packages/chat/src/features/pins.ts",
+        search: "room.membersPin && context.dateMs",
+        replacement: "context.dateMs",
+      },
+    ],
+    caughtBy: ["settings"],
+    seedsMax: 2,
+  },
+  {
     name: "typing-told-to-strangers",
     what: "a node that hears who types tells everybody who is here, not only the room's members",
     edits: [

@@ -5,11 +5,12 @@ import type { Prng } from "../world/prng.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import { ABSENTEES } from "./activities/absentees.ts";
 import { ACCOUNTS } from "./activities/accounts.ts";
+import { CATCHING_UP } from "./activities/catching-up.ts";
 import { MESSAGES } from "./activities/messages.ts";
 import { type Activity, type Company, Person } from "./activities/person.ts";
 import { ROOMS } from "./activities/rooms.ts";
 
-const ACTIVITIES = { ...ABSENTEES, ...ACCOUNTS, ...MESSAGES, ...ROOMS };
+const ACTIVITIES = { ...ABSENTEES, ...ACCOUNTS, ...CATCHING_UP, ...MESSAGES, ...ROOMS };
 
 const WEIGHTS: Record<keyof typeof ACTIVITIES, number> = {
   send: 56,
@@ -58,6 +59,12 @@ const WEIGHTS: Record<keyof typeof ACTIVITIES, number> = {
   "list-pins": 1,
   search: 5,
   "search-linearizable": 2,
+  activity: 4,
+  threads: 2,
+  "arrange-sidebar": 1,
+  "set-notifications": 2,
+  "set-details": 1,
+  "set-pinning": 2,
 };
 
 export class People implements Company {

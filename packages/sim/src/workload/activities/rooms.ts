@@ -119,6 +119,9 @@ export const ROOMS = {
   "open-history": ({ calls, random }, roomId) =>
     calls.write("updateRoom", { roomId, history: random.between(1, 2) as 1 | 2 }),
 
+  "set-pinning": ({ calls, random }, roomId) =>
+    calls.write("setPinning", { roomId, membersPin: random.chance(0.7) }),
+
   /** Rarely, because private rooms exercise more rules. */
   async "turn-public"({ calls, random }, roomId) {
     if (!random.chance(0.3)) return;
