@@ -111,15 +111,13 @@ export interface Entry extends WriteRules<object, object> {
   answer?(context: ReadContext, question: object): unknown;
 }
 
+/** What `write` takes. Rules that only `satisfy` it keep their types, for others to call. */
+export type RulesOf<N extends WriteName> = CommandRules<CommandOf<N>, ResponseOf<N>> &
+  WriteRules<RequestOf<N>, CommandOf<N>> &
+  Bridged<RequestOf<N>, CommandOf<N>>;
+
 /** An operation that goes through the log as the command of the same name. */
-export function write<N extends WriteName>(
-  name: N,
-  rules: NoInfer<
-    CommandRules<CommandOf<N>, ResponseOf<N>> &
-      WriteRules<RequestOf<N>, CommandOf<N>> &
-      Bridged<RequestOf<N>, CommandOf<N>>
-  >,
-): Entry {
+export function write<N extends WriteName>(name: N, rules: NoInfer<RulesOf<N>>): Entry {
   const { prepare, isRateLimited, serve } = rules;
   const command = { ...(rules as object), response: OPERATIONS[name].response };
   return { entryName: name, command, prepare, isRateLimited, serve } as unknown as Entry;

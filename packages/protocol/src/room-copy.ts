@@ -10,6 +10,9 @@ export function roomCopyId(replyClientMessageId: string): string {
 }
 
 /** Whether the message repeats a reply in the thread of its `replyToSeq`. */
-export function isRoomCopy({ replyToSeq, threadRootSeq, clientMessageId }: Message): boolean {
+export function isRoomCopy(
+  message: Pick<Message, "replyToSeq" | "threadRootSeq" | "clientMessageId">,
+): boolean {
+  const { replyToSeq, threadRootSeq, clientMessageId } = message;
   return replyToSeq > 0 && threadRootSeq === 0 && clientMessageId.endsWith(SUFFIX);
 }

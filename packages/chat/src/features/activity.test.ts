@@ -5,6 +5,7 @@ import {
   ListActivityResponse,
   messageOf,
   type RequestOf,
+  roomCopyId,
 } from "@parley/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { team } from "../../test/support/team.ts";
@@ -76,6 +77,7 @@ test("a message that is for me in two ways is listed in one", async () => {
   const { ann, send, listed, direct } = await hall();
   await send(ann, "@bob yes", { replyToSeq: 1 });
   await send(ann, "@bob here", { threadRootSeq: 1, replyToSeq: 1 });
+  await send(ann, "also here", { replyToSeq: 1, clientMessageId: roomCopyId("@bob here") });
   await ann.say(await direct(ann), "@bob psst");
   expect(await listed()).toEqual([
     "1 direct: @bob psst",

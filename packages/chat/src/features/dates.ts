@@ -3,23 +3,34 @@ import type { Feature } from "../feature.ts";
 import { read } from "../operation.ts";
 import { scalar } from "../sql/database.ts";
 import { readableRoom } from "../state/access.ts";
+import type { Rows } from "../state/context.ts";
 
 const AT_SEQ = "FROM messages WHERE room_id = ? AND seq = ?";
 const SENT_AT = scalar(`SELECT sent_at_ms ${AT_SEQ}`);
-/** How many messages up to this one are not replies in threads. */
 const SHOWN_SO_FAR = scalar(`SELECT seq - replies_so_far ${AT_SEQ}`);
 
 const findMessageAt = read("findMessageAt", {
   answer(context, account, { roomId, atMs }) {
     const { room, floor } = readableRoom(context, roomId, account);
-    const shownUpTo = (seq: number) => seq && context.db.number(SHOWN_SO_FAR, roomId, seq);
+    const shown = (seq: number) => shownUpTo(context, roomId, seq);
     const first = (isReached: (seq: number) => boolean) =>
       firstAmong(floor + 1, room.lastSeq + 1, isReached);
     const since = first((seq) => context.db.number(SENT_AT, roomId, seq) >= atMs);
-    const wanted = Math.min(shownUpTo(since - 1) + 1, shownUpTo(room.lastSeq));
-    return { seq: wanted > shownUpTo(floor) ? first((seq) => shownUpTo(seq) >= wanted) : 0 };
+    const wanted = Math.min(shown(since - 1) + 1, shown(room.lastSeq));
+    return { seq: wanted > shown(floor) ? first((seq) => shown(seq) >= wanted) : 0 };
   },
 });
+
+/** The last message up to `seq` that the room's own list shows. A thread may be of any length. */
+export function lastShown(rows: Rows, roomId: number, seq: number): number {
+  const count = shownUpTo(rows, roomId, seq);
+  return firstAmong(count, seq, (one) => shownUpTo(rows, roomId, one) >= count);
+}
+
+/** How many messages up to this one are not replies in threads. */
+function shownUpTo({ db }: Rows, roomId: number, seq: number): number {
+  return db.number(SHOWN_SO_FAR, roomId, seq);
+}
 
 /** The first number from `from` on that has reached something, or else `end`. */
 function firstAmong(from: number, end: number, isReached: (seq: number) => boolean): number {

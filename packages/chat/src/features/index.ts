@@ -1,7 +1,6 @@
 import type { Feature } from "../feature.ts";
 import { ACCOUNTS_FEATURE } from "./accounts.ts";
 import { ACTIVITY_FEATURE } from "./activity.ts";
-import { ADDITIONS_FEATURE } from "./additions.ts";
 import { ADMINISTRATION_FEATURE } from "./administration.ts";
 import { AVATARS_FEATURE } from "./avatars.ts";
 import { BLOCKS_FEATURE } from "./blocks.ts";
@@ -71,7 +70,6 @@ export const FEATURES: readonly Feature[] = [
   JOB_CURSORS_FEATURE,
   LATER_FEATURE,
   ROOM_EVENTS_FEATURE,
-  ADDITIONS_FEATURE,
   NOTIFICATIONS_FEATURE,
   MENTION_HELP_FEATURE,
   DATES_FEATURE,

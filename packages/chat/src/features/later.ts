@@ -78,9 +78,9 @@ const scheduleMessage = write("scheduleMessage", {
   since: STATE_VERSION_0_3_0,
   isRateLimited: true,
   costUs: 2_000,
-  prepare({ dueAtMs, ...message }, node, actor) {
+  prepare({ dueAtMs, ...message }) {
     const ids = { clientMessageId: ID_PREFIX, afterClientMessageId: "" };
-    return { dueAtMs, send: SEND.prepare({ ...message, ...ids }, node, actor) };
+    return { dueAtMs, send: SEND.prepare({ ...message, ...ids }) };
   },
   normalise: (draft) => ({ ...draft, send: SEND.normalise(sendOf(draft)) }),
   check: (command) => SEND.check(sendOf(command)),

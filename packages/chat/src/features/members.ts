@@ -59,7 +59,6 @@ import {
   roomRemovedEvent,
   setRoleOf,
 } from "./membership.ts";
-import { noteAddition } from "./notices.ts";
 
 const { ROOM_ROLE_MEMBER, ROOM_ROLE_OWNER } = RoomRole;
 const {
@@ -144,7 +143,6 @@ const inviteMember = write("inviteMember", {
     checkNotDeactivated(context, invited);
     checkRoomLimits(context, invited.id, room);
     const member = admitMember(context, room, invited, ROOM_ROLE_MEMBER, account.id);
-    noteAddition(context, member, account.id);
     return { member: memberView(invited, member) };
   },
 });

@@ -28,7 +28,7 @@ import type { AccountRow, MemberRow, RoomRow } from "../state/tables.ts";
 import { MEMBERS } from "../state/tables.ts";
 import { accountView, type Counts, roomView } from "../state/views.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
-import { additionOf } from "./additions.ts";
+import { additionOf } from "./notices.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
 export function checkRoomLimits({ state }: ApplyContext, accountId: number, room?: RoomRow): void {

@@ -11,12 +11,10 @@ import {
   type SendRequest,
   SendResponseFields,
 } from "@parley/protocol";
-import type { Actor } from "../actor.ts";
-import type { AskedNode } from "../asked-node.ts";
 import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
-import { read, write } from "../operation.ts";
+import { type RulesOf, read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { contentHash } from "../sql/hash.ts";
@@ -52,12 +50,15 @@ const BETWEEN = "m.room_id = ? AND m.seq > ? AND m.seq < ? ORDER BY m.seq";
 const ASCENDING = messagesWhere(`${BETWEEN} LIMIT ?`);
 const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
 
-/** Stores the message once (P2), with the room's next number and after its predecessor (P3). */
-const send = write("send", {
+/**
+ * Stores the message once (P2), with the room's next number and after its predecessor (P3). A
+ * scheduled message takes the same steps.
+ */
+export const SEND = {
   since: VERSIONS_0_1_0.send,
   isRateLimited: true,
   // The mentions are filled in just before it is proposed; see service/writes.ts.
-  prepare: (request) => sendDraft(request, NO_MENTIONS),
+  prepare: (request: SendRequest) => sendDraft(request, NO_MENTIONS),
   normalise(draft) {
     if (draft.body !== "" || !hasFiles(draft)) validateBody(draft.body);
     return draft;
@@ -103,15 +104,9 @@ const send = write("send", {
     if (row.replyToSeq > 0) noteQuote(context, room, row, mentions?.called);
     return sendResponse(message);
   },
-});
+} satisfies RulesOf<"send">;
 
-/** The steps of a send, which a scheduled message takes too. `write` has erased their types. */
-export const SEND = { ...send.command, prepare: send.prepare } as unknown as {
-  prepare(request: SendRequest, node: AskedNode, actor: Actor): SendCommand;
-  normalise(draft: SendCommand): SendCommand;
-  check(command: SendCommand): void;
-  apply(context: ApplyContext, account: AccountRow, command: SendCommand): Uint8Array;
-};
+const send = write("send", SEND);
 
 /** All of a send's refusals but those for its thread and its files. */
 export function checkMaySend(

@@ -1,6 +1,14 @@
 // What is addressed to an account, where no other table leads from that account to it: quoting
 // replies, reactions, and being added to a room. activity.ts lists them. A plain send is not here.
-import { ActivityRead, EventFields, envelope, LIMITS, type MentionList } from "@parley/protocol";
+import {
+  ActivityRead,
+  type Addition,
+  EventFields,
+  envelope,
+  isRoomCopy,
+  LIMITS,
+  type MentionList,
+} from "@parley/protocol";
 import { ensure, isWhole } from "../checks.ts";
 import { erasedWithAccount, type Feature } from "../feature.ts";
 import { write } from "../operation.ts";
@@ -8,7 +16,7 @@ import { query } from "../sql/database.ts";
 import { int, rowId, Table } from "../sql/table.ts";
 import { isDirect } from "../state/access.ts";
 import { pending, since } from "../state/catch-up.ts";
-import type { ApplyContext } from "../state/context.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
 import type { MemberRow, MessageRow, RoomRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { quotedBy } from "./quoted.ts";
@@ -38,7 +46,7 @@ export const NOTICES = new Table("notices", {
     /** It is unread while `revision` is above this. */
     readRevision: int,
   },
-  indexes: { notices_newest: "(account_id, revision)" },
+  indexes: { notices_newest: "(account_id, revision)", notices_added: "(revision) WHERE seq = 0" },
 });
 export type NoticeRow = Readonly<typeof NOTICES.blank>;
 
@@ -88,7 +96,10 @@ function isTold(
   return state.member(roomId, accountId) !== undefined && !state.blockedBy(accountId).has(actorId);
 }
 
-/** A direct message, a reply in a thread and a mention are listed as such, and only once. */
+/**
+ * A direct message, a reply in a thread and a mention are listed as such, and only once. The room's
+ * copy of a reply quotes the thread's root, whose author has the reply itself.
+ */
 export function noteQuote(
   context: ApplyContext,
   room: RoomRow,
@@ -96,19 +107,18 @@ export function noteQuote(
   called: MentionList | undefined,
 ): void {
   const { id: messageId, roomId, seq, authorId, threadRootSeq } = reply;
-  if (isDirect(room) || threadRootSeq > 0 || called?.room) return;
+  if (isDirect(room) || threadRootSeq > 0 || called?.room || isRoomCopy(reply)) return;
   const accountId = quotedBy(context.state, reply);
   if (called?.accountIds.includes(accountId)) return;
   if (!isTold(context, roomId, accountId, authorId)) return;
   context.db.insert(QUOTES, { accountId, roomId, seq, messageId });
 }
 
-export function noteAddition(
-  context: ApplyContext,
-  { accountId, roomId }: MemberRow,
-  actorId: number,
-): void {
-  if (isTold(context, roomId, accountId, actorId)) note(context, accountId, roomId, 0, actorId);
+/** Undefined if the member came by themselves. */
+export function additionOf({ db }: Rows, member: MemberRow): Addition | undefined {
+  const row = db.get(NOTICES.byKey, member.accountId, member.roomId, 0);
+  if (row?.revision !== member.joinedRevision) return undefined;
+  return { byAccountId: row.actorId, atMs: row.atMs };
 }
 
 export function noteReaction(
@@ -148,6 +158,9 @@ function readEvent(revision: number, readRevision: number): Uint8Array {
 export const NOTICES_FEATURE: Feature = {
   operations: [markActivityRead],
   tables: [erasedWithAccount(QUOTES), erasedWithAccount(NOTICES), erasedWithAccount(LAST_READS)],
+  onMemberJoined(context, { member: { accountId, roomId }, byId }) {
+    if (isTold(context, roomId, accountId, byId)) note(context, accountId, roomId, 0, byId);
+  },
   onMessageDeleted({ db }, { authorId, roomId, seq, reactions }) {
     if (reactions !== null) db.delete(NOTICES, db.all(NOTICES.byKey, authorId, roomId, seq));
   },

@@ -15,8 +15,8 @@ import { blockedIds, isDirect } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { MEMBERS, type MemberRow, type RoomRow } from "../state/tables.ts";
-import { ADDITIONS } from "./additions.ts";
 import { laterPushes } from "./later-pushes.ts";
+import { NOTICES } from "./notices.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 import { isSignedIn, PUSH_KEY, PUSH_SUBSCRIPTIONS, type PushRow } from "./push.ts";
 import { type DuePush, noticeOf, pushOf } from "./push-content.ts";
@@ -65,7 +65,7 @@ const THREAD_CHECKS = 20;
 const SENT = messagesWhere(
   "m.id > ? AND m.id <= ? AND m.sent_at_ms >= ? AND m.deleted = 0 ORDER BY m.id",
 );
-const ADDED = ADDITIONS.where("id > ? AND id <= ? ORDER BY id");
+const ADDED = NOTICES.where("seq = 0 AND revision > ? AND revision <= ? ORDER BY revision");
 const IN_ROOM = "ON p.account_id = m.account_id WHERE m.room_id = ? AND m.role <> 0";
 const ALL_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, IN_ROOM);
 const ONE_IN_ROOM = MEMBERS.join(PUSH_SUBSCRIPTIONS, `${IN_ROOM} AND p.session_id = ?`);
@@ -129,11 +129,10 @@ function ofAdditions(context: ReadContext, range: PushRange): DuePush[] {
   const { db } = context;
   const { afterRevision, upToRevision, sinceMs, sessionId } = range;
   return db.all(ADDED, afterRevision, upToRevision).flatMap((row) => {
-    const { id, roomId, accountId, byAccountId: actorId } = row;
+    const { revision, roomId, accountId, actorId, atMs } = row;
     return subscribersOf(context, roomId, db.all(OF_MEMBER, roomId, accountId)).flatMap((one) => {
-      const atMs = one.member.joinedAtMs;
       if (atMs < sinceMs || (sessionId !== 0 && sessionId !== one.to.sessionId)) return [];
-      return pushFor(context, one, id, { kind: "added", roomId, actorId, atMs }) ?? [];
+      return pushFor(context, one, revision, { kind: "added", roomId, actorId, atMs }) ?? [];
     });
   });
 }

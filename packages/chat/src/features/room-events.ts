@@ -4,13 +4,13 @@
 import { LIMITS, type RoomEvent, RoomEventKind } from "@parley/protocol";
 import { type Feature, keptAfterAccount } from "../feature.ts";
 import { read } from "../operation.ts";
-import { scalar } from "../sql/database.ts";
 import { int, Table, text } from "../sql/table.ts";
 import { isDirect, isPublic, readableRoom } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
 import type { MemberRow, RoomRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { lastShown } from "./dates.ts";
 
 const {
   ROOM_EVENT_KIND_JOINED: JOINED,
@@ -46,10 +46,6 @@ type Named = [accountId: number, revision: number][];
 
 const IN_RANGE = ROOM_EVENTS.where("room_id = ? AND after_seq BETWEEN ? AND ?");
 const WITH_TEXT = ROOM_EVENTS.where("room_id = ? AND kind = ? AND text <> ''");
-/** How many messages up to this one are not replies in threads. */
-const SHOWN_UP_TO = scalar(
-  "SELECT seq - replies_so_far FROM messages WHERE room_id = ? AND seq = ?",
-);
 
 const listRoomEvents = read("listRoomEvents", {
   answer(context, account, { roomId, fromSeq }) {
@@ -57,7 +53,7 @@ const listRoomEvents = read("listRoomEvents", {
     const { room, floor } = readableRoom(context, roomId, account);
     const since = knownSince(room, context.memberRow(roomId, account.id));
     const toSeq = fromSeq + LIMITS.roomEventSeqsMax - 1;
-    const start = fromSeq === 0 ? [anchorAt(context, roomId, floor)] : [];
+    const start = fromSeq === 0 ? [lastShown(context, roomId, floor)] : [];
     const rows = [
       ...start.flatMap((seq) => db.all(IN_RANGE, roomId, seq, seq)),
       ...db.all(IN_RANGE, roomId, Math.max(fromSeq, floor + 1), toSeq),
@@ -94,18 +90,6 @@ function namedIn({ people }: EventRow): Named {
   return people === "" ? [] : JSON.parse(people);
 }
 
-/** The last message up to `seq` that the room's own list shows. A thread may be of any length. */
-function anchorAt({ db }: Rows, roomId: number, seq: number): number {
-  const shown = db.number(SHOWN_UP_TO, roomId, seq);
-  let [low, high] = [shown, seq];
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (db.number(SHOWN_UP_TO, roomId, middle) < shown) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Folds what has just happened into the row of its kind after the newest message. */
 function record(
   { db, state, revision, dateMs: atMs }: ApplyContext,
@@ -113,7 +97,7 @@ function record(
   kind: RoomEventKind,
   change: (row: EventRow) => Partial<EventRow>,
 ): void {
-  const afterSeq = anchorAt(state, roomId, lastSeq);
+  const afterSeq = lastShown(state, roomId, lastSeq);
   const fresh = { ...ROOM_EVENTS.blank, roomId, afterSeq, kind, firstRevision: revision };
   const row = db.get(ROOM_EVENTS.byKey, roomId, afterSeq, kind) ?? fresh;
   db.put(ROOM_EVENTS, { ...row, ...change(row), revision, atMs });

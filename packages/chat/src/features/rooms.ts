@@ -50,7 +50,6 @@ import {
   validateRoomName,
   validateTopic,
 } from "../text.ts";
-import { additionOf } from "./additions.ts";
 import {
   checkRoomLimits,
   closeRoom,
@@ -60,6 +59,7 @@ import {
   roomRemovedEvent,
   roomResetEvent,
 } from "./membership.ts";
+import { additionOf } from "./notices.ts";
 import { followedThreads } from "./threads.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
