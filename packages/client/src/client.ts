@@ -55,6 +55,11 @@ export interface ClientOptions extends CarrierOption {
   readonly seenRevision?: number | undefined;
   /** Go to the leader's node when it is known; by default clients spread over the nodes. */
   readonly preferLeader?: boolean | undefined;
+  /**
+   * Subscriptions also deliver the kinds of events that came after 0.2.0, and any that later
+   * releases add. The views of Activity, reminders, notifications and the sidebar need them.
+   */
+  readonly allEvents?: boolean | undefined;
   /** Requests (not sends) that may wait for an answer at a time. */
   readonly callsMax?: number | undefined;
   /**

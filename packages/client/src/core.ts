@@ -56,7 +56,7 @@ export class ClientCore implements ConnectionListener {
     this.signIn = new SignIn(options.token ?? "", options.tokenRevision ?? 0, () =>
       this.#onToken(),
     );
-    this.connection = new Connection(this, this, options.preferLeader);
+    this.connection = new Connection(this, this, options);
     this.hedging = this.connection.hedging;
     this.cluster = new ClusterTracker(this, options);
     this.exchange = new Exchange(this);

@@ -295,7 +295,8 @@ export class LocalCluster {
     const session = this.services(id).chat.openSession(sink, "test");
     const say = (frame: Partial<ClientFrame>) =>
       session.onFrame(ClientFrame.encode(messageOf(ClientFrame, frame)).finish());
-    say({ hello: messageOf(Hello, { protocolVersion: PROTOCOL_VERSION, token, subscribe: true }) });
+    const hello = { protocolVersion: PROTOCOL_VERSION, token, subscribe: true, allEvents: true };
+    say({ hello: messageOf(Hello, hello) });
     await until(() => frames.some(({ cursor }) => cursor > 0), "the subscription");
     return { frames, say };
   }

@@ -1,12 +1,20 @@
 // What is addressed to an account, and the threads that it follows.
 import { pc } from "@parley/platform/colours";
-import { type ActivityItem, ActivityKind, LIMITS, type Message } from "@parley/protocol";
+import {
+  type ActivityItem,
+  ActivityKind,
+  type LaterItem,
+  LIMITS,
+  type Message,
+} from "@parley/protocol";
+import type { Caller } from "../connect/connection.ts";
 import { signedIn } from "../connect/kinds.ts";
 import { listRooms } from "../connect/lookups.ts";
 import { limitOption, TOKEN } from "../connect/options.ts";
 import { type Commands, flag } from "../framework/entry.ts";
 import { type SlashCommand, slash } from "../terminal/slash.ts";
 import { printable, staleRemark } from "../text/format.ts";
+import { laterLine } from "../text/later.ts";
 import { authorText, messageLine } from "../text/messages.ts";
 import { titlesOf } from "../text/rooms.ts";
 
@@ -42,11 +50,13 @@ function listCommand(name: ListName, help: string): Commands[string] {
     },
     async run({ unreadOnly, pageSize, pageToken = "", json }, { call, print }) {
       const reply = await call(operation, { unreadOnly, pageSize, pageToken });
+      const due = await dueIn({ call }, name, pageToken);
       const titles = titlesOf(json ? [] : (await listRooms({ call })).rooms);
-      const isEmpty = reply.items.length === 0 && process.stdout.isTTY === true;
+      const isEmpty = reply.items.length + due.length === 0 && process.stdout.isTTY === true;
       print(
-        reply,
+        name === "activity" ? { ...reply, due } : reply,
         staleRemark(reply.staleMs),
+        due.map((item) => `* ${laterLine(item, titles.get(item.roomId))}`),
         reply.items.flatMap((item) => itemLines(item, printable(titles.get(item.roomId) ?? "?"))),
         isEmpty && (unreadOnly ? NOTHING_UNREAD : empty),
         reply.nextPageToken !== "" && `More with --token ${reply.nextPageToken}`,
@@ -67,16 +77,25 @@ function listSlash(name: ListName, help: string): SlashCommand {
     const unreadOnly = query === "unread";
     const page = await client.call(operation, { pageSize: TERMINAL_PAGE, pageToken, unreadOnly });
     cursors.set(name, page.nextPageToken, query);
-    if (page.items.length === 0) out.print(unreadOnly ? NOTHING_UNREAD : empty);
+    const due = await dueIn(client, name, pageToken);
+    if (page.items.length + due.length === 0) out.print(unreadOnly ? NOTHING_UNREAD : empty);
     for (const item of page.items.toReversed()) {
       for (const line of itemLines(item, book.title(item.roomId), named)) out.print(line);
     }
+    for (const item of due) out.print(`* ${laterLine(item, book.title(item.roomId))}`);
     if (page.nextPageToken !== "") out.note(`type /${name} more for the rest`);
     // A message stays unread until its room or thread is opened. These have been shown whole.
     const shown = page.items.filter(({ noticeId, unreadCount }) => noticeId > 0 && unreadCount > 0);
     if (shown.length === 0) return;
     await client.call("markActivityRead", { noticeIds: shown.map(({ noticeId }) => noticeId) });
   });
+}
+
+/** As in the page, due reminders and messages that could not be sent head the Activity. */
+async function dueIn(caller: Caller, name: ListName, pageToken: string): Promise<LaterItem[]> {
+  if (name !== "activity" || pageToken !== "") return [];
+  const { items } = await caller.call("listLater", {});
+  return items.filter(({ dueRevision }) => dueRevision > 0);
 }
 
 /** A heading, which begins with a star if the item is unread, and the item's messages. */

@@ -5,8 +5,11 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parley } from "../../../../tests/harness/command.ts";
 import { startServer } from "../../../../tests/harness/running-server.ts";
+import { until } from "../../../../tests/harness/until.ts";
 
-test("activity, a wider search and pins for members", { tags: "slow" }, async () => {
+test("activity, a wider search, pins for members and the events of scripts", {
+  tags: "slow",
+}, async () => {
   const cwd = mkdtempSync(join(tmpdir(), "parley-finding-"));
   const server = await startServer();
   onTestFinished(async () => {
@@ -32,6 +35,9 @@ test("activity, a wider search and pins for members", { tags: "slow" }, async ()
   expect(await ann("search", "budget")).toBe("");
   expect(await ann("search", "budget", "--file-names")).toContain("Q3-budget.txt");
 
+  expect(await ann("search", "from:me")).toMatch(/^refused/);
+  expect(await ann("search", "from:me", "--lenient")).toContain("the launch date");
+
   await bob("join", "plans");
   expect(await bob("pin", "plans", "1")).toMatch(/^refused/);
   expect(await bob("pinning", "plans", "members")).toMatch(/^refused/);
@@ -41,4 +47,12 @@ test("activity, a wider search and pins for members", { tags: "slow" }, async ()
   await ann("send", "plans", "@bob is it ready?");
   expect(await bob("activity")).toContain("is it ready?");
   expect(JSON.parse(await bob("activity", "--json")).items).toMatchObject([{ unread_count: 1 }]);
+
+  // A script that follows the events gets only the kinds that it knows.
+  const { id } = JSON.parse(await bob("remind", "1s", "tea", "--json"));
+  await ann("send", "plans", "well?");
+  const first = await bob("subscribe", "--after", `${id - 1}`, "--count", "1", "--json");
+  expect(JSON.parse(first)).toMatchObject({ message: { body: "well?" } });
+  await until(async () => /reminder, due: tea/.test(await bob("activity")), "the reminder");
+  expect(JSON.parse(await bob("activity", "--json")).due).toMatchObject([{ text: "tea" }]);
 });

@@ -92,8 +92,6 @@ function eventLine({ event: what }: Event): string | false {
       return `you are in ${printable(what.value.room === undefined ? "?" : roomTitle(what.value.room))}`;
     case "roomRemoved":
       return `you are no longer in room ${what.value.roomId}`;
-    case "later":
-      return `for later: ${what.value.dueCount} due, ${what.value.waitingCount} waiting`;
     default:
       return false;
   }

@@ -98,6 +98,10 @@ test("the terminal chat shows what is due, once, and sends on time", async () =>
   chat.enter("/later");
   await shows(/09:00 {2}reminder: \[lobby\] .*Good morning/);
   expect([matching(/due: tea/).length, matching(/\(bell\)/).length]).toEqual([1, 1]);
+  chat.enter("/remind 100ms cake");
+  await shows(/reminder, due: cake/);
+  chat.enter("/activity");
+  await shows(/^\* \d+ .*reminder, due: cake/);
   chat.quit();
   await ended;
 });

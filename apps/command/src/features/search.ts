@@ -25,10 +25,14 @@ export const commands: Commands = {
     takes: {
       words: rest(
         "<query...>",
-        'words, "exact phrases", prefixes* and filters: from:@name from:me in:#room before:2026-01-31 after:2026-01-31 on:2026-01-31 (local days; UTC if piped or with --json) is:thread has:link|file|mention|reaction|pin',
+        'words, "exact phrases", prefixes* and filters: from:@name in:#room before:2026-01-31 after:2026-01-31 (local days; UTC if piped or with --json) has:link|file|mention|reaction|pin',
       ),
       publicRooms: flag("--public", "also search the public rooms that you're not in"),
       hasFiles: flag("--file-names", "also search the names of files (default on a terminal)"),
+      lenient: flag(
+        "--lenient",
+        "take any line, display names, from:me, on:2026-01-31 and is:thread (default on a terminal)",
+      ),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
     },
@@ -38,7 +42,7 @@ export const commands: Commands = {
       // Programs get the API's days and its strict reading, wherever they run.
       const isForPerson = process.stdout.isTTY === true && !json;
       const fileNames = hasFiles || isForPerson;
-      const how = { pageSize, publicRooms, fileNames, lenient: isForPerson };
+      const how = { pageSize, publicRooms, fileNames, lenient: given.lenient || isForPerson };
       const search: Search = (page) => client.search({ ...page, ...how }, { deadlineMs });
       const local = () => searchLocalDays(search, query, pageToken);
       const reply = await (isForPerson ? local() : search({ query, pageToken }));

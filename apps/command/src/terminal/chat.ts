@@ -96,6 +96,7 @@ export class Chat {
       transport: grpcTransport({ tls: signIn.tls }),
       outbox: this.#outbox,
       quorumPatienceMs: QUORUM_PATIENCE_MS,
+      allEvents: true,
     });
     this.people = new TerminalPeople(this.client);
     this.#typists = new Typists(this.client);

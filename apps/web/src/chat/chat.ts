@@ -217,6 +217,7 @@ export class Chat {
       clusterId,
       seenRevision: contents?.cursor ?? 0,
       quorumPatienceMs: QUORUM_PATIENCE_MS,
+      allEvents: true,
     });
     let chat: Chat | undefined;
     // Losing the session wipes the cache but keeps unsent messages.

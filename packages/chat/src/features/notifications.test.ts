@@ -63,6 +63,34 @@ test("a room's level and its mute are one setting, which ends with the membershi
   expect(await state()).toEqual([[], false]);
 });
 
+test("a subscriber gets no kind of event from after 0.2.0 unasked, live or catching up", async () => {
+  const { world, ann, bob } = await team();
+  const roomId = await ann.room("design", 1, "bob");
+  await bob.say(roomId, "a question");
+  const hello = { token: bob.token, subscribe: true, afterRevision: world.log.appliedRevision };
+  const subscribe = async (allEvents?: true) => {
+    const client = world.connect();
+    client.hello({ ...hello, allEvents });
+    await world.clock.advance(100);
+    return client;
+  };
+  const live = await subscribe();
+  const dueAtMs = Math.floor(world.clock.wallMs()) + 60_000;
+  await bob.call("addReminder", { text: "Call", dueAtMs });
+  await bob.call("setNotifications", { keywords: ["outage"] });
+  await bob.call("updateSidebar", { quietHidden: true });
+  await bob.call("saveMessage", { roomId, seq: 1, saved: true });
+  await ann.call("send", { roomId, body: "an answer", clientMessageId: "a", replyToSeq: 1 });
+  const [late, asking] = [await subscribe(), await subscribe(true)];
+  expect([live, late, asking].map(({ events }) => events.map(({ event }) => event?.$case))).toEqual(
+    [
+      ["saved", "message"],
+      ["saved", "message"],
+      ["later", "notificationSettings", "sidebar", "saved", "quoted", "message"],
+    ],
+  );
+});
+
 test("only the quoted author hears of a quote, and only somebody added hears by whom", async () => {
   const { ann, bob, cy } = await team();
   const resets = await bob.listen("roomReset");

@@ -22,12 +22,3 @@ export function tellQuoted(context: ApplyContext, reply: MessageRow): void {
 export function quotedEvent(revision: number, { roomId, seq }: MessageRow): Uint8Array {
   return envelope(revision, EventFields.quoted, Quoted.encode({ roomId, seq }).finish());
 }
-
-/** Only subscribers that ask get it: earlier programs expect nothing new from an ordinary send. */
-export function isQuotedEvent(event: Uint8Array): boolean {
-  // The revision's tag and varint come first. The event's tag takes two bytes.
-  let at = 1;
-  while ((event[at++] ?? 0) >= 0x80);
-  const tag = EventFields.quoted * 8 + 2;
-  return event[at] === (tag & 0x7f) + 0x80 && event[at + 1] === tag >> 7;
-}

@@ -32,7 +32,7 @@ test("public rooms that one is not in are searched on request, unless one is ban
   expect(await bob.refusal("listRooms", tooMany)).toBe("INVALID_ARGUMENT");
 });
 
-test("people are named by `me`, and in a lenient search by their display names", async () => {
+test("a lenient search knows people by `me`, and by their display names", async () => {
   const { ann, bob, cy, join } = await team();
   const tom = await join("tom");
   const roomId = await ann.room("hall", 1, "bob", "cy", "tom");
@@ -50,7 +50,8 @@ test("people are named by `me`, and in a lenient search by their display names",
   await ann.say(room?.id ?? 0, "psst");
   const lunchOf = ({ id }: Person) => [`lunch ${id}`];
   const typed = (query: string) => found(ann, query, { lenient: true });
-  expect(await found(cy, "from:me")).toEqual(lunchOf(cy));
+  expect(await typed("from:me lunch")).toEqual(lunchOf(ann));
+  expect(await ann.refusal("search", { query: "from:me" })).toBe("ACCOUNT_NOT_FOUND search");
   expect(await typed("from:@Tom Okafor")).toEqual(lunchOf(bob));
   expect(await typed("from:tom van der berg lunch")).toEqual(lunchOf(cy));
   expect(await typed("from:“Tom Okafor” lun")).toEqual(lunchOf(bob));
@@ -61,7 +62,7 @@ test("people are named by `me`, and in a lenient search by their display names",
   expect(await ann.refusal("search", { query: "from:%", lenient: true })).toMatch(/^ACCOUNT_NOT/);
   // An account of that name keeps it.
   await join("me");
-  expect(await found(cy, "from:me")).toEqual([]);
+  expect(await typed("from:me")).toEqual([]);
 });
 
 test("`is:thread` finds replies and their roots, and `on:` one day", async () => {
@@ -70,11 +71,14 @@ test("`is:thread` finds replies and their roots, and `on:` one day", async () =>
   const { message } = await ann.say(roomId, "tea alone");
   await ann.say(roomId, "tea asked");
   await ann.call("send", { roomId, threadRootSeq: 2, body: "tea served", clientMessageId: "3" });
-  expect(await found(ann, "tea is:thread")).toEqual(["tea served", "tea asked"]);
+  const lenient = { lenient: true };
+  expect(await found(ann, "tea is:thread", lenient)).toEqual(["tea served", "tea asked"]);
+  await ann.say(await ann.room("notes", 1), "is:thread");
+  expect(await found(ann, "is:thread")).toEqual(["is:thread"]);
   const day = (days: number) =>
     new Date((message?.sentAtMs ?? 0) + days * 86_400_000).toISOString().slice(0, 10);
   for (const days of [-1, 0, 1])
-    expect(await found(ann, `on:${day(days)}`)).toHaveLength(days === 0 ? 3 : 0);
+    expect(await found(ann, `tea on:${day(days)}`, lenient)).toHaveLength(days === 0 ? 3 : 0);
 });
 
 test("a pasted line finds the message that it came from, and only a lenient search has notes", async () => {
@@ -101,7 +105,7 @@ test("a pasted line finds the message that it came from, and only a lenient sear
   ];
   for (const [at, body] of [...signs, ...odd].entries())
     await ann.call("send", { roomId, body, clientMessageId: `${at}` });
-  for (const line of signs) expect(await found(ann, line), line).toEqual([line]);
+  for (const line of signs) expect(await found(ann, line, { lenient: true }), line).toEqual([line]);
   for (const line of odd) {
     expect(await ann.refusal("search", { query: line }), line).toMatch(/ search/);
     expect(await found(ann, line, { lenient: true }), line).toEqual([line]);

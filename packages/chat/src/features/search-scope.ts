@@ -72,7 +72,7 @@ function publicIds({ db }: ReadContext, account: AccountRow): number[] {
   return db.all(PUBLIC_IDS, PUBLIC_ROOMS_MAX).filter((id) => !banned.has(id));
 }
 
-/** The people whom the names of one query mean. Only a lenient search knows display names. */
+/** Whom the names of one query mean. Only a lenient one knows `me` and display names. */
 class People {
   readonly #context: ReadContext;
   readonly #searcher: AccountRow;
@@ -98,7 +98,7 @@ class People {
     const key = keyOf(typed);
     const account = this.#context.accountByName(typed);
     if (account !== undefined) return [account.id];
-    if (key === "me") return [this.#searcher.id];
+    if (key === "me" && this.#isLenient) return [this.#searcher.id];
     const begun = this.#namesakes(key).filter(({ name }) => `${name} `.startsWith(`${key} `));
     const whole = begun.filter(({ name }) => name === key);
     const found = (whole.length > 0 ? whole : begun).slice(0, NAMESAKES_MAX);

@@ -1,7 +1,7 @@
 import { ParleyError } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseSearch, type SearchQuery } from "./query.ts";
+import { type Leniency, parseSearch, type SearchQuery } from "./query.ts";
 
 const END = Number.MAX_SAFE_INTEGER;
 
@@ -15,8 +15,9 @@ function refusal(query: string): string {
 }
 
 /** What must stand in a message, `…` where a word may go on. */
-function phrases(query: string): string[] {
-  return parseSearch(query).phrases.map(({ words, isBegun }) => `${words}${isBegun ? "…" : ""}`);
+function phrases(query: string, leniency?: Leniency): string[] {
+  const found = parseSearch(query, leniency);
+  return found.phrases.map(({ words, isBegun }) => `${words}${isBegun ? "…" : ""}`);
 }
 
 test("words, phrases and beginnings, of which nothing but letters and digits counts", () => {
@@ -97,13 +98,24 @@ test("P11: a query has a length, a number of terms, and beginnings that are not 
 const LENIENT = { wordsOfName: () => 1 };
 
 test("signs between words are skipped, and typographic quotation marks enclose a phrase", () => {
-  expect(phrases("Budget - Q3 🚀")).toEqual(["budget", "q3…"]);
+  expect(phrases("Budget - Q3 🚀", LENIENT)).toEqual(["budget", "q3…"]);
   for (const typed of ["“release plan”", "„release plan“", "« release plan »", '"release plan”'])
-    expect(phrases(typed), typed).toEqual(["release plan"]);
-  expect(phrases("“never closed")).toEqual(["never", "closed…"]);
-  expect(parseSearch("in:“the attic”").in).toEqual(["the attic"]);
+    expect(phrases(typed, LENIENT), typed).toEqual(["release plan"]);
+  expect(phrases("“never closed", LENIENT)).toEqual(["never", "closed…"]);
+  expect(parseSearch("in:“the attic”", LENIENT).in).toEqual(["the attic"]);
   // Skipping this one would list all of Ann's messages.
-  expect(refusal("👍 from:@ann")).toContain("no letter or digit");
+  expect(() => parseSearch("👍 from:@ann", LENIENT)).toThrow("no letter or digit");
+});
+
+test("a program that asks for no leniency has the grammar of 0.2.0", () => {
+  expect(parseSearch("on:2026-01-31 is:thread to:bob")).toMatchObject({
+    phrases: [{ words: "on 2026 01 31" }, { words: "is thread" }, { words: "to bob" }],
+    sinceMs: 0,
+    isOfThreads: false,
+  });
+  expect(phrases('is:fi* on:"a b"')).toEqual(["is fi…", "on a", "b"]);
+  expect(phrases("“release plan”")).toEqual(["release", "plan…"]);
+  expect(refusal("Budget - Q3")).toContain("no letter or digit");
 });
 
 test("a line that is too long keeps its filters and its first words", () => {
@@ -143,7 +155,8 @@ test("any text gives a bounded query or a refusal, and a lenient search refuses 
     expect(phrases.length + from.length + found.in.length).toBeLessThanOrEqual(16);
     expect(phrases.filter(({ isBegun }) => isBegun).length).toBeLessThanOrEqual(2);
     expect(phrases.map(({ words }) => words)).not.toContain("");
-    if (!isLenient) expect(parseSearch(typed, LENIENT).phrases).toEqual(phrases);
+    if (!isLenient && !/on:|is:|[“”«»]/.test(typed))
+      expect(parseSearch(typed, LENIENT).phrases).toEqual(phrases);
   };
   fc.assert(fc.property(text, fc.boolean(), check), { numRuns: 2_000 });
 });

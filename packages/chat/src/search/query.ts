@@ -2,7 +2,7 @@
 import { LIMITS, ParleyError, type ParleyErrorDetails } from "@parley/protocol";
 import { asOneLine, checkLine, LINES, utf8Length } from "../text.ts";
 import type { Phrase } from "./phrases.ts";
-import { type Filter, isUnclosed, NEWER_FILTERS, type Term, termsIn, type Words } from "./terms.ts";
+import { type Filter, isUnclosed, type Term, termsIn, type Words } from "./terms.ts";
 import { isUnspaced, wordsOf } from "./words.ts";
 
 export const HAS = ["link", "file", "mention", "reaction", "pin"] as const;
@@ -55,13 +55,14 @@ function refused(part: Part | "", sentence: string, details?: ParleyErrorDetails
 
 /** Reads a query. Throws a ParleyError whose sentence says what is wrong with it. */
 export function parseSearch(typed: string, leniency?: Leniency): SearchQuery {
-  const draft = new Draft(leniency !== undefined);
+  const isLenient = leniency !== undefined;
+  const draft = new Draft(isLenient);
   const line = leniency ? draft.shortened(typed) : asOneLine(typed);
   checkLine(LINES.search, line, 0);
-  const written = termsIn(line);
+  const written = termsIn(line, isLenient);
   if (!leniency && written.some(isUnclosed))
     throw refused("quote", "A closing quotation mark is missing.");
-  const terms = draft.bounded(withoutSigns(written));
+  const terms = draft.bounded(withoutSigns(written, isLenient));
   const words: Words[] = [];
   for (let term = terms.shift(); term !== undefined; term = terms.shift()) {
     if (term.kind === "words") words.push(term);
@@ -71,11 +72,12 @@ export function parseSearch(typed: string, leniency?: Leniency): SearchQuery {
   return draft;
 }
 
-/** Signs and emoji are not indexed. They are skipped, unless no word would be left. */
-function withoutSigns(terms: readonly Term[]): Term[] {
-  const kept = terms.filter((term) => term.kind === "filter" || wordsOf(term.text) !== "");
-  const named = terms.find((term) => term.kind === "words")?.text;
-  if (named === undefined || kept.some(({ kind }) => kind === "words")) return kept;
+/** Signs and emoji are not indexed. A lenient search skips them, unless no word would be left. */
+function withoutSigns(terms: readonly Term[], isLenient: boolean): Term[] {
+  const isSign = (term: Term): term is Words => term.kind === "words" && wordsOf(term.text) === "";
+  const kept: Term[] = terms.filter((term): boolean => !isSign(term));
+  const named = terms.find(isSign)?.text;
+  if (named === undefined || (isLenient && kept.some(({ kind }) => kind === "words"))) return kept;
   throw refused("word", `There is no letter or digit to search for in “${named}”.`, { named });
 }
 
@@ -181,8 +183,7 @@ class Draft implements SearchQuery {
   addFilter(filter: Filter): Words[] {
     const objection = this.#take(filter);
     if (objection === undefined) return [];
-    if (NEWER_FILTERS.includes(filter.name)) this.note ??= objection;
-    else this.#object(objection);
+    this.#object(objection);
     const text = `${filter.name}:${filter.value}`;
     return [{ kind: "words", text, isQuoted: filter.isQuoted, isPrefix: false }];
   }

@@ -18,21 +18,25 @@ export interface Words {
 
 export type Term = Filter | Words;
 
-/** Released programs may search for these as text, so nothing that follows them is refused. */
-export const NEWER_FILTERS = ["on", "is"];
-
 /** What phones and word processors make of `"`. Which of them opens depends on the language. */
 const MARKS = '"“”„«»';
+
+/** The grammar of 0.2.0. To programs, `on:`, `is:` and typographic marks are plain text. */
+const STRICT = termPattern("from|in|before|after|has", '"[^"]*"');
 /** Straight marks come first, so that they may enclose the others. */
-const QUOTED = `"[^"]*"|[${MARKS}][^${MARKS}]*[${MARKS}]`;
-/** A filter with its value, a phrase, or a word. */
-const TERM = new RegExp(
-  String.raw`(from|in|before|after|has|on|is):(?:(${QUOTED})|(\S*))|(${QUOTED})(\*?)|(\S+)`,
-  "gi",
+const LENIENT = termPattern(
+  "from|in|before|after|has|on|is",
+  `"[^"]*"|[${MARKS}][^${MARKS}]*[${MARKS}]`,
 );
 
-export function termsIn(line: string): Term[] {
-  return [...line.matchAll(TERM)].map(([, name, quotedValue, bareValue, phrase, star, word]) => {
+/** A filter with its value, a phrase, or a word. */
+function termPattern(filters: string, quoted: string): RegExp {
+  return new RegExp(String.raw`(${filters}):(?:(${quoted})|(\S*))|(${quoted})(\*?)|(\S+)`, "gi");
+}
+
+export function termsIn(line: string, isLenient: boolean): Term[] {
+  const matches = [...line.matchAll(isLenient ? LENIENT : STRICT)];
+  return matches.map(([, name, quotedValue, bareValue, phrase, star, word]) => {
     if (name !== undefined) {
       const value = quotedValue?.slice(1, -1) ?? bareValue ?? "";
       return { kind: "filter", name: name.toLowerCase(), value, isQuoted: !!quotedValue };
@@ -46,6 +50,5 @@ export function termsIn(line: string): Term[] {
 
 /** Whether a straight quotation mark begins the term, and nothing closes it. */
 export function isUnclosed(term: Term): boolean {
-  if (term.isQuoted || (term.kind === "filter" && NEWER_FILTERS.includes(term.name))) return false;
-  return (term.kind === "words" ? term.text : term.value).startsWith('"');
+  return !term.isQuoted && (term.kind === "words" ? term.text : term.value).startsWith('"');
 }

@@ -190,6 +190,7 @@ export class ChatService {
         identity,
         afterRevision: request.afterRevision,
         eventsMax: 0,
+        allEvents: request.allEvents,
         resyncReason: undefined,
       };
       stream = new EventStream(this.#sessionParts, start, sink, (ended) =>

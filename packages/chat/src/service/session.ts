@@ -233,7 +233,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
         accountId: identity.accountId,
         afterRevision: hello.afterRevision,
         eventsMax: hello.maxCatchUpEvents,
-        hasQuotes: hello.quotes,
+        allEvents: hello.allEvents,
         resyncReason: foreign ? "foreign cluster" : undefined,
       };
       this.flush();

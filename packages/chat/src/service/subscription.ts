@@ -2,8 +2,7 @@
 // then the ring of recent entries, then the fan-out (P5). At every moment it has everything that it
 // may see up to `position`, once.
 
-import { LIMITS, ParleyError } from "@parley/protocol";
-import { isQuotedEvent } from "../features/quoted.ts";
+import { EventFields, LIMITS, ParleyError } from "@parley/protocol";
 import { expectAnswer } from "../queries.ts";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./frame-writer.ts";
@@ -14,6 +13,8 @@ import type { Reads } from "./reads.ts";
 const BACKLOG_POLL_MS = 10;
 /** A subscriber that takes nothing for so long while it catches up is too slow. */
 const STALL_MS_MAX = 30_000;
+/** The tag of the last kind of event in 0.2.0. Programs of that time expect no other. */
+const TAG_MAX_0_2_0 = EventFields.saved * 8 + 2;
 
 /** Where a subscription's events go: a session or a stream of events. */
 export interface Outlet {
@@ -36,8 +37,8 @@ export interface SubscriptionStart {
   readonly afterRevision: number;
   /** More events than this are answered with a resync; 0 = no limit. */
   readonly eventsMax: number;
-  /** It has asked for Quoted events. */
-  readonly hasQuotes?: boolean | undefined;
+  /** It has asked for the kinds of events that came after 0.2.0. */
+  readonly allEvents?: boolean | undefined;
   /** Why the cursor is of no use at all; undefined = it is this cluster's. */
   readonly resyncReason: string | undefined;
 }
@@ -87,7 +88,11 @@ export class Subscription implements LiveSubscriber {
   }
 
   skips(event: Uint8Array): boolean {
-    return !this.#start.hasQuotes && isQuotedEvent(event);
+    if (this.#start.allEvents) return false;
+    // The revision's tag and varint come first. A tag of two bytes begins with a higher one, too.
+    let at = 1;
+    while ((event[at++] ?? 0) >= 0x80);
+    return (event[at] ?? 0) > TAG_MAX_0_2_0;
   }
 
   fallBack(): void {

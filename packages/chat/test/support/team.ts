@@ -40,7 +40,7 @@ async function person(world: World, name: string) {
       client.hello({
         token,
         subscribe: true,
-        quotes: true,
+        allEvents: true,
         afterRevision: world.log.appliedRevision,
       });
       await world.clock.advance(100);

@@ -62,13 +62,19 @@ interface Needs {
   readonly signIn: SignIn;
 }
 
+/** As in `ClientOptions`. */
+interface Wishes {
+  readonly preferLeader?: boolean | undefined;
+  readonly allEvents?: boolean | undefined;
+}
+
 const ONLINE: ReadonlySet<ConnectionState> = new Set(["online", "probing", "hedging", "racing"]);
 
 export class Connection implements LinkListener {
   readonly hedging: Hedging;
   readonly #needs: Needs;
   readonly #listener: ConnectionListener;
-  readonly #preferLeader: boolean;
+  readonly #wishes: Wishes;
   state: ConnectionState = "idle";
   /** The primary link. */
   link: Link | undefined;
@@ -122,10 +128,10 @@ export class Connection implements LinkListener {
     },
   };
 
-  constructor(needs: Needs, listener: ConnectionListener, preferLeader = false) {
+  constructor(needs: Needs, listener: ConnectionListener, wishes: Wishes) {
     this.#needs = needs;
     this.#listener = listener;
-    this.#preferLeader = preferLeader;
+    this.#wishes = wishes;
     this.#stateAlarm = new Alarm(needs.clock);
     this.#livenessAlarm = new Alarm(needs.clock);
     this.#helloAlarm = new Alarm(needs.clock);
@@ -235,7 +241,7 @@ export class Connection implements LinkListener {
       subscribe: subscription !== undefined,
       afterRevision: subscription?.received ?? 0,
       maxCatchUpEvents: subscription?.maxCatchUpEvents ?? 0,
-      ...(subscription && { quotes: true }),
+      ...(subscription && this.#wishes.allEvents && { allEvents: true }),
     });
   }
 
@@ -250,7 +256,7 @@ export class Connection implements LinkListener {
 
   #choose(): void {
     const { book, clock } = this.#needs;
-    const wishes = { avoid: this.#address, preferLeader: this.#preferLeader };
+    const wishes = { avoid: this.#address, preferLeader: this.#wishes.preferLeader === true };
     const candidate = book.choose(clock.monotonicMs(), wishes);
     if (candidate === undefined) return;
     this.#candidate = candidate.address;

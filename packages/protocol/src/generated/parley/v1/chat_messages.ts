@@ -64,7 +64,7 @@ export interface Event {
     /** They were changed on one of the subscriber's devices. */
     { $case: "notificationSettings"; value: NotificationSettings }
     | //
-    /** It comes just before that reply, in the same revision, if the session's Hello asked for it. */
+    /** It comes just before that reply, in the same revision. */
     { $case: "quoted"; value: Quoted }
     | //
     /** The subscriber changed it on one of their devices. */
@@ -84,6 +84,8 @@ export interface SubscribeRequest {
   afterRevision: number;
   /** The cluster that the cursor came from; empty = not checked. */
   clusterId: string;
+  /** Also asks for the kinds that came after 0.2.0: `later` and those that follow it in Event. */
+  allEvents?: boolean | undefined;
 }
 
 function createBaseEvent(): Event {
@@ -336,7 +338,7 @@ export const Event: MessageFns<Event> = {
 };
 
 function createBaseSubscribeRequest(): SubscribeRequest {
-  return { afterRevision: 0, clusterId: "" };
+  return { afterRevision: 0, clusterId: "", allEvents: undefined };
 }
 
 export const SubscribeRequest: MessageFns<SubscribeRequest> = {
@@ -346,6 +348,9 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
     }
     if (message.clusterId !== "") {
       writer.uint32(18).string(message.clusterId);
+    }
+    if (message.allEvents !== undefined) {
+      writer.uint32(24).bool(message.allEvents);
     }
     return writer;
   },
@@ -377,6 +382,14 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
             }
 
             message.clusterId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.allEvents = reader.bool();
             continue;
           }
         }

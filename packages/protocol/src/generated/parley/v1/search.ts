@@ -13,14 +13,16 @@ import { Consistency, Message } from "./types.ts";
  * Searches the caller's rooms, newest first, skipping deleted and hidden messages.
  * A message must contain every word, ignoring case and accents. `"quoted words"` match a phrase and
  * `hel*` a prefix. The last word is a prefix too, unless it is quoted or a single letter. In Korean
- * and in scripts without spaces, a word matches anywhere. Typographic quotation marks count too,
- * and signs between the words are skipped. Filters:
- * - `from:@ann`: the author. If repeated, any of them. `from:me` is the caller, unless an account
- * has   that name. - `in:#room`, `in:"a room"`, `in:@ann`, `in:@ann,ben`: a joined, public or
- * direct room. If   repeated, any. - `before:2026-01-31`, `after:2026-01-31`: excluding that day,
- * in UTC. `on:2026-01-31`: that day. - `is:thread`: a reply in a thread, or a message that has
- * replies. - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller). A
- * malformed query fails with INVALID_ARGUMENT and an explanation.
+ * and in scripts without spaces, a word matches anywhere. A malformed query fails with
+ * INVALID_ARGUMENT and an explanation. Filters:
+ * - `from:@ann`: the author. If repeated, any of them.
+ * - `in:#room`, `in:"a room"`, `in:@ann`, `in:@ann,ben`: a joined, public or direct room. If
+ *   repeated, any.
+ * - `before:2026-01-31`, `after:2026-01-31`: excluding that day, in UTC.
+ * - `has:link`, `has:file`, `has:reaction`, `has:pin`, `has:mention` (of the caller).
+ * - With `lenient`, `from:me`: the caller, unless an account has that name.
+ * - With `lenient`, `on:2026-01-31`: that day, in UTC.
+ * - With `lenient`, `is:thread`: a reply in a thread, or a message that has replies.
  */
 export interface SearchRequest {
   /** 1–512 bytes of UTF-8; at most 16 words, phrases and filters, two of which may end in `*`. */
@@ -36,7 +38,9 @@ export interface SearchRequest {
   fileNames: boolean;
   /**
    * For what a person has typed or pasted. A query that is too long is cut, and a malformed filter
-   * is taken as words; `note` then says so. People may be named by their display names.
+   * is taken as words; `note` then says so. People may be named by their display names. Typographic
+   * quotation marks enclose a phrase, and signs between words are skipped. An older server ignores
+   * this.
    */
   lenient: boolean;
 }

@@ -249,8 +249,11 @@ export interface Hello {
   afterRevision: number;
   /** If catching up takes more events than this, the node sends a Resync; 0 = no limit. */
   maxCatchUpEvents: number;
-  /** Also asks for Quoted events. */
-  quotes?: boolean | undefined;
+  /**
+   * Also asks for the kinds of events that came after 0.2.0: `later` and those that follow it in
+   * Event. Later releases may add more, so ignore any that you don't know.
+   */
+  allEvents?: boolean | undefined;
 }
 
 /** The node's answer to a hello. */
@@ -877,7 +880,7 @@ function createBaseHello(): Hello {
     subscribe: false,
     afterRevision: 0,
     maxCatchUpEvents: 0,
-    quotes: undefined,
+    allEvents: undefined,
   };
 }
 
@@ -901,8 +904,8 @@ export const Hello: MessageFns<Hello> = {
     if (message.maxCatchUpEvents !== 0) {
       writer.uint32(48).uint32(message.maxCatchUpEvents);
     }
-    if (message.quotes !== undefined) {
-      writer.uint32(56).bool(message.quotes);
+    if (message.allEvents !== undefined) {
+      writer.uint32(56).bool(message.allEvents);
     }
     return writer;
   },
@@ -973,7 +976,7 @@ export const Hello: MessageFns<Hello> = {
               break;
             }
 
-            message.quotes = reader.bool();
+            message.allEvents = reader.bool();
             continue;
           }
         }
