@@ -56,7 +56,11 @@ export function useLayer(onClose: () => void): void {
   useEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
     return () => {
-      if (document.activeElement === document.body) opener?.focus({ preventScroll: true });
+      if (document.activeElement !== document.body) return;
+      // A dialog may use up what its button needs, as "Send later" does the draft.
+      const field =
+        opener?.matches(":disabled") && opener.closest("form")?.querySelector("textarea");
+      (field || opener)?.focus({ preventScroll: true });
     };
   }, []);
 }

@@ -1,8 +1,8 @@
 // The large parts of the page, between which F6 moves the focus.
 import type { MouseEvent } from "react";
 
-const REGIONS =
-  '.sidebar, .welcome, .view, .room-page > header, [role="log"], .composer, .side-panel, .toasts > *';
+const REGIONS = `.sidebar, .welcome, .view, .room-page > header, [role="log"], .composer, .join-bar,
+  .side-panel, .list-panel, .toasts > *`;
 /** Where the focus goes in a region, the best first. */
 const ENTRANCES = ['.lists [tabindex="0"]', "textarea", "a[href],button:enabled"];
 
@@ -14,7 +14,7 @@ function shownIn(within: ParentNode, selector: string): HTMLElement[] {
 
 function enter(region: HTMLElement | undefined): void {
   if (region === undefined) return;
-  // A list of messages takes the focus itself. So does a view, from where Tab leads on.
+  // A list of messages takes the focus itself. So does a view or a panel, from where Tab leads on.
   if (!region.hasAttribute("tabindex") && region.matches(".view, .welcome")) region.tabIndex = -1;
   const entrances = () => ENTRANCES.flatMap((selector) => shownIn(region, selector));
   (region.hasAttribute("tabindex") ? region : entrances()[0])?.focus();
@@ -36,5 +36,5 @@ export function toNextRegion(step: 1 | -1): void {
 export function skipToContent(event: MouseEvent): void {
   event.preventDefault();
   const regions = shownIn(document, REGIONS).filter((region) => region.closest("main"));
-  enter(regions.find((region) => region.matches(".view, .composer")) ?? regions[0]);
+  enter(regions.find((region) => region.matches(".view, .composer, .join-bar")) ?? regions[0]);
 }

@@ -20,8 +20,8 @@ export function useIsAiming(list: RefObject<HTMLElement | null>): boolean {
       const isTouch = pointerType === "touch";
       if ((isTouch && event.type === "pointerout") || /^(?:Control|Meta|Shift)$/.test(key)) return;
       const place = target instanceof Element ? target : undefined;
-      // A row's menu is drawn outside the list.
-      if (place?.closest(".popup-layer") && !isTouch) return;
+      // A row's menu and its undo are outside the list, and give the focus back to the row.
+      if (place?.closest(".popup-layer, .toasts") && !isTouch) return;
       clearTimeout(timer);
       const isInside = place !== undefined && list.current?.contains(place) === true;
       setAiming(isInside);
