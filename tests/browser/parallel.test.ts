@@ -38,6 +38,7 @@ import "./parallel/signing-out.ts";
 import "./parallel/strangers.ts";
 import "./parallel/threads.ts";
 import "./parallel/told.ts";
+import "./parallel/two-addresses.ts";
 import "./parallel/typing.ts";
 import "./parallel/unusual-input.ts";
 import "./parallel/errors.ts";
