@@ -161,6 +161,56 @@ describe.skipIf(CHROMIUM === undefined)("activity", { timeout: 300_000, concurre
   );
 
   test(
+    "Activity and Catch up name people as a room does, and what Activity shows makes no toast",
+    SLOW,
+    async ({ expect }) => {
+      const { own, other, roomId, talkId, close } = await pair("acker", "ackley", "acquaint");
+      const third = await sdkPerson(stage.cluster, "acosta");
+      await third.call("updateProfile", { displayName: "Rita **Acosta**" });
+      await third.call("joinRoom", { roomId });
+      await own.call("updateProfile", { displayName: "Kay Acker" });
+      await own.call("setNotifications", { keywords: ["outage"] });
+      await own.send(talkId, "Hello");
+      await other.send(roomId, "@acker ask @acosta, not @nobody");
+      const acker = await stage.browserOf(own, { path: "/catch-up" });
+      const { page } = acker;
+      const named = "@Kay Acker ask @Rita **Acosta**, not @nobody";
+      await page.locator(".catch-up .body", { hasText: named }).waitFor();
+      await page.goto(`${stage.originOf(1)}/activity`);
+      await unread(page, named).waitFor();
+
+      await other.send(talkId, "Lunch?");
+      await unread(page, "Lunch?").waitFor();
+      await other.send(roomId, "An outage");
+      const toast = page.locator(".notice-link", { hasText: "An outage" });
+      await toast.waitFor();
+      expect(await toast.textContent()).not.toContain("more");
+      await page.getByRole("button", { name: "Dismiss" }).click();
+
+      await item(page, "Lunch?").getByRole("button", { name: "Reply" }).click();
+      await say(page, "With @acosta too");
+      await page.getByText("isn't in this conversation, and wasn't notified.").waitFor();
+
+      // Under a dialog nothing is seen, so it is told and stays unread.
+      await page.keyboard.press("Control+k");
+      await page.getByRole("dialog").waitFor();
+      await other.call("react", { roomId: talkId, seq: 1, emoji: "🔑", add: true });
+      await unread(page, "reacted").waitFor();
+      await other.send(roomId, "@acker covered");
+      await page.locator(".notice-link", { hasText: "@Kay Acker covered" }).waitFor();
+      const notices = async () =>
+        (await own.call("listActivity", { unreadOnly: true, consistency: 2 })).items.filter(
+          ({ noticeId }) => noticeId > 0,
+        );
+      expect(await notices()).toHaveLength(1);
+      await page.keyboard.press("Escape");
+      await expect.poll(notices).toEqual([]);
+      expect(acker.complaints).toEqual([]);
+      await Promise.all([stage.dismiss(acker), third.close(), close()]);
+    },
+  );
+
+  test(
     "Threads shows first words, faces and new replies, also of a deleted or hidden root",
     SLOW,
     async ({ expect }) => {
@@ -291,6 +341,9 @@ describe.skipIf(CHROMIUM === undefined)("activity", { timeout: 300_000, concurre
       await page.getByRole("button", { name: "Send", exact: true }).tap();
       await read(page, "Are you there?").waitFor();
       await entry(page, "direct").tap();
+      await page.locator(".direct .room", { hasText: "agnes" }).tap();
+      await page.getByRole("button", { name: "Back", exact: true }).tap();
+      await page.locator(".view.direct").waitFor();
       await page.goto(`${stage.originOf(1)}/catch-up`);
       await page.getByText("You're all caught up.").waitFor();
       expect(afra.complaints).toEqual([]);

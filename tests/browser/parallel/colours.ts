@@ -198,8 +198,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await panel.getByRole("button", { name: "Close thread" }).click();
       await composer(page).waitFor();
       await isReadable(page, "a room on a phone");
-      await page.getByRole("button", { name: "All rooms" }).click();
-      await page.getByRole("navigation").waitFor();
+      await page.getByRole("button", { name: "Back", exact: true }).click();
+      await page.getByRole("link", { name: "Home" }).click();
+      await page.getByRole("link", { name: /^gallery/ }).waitFor();
       await isReadable(page, "the rooms on a phone");
       await page.goto(`${stage.originOf(1)}/r/9999`);
       await page.getByText("You're not in that room.").waitFor();

@@ -68,7 +68,8 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     await actOn(message(page, "Who has the plan?"), "Reply");
     const file = { name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("the plan") };
     await page.locator(".composer input[type=file]").setInputFiles(file);
-    await composer(page).fill("Here it is");
+    const outsider = await sdkPerson(stage.cluster, "lorna");
+    await composer(page).fill("Here it is, @lorna");
     await button(page, "Send later").click();
     const custom = page.getByLabel("Custom time");
     await custom.fill(`${nextChange(3)}T02:30`);
@@ -79,6 +80,9 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     await page.getByText("this time comes twice").waitFor();
     await custom.press("Enter");
     await page.getByText(/^1 message scheduled/).waitFor();
+    await page.getByText("lorna isn't here, and won't be notified.").waitFor();
+    await button(page, "Add to room").click();
+    await page.getByText("Added lorna.", { exact: true }).waitFor();
     const { items } = await client.call("listLater", { consistency: 2 });
     expect(items.map(({ dueAtMs }) => dueAtMs)).toEqual([Date.parse(`${nextChange(10)}T00:30Z`)]);
     for (const body of ["Never mind", "One more thing"])
@@ -95,10 +99,10 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     await isReadable(page, "the view");
     const { messages } = await boss.call("history", { roomId, afterSeq: 1, consistency: 2 });
     expect(messages).toMatchObject([
-      { body: "Here it is", replyToSeq: 1, attachments: [{ name: "plan.txt" }] },
+      { body: "Here it is, @lorna", replyToSeq: 1, attachments: [{ name: "plan.txt" }] },
     ]);
     expect(leif.complaints).toEqual([]);
-    await Promise.all([boss.close(), client.close(), leif.context.close()]);
+    await Promise.all([boss.close(), client.close(), outsider.close(), leif.context.close()]);
   });
 
   test("a reminder comes due, is snoozed and done, by touch", SLOW, async ({ expect }) => {
@@ -163,8 +167,9 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
       const roomId = await stage.enter(boss, "loggia");
       const ludger = await stage.member("ludger", { room: "loggia" });
       const { page } = ludger;
-      await boss.send(roomId, "Welcome");
+      await page.getByText("No messages yet").waitFor();
       await expect.poll(() => lines(page)).toEqual(["ludger joined"]);
+      await boss.send(roomId, "Welcome");
       await boss.send(roomId, "Oops");
       await boss.send(roomId, "In a thread", { threadRootSeq: 1 });
       const guests = [];
@@ -189,6 +194,10 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
       expect(await page.getByRole("log").textContent()).toMatch(
         /ludger joined.*Welcome.*other joined.*Hello, all.*renamed/,
       );
+      // A line parts one author's messages, but nothing else does.
+      for (const body of ["Where were we?", "Ah, yes"]) await boss.send(roomId, body);
+      await message(page, "Ah, yes").waitFor();
+      expect(await page.locator(".message.grouped .body").allTextContents()).toEqual(["Ah, yes"]);
       await isReadable(page, "the lines");
       await Promise.all([boss, ...guests].map((one) => one.close()));
       await stage.dismiss(ludger);

@@ -184,6 +184,7 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       })) {
         await actOn(message, action);
         await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toBe(text);
+        await page.locator(".toast", { hasText: "Copied." }).getByLabel("Dismiss").click();
       }
       await page.emulateMedia({ colorScheme: "dark" });
       await button(page, "More actions").press("Enter");

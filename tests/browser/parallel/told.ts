@@ -139,6 +139,9 @@ describe("being told", { timeout: 300_000, concurrent: true }, () => {
       await keywords.fill("outage, x");
       await keywords.press("Enter");
       await page.getByText("“x” is too short").waitFor();
+      await page.keyboard.press("Escape");
+      await openAccount(page, "Notifications");
+      expect(await keywords.inputValue()).toBe("outage, x");
       await keywords.fill("outage, 障害, OUTAGE");
       await keywords.press("Enter");
       await expect.poll(() => keywords.inputValue()).toBe("outage, 障害");

@@ -2,6 +2,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { LIMITS, type ParleyClient, ParleyError } from "@parley/client/browser";
 import { afterEach, expect, test, vi } from "vitest";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
+import { followNetwork } from "./network.ts";
 import { DRAFT_FILES_MAX, Uploads } from "./uploads.ts";
 
 interface Asked {
@@ -71,6 +72,21 @@ test("a photo goes without its camera data", async () => {
   await settled(uploads);
   expect(asked.map(({ data }) => data)).toEqual([latin1("\xff\xd8\xff\xd9")]);
   expect(uploads.getSnapshot()).toMatchObject([{ size: 4, done: 4 }]);
+});
+
+test("a failed upload goes again when the connection is back, but not after signing out", async () => {
+  vi.stubGlobal("addEventListener", () => {});
+  const online = { state: { phase: "online", hasQuorum: true }, onState: () => () => {} };
+  const comeBack = () => followNetwork(online as unknown as ParleyClient)();
+  const { uploads } = server(() => new ParleyError("LIMIT_REACHED", "no room"));
+  uploads.add([new File(["a"], "a.txt")]);
+  await settled(uploads);
+  comeBack();
+  expect(uploads.getSnapshot()[0]?.failure).toBeUndefined();
+  await settled(uploads);
+  uploads.close();
+  comeBack();
+  expect(uploads.getSnapshot()[0]?.failure).toBeDefined();
 });
 
 test("what was refused says so, and goes again on demand", async () => {

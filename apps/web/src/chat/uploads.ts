@@ -56,7 +56,13 @@ export class Uploads extends Store {
     this.#client = client;
     this.#store = store;
     this.#follow();
-    this.onClose.push(store.watch(() => this.#follow()));
+    this.onClose.push(
+      store.watch(() => this.#follow()),
+      onComeback(() => {
+        for (const { id, failure } of this.#uploads)
+          if (failure !== undefined && !isHopeless(failure)) this.retry(id);
+      }),
+    );
   }
 
   /** Takes over what other tabs have added and removed. */
@@ -209,12 +215,6 @@ export class Uploads extends Store {
       this.#change(id, { file });
     } catch (failure) {
       this.#change(id, { failure });
-      if (isHopeless(failure)) return;
-      const stop = onComeback(() => {
-        stop();
-        // It may have been removed or retried by now.
-        if (this.#uploads.some((one) => one.failure === failure)) this.retry(id);
-      });
     }
   }
 

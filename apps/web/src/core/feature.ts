@@ -59,6 +59,7 @@ export interface Entries {
   // A list of messages, be it a room's or a thread's.
   /** At the start of the bar above it, beside the date. */
   overMessages: Part<ListPlace>;
+  /** Above a composer, also one that stands without a list. */
   underMessages: Part<ListPlace>;
   /** Where a room's list begins. `beforeSeq` is its first message, or the one still to come. */
   beforeMessages: Part<{ room: Room; beforeSeq: number }>;

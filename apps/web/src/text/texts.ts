@@ -55,6 +55,7 @@ export const { english, t, rich } = catalogue({
   "person.view": "View profile",
 
   "room.back": "All rooms",
+  "room.backToView": "Back",
   "room.members": { one: "{count} member", other: "{count} members" },
   "room.mute": "Mute this room",
   "room.mutedUntil": "An admin muted you until {when}.",

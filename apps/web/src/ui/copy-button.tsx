@@ -4,6 +4,7 @@ import { useState } from "react";
 import { keyNames } from "../text/keys.ts";
 import { t } from "../text/texts.ts";
 import { Button } from "./parts.tsx";
+import { toast } from "./toast.tsx";
 
 interface CopyButtonProps {
   readonly text: string;
@@ -11,6 +12,11 @@ interface CopyButtonProps {
   readonly className?: string;
   /** Finds the element to select if copying fails. */
   readonly shownIn?: (button: HTMLElement) => Element | null | undefined;
+}
+
+/** For a menu's item, which is gone by the time there is something to say. */
+export async function copyAndTell(text: string): Promise<void> {
+  toast({ text: t((await isCopied(text)) ? "copy.done" : "copy.failed") });
 }
 
 export function CopyButton({ text, label, className, shownIn }: CopyButtonProps) {

@@ -134,6 +134,11 @@ export function waitingIn(room: Room): number {
   return room.muted ? mentionsOf(room) : unreadOf(room);
 }
 
+/** As in a sentence: "#general", or the people of a direct conversation. */
+export function placeName(room: Room, ownId: number): string {
+  return (isDirect(room) ? "" : "#") + roomName(room, ownId);
+}
+
 /** Whether the room's row is bold. */
 export function isUnread(room: Room): boolean {
   return waitingIn(room) > 0 || room.markedSeq > 0;

@@ -99,6 +99,8 @@ export function pathOf({ view, roomId, seq, thread }: Route): string {
   return (seq === 0 ? `/r/${roomId}` : `/r/${roomId}/${seq}`) + query;
 }
 
+export const isViewOpen = (name: ViewName): boolean => current.view === name;
+
 /** Whether the address has changed since the page was opened. */
 export const hasMoved = (): boolean => current !== first;
 
@@ -119,19 +121,28 @@ export function goUpToRoom(): void {
   );
 }
 
+const isInRooms = (at: number) => trail[at]?.roomId !== 0 && trail[at - 1] !== undefined;
+
 /** Leaves the room for the list or view that led to it. Like Back, it adds no history entry. */
 export function goUpToList(): void {
-  goBack(
-    (at) => trail[at]?.roomId !== 0 && trail[at - 1] !== undefined,
-    (there) => (there.roomId === 0 ? there : NO_ROOM),
-  );
+  goBack(isInRooms, (there) => (there.roomId === 0 ? there : NO_ROOM));
 }
 
-/** Steps back over the entries that `isLeft` names by their depth. */
-function goBack(isLeft: (at: number) => boolean, toShow: (there: Route) => Route): void {
-  if (onArrival !== undefined) return;
+/** Whether `goUpToList` leads to a view, rather than to the list of rooms. */
+export function isUnderView(): boolean {
+  return trail[depth - stepsOver(isInRooms)]?.view !== undefined;
+}
+
+/** Counts the latest entries that `isLeft` names by their depth. */
+function stepsOver(isLeft: (at: number) => boolean): number {
   let steps = 0;
   while (steps < STEPS_BACK_MAX && isLeft(depth - steps)) steps += 1;
+  return steps;
+}
+
+function goBack(isLeft: (at: number) => boolean, toShow: (there: Route) => Route): void {
+  if (onArrival !== undefined) return;
+  const steps = stepsOver(isLeft);
   if (steps === 0) correct(toShow(current));
   else {
     onArrival = toShow;

@@ -1,6 +1,7 @@
 // Short notices over the page, which go away by themselves.
 import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } from "react";
 import { Store } from "../chat/store.ts";
+import { sayProblem } from "../text/problem-text.ts";
 import { t } from "../text/texts.ts";
 import { IconButton } from "./icon.tsx";
 import { QuietButton } from "./parts.tsx";
@@ -31,6 +32,11 @@ export function toast(wanted: Toast): () => void {
   shown.slice(0, -SHOWN_MAX).forEach(remove);
   changes.notify();
   return () => remove(one);
+}
+
+/** For a failure that has no place of its own, as after a menu has closed. */
+export function toastProblem(cause: unknown): void {
+  sayProblem(cause, (text) => toast({ text }));
 }
 
 function remove(one: Shown): void {

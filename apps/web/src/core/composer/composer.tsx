@@ -1,6 +1,6 @@
 import { type ChangeEvent, type SyntheticEvent, useEffect, useRef } from "react";
 import { useChat } from "../../ui/chat-context.ts";
-import { isDirect, roomName } from "../../ui/format.ts";
+import { placeName } from "../../ui/format.ts";
 import { useIsPhone } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
@@ -33,7 +33,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
     // On a phone the keyboard would cover the room that was just opened.
     if (matchMedia("(pointer: fine)").matches) field.current?.focus();
   }, [field]);
-  const name = `${isDirect(room) ? "" : "#"}${roomName(room, chat.accountId)}`;
+  const name = placeName(room, chat.accountId);
   const label = threadRootSeq > 0 ? t("composer.thread") : t("composer.label", { name });
   // The buttons leave no room for a name, which the header shows anyway.
   const short = useIsPhone() && t(threadRootSeq > 0 ? "composer.threadShort" : "composer.short");

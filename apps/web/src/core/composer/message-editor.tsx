@@ -1,12 +1,14 @@
-import { type Attachment, LIMITS, type Message, SINCE_0_3_0 } from "@parley/client/browser";
+import { type Attachment, LIMITS, type Message } from "@parley/client/browser";
 import { hasMentionSign, namingsIn, proseOf } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Edit } from "../../chat/subjects.ts";
-import { useChat, useClient } from "../../ui/chat-context.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { useChat } from "../../ui/chat-context.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
+import { FileIcon } from "../../ui/file-icon.tsx";
 import { fileSize, plainName, tooLongText } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
-import { Icon, IconButton } from "../../ui/icon.tsx";
+import { IconButton } from "../../ui/icon.tsx";
 import { wordsOf } from "../../ui/markdown/markdown.tsx";
 import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
 import { rich, t } from "./later-texts.ts";
@@ -70,7 +72,7 @@ function EditedFiles({ files, onRemove }: EditedFilesProps) {
     <ul className="uploads" aria-label={t("files.chosen")}>
       {files.map((file) => (
         <li key={file.fileId}>
-          <Icon name="file" />
+          <FileIcon name={file.name} />
           <span className="about">
             <bdi>{plainName(file.name)}</bdi> <small>{fileSize(file.size)}</small>
           </span>
@@ -102,7 +104,7 @@ function useEdit(message: Message, onDone: () => void) {
   const isOpen = useRef(true);
   const text = edit.body;
   const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
-  const canRemove = useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
+  const canRemove = useIsSurelyUpgraded();
   const isRemoved = ({ fileId }: Attachment) => edit.removedFileIds.includes(fileId);
   const files = message.attachments.filter((file) => !isRemoved(file));
   const isEmpty = text.trim() === "";

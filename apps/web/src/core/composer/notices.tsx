@@ -1,9 +1,9 @@
-import { useEffect, useMemo, useSyncExternalStore } from "react";
 import { useAuthor, useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
-import { summaryOf } from "../../ui/markdown/markdown.tsx";
+import { Summary } from "../../ui/markdown/summary.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
+import { useQuoted } from "../../ui/quoted.ts";
 import type { Draft } from "./draft.ts";
 import { rich, t } from "./texts.ts";
 import type { Writing } from "./writing.ts";
@@ -48,19 +48,20 @@ function Replying({
   readonly writing: Writing;
 }) {
   const chat = useChat();
-  const { quotes } = useMemo(() => chat.timeline(room.id), [chat, room.id]);
-  const fetched = useSyncExternalStore(quotes.subscribe, () => quotes.of(replyToSeq));
-  const message = replying ?? fetched ?? undefined;
-  const isMissing = replying === undefined && fetched === undefined;
-  useEffect(() => {
-    if (isMissing) quotes.want(replyToSeq);
-  }, [quotes, replyToSeq, isMissing]);
+  const message = useQuoted(room.id, replyToSeq, replying) ?? undefined;
   const username = useAuthor(message);
   const author = <bdi>{plainName(chat.people.nameOf(message?.authorId ?? 0) || username)}</bdi>;
   return (
     <p className="note">
       {message?.deleted === false
-        ? rich("composer.answering", { author, excerpt: <bdi>{summaryOf(message)}</bdi> })
+        ? rich("composer.answering", {
+            author,
+            excerpt: (
+              <bdi>
+                <Summary message={message} />
+              </bdi>
+            ),
+          })
         : t("composer.answeringEarlier")}{" "}
       <QuietButton label={t("app.cancel")} onClick={acts.cancel} />
     </p>

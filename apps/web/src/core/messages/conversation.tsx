@@ -1,5 +1,4 @@
 // A message list with its composer, for a room or a thread.
-import { useState } from "react";
 import { useAction } from "../../ui/hooks.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Alert } from "../../ui/parts.tsx";
@@ -30,7 +29,6 @@ export function Conversation({ field, whyClosed, ...place }: ConversationProps) 
     writing,
     run,
   );
-  const [notice, setNotice] = useState("");
   const seqs = selection && stillSelected(selection, view.messages);
   return (
     <>
@@ -41,23 +39,8 @@ export function Conversation({ field, whyClosed, ...place }: ConversationProps) 
         editedSeq={editedSeq}
         activeSeq={popup?.message.seq}
         acts={acts}
-      >
-        {notice !== "" && (
-          <p className="float toast" role="status" onAnimationEnd={() => setNotice("")}>
-            {notice}
-          </p>
-        )}
-      </MessageList>
-      {popup && (
-        <MessagePopup
-          {...popup}
-          room={room}
-          acts={acts}
-          run={run}
-          onNotice={setNotice}
-          onClose={closePopup}
-        />
-      )}
+      />
+      {popup && <MessagePopup {...popup} room={room} acts={acts} run={run} onClose={closePopup} />}
       <Added to="underMessages" room={room} threadRootSeq={threadRootSeq} />
       {seqs && <SelectionBar roomId={room.id} seqs={seqs} onDone={stopSelecting} />}
       <Alert text={problem} onDismiss={dismiss} />

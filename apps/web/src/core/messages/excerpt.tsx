@@ -4,7 +4,7 @@ import type { PropsWithChildren } from "react";
 import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { clockTime, dayName, isDirect, roomName } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
-import { summaryOf } from "../../ui/markdown/markdown.tsx";
+import { Summary } from "../../ui/markdown/summary.tsx";
 import { showFromPanel } from "../../ui/open-panel.ts";
 import { useRoute } from "../../ui/route.ts";
 import { Avatar } from "../people/avatar.tsx";
@@ -42,7 +42,9 @@ export function ExcerptButton({ message }: { readonly message: Message }) {
   const open = () => showFromPanel(message);
   return (
     <button type="button" className="pick" aria-current={isShown} onClick={open}>
-      <Excerpt message={message}>{summaryOf(message)}</Excerpt>
+      <Excerpt message={message}>
+        <Summary message={message} />
+      </Excerpt>
     </button>
   );
 }

@@ -67,7 +67,7 @@ export function Jumps(props: JumpsProps) {
         </div>
       </div>
       {view.loaded && !props.isMoving && !(props.isAtEnd && view.atEnd) && (
-        <Button className="float to-present" icon="down" label={latest} onClick={skipToEnd} />
+        <Button className="to-present" icon="down" label={latest} onClick={skipToEnd} />
       )}
     </>
   );

@@ -8,6 +8,8 @@ export interface Listed extends ListPlace {
   readonly messages: readonly Message[];
   /** Whether the newest message is among them. */
   readonly atEnd: boolean;
+  /** Says that a line stands after this message, so that the next one gets its header. */
+  readonly endGroup: (seq: number) => void;
 }
 
 export const ListedContext = createContext<Listed | undefined>(undefined);

@@ -1,9 +1,11 @@
 import { isRoomCopy, type Message } from "@parley/client/browser";
-import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
-import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
+import { useCallback, useState } from "react";
+import { useAuthor, useBlocked } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
-import { Markdown, summaryOf } from "../../ui/markdown/markdown.tsx";
+import { Markdown } from "../../ui/markdown/markdown.tsx";
+import { Summary } from "../../ui/markdown/summary.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
+import { useQuoted } from "../../ui/quoted.ts";
 import { linkTo } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { useName } from "../people/names.tsx";
@@ -44,16 +46,9 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
 /** The message that `message` replies to. It is fetched unless the list has it `loaded`. */
 export function Quote({ message, loaded }: { message: Message; loaded: Message | undefined }) {
   const { roomId, replyToSeq: seq } = message;
-  const chat = useChat();
-  const { quotes } = useMemo(() => chat.timeline(roomId), [chat, roomId]);
-  const found = useSyncExternalStore(quotes.subscribe, () => quotes.of(seq));
-  const quoted = loaded ?? found;
+  const quoted = useQuoted(roomId, seq, loaded);
   const author = useName(quoted?.authorId ?? 0, useAuthor(quoted ?? undefined));
   const blocked = useBlocked().has(quoted?.authorId ?? 0) && t("message.blocked");
-  const isMissing = quoted === undefined;
-  useEffect(() => {
-    if (isMissing) quotes.want(seq);
-  }, [quotes, seq, isMissing]);
   const isCopy = isRoomCopy(message);
   const link = isCopy ? linkTo(roomId, 0, seq) : linkTo(roomId, seq, quoted?.threadRootSeq);
   return (
@@ -64,7 +59,9 @@ export function Quote({ message, loaded }: { message: Message; loaded: Message |
       ) : (
         <>
           <bdi className="author">{author}</bdi>{" "}
-          <bdi>{quoted.deleted ? t("message.quoteDeleted") : blocked || summaryOf(quoted)}</bdi>
+          <bdi>
+            {quoted.deleted ? t("message.quoteDeleted") : blocked || <Summary message={quoted} />}
+          </bdi>
         </>
       )}
     </a>

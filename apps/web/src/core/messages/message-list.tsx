@@ -2,8 +2,8 @@
 
 import {
   type KeyboardEvent,
-  type PropsWithChildren,
   type ReactNode,
+  useCallback,
   useEffect,
   useMemo,
   useRef,
@@ -24,7 +24,7 @@ import type { MessageActs } from "./message-acts.ts";
 import { stepsToMessage, useListKeys } from "./message-keys.ts";
 import type { Place } from "./place.ts";
 import { useReading } from "./reading.ts";
-import { RowView, useRowContext } from "./row-view.tsx";
+import { BeforeMessages, RowView, useRowContext } from "./row-view.tsx";
 import { hasRow, rowsOf } from "./rows.ts";
 import { useScrolling } from "./scrolling.ts";
 import { t } from "./texts.ts";
@@ -32,7 +32,7 @@ import { useWheelAround } from "./wheel.ts";
 
 const Copying = lazyPart(async () => (await import("./copying.tsx")).Copying);
 
-export interface ListProps extends Place, PropsWithChildren {
+export interface ListProps extends Place {
   /** Counts the user's sends. Each one scrolls to the end. */
   readonly sends: number;
   /** Undefined unless the user is selecting messages. */
@@ -51,7 +51,7 @@ export function MessageList(props: ListProps) {
   const [missedFrom, onMissed] = useState(0);
   // biome-ignore lint/correctness/useExhaustiveDependencies: an unread mark takes over the line
   useEffect(() => onMissed(0), [markedSeq]);
-  const { messages, rows } = useRows(props, missedFrom);
+  const { messages, rows, endGroup } = useRows(props, missedFrom);
   const scroller = useRef<HTMLDivElement>(null);
   const isHidden = useIsHidden(scroller);
   const isLooking = useIsInPlainSight() && !isHidden;
@@ -64,8 +64,8 @@ export function MessageList(props: ListProps) {
   const context = useRowContext(props);
   const { atEnd } = view;
   const listed = useMemo(
-    () => ({ room, threadRootSeq, messages, atEnd }),
-    [room, threadRootSeq, messages, atEnd],
+    () => ({ room, threadRootSeq, messages, atEnd, endGroup }),
+    [room, threadRootSeq, messages, atEnd, endGroup],
   );
   const items = list.getVirtualItems();
   const name = roomName(room, accountId);
@@ -78,7 +78,6 @@ export function MessageList(props: ListProps) {
     <div className="messages">
       {/* Before the list, so that nothing lies between it and the composer for Tab. */}
       <Jumps {...aimed} {...scrolling} {...reading} />
-      {props.children}
       <div
         className="scroller"
         ref={scroller}
@@ -88,7 +87,12 @@ export function MessageList(props: ListProps) {
         role="log"
         aria-label={threadRootSeq === 0 ? t("list.room", { room: name }) : t("list.thread")}
       >
-        {view.loaded && !view.hasOlder && rows.length === 0 && props.empty}
+        {view.loaded && !view.hasOlder && rows.length === 0 && (
+          <ListedContext value={listed}>
+            {props.empty}
+            <BeforeMessages />
+          </ListedContext>
+        )}
         {!view.loaded && !view.problem && <Status className="empty" text={t("app.loading")} />}
         <Alert text={view.problem}>
           <QuietButton label={t("app.tryAgain")} onClick={() => source.retry()} />
@@ -129,6 +133,11 @@ function useRows(place: Place, missedFrom: number) {
   );
   const [pageStarts] = useState(() => new Set<number>());
   pageStarts.add(messages[0]?.seq ?? 0);
+  const [groupEnds, setGroupEnds] = useState<ReadonlySet<number>>(new Set());
+  const endGroup = useCallback(
+    (seq: number) => setGroupEnds((ends) => (ends.has(seq) ? ends : new Set(ends).add(seq))),
+    [],
+  );
   const marked = missedFrom > 0 ? 0 : place.markedSeq;
   const newFrom = missedFrom || place.unreadFrom;
   // There is no "New" line if the unread messages start above the loaded ones.
@@ -156,8 +165,20 @@ function useRows(place: Place, missedFrom: number) {
         markedSeq,
         hasOlder,
         pageStarts,
+        groupEnds,
       }),
-    [messages, unsent, isHiddenAbove, hasStart, ownId, unreadFrom, markedSeq, hasOlder, pageStarts],
+    [
+      messages,
+      unsent,
+      isHiddenAbove,
+      hasStart,
+      ownId,
+      unreadFrom,
+      markedSeq,
+      hasOlder,
+      pageStarts,
+      groupEnds,
+    ],
   );
-  return { messages, rows };
+  return { messages, rows, endGroup };
 }

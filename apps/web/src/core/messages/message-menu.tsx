@@ -1,7 +1,7 @@
 import type { Room } from "@parley/client/browser";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
-import { isCopied } from "../../ui/copy-button.tsx";
+import { copyAndTell } from "../../ui/copy-button.tsx";
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
 import type { Run } from "../../ui/hooks.ts";
 import type { IconName } from "../../ui/icon.tsx";
@@ -18,7 +18,6 @@ import { Reactors } from "./reactors.tsx";
 interface MessagePopupProps extends Popup, ActionProps, Closable {
   readonly room: Room;
   readonly run: Run;
-  readonly onNotice: (text: string) => void;
 }
 
 export function MessagePopup(props: MessagePopupProps) {
@@ -41,7 +40,7 @@ export function MessagePopup(props: MessagePopupProps) {
   );
 }
 
-function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessagePopupProps) {
+function useItems({ kind, message, room, anchor, acts, run }: MessagePopupProps) {
   const { client, accountId } = useChat();
   const tools = useTools(acts);
   const { roomId, seq, threadRootSeq: thread, body } = message;
@@ -52,9 +51,6 @@ function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessageP
     label: t(key),
     onSelect,
   });
-  const copy = async (text: string) =>
-    onNotice(t((await isCopied(text)) ? "copy.done" : "copy.failed"));
-
   const markUnread = () => run(() => client.call("setRoomPreference", { roomId, markedSeq: seq }));
   const remove = async () =>
     (await confirm({
@@ -73,8 +69,8 @@ function useItems({ kind, message, room, anchor, acts, run, onNotice }: MessageP
       item("edit", "message.edit", () => acts.edit(message)),
     message.reactions.length > 0 &&
       item("people", "message.reactors", () => acts.open("reactors", message, anchor)),
-    body !== "" && item("copy", "message.copyText", () => copy(body)),
-    item("link", "message.copyLink", () => copy(location.origin + path)),
+    body !== "" && item("copy", "message.copyText", () => copyAndTell(body)),
+    item("link", "message.copyLink", () => copyAndTell(location.origin + path)),
     <Added key="added" to="messageMenu" message={message} room={room} run={run} />,
     acts.isInRoom && acts.isMember && item("unread", "message.markUnread", markUnread),
     acts.isInRoom && mayRemove && item("select", "message.select", () => acts.select(message)),

@@ -1,15 +1,17 @@
 // Turns @names and #rooms in a message into links.
-import type { Account, Message, Room } from "@parley/client/browser";
-import { beginsWithName, foldName, NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
-import { useSyncExternalStore } from "react";
+import type { Message, Room } from "@parley/client/browser";
+import { NAMINGS_MAX, namingsIn } from "@parley/protocol/text";
+import { useContext } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
 import type { Prose } from "../../ui/markdown/markdown.tsx";
+import { mentionAt, useMentioned } from "../../ui/markdown/mentioned.ts";
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
 import { publicRooms } from "../rooms/public-rooms.ts";
+import { ListedContext } from "./listed.ts";
 import { findRoom } from "./room-names.ts";
 
 /** It does not count inside a word. */
@@ -68,41 +70,26 @@ interface ReferenceProps {
   readonly message: Message;
 }
 
-/** By folded username. People who left, or are in a very large room, are looked up. */
-function useMentioned({ roomId, mentions }: Message): ReadonlyMap<string, Account | undefined> {
-  const { people } = useChat();
-  const members = useSyncExternalStore(people.subscribe, () => people.of(roomId));
-  const lookUp = async () =>
-    members.length > 0 && Promise.all(mentions.map((id) => people.lookUp(id)));
-  useLoaded(lookUp, members);
-  return new Map(mentions.map((id) => [foldName(people.usernameOf(id)), people.accountOf(id)]));
-}
-
-/** Marks only those whom the servers notified. */
 function Mention({ text, word, message }: ReferenceProps & { readonly word: string }) {
-  const mentioned = useMentioned(message);
-  const { key, person } = whoIs(word, (name) => mentioned.get(name)) ?? {};
-  if (key === undefined || !(person || message.mentionsRoom)) return text;
-  // Folding can change a name's length.
-  let length = word.length;
-  while (length > 1 && foldName(word.slice(0, length)) !== key) length -= 1;
-  const typed = text.slice(0, 1 + length);
-  if (person === undefined)
-    return [
-      <span key="all" className="mentioned">
-        {typed}
-      </span>,
-      text.slice(typed.length),
-    ];
-  // The link shows the display name. Whoever typed that out must not see it twice.
-  const { id, username, displayName } = person;
-  if (beginsWithName(text.slice(1), displayName)) length = Math.max(length, displayName.length);
+  const people = useMentioned(message, useContext(ListedContext) !== undefined);
+  const mention = mentionAt(people, message, text, word);
+  if (mention === undefined || !(mention.person || message.mentionsRoom)) return text;
+  const { person, length } = mention;
   return (
     <>
-      <PersonLink className="mentioned" title={`@${username}`} accountId={id} username={username}>
-        @
-      </PersonLink>
-      {text.slice(1 + length)}
+      {person ? (
+        <PersonLink
+          className="mentioned"
+          title={`@${person.username}`}
+          accountId={person.id}
+          username={person.username}
+        >
+          @
+        </PersonLink>
+      ) : (
+        <span className="mentioned">{text.slice(0, length)}</span>
+      )}
+      {text.slice(length)}
     </>
   );
 }

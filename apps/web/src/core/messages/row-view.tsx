@@ -62,7 +62,7 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
   }
 }
 
-function BeforeMessages() {
+export function BeforeMessages() {
   const { room, threadRootSeq, messages } = useListed();
   const beforeSeq = messages[0]?.seq ?? room.lastSeq + 1;
   return threadRootSeq === 0 && <Added to="beforeMessages" room={room} beforeSeq={beforeSeq} />;

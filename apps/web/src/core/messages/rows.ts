@@ -28,6 +28,8 @@ export interface RowsOf {
   readonly hasOlder?: boolean;
   /** These were once at the top. They keep their headers, so that nothing below them moves. */
   readonly pageStarts?: ReadonlySet<number>;
+  /** A feature draws a line after these, so no row continues them. */
+  readonly groupEnds?: ReadonlySet<number>;
 }
 
 /** A deleted message shows only as the way into its thread, or to answer a link to `target`. */
@@ -59,6 +61,7 @@ export function rowsOf(given: RowsOf): readonly Row[] {
       !isLine &&
       !given.pageStarts?.has(seq) &&
       before !== undefined &&
+      !given.groupEnds?.has(before.seq) &&
       before.authorId === authorId &&
       before.threadRootSeq === message.threadRootSeq &&
       message.replyToSeq === 0 &&
@@ -67,9 +70,10 @@ export function rowsOf(given: RowsOf): readonly Row[] {
     rows.push({ kind: "message", key, message, isGrouped });
     before = message;
   }
-  const isRoot = before !== undefined && before.seq === unsent[0]?.threadRootSeq;
+  const isParted =
+    before && (before.seq === unsent[0]?.threadRootSeq || given.groupEnds?.has(before.seq));
   let lastOwnMs =
-    before?.authorId === ownId && !isRoot ? before.sentAtMs : Number.NEGATIVE_INFINITY;
+    before?.authorId === ownId && !isParted ? before.sentAtMs : Number.NEGATIVE_INFINITY;
   for (const item of unsent) {
     const { clientMessageId, queuedAtMs, replyToSeq, failure, withdrawal } = item;
     // Already committed, though perhaps not in this list.

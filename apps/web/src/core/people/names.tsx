@@ -9,6 +9,7 @@ export function useName(accountId: number, username: string): string {
   const { people, keptNames } = useChat();
   const account = useAccount(accountId);
   useEffect(() => {
+    if (accountId === 0) return;
     if (account !== undefined) return keptNames.keep(accountId, account.displayName);
     return keepLoading(async () => {
       await people.lookUp(accountId);

@@ -9,7 +9,7 @@ import {
 } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { Menu } from "../../ui/menu.tsx";
-import { goUpToList } from "../../ui/route.ts";
+import { goUpToList, isUnderView } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { useOpenCard } from "../people/author.tsx";
 import { Handle } from "../people/names.tsx";
@@ -36,7 +36,12 @@ export function RoomHeader({
     onSelect: () => onPanel("settings"),
   } as const;
   const back = (
-    <IconButton icon="back" label={t("room.back")} className="back" onClick={goUpToList} />
+    <IconButton
+      icon="back"
+      label={t(isUnderView() ? "room.backToView" : "room.back")}
+      className="back"
+      onClick={goUpToList}
+    />
   );
   const added = <Added key="added" to="roomMenu" room={room} />;
   if (room.role === 0) {

@@ -6,7 +6,7 @@ import { Confirmations } from "../../ui/confirm.tsx";
 import { fetchParts, lazyPart } from "../../ui/lazy.tsx";
 import { DialogContext } from "../../ui/open-dialog.ts";
 import { QuietButton } from "../../ui/parts.tsx";
-import { goUpToList, useRoute } from "../../ui/route.ts";
+import { goUpToList, isUnderView, useRoute } from "../../ui/route.ts";
 import { Toasts } from "../../ui/toast.tsx";
 import { Added, loadLaterAdditions, useAdded } from "../additions.tsx";
 import { RoomPage } from "../room-page/room-page.tsx";
@@ -45,7 +45,12 @@ export function Shell({ durability, onSignOut }: ShellProps) {
     <>
       <h1 className="sr-only">{t("wrong.title")}</h1>
       <WentWrong onAgain={again}>
-        {roomId > 0 && <QuietButton label={t("room.back")} onClick={goUpToList} />}
+        {roomId > 0 && (
+          <QuietButton
+            label={t(isUnderView() ? "room.backToView" : "room.back")}
+            onClick={goUpToList}
+          />
+        )}
       </WentWrong>
     </>
   );

@@ -1,7 +1,7 @@
 // The menus of the sidebar and of its rows, and their items in the open room's menu.
 import { type Room, unreadOf } from "@parley/client/browser";
 import { useEffect } from "react";
-import { sayProblem } from "../../text/problem-text.ts";
+import { useIsUpgraded } from "../../releases/0.2.0.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { isDirect } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
@@ -9,11 +9,11 @@ import { type MenuItem, MenuPopup } from "../../ui/menu.tsx";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
 import type { Closable } from "../../ui/modal.tsx";
 import { goUpToList, useRoute } from "../../ui/route.ts";
-import { toast } from "../../ui/toast.tsx";
+import { toast, toastProblem } from "../../ui/toast.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { t } from "./later-texts.ts";
 import { markAllAsRead, markAsRead } from "./mark-read.ts";
-import { useArrangement, useCanArrange } from "./state.ts";
+import { useArrangement } from "./state.ts";
 
 interface MenuProps extends Closable {
   readonly anchor: Element;
@@ -34,7 +34,7 @@ export function SidebarMenu({ run, ...popup }: MenuProps) {
     icon: "list",
     onSelect: () => run(() => chat.client.call("updateSidebar", { quietHidden: !quietHidden })),
   };
-  const items = [useCanArrange() && quiet, markAll];
+  const items = [useIsUpgraded() && quiet, markAll];
   return <MenuPopup label={t("sidebar.options")} items={items} {...popup} />;
 }
 
@@ -52,7 +52,7 @@ export function RowMenu({ roomId, run, ...popup }: MenuProps & { readonly roomId
 /** Only a conversation that is read can be closed, so that closing hides nothing new. */
 export function ReadOrClose({ room }: { readonly room: Room }) {
   const chat = useChat();
-  const canArrange = useCanArrange();
+  const canArrange = useIsUpgraded();
   const isOpen = useRoute().roomId === room.id;
   if (unreadOf(room).unread > 0 || room.markedSeq > 0) {
     const onSelect = () => markAsRead(chat, room);
@@ -61,11 +61,13 @@ export function ReadOrClose({ room }: { readonly room: Room }) {
   if (!canArrange || !isDirect(room) || room.starred || room.lastSeq === 0) return null;
   const closeUpTo = (seq: number) =>
     chat.client.call("closeConversation", { roomId: room.id, seq });
-  const fail = (cause: unknown) => sayProblem(cause, (text) => toast({ text }));
-  const undo = { label: t("sidebar.undo"), run: () => void closeUpTo(0).catch(fail) };
+  const undo = { label: t("sidebar.undo"), run: () => void closeUpTo(0).catch(toastProblem) };
   const close = () => {
     if (isOpen) goUpToList();
-    closeUpTo(room.lastSeq).then(() => toast({ text: t("sidebar.closed"), action: undo }), fail);
+    closeUpTo(room.lastSeq).then(
+      () => toast({ text: t("sidebar.closed"), action: undo }),
+      toastProblem,
+    );
   };
   return <MenuEntry label={t("sidebar.close")} icon="close" onSelect={close} />;
 }

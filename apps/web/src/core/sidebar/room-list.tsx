@@ -9,6 +9,7 @@ import {
   useSyncExternalStore,
 } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
+import { useIsUpgraded } from "../../releases/0.2.0.ts";
 import { useChat, useRooms, useShown } from "../../ui/chat-context.ts";
 import { isUnread, peerOf } from "../../ui/format.ts";
 import { type Run, useIsPhone } from "../../ui/hooks.ts";
@@ -21,7 +22,7 @@ import { useIsAiming } from "./aiming.ts";
 import { useListFocus } from "./list-focus.ts";
 import { Rows, useRowMenu } from "./rows.tsx";
 import { arrange, byActivity, byName, FOLDS, SECTIONS, type Sections } from "./sections.ts";
-import { useArrangement, useCanArrange } from "./state.ts";
+import { useArrangement } from "./state.ts";
 import { t } from "./texts.ts";
 
 const NewMessage = lazyPart(async () => (await import("../people/new-message.tsx")).NewMessage);
@@ -42,7 +43,7 @@ export function RoomList({ openRoomId, run }: { readonly openRoomId: number; rea
   const { sections, sidebar } = useSections(openRoomId, useIsAiming(list) || menu.isOpen);
   const focus = useListFocus(list);
   const isPhone = useIsPhone();
-  const canArrange = useCanArrange();
+  const canArrange = useIsUpgraded();
   const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
   useFocusAfterRoom(openRoomId);
   const buttons: Record<string, ReactNode> = {

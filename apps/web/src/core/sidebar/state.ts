@@ -1,7 +1,7 @@
-import { OwnSidebar, SINCE_0_3_0, type Sidebar } from "@parley/client/browser";
+import { OwnSidebar, type Sidebar } from "@parley/client/browser";
 import { keptValue, sidebarKey, write } from "../../chat/local-storage.ts";
 import { perChat } from "../../chat/per-chat.ts";
-import { useChat, useClient } from "../../ui/chat-context.ts";
+import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 
 /** The browser keeps a copy, so that the list does not unfold for a moment on every load. */
@@ -19,8 +19,3 @@ export const sidebarOf = perChat(({ client, sync, scope }) => {
 });
 
 export const useArrangement = () => useStore(sidebarOf(useChat()));
-
-/** Whether the servers keep an arrangement. Assumed until one answers. */
-export function useCanArrange(): boolean {
-  return useClient(({ cluster, stateVersion }) => !cluster || stateVersion >= SINCE_0_3_0);
-}

@@ -1,6 +1,7 @@
 // The room's own composer, under an item. So an answer shares the room's draft and the outbox.
 import type { Message } from "@parley/client/browser";
 import { type KeyboardEvent, useEffect, useEffectEvent, useRef, useState } from "react";
+import { Added } from "../../core/additions.tsx";
 import { Composer } from "../../core/composer/composer.tsx";
 import { useWriting } from "../../core/composer/writing.ts";
 import type { ListPlace } from "../../core/feature.ts";
@@ -64,6 +65,7 @@ export function Answer({ room, threadRootSeq, above, quoted, run, onSent, onClos
       {unsent.map((item) => (
         <UnsentRow key={item.clientMessageId} item={item} isGrouped={false} acts={writing.acts} />
       ))}
+      <Added to="underMessages" room={room} threadRootSeq={threadRootSeq} />
       <Composer key={writing.key} writing={writing} onEditLast={() => {}} />
     </div>
   );

@@ -1,9 +1,8 @@
 // The tab's title and the installed app's badge count what is addressed to the user. The tab's icon
 // has a dot for anything unread.
-import type { Room } from "@parley/client/browser";
 import { useEffect } from "react";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
-import { isDirect, isUnread, roomName } from "../../ui/format.ts";
+import { isUnread, placeName } from "../../ui/format.ts";
 import { useRoute, type ViewName } from "../../ui/route.ts";
 import { t } from "./later-texts.ts";
 import { useWaiting } from "./waiting.ts";
@@ -23,7 +22,7 @@ export function Attention() {
   const { rooms } = useRooms();
   const { roomId, view } = useRoute();
   const room = rooms.find(({ id }) => id === roomId);
-  const place = view ? t(VIEW_TITLES[view]) : room && titleOf(room, accountId);
+  const place = view ? t(VIEW_TITLES[view]) : room && placeName(room, accountId);
   const addressed = useWaiting().count;
   const hasUnread = rooms.some(isUnread);
   useEffect(() => {
@@ -35,10 +34,6 @@ export function Attention() {
   useEffect(() => showIcon(hasUnread), [hasUnread]);
   useEffect(() => clear, []);
   return null;
-}
-
-function titleOf(room: Room, ownId: number): string {
-  return (isDirect(room) ? "" : "#") + roomName(room, ownId);
 }
 
 /** Only some browsers have it, and Safari refuses without the permission to notify. 0 clears it. */

@@ -1,19 +1,21 @@
 // All unread rooms and threads in one scroll. Scrolling marks nothing: only the user's word does.
 import { type ActivityItem, ActivityKind, type Room } from "@parley/client/browser";
 import { useEffect, useState } from "react";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useAction, useIsOnScreen, useLoaded, useStore } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { Alert, Status } from "../../ui/parts.tsx";
+import { useRefresh } from "../../ui/refresh.ts";
 import { CatchUpSection, type Progress } from "./catch-up-section.tsx";
 import { useFocusFirst } from "./keys.ts";
 import { rich, t } from "./later-texts.ts";
 import { byUrgency, type UnreadPlace, unreadPlaces } from "./unread-places.ts";
-import { useIsListed } from "./waiting.ts";
 
 /** Sections that show their messages: at first and with each step of scrolling, and at most. */
 const OPEN_STEP = 8;
 const OPEN_MAX = 40;
+const REFRESH_MS = 30_000;
 
 const FOR_ME = [
   ActivityKind.ACTIVITY_KIND_MENTION,
@@ -102,10 +104,18 @@ function useSections(rooms: readonly Room[], progress: ReadonlyMap<string, Progr
 /** Unread mentions and quotes, which may lie far below what a busy room's section shows. */
 function useForMe(): readonly ActivityItem[] {
   const { client } = useChat();
-  const isListed = useIsListed();
+  const isListed = useIsSurelyUpgraded();
   const request = { unreadOnly: true, kinds: FOR_ME, pageSize: 50 };
   const load = async () => (isListed ? (await client.call("listActivity", request)).items : []);
-  return useLoaded(load, isListed).value ?? [];
+  const { value: items = [], reload } = useLoaded(load, isListed);
+  const isShown = (id: number) =>
+    items.some(({ messages }) => messages.some((one) => one.id === id));
+  useRefresh(
+    reload,
+    REFRESH_MS,
+    ({ event }) => event?.$case === "messageChanged" && isShown(event.value.id),
+  );
+  return items;
 }
 
 function More({ count, onSight }: { readonly count: number; readonly onSight: () => void }) {

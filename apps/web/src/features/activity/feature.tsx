@@ -1,13 +1,12 @@
 // Three answers to "what needs me?": Activity, Threads and Catch up. Each takes the room's place.
 
-import { SINCE_0_3_0 } from "@parley/client/browser";
 import type { Feature } from "../../core/feature.ts";
-import { useClient } from "../../ui/chat-context.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { ViewEntry } from "../../ui/sidebar-entry.tsx";
 import { t } from "./texts.ts";
 import "./activity.css";
 import "./catch-up.css";
+import { useIsUpgraded } from "../../releases/0.2.0.ts";
 
 const Activity = lazyPart(async () => (await import("./list-view.tsx")).ActivityView);
 const Threads = lazyPart(async () => (await import("./list-view.tsx")).ThreadsView);
@@ -28,14 +27,9 @@ export const activity: Feature = {
   later: () => import("./later.ts"),
 };
 
-/** Assumed until a server answers. */
-function useHasLists(): boolean {
-  return useClient((client) => !client.cluster || client.stateVersion >= SINCE_0_3_0);
-}
-
 function ActivityEntry() {
   return (
-    useHasLists() && (
+    useIsUpgraded() && (
       <ViewEntry icon="bell" label={t("activity.title")} view="activity">
         <Badge of="activity" />
       </ViewEntry>
@@ -45,7 +39,7 @@ function ActivityEntry() {
 
 function ThreadsEntry() {
   return (
-    useHasLists() && (
+    useIsUpgraded() && (
       <ViewEntry icon="thread" label={t("activity.threads")} view="threads">
         <Badge of="threads" />
       </ViewEntry>

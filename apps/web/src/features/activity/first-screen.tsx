@@ -1,6 +1,7 @@
 // Part of the welcome page. It gives way to Activity if anything is addressed to the user.
 import { useEffect, useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { isUnread } from "../../ui/format.ts";
 import { useIsPhone, useWindowEvent } from "../../ui/hooks.ts";
@@ -9,7 +10,7 @@ import { Button } from "../../ui/parts.tsx";
 import { correct, goToView, hasMoved } from "../../ui/route.ts";
 import { isDue } from "../schedule/state.ts";
 import { t } from "./later-texts.ts";
-import { useIsListed, useWaiting } from "./waiting.ts";
+import { useWaiting } from "./waiting.ts";
 
 /**
  * A phone's installed app is seldom loaded anew. Coming back after this long is like opening it.
@@ -19,7 +20,7 @@ const AWAY_MS = 30 * 60 * 1000;
 export function FirstScreen() {
   const isPhone = useIsPhone();
   const { count, hasReactions } = useWaiting();
-  const isListed = useIsListed();
+  const isListed = useIsSurelyUpgraded();
   const isWaiting = count > 0 || hasReactions;
   useEffect(() => {
     if (isListed && isWaiting && !isPhone) showActivity();

@@ -1,11 +1,11 @@
 // One item of Activity or Threads. A click anywhere in it opens its first message.
 import { type ActivityItem, ActivityKind, LIMITS, type Room } from "@parley/client/browser";
-import { type MouseEvent, useEffect, useEffectEvent, useState } from "react";
+import { type MouseEvent, useEffect, useEffectEvent } from "react";
+import { useIsInPlainSight } from "../../core/messages/cover.ts";
 import { useChat, useServerNowMs } from "../../ui/chat-context.ts";
 import { clockTime, dayKey, dayName, fullTime, isDirect } from "../../ui/format.ts";
-import { type Run, useIsOnScreen, useWindowEvent } from "../../ui/hooks.ts";
+import { type Run, useIsOnScreen } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { isLookedAt } from "../../ui/looked-at.ts";
 import { toast } from "../../ui/toast.tsx";
 import { Answer } from "./answer.tsx";
 import { About, ItemLines, NamedAvatar, ThreadAbout } from "./item-words.tsx";
@@ -126,12 +126,7 @@ function Tools({ item, isThreads, isAnswered, isAlone, run, onAnswer, onRead }: 
 function ReadOnSight({ noticeId, onRead }: { noticeId: number; onRead: () => void }) {
   const { client } = useChat();
   const { ref, isOnScreen } = useIsOnScreen();
-  const [isLooking, setLooking] = useState(isLookedAt);
-  const look = () => setLooking(isLookedAt());
-  useWindowEvent("focus", look);
-  useWindowEvent("blur", look);
-  useWindowEvent("visibilitychange", look);
-  const isSeen = isLooking && isOnScreen;
+  const isSeen = useIsInPlainSight() && isOnScreen;
   const tell = useEffectEvent(onRead);
   useEffect(() => {
     if (!isSeen) return;

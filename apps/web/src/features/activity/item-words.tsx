@@ -4,8 +4,8 @@ import type { ReactNode } from "react";
 import { Avatar } from "../../core/people/avatar.tsx";
 import { useName } from "../../core/people/names.tsx";
 import { useBlocked, useChat } from "../../ui/chat-context.ts";
-import { isDirect, peerOf, roomName } from "../../ui/format.ts";
-import { summaryOf } from "../../ui/markdown/markdown.tsx";
+import { peerOf, placeName } from "../../ui/format.ts";
+import { Summary } from "../../ui/markdown/summary.tsx";
 import { linkTo } from "../../ui/route.ts";
 import { rich, t } from "./later-texts.ts";
 
@@ -19,13 +19,8 @@ const REASONS = {
 } as const;
 const EMOJI_SHOWN_MAX = 5;
 
-export function RoomName({ room }: { readonly room: Room }) {
-  const name = roomName(room, useChat().accountId);
-  return <bdi className="where">{isDirect(room) ? name : `#${name}`}</bdi>;
-}
-
 export function About({ item: { kind }, room }: { item: ActivityItem; room: Room }) {
-  const where = <RoomName room={room} />;
+  const where = <bdi className="where">{placeName(room, useChat().accountId)}</bdi>;
   const reason = REASONS[kind as keyof typeof REASONS];
   const isTalk = kind === ActivityKind.ACTIVITY_KIND_DIRECT && peerOf(room) !== undefined;
   const words = isTalk ? t("activity.direct") : reason ? rich(reason, { room: where }) : where;
@@ -59,7 +54,13 @@ export function RootWords({ root }: { readonly root: Message | undefined }) {
   const isBlocked = useBlocked().has(root?.authorId ?? 0);
   if (root === undefined) return <i>{t("activity.rootHidden")}</i>;
   if (root.deleted) return <i>{t("activity.rootDeleted")}</i>;
-  return isBlocked ? <i>{t("activity.rootBlocked")}</i> : <bdi>{summaryOf(root)}</bdi>;
+  return isBlocked ? (
+    <i>{t("activity.rootBlocked")}</i>
+  ) : (
+    <bdi>
+      <Summary message={root} />
+    </bdi>
+  );
 }
 
 export function ItemLines({ item }: { readonly item: ActivityItem }) {
@@ -102,7 +103,9 @@ function Words({ message, isFirst }: { readonly message: Message; readonly isFir
   const link = linkTo(message.roomId, message.seq, message.threadRootSeq);
   return (
     <a {...link} data-press={isFirst ? "O" : undefined}>
-      <bdi>{summaryOf(message)}</bdi>
+      <bdi>
+        <Summary message={message} />
+      </bdi>
     </a>
   );
 }

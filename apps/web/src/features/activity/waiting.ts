@@ -6,11 +6,11 @@ import {
   ActivityList,
   addressedIn,
   type Observable,
-  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useEffect, useSyncExternalStore } from "react";
 import { perChat } from "../../chat/per-chat.ts";
-import { useChat, useClient, useRooms } from "../../ui/chat-context.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { useRoute } from "../../ui/route.ts";
 import { isDue, useLater } from "../schedule/state.ts";
 
@@ -24,13 +24,9 @@ const NOT_ASKED: Observable<undefined> = {
   getSnapshot: () => undefined,
 };
 
-export function useIsListed(): boolean {
-  return useClient((client) => client.stateVersion >= SINCE_0_3_0);
-}
-
 function useUncounted(): readonly ActivityItem[] {
   const chat = useChat();
-  const { subscribe, getSnapshot } = useIsListed() ? uncountedOf(chat) : NOT_ASKED;
+  const { subscribe, getSnapshot } = useIsSurelyUpgraded() ? uncountedOf(chat) : NOT_ASKED;
   return useSyncExternalStore(subscribe, () => getSnapshot()?.items) ?? [];
 }
 

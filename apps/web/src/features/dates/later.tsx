@@ -1,8 +1,8 @@
-import { type Room, SINCE_0_3_0 } from "@parley/client/browser";
+import { localStamp, type Room } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import type { LaterAdditions } from "../../core/feature.ts";
-import { sayProblem } from "../../text/problem-text.ts";
-import { serverNowMs, useChat, useClient } from "../../ui/chat-context.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { serverNowMs, useChat } from "../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../ui/form.tsx";
 import { useAction } from "../../ui/hooks.ts";
 import type { IconName } from "../../ui/icon.tsx";
@@ -11,7 +11,7 @@ import { Modal } from "../../ui/modal.tsx";
 import { type DialogProps, useOpenDialog } from "../../ui/open-dialog.ts";
 import { Alert, PrimaryButton } from "../../ui/parts.tsx";
 import { goTo } from "../../ui/route.ts";
-import { toast } from "../../ui/toast.tsx";
+import { toastProblem } from "../../ui/toast.tsx";
 import { t } from "./later-texts.ts";
 
 const CALENDAR: IconName = {
@@ -27,11 +27,9 @@ export const additions: LaterAdditions = {
   ],
 };
 
-const useCanJump = () => useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
-
 /** As a date field takes it, in this device's time zone. */
 function dayOf(ms: number): string {
-  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+  return localStamp(ms).slice(0, 10);
 }
 
 /** Goes to the first message of that day or a later one, or else to the last. */
@@ -45,11 +43,11 @@ function Leaps({ room }: { readonly room: Room }) {
   const back = (days: number) => () => {
     const date = new Date(serverNowMs(chat));
     const day = dayOf(date.setDate(date.getDate() - days));
-    jump(chat, room.id, day).catch((cause) => sayProblem(cause, (text) => toast({ text })));
+    jump(chat, room.id, day).catch(toastProblem);
   };
   return (
     <>
-      {useCanJump() && (
+      {useIsSurelyUpgraded() && (
         <>
           <MenuEntry icon="clock" label={t("dates.week")} onSelect={back(7)} />
           <MenuEntry icon="clock" label={t("dates.month")} onSelect={back(30)} />
@@ -68,7 +66,9 @@ function DateItem({ atMs }: { readonly room: Room; readonly atMs?: number }) {
   const chat = useChat();
   const open = useOpenDialog();
   const ask = () => open(DateDialog, { text: dayOf(atMs ?? serverNowMs(chat)), isOfRoom: true });
-  return useCanJump() && <MenuEntry icon={CALENDAR} label={t("dates.menu")} onSelect={ask} />;
+  return (
+    useIsSurelyUpgraded() && <MenuEntry icon={CALENDAR} label={t("dates.menu")} onSelect={ask} />
+  );
 }
 
 function DateDialog({ room, text, onClose }: DialogProps) {

@@ -8,7 +8,7 @@ import { Match, matches } from "../../core/rooms/matches.tsx";
 import { useAuthor, useChat, useRooms } from "../../ui/chat-context.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../../ui/listbox.tsx";
-import { summaryOf } from "../../ui/markdown/markdown.tsx";
+import { Summary } from "../../ui/markdown/summary.tsx";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, Status } from "../../ui/parts.tsx";
 import { goTo, pathOf } from "../../ui/route.ts";
@@ -40,7 +40,7 @@ export function ForwardDialog({ message, onClose }: Closable & { readonly messag
   return (
     <Modal title={t("forward.title")} onClose={onClose}>
       <bdi className="quote" ref={preview}>
-        {summaryOf(message)}
+        <Summary message={message} />
       </bdi>
       <Combobox
         list={list}

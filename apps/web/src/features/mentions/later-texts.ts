@@ -20,4 +20,17 @@ export const { english, t } = catalogue({
   "mention.excess": "Only the first {most} people you named were notified.",
   "mention.add": "Add to room",
   "mention.added": "Added {names}. Mention them again to notify them.",
+
+  "mention.outsideLater": {
+    one: "{names} isn't here, and won't be notified.",
+    other: "{names} aren't here, and won't be notified.",
+  },
+  "mention.deactivatedLater": {
+    one: "{names} is deactivated, and won't be notified.",
+    other: "{names} are deactivated, and won't be notified.",
+  },
+  "mention.roomRefusedLater":
+    "The room won't be notified. With more than {most} members, only admins can notify everyone.",
+  "mention.excessLater": "Only the first {most} people you named will be notified.",
+  "mention.addedLater": "Added {names}.",
 });

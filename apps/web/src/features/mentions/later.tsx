@@ -17,14 +17,32 @@ const named = (people: readonly Account[]) => ({
   names: formatList(people.map(personName)),
 });
 
+const OF_SENT = {
+  outside: "mention.outside",
+  outsideDirect: "mention.outsideDirect",
+  added: "mention.added",
+  deactivated: "mention.deactivated",
+  roomRefused: "mention.roomRefused",
+  excess: "mention.excess",
+} as const;
+const OF_SCHEDULED = {
+  outside: "mention.outsideLater",
+  outsideDirect: "mention.outsideLater",
+  added: "mention.addedLater",
+  deactivated: "mention.deactivatedLater",
+  roomRefused: "mention.roomRefusedLater",
+  excess: "mention.excessLater",
+} as const;
+
 function sentencesOf(missed: Missed, room: Room): string {
   const { outsiders, deactivated, isAdded } = missed;
-  const outside = isDirect(room) ? "mention.outsideDirect" : "mention.outside";
+  const keys = missed.isScheduled ? OF_SCHEDULED : OF_SENT;
+  const outside = isDirect(room) ? keys.outsideDirect : keys.outside;
   const sentences = [
-    outsiders.length > 0 && t(isAdded ? "mention.added" : outside, named(outsiders)),
-    deactivated.length > 0 && t("mention.deactivated", named(deactivated)),
-    missed.roomRefused && t("mention.roomRefused", { most: LIMITS.roomMentionMembersMax }),
-    missed.excessCount > 0 && t("mention.excess", { most: LIMITS.mentionsMax }),
+    outsiders.length > 0 && t(isAdded ? keys.added : outside, named(outsiders)),
+    deactivated.length > 0 && t(keys.deactivated, named(deactivated)),
+    missed.roomRefused && t(keys.roomRefused, { most: LIMITS.roomMentionMembersMax }),
+    missed.excessCount > 0 && t(keys.excess, { most: LIMITS.mentionsMax }),
   ];
   return sentences.filter(Boolean).join(" ");
 }

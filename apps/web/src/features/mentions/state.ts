@@ -6,26 +6,35 @@ import { Store } from "../../chat/store.ts";
 export type Missed = CallResult<"checkMentions"> & {
   /** The writer has added the outsiders since. */
   readonly isAdded?: boolean;
+  /** The message is still to be sent. */
+  readonly isScheduled: boolean;
 };
+
+type Written = Pick<Message, "roomId" | "threadRootSeq" | "body">;
 
 /** The latest message with a problem, for each room and thread. It stays until it is dismissed. */
 class Unreached extends Store {
+  readonly #client: ParleyClient;
   readonly #byPlace = new Map<string, Missed>();
 
   constructor(client: ParleyClient) {
     super();
-    const check = async ({ roomId, threadRootSeq, body }: Message) => {
-      const missed = await client.call("checkMentions", { roomId, body });
-      const count = missed.outsiders.length + missed.deactivated.length + missed.excessCount;
-      if (count > 0 || missed.roomRefused) this.set(roomId, threadRootSeq, missed);
-    };
+    this.#client = client;
     this.onClose.push(
       client.onOutbox((change) => {
-        if (change.kind !== "committed" || !hasMentionSign(change.item.body)) return;
-        // An older server can't tell.
-        check(change.result.message).catch(() => {});
+        if (change.kind === "committed") void this.check(change.result.message, false);
       }),
     );
+  }
+
+  /** Never rejects: an older server can't tell. */
+  async check({ roomId, threadRootSeq, body }: Written, isScheduled: boolean): Promise<void> {
+    if (!hasMentionSign(body)) return;
+    const missed = await this.#client.call("checkMentions", { roomId, body }).catch(() => {});
+    if (!missed) return;
+    const count = missed.outsiders.length + missed.deactivated.length + missed.excessCount;
+    if (count > 0 || missed.roomRefused)
+      this.set(roomId, threadRootSeq, { ...missed, isScheduled });
   }
 
   in(roomId: number, threadRootSeq: number): Missed | undefined {

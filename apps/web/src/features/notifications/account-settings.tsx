@@ -8,15 +8,16 @@ import {
   type NotificationLevel,
   type NotificationSettings,
   type QuietHours,
-  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useId, useState, useSyncExternalStore } from "react";
 import type { SettingProps } from "../../core/feature.ts";
-import { useChat, useClient } from "../../ui/chat-context.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { useChat } from "../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../ui/form.tsx";
 import { bytesOf, clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { Alert, Button } from "../../ui/parts.tsx";
+import { Unsaved, useTyped } from "../../ui/typed.tsx";
 import { t } from "./later-texts.ts";
 import { chooseNotify, notifyChoice, notifySettings } from "./notify-choice.ts";
 import { notificationsOf } from "./state.ts";
@@ -45,7 +46,7 @@ export function AccountSettings({ run }: SettingProps) {
   const own = notificationsOf(chat);
   const settings = useStore(own);
   const choice = useSyncExternalStore(notifySettings.subscribe, notifyChoice);
-  const isShared = useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
+  const isShared = useIsSurelyUpgraded();
   const change: PartProps["change"] = (fields, done) =>
     run(() => chat.client.call("setNotifications", fields).then(() => own.load()), done);
   // With older servers, a browser has only its own two levels.
@@ -68,17 +69,15 @@ export function AccountSettings({ run }: SettingProps) {
 
 function Keywords({ settings, change }: PartProps) {
   const hintId = useId();
-  const [draft, setDraft] = useState<string>();
+  const typed = useTyped("keywords", settings.keywords.join(", "));
   const [problem, setProblem] = useState("");
-  const text = draft ?? settings.keywords.join(", ");
   const save = async () => {
-    const keywords = keywordsIn(text);
+    const keywords = keywordsIn(typed.field.value);
     const wrong = problemOf(keywords);
     setProblem(wrong);
     if (wrong !== "") return;
     const fields = { keywords, clearKeywords: keywords.length === 0 };
-    if (await change(fields, t("keywords.saved")))
-      setDraft((now) => (now === text ? undefined : now));
+    if (await change(fields, t("keywords.saved"))) typed.forget();
   };
   return (
     <div className="keywords">
@@ -86,12 +85,12 @@ function Keywords({ settings, change }: PartProps) {
         <Field
           label={t("keywords.label")}
           dir="auto"
-          value={text}
           aria-describedby={hintId}
           aria-invalid={problem !== ""}
-          onChange={({ target }) => setDraft(target.value)}
+          {...typed.field}
         />
-        <Button type="submit" label={t("keywords.save")} />
+        <Button type="submit" label={t("app.save")} />
+        <Unsaved texts={[typed]} />
       </Form>
       <small id={hintId}>{t("keywords.hint")}</small>
       <Alert text={problem} />

@@ -23,7 +23,6 @@ export const notifications: Feature = {
 };
 
 function Bell({ room }: { readonly room: Room }) {
-  if (room.role === 0) return null;
   return (
     <Menu
       icon={room.muted ? "bellOff" : "bell"}

@@ -2,6 +2,10 @@
 // may cover the room that it names.
 import { useEffect, useRef } from "react";
 import type { ListPlace } from "../../core/feature.ts";
+import { isViewOpen, type ViewName } from "../../ui/route.ts";
+
+/** About the height of a heading. */
+const SCROLLED_PX = 40;
 
 const lists = new Set<{ roomId: number; threadRootSeq: number; frame: Element }>();
 
@@ -23,6 +27,12 @@ export function isInView(roomId: number, threadRootSeq: number): boolean {
   return [...lists].some(
     (one) => one.roomId === roomId && one.threadRootSeq === threadRootSeq && isOnTop(one.frame),
   );
+}
+
+/** What is new appears at the top of a view's list, so that must be on screen. */
+export function isViewInSight(name: ViewName): boolean {
+  const view = isViewOpen(name) ? document.querySelector(".view") : null;
+  return view !== null && isOnTop(view) && (view.lastElementChild?.scrollTop ?? 0) < SCROLLED_PX;
 }
 
 /** A menu or a toast hides too little to count. */

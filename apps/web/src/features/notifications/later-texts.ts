@@ -29,7 +29,6 @@ export const { english, t } = catalogue({
 
   "keywords.label": "Keywords",
   "keywords.hint": "These words notify you in rooms that aren't muted. Separate them with commas.",
-  "keywords.save": "Save",
   "keywords.saved": "Keywords saved.",
   "keywords.short": "“{keyword}” is too short. Use at least two characters.",
   "keywords.long": "A keyword is too long. Separate them with commas.",

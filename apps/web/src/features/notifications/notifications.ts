@@ -1,5 +1,6 @@
 // Asks the one rule about each event, and makes a notice of what the user is to be told.
 import {
+  followedThread,
   type Notify,
   type Occasion,
   Occasions,
@@ -9,12 +10,15 @@ import {
 import type { Chat } from "../../chat/chat.ts";
 import { serverNowMs } from "../../ui/chat-context.ts";
 import { isDirect, plainName } from "../../ui/format.ts";
-import { wordsOf } from "../../ui/markdown/markdown.tsx";
+import { lineFor } from "../../ui/markdown/summary.tsx";
 import { announcerOf } from "./announcer.ts";
-import { isInView } from "./in-view.tsx";
+import { isInView, isViewInSight } from "./in-view.tsx";
 import { t } from "./later-texts.ts";
 import { hidesText, notifyChoice, quietUntil } from "./notify-choice.ts";
 import { notificationsOf } from "./state.ts";
+
+/** Activity lists no keywords, and not every message of a room. */
+const IN_ACTIVITY = ["direct", "mention", "answer", "added"];
 
 /** Returns how to stop it. */
 export function notifyOf(chat: Chat): () => void {
@@ -43,12 +47,15 @@ export function notifyOf(chat: Chat): () => void {
     await announcer.announce({
       tag: message ? `${roomId}:${message.seq}` : `added:${revision}`,
       title: titleOf(room, name || t("notification.somebody")),
-      body: bodyOf(occasion),
+      body: bodyOf(chat, occasion),
       from: { id: actorId, name },
       route,
       atMs,
       isPersonal: why !== "all",
-      isInView: () => isInView(roomId, route.thread),
+      isInView: () =>
+        isInView(roomId, route.thread) ||
+        (IN_ACTIVITY.includes(why) && isViewInSight("activity")) ||
+        (followedThread(room, route.thread) !== undefined && isViewInSight("threads")),
       isPushed: (choice) => whyWith(choice) !== undefined,
     });
   };
@@ -65,9 +72,9 @@ function titleOf(room: Room, author: string): string {
   return room.group ? t("notification.group", { author }) : author;
 }
 
-function bodyOf(occasion: Occasion): string {
+function bodyOf({ people }: Chat, occasion: Occasion): string {
   if (occasion.kind === "added") return t("notification.added");
   if (hidesText()) return t("notification.hidden");
   const { message } = occasion;
-  return message.body === "" ? `📎 ${wordsOf(message)}` : wordsOf(message);
+  return (message.body === "" ? "📎 " : "") + lineFor(people, message);
 }

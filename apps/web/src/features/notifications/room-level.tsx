@@ -5,15 +5,14 @@ import {
   levelIn,
   type NotificationLevel,
   type Room,
-  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useId } from "react";
-import { sayProblem } from "../../text/problem-text.ts";
-import { useChat, useClient } from "../../ui/chat-context.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { useChat } from "../../ui/chat-context.ts";
 import { isDirect } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
-import { toast } from "../../ui/toast.tsx";
+import { toastProblem } from "../../ui/toast.tsx";
 import { t } from "./later-texts.ts";
 import { notifyChoice } from "./notify-choice.ts";
 import { notificationsOf } from "./state.ts";
@@ -29,8 +28,7 @@ export function RoomLevels({ room }: { readonly room: Room }) {
   const chat = useChat();
   const id = useId();
   const settings = useStore(notificationsOf(chat));
-  const hasLevels = useClient(({ stateVersion }) => stateVersion >= SINCE_0_3_0);
-  if (room.role === 0) return null;
+  const hasLevels = useIsSurelyUpgraded();
   const wantsAll = notifyChoice() === "all";
   // Every direct message is personal, so the two loud levels are one there.
   const shown = (level: NotificationLevel) =>
@@ -45,7 +43,7 @@ export function RoomLevels({ room }: { readonly room: Room }) {
     const call = hasLevels
       ? chat.client.call("setRoomNotifications", { roomId, level: own })
       : chat.client.call("setRoomPreference", { roomId, muted: level !== usual });
-    call.catch((cause: unknown) => sayProblem(cause, (text) => toast({ text })));
+    call.catch(toastProblem);
   };
   const labelOf = (level: NotificationLevel, name: string) => {
     if (level === usual) return t("level.default", { level: name });

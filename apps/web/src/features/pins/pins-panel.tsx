@@ -7,7 +7,11 @@ import { useLoaded } from "../../ui/hooks.ts";
 import { ListPanel } from "../../ui/list-panel.tsx";
 import { closePanel, type ListPanelProps } from "../../ui/open-panel.ts";
 import { Alert, Status } from "../../ui/parts.tsx";
+import { useRefresh } from "../../ui/refresh.ts";
 import { t } from "./later-texts.ts";
+
+/** A visitor of the room gets no events. */
+const REFRESH_MS = 30_000;
 
 /** It shows the pins of whichever room is open. */
 export function PinsPanel({ room }: ListPanelProps) {
@@ -25,14 +29,14 @@ export function PinsPanel({ room }: ListPanelProps) {
 }
 
 function Pins({ room: { id: roomId } }: { readonly room: Room }) {
-  const { client, sync } = useChat();
+  const { client } = useChat();
   const { value, problem, reload } = useLoaded(() => client.call("listPins", { roomId }));
   const pins = value?.messages;
   const isChange = ({ event }: Event) =>
     event?.$case === "messageChanged" &&
     event.value.roomId === roomId &&
     (event.value.pinned || pins?.some(({ id }) => id === event.value.id) !== false);
-  useEffect(() => sync.onEvents((events) => events.some(isChange) && void reload()));
+  useRefresh(reload, REFRESH_MS, isChange);
   return (
     <div className="listed">
       <Alert text={problem} />

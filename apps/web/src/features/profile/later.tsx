@@ -1,8 +1,9 @@
-import { LIMITS, ownTimeZone, PEOPLE_SINCE, timeIn } from "@parley/client/browser";
+import { LIMITS, ownTimeZone, timeIn } from "@parley/client/browser";
 import { useState } from "react";
 import type { LaterAdditions, SettingProps } from "../../core/feature.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { tag } from "../../text/locale.ts";
-import { serverNowMs, useChat, useClient } from "../../ui/chat-context.ts";
+import { serverNowMs, useChat } from "../../ui/chat-context.ts";
 import { Field, Form, Switch } from "../../ui/form.tsx";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useRenderAfter } from "../../ui/hooks.ts";
@@ -26,7 +27,7 @@ const BRIEFCASE = { name: "briefcase", outline: "M4 8h16v11H4zM9 8V5h6v3M4 13h16
 /** Without an id, one's own. There are none while some server is older. */
 function useDetails(accountId = 0) {
   const { client } = useChat();
-  const isOffered = useClient(({ stateVersion }) => stateVersion > PEOPLE_SINCE);
+  const isOffered = useIsSurelyUpgraded();
   const load = async () =>
     isOffered ? client.call("getProfileDetails", { accountId }) : undefined;
   return useLoaded(load, isOffered && accountId);

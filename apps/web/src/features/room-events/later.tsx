@@ -1,5 +1,5 @@
 import { type Message, type Room, RoomEvents } from "@parley/client/browser";
-import { useEffect } from "react";
+import { useEffect, useLayoutEffect } from "react";
 import { perChat } from "../../chat/per-chat.ts";
 import type { LaterAdditions } from "../../core/feature.ts";
 import { useListed } from "../../core/messages/listed.ts";
@@ -46,10 +46,13 @@ function Lines({ roomId, fromSeq, toSeq, sinceMs }: LinesProps) {
   const changes = useStore(events);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change may have outdated them
   useEffect(() => events.want(roomId, fromSeq, toSeq), [events, changes, roomId, fromSeq, toSeq]);
-  return events
-    .of(roomId, fromSeq, toSeq)
-    .slice(-LINES_MAX)
-    .map((event) => (
-      <EventLine key={`${event.afterSeq}:${event.kind}`} event={event} sinceMs={sinceMs} />
-    ));
+  const shown = events.of(roomId, fromSeq, toSeq).slice(-LINES_MAX);
+  const { endGroup } = useListed();
+  const hasLines = shown.length > 0;
+  useLayoutEffect(() => {
+    if (hasLines) endGroup(fromSeq);
+  }, [hasLines, endGroup, fromSeq]);
+  return shown.map((event) => (
+    <EventLine key={`${event.afterSeq}:${event.kind}`} event={event} sinceMs={sinceMs} />
+  ));
 }

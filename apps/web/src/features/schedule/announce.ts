@@ -3,9 +3,11 @@ import { isResting, type LaterItem } from "@parley/client/browser";
 import { useEffect } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat } from "../../ui/chat-context.ts";
-import { excerptOf, wordsOf } from "../../ui/markdown/markdown.tsx";
+import { excerptOf } from "../../ui/markdown/markdown.tsx";
+import { lineFor } from "../../ui/markdown/summary.tsx";
 import { parse } from "../../ui/route.ts";
 import { announcerOf } from "../notifications/announcer.ts";
+import { isViewInSight } from "../notifications/in-view.tsx";
 import { hidesText, quietUntil } from "../notifications/notify-choice.ts";
 import { notificationsOf } from "../notifications/state.ts";
 import { t } from "./later-texts.ts";
@@ -27,11 +29,11 @@ async function announce(chat: Chat, item: LaterItem): Promise<void> {
   await announcerOf(chat).announce({
     tag: `0:${dueRevision}`,
     title: t(isMessage ? "later.notSent" : "later.reminder"),
-    body: hidesText() ? "" : excerptOf(text) || (isShown ? wordsOf(about) : ""),
+    body: hidesText() ? "" : excerptOf(text) || (isShown ? lineFor(chat.people, about) : ""),
     route: parse("/later"),
     atMs: dueAtMs,
     isPersonal: true,
-    isInView: () => parse(location.pathname).view === "later",
+    isInView: () => isViewInSight("later") || isViewInSight("activity"),
     isPushed: (choice) => choice !== "none",
   });
 }

@@ -4,16 +4,16 @@ import { useRef } from "react";
 import { Excerpt } from "../../core/messages/excerpt.tsx";
 import { useChat, useServerNowMs } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
-import { isCopied } from "../../ui/copy-button.tsx";
-import { isDirect, plainName, roomName } from "../../ui/format.ts";
+import { copyAndTell } from "../../ui/copy-button.tsx";
+import { placeName, plainName } from "../../ui/format.ts";
 import { type Run, useStore } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
-import { excerptOf, Markdown, summaryOf } from "../../ui/markdown/markdown.tsx";
+import { excerptOf, Markdown } from "../../ui/markdown/markdown.tsx";
+import { Summary } from "../../ui/markdown/summary.tsx";
 import { Menu } from "../../ui/menu.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { Button } from "../../ui/parts.tsx";
 import { linkTo } from "../../ui/route.ts";
-import { toast } from "../../ui/toast.tsx";
 import { t } from "./later-texts.ts";
 import { dueName } from "./moments.ts";
 import { isDue } from "./state.ts";
@@ -56,7 +56,7 @@ function Destination({ item: { roomId, threadRootSeq } }: Pick<CardProps, "item"
   const { sync, accountId } = useChat();
   const room = useStore(sync.rooms).rooms.find(({ id }) => id === roomId);
   if (room === undefined) return null;
-  const name = `${isDirect(room) ? "" : "#"}${roomName(room, accountId)}`;
+  const name = placeName(room, accountId);
   return (
     <a {...linkTo(roomId, 0, threadRootSeq)}>
       {t(threadRootSeq > 0 ? "later.toThread" : "later.to", { name })}
@@ -86,7 +86,9 @@ function Reminder({ item: { text, about, roomId } }: Pick<CardProps, "item">) {
       {text !== "" && <p dir="auto">{text}</p>}
       {about && (
         <a className="pick" {...linkTo(roomId, about.seq, about.threadRootSeq)}>
-          <Excerpt message={about}>{summaryOf(about)}</Excerpt>
+          <Excerpt message={about}>
+            <Summary message={about} />
+          </Excerpt>
         </a>
       )}
       {roomId !== 0 && !about && <p className="deleted">{t("later.outOfReach")}</p>}
@@ -117,7 +119,7 @@ function Acts({ item, run }: CardProps) {
         onClose={onClose}
       />
     ));
-  const copy = async () => toast({ text: t((await isCopied(text)) ? "copy.done" : "copy.failed") });
+  const copy = () => copyAndTell(text);
   const question = { title: t("later.confirm"), text: excerptOf(text), action: t("later.delete") };
   const remove = async () => (await confirm(question)) && end("removeLater");
   return (

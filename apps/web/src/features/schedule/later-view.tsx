@@ -1,4 +1,5 @@
 import type { LaterItem } from "@parley/client/browser";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
@@ -6,11 +7,11 @@ import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import { LaterCard } from "./later-card.tsx";
 import { t } from "./later-texts.ts";
 import { NewReminder } from "./remind.tsx";
-import { isDue, useHasLater, useLater } from "./state.ts";
+import { isDue, useLater } from "./state.ts";
 
 export function LaterView() {
   const open = useOpenDialog();
-  const hasLater = useHasLater();
+  const hasLater = useIsSurelyUpgraded();
   const items = useLater();
   const waiting = items?.filter((item) => !isDue(item)) ?? [];
   return (

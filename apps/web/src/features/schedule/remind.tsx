@@ -3,6 +3,7 @@ import { LIMITS, leadingWhen, type Message } from "@parley/client/browser";
 import { useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import type { CommandContext, MessageMenuProps } from "../../core/feature.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { serverNowMs, useChat } from "../../ui/chat-context.ts";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
 import type { Closable } from "../../ui/modal.tsx";
@@ -11,7 +12,6 @@ import { goToView } from "../../ui/route.ts";
 import { toast } from "../../ui/toast.tsx";
 import { t } from "./later-texts.ts";
 import { dueName } from "./moments.ts";
-import { useHasLater } from "./state.ts";
 import { FLAWS, WhenDialog } from "./when-dialog.tsx";
 
 async function remind(chat: Chat, dueAtMs: number, about: Message | string): Promise<void> {
@@ -36,7 +36,9 @@ export function RemindItem({ message }: MessageMenuProps) {
         onClose={onClose}
       />
     ));
-  return useHasLater() && <MenuEntry icon="clock" label={t("later.remind")} onSelect={ask} />;
+  return (
+    useIsSurelyUpgraded() && <MenuEntry icon="clock" label={t("later.remind")} onSelect={ask} />
+  );
 }
 
 export function NewReminder({ text: given, onClose }: Closable & { readonly text: string }) {

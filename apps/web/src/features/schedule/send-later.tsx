@@ -1,21 +1,26 @@
 // Scheduling the draft, and the line that says what is scheduled for a conversation.
 import { memo } from "react";
 import type { ComposerButtonProps, ListPlace } from "../../core/feature.ts";
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { useChat, useServerNowMs } from "../../ui/chat-context.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { linkToView } from "../../ui/route.ts";
+import { unreachedOf } from "../mentions/state.ts";
 import { t } from "./later-texts.ts";
 import { dueName } from "./moments.ts";
-import { isDue, useHasLater, useLater } from "./state.ts";
+import { isDue, useLater } from "./state.ts";
 import { WhenDialog } from "./when-dialog.tsx";
 
 /** The composer renders with every key, and this must not. */
 export const SendLaterButton = memo(({ isReady, take }: ComposerButtonProps) => {
-  const { client } = useChat();
+  const chat = useChat();
   const open = useOpenDialog();
   const schedule = (dueAtMs: number) =>
-    take((message) => client.call("scheduleMessage", { ...message, dueAtMs }));
+    take(async (message) => {
+      await chat.client.call("scheduleMessage", { ...message, dueAtMs });
+      void unreachedOf(chat).check(message, true);
+    });
   const ask = () =>
     open(
       ({ onClose }) => (
@@ -28,7 +33,7 @@ export const SendLaterButton = memo(({ isReady, take }: ComposerButtonProps) => 
       ),
       { isOfRoom: true },
     );
-  if (!useHasLater()) return null;
+  if (!useIsSurelyUpgraded()) return null;
   return (
     <IconButton
       icon="clock"

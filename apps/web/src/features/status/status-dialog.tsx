@@ -1,4 +1,4 @@
-import { type AccountStatus, LIMITS } from "@parley/client/browser";
+import { type AccountStatus, LIMITS, localStamp } from "@parley/client/browser";
 import { useState } from "react";
 import { DEFAULT_EMOJI, useStatus } from "../../core/people/status.tsx";
 import { serverNowMs, useAccount, useChat } from "../../ui/chat-context.ts";
@@ -37,11 +37,6 @@ const PRESETS: readonly Preset[] = [
 ];
 const BLANK: Draft = { emoji: "", end: "today" };
 
-/** As a `datetime-local` field takes it. */
-function localTime(ms: number): string {
-  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
-}
-
 export function StatusDialog({ onClose }: Closable) {
   const chat = useChat();
   const status = useStatus(useAccount(chat.accountId));
@@ -64,7 +59,7 @@ export function StatusDialog({ onClose }: Closable) {
     void run(() => chat.client.call("setStatus", request).then(words.forget).then(onClose));
   };
   const clear = () => run(() => chat.client.call("setStatus", {}).then(words.forget).then(onClose));
-  const until = localTime(status?.untilMs ?? serverNowMs(chat) + DAY_MS);
+  const until = localStamp(status?.untilMs ?? serverNowMs(chat) + DAY_MS);
   return (
     <Modal title={t("status.set")} className="set-status" onClose={onClose}>
       <Form onSubmit={save}>

@@ -1,11 +1,10 @@
 // Leads from a room to its threads with unread replies, whose roots may be far out of view.
 import type { FollowedThread } from "@parley/client/browser";
-import { useEffect, useMemo, useSyncExternalStore } from "react";
 import type { ListPlace } from "../../core/feature.ts";
-import { useChat } from "../../ui/chat-context.ts";
 import { MenuPopup, useMenu } from "../../ui/menu.tsx";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
 import { Button } from "../../ui/parts.tsx";
+import { useQuoted } from "../../ui/quoted.ts";
 import { goTo, useRoute } from "../../ui/route.ts";
 import { t } from "./later-texts.ts";
 import { useFirstWords } from "./thread-title.tsx";
@@ -53,14 +52,7 @@ function Entry(props: NewsProps) {
 }
 
 function useNews({ roomId, thread: { threadRootSeq: seq, unreadCount: count } }: NewsProps) {
-  const chat = useChat();
-  const { quotes } = useMemo(() => chat.timeline(roomId), [chat, roomId]);
-  const root = useSyncExternalStore(quotes.subscribe, () => quotes.of(seq));
-  const isMissing = root === undefined;
-  useEffect(() => {
-    if (isMissing) quotes.want(seq);
-  }, [quotes, seq, isMissing]);
-  const words = useFirstWords(root);
+  const words = useFirstWords(useQuoted(roomId, seq));
   return {
     label: words === "" ? t("thread.newsInSome", { count }) : t("thread.news", { count, words }),
     open: () => goTo(roomId, 0, seq),

@@ -3,13 +3,17 @@ import type { Message, Room } from "@parley/client/browser";
 import { useListed } from "../../core/messages/listed.ts";
 import { useBlocked, useChat } from "../../ui/chat-context.ts";
 import { isDirect, roomName } from "../../ui/format.ts";
-import { wordsOf } from "../../ui/markdown/markdown.tsx";
+import { useMentioned } from "../../ui/markdown/mentioned.ts";
+import { lineFor } from "../../ui/markdown/summary.tsx";
 import { t } from "./later-texts.ts";
+
+const NO_ROOT = { roomId: 0, mentions: [] };
 
 /** A thread's first words. Empty if its root is unknown, deleted, or by somebody blocked. */
 export function useFirstWords(root: Message | null | undefined): string {
   const blocked = useBlocked();
-  return !root || root.deleted || blocked.has(root.authorId) ? "" : wordsOf(root);
+  const people = useMentioned(root ?? NO_ROOT);
+  return !root || root.deleted || blocked.has(root.authorId) ? "" : lineFor(people, root);
 }
 
 /** It stays when the root scrolls away. On a phone it is the page's only heading. */

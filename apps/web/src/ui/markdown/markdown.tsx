@@ -3,7 +3,6 @@ import type { Message } from "@parley/client/browser";
 import { lineOf, parse, parseInline, type Syntax } from "@parley/protocol/text";
 import { createElement, Fragment, memo, type ReactNode } from "react";
 import { plainName } from "../format.ts";
-import { Icon } from "../icon.tsx";
 import { linkTo, parse as parseRoute } from "../route.ts";
 import { CodeBlock } from "./code-block.tsx";
 
@@ -94,10 +93,4 @@ export function excerptOf(text: string): string {
 export function wordsOf({ body, attachments }: Pick<Message, "body" | "attachments">): string {
   if (body !== "" || attachments.length === 0) return excerptOf(body);
   return attachments.map(({ name }) => plainName(name)).join(", ");
-}
-
-/** `wordsOf`, with an icon before file names. */
-export function summaryOf(message: Message): ReactNode {
-  if (message.body !== "" || message.attachments.length === 0) return wordsOf(message);
-  return [<Icon key="icon" name="attach" />, wordsOf(message)];
 }

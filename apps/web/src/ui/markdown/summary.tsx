@@ -1,0 +1,31 @@
+// A message in one line. It names people as the whole message does.
+import type { Message, People } from "@parley/client/browser";
+import { namingsIn } from "@parley/protocol/text";
+import { memo } from "react";
+import { isolated } from "../../text/catalogue.ts";
+import { personName } from "../format.ts";
+import { Icon } from "../icon.tsx";
+import { wordsOf } from "./markdown.tsx";
+import { mentionAt, useMentioned } from "./mentioned.ts";
+
+/** `wordsOf`, with the display names of those mentioned people whom the page knows. */
+export function lineFor(people: People, message: Message): string {
+  const words = wordsOf(message);
+  if (message.mentions.length === 0) return words;
+  return [...namingsIn(words)].reduceRight((line, { at, word }) => {
+    const { person, length = 0 } = mentionAt(people, message, line.slice(at), word) ?? {};
+    if (person === undefined) return line;
+    return `${line.slice(0, at)}@${isolated(personName(person))}${line.slice(at + length)}`;
+  }, words);
+}
+
+/** File names get an icon before them. */
+export const Summary = memo(function Summary({ message }: { readonly message: Message }) {
+  const hasOnlyFiles = message.body === "" && message.attachments.length > 0;
+  return (
+    <>
+      {hasOnlyFiles && <Icon name="attach" />}
+      {lineFor(useMentioned(message), message)}
+    </>
+  );
+});
