@@ -52,7 +52,7 @@ describe.skipIf(CHROMIUM === undefined)("a whole day", SLOW, () => {
   });
 });
 
-async function answer({ page, day, item, message, target, tap, write }: Phone) {
+async function answer({ page, day, expect, item, message, target, tap, write }: Phone) {
   await item("Globex").waitFor();
   await hasNoViolations(page, "Activity");
   await item("Globex").getByRole("button", { name: "Mark as read" }).tap();
@@ -61,6 +61,9 @@ async function answer({ page, day, item, message, target, tap, write }: Phone) {
   await write(composer(page), "On it");
   await tap("Send");
   await message("On it").waitFor();
+  const bar = await page.locator(".phone-bar").boundingBox();
+  const bottomOfField = () => composer(page).evaluate((it) => it.getBoundingClientRect().bottom);
+  await expect.poll(bottomOfField).toBeLessThan(bar?.y ?? 0);
   await hasNoViolations(page, "an answer in place");
   await item("review the migration").tap();
   await target.getByText("review the migration").waitFor();

@@ -132,6 +132,7 @@ export async function scene(
     resetPassword: () => zoe.call("resetPassword", { username: "zoe", newPassword: "a new one" }),
     isFailing: async () => (await zoe.call("getPush", {})).failing,
     write,
+    remindNow: (text: string) => zoe.call("addReminder", { text, dueAtMs: Date.now() }),
   };
 }
 

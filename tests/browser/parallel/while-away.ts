@@ -1,16 +1,13 @@
 // What piles up, fails or comes due while somebody is away from the page or from the network.
-import { chromium } from "playwright-core";
 import { describe, test } from "vitest";
-import { ALLOW_LOOPBACK, pushCluster, TestPushService } from "../../harness/push-service.ts";
-import { until } from "../../harness/until.ts";
-import { CHROMIUM, CHROMIUM_ARGS, hasNoViolations, WHOLE_CHROMIUM } from "../chromium.ts";
+import { CHROMIUM, hasNoViolations, WHOLE_CHROMIUM } from "../chromium.ts";
 import { stage } from "../parallel.ts";
-import { inTurns, sdkPerson, sdkReturns } from "../sdk-person.ts";
-import { Stage } from "../stage.ts";
+import { inTurns, sdkPerson } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
 import { cachedBodies } from "../steps/messages.ts";
 import { roomRow } from "../steps/sidebar.ts";
 import { choose, saved } from "../with-files.ts";
+import { scene } from "./push-scene.ts";
 
 const SLOW = { timeout: 300_000, concurrent: true, tags: "slow" };
 
@@ -82,52 +79,17 @@ describe.skipIf(CHROMIUM === undefined)("while away", SLOW, () => {
 
   test.skipIf(WHOLE_CHROMIUM === undefined)(
     "a reminder is pushed to a closed page, and leads to the list that has it",
-    async ({ expect, onTestFinished }) => {
-      const options = { executablePath: WHOLE_CHROMIUM ?? "", args: CHROMIUM_ARGS };
-      const browser = await chromium.launch(options);
-      onTestFinished(() => browser.close());
-      const service = await TestPushService.start(onTestFinished);
-      const pushing = new Stage();
-      await pushing.open(await pushCluster(1, ALLOW_LOOPBACK, onTestFinished));
-      const zoe = await sdkPerson(pushing.cluster, "zoe");
-      // A page drops its own sign-in's subscription if the browser does not know it.
-      const device = await sdkReturns(pushing.cluster, "zoe");
-      for (const client of [zoe, device]) onTestFinished(() => client.close());
-      await until(async () => (await device.call("getPush", {})).available, "push to be there");
-      await device.call("createPushKey", {});
-      await device.call("setPush", { subscription: service.subscription() });
-
-      const { page, context } = await pushing.browserOf(zoe, { browser, hasWorker: true });
-      const origin = pushing.originOf(1);
-      await context.grantPermissions(["notifications"]);
-      await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
-      const worker = context.serviceWorkers()[0] ?? (await context.waitForEvent("serviceworker"));
-      const devtools = await context.newCDPSession(page);
-      const registrationId = await new Promise<string>((resolve) => {
-        devtools.on("ServiceWorker.workerRegistrationUpdated", ({ registrations }) => {
-          const own = registrations.find(({ scopeURL }) => scopeURL === `${origin}/`);
-          if (own) resolve(own.registrationId);
-        });
-        void devtools.send("ServiceWorker.enable");
-      });
+    async (context) => {
+      const { expect } = context;
+      const { page, home, service, remindNow, deliver, each, ...device } = await scene(context);
+      await expect.poll(device.saved).toBeDefined();
       await page.goto("about:blank");
-      // Chromium loses a notification if it is asked for the list while showing it.
-      await worker.evaluate(`{
-        const show = registration.showNotification.bind(registration);
-        registration.showNotification = (...all) => show(...all).then(() => (self.isDone = true));
-        undefined;
-      }`);
-
-      await zoe.call("addReminder", { text: "Water the **fern**", dueAtMs: Date.now() });
-      const { payload: data } = await service.arrival("Water the **fern**");
-      await devtools.send("ServiceWorker.deliverPushMessage", { origin, registrationId, data });
-      await until(() => worker.evaluate("self.isDone"), "the notification");
-      const shown = `registration.getNotifications().then((all) =>
-        all.map(({ title, body, silent, data }) => [title, body, silent, data.path]))`;
+      await remindNow("Water the **fern**");
+      await deliver(await service.arrival("Water the **fern**"));
       await expect
-        .poll(() => worker.evaluate(shown))
+        .poll(() => each("[one.title, one.body, one.silent, one.data.path]"))
         .toEqual([["Reminder", "Water the fern", false, "/later"]]);
-      await page.goto(`${origin}/later`);
+      await page.goto(`${home}/later`);
       await page.getByRole("region", { name: "Due" }).getByText("Water the").waitFor();
       expect(service.received).toHaveLength(1);
     },

@@ -38,7 +38,6 @@ export function Answer({ room, threadRootSeq, above, quoted, run, onSent, onClos
   const onOpen = useEffectEvent(() => {
     chat.people.load(room.id);
     field.current?.focus();
-    field.current?.closest(".answer")?.scrollIntoView({ block: "nearest" });
     // A draft from the room keeps what it replies to. A quote that got no answer must not stay.
     const opened = field.current;
     if (quoted === undefined || opened?.value !== "") return undefined;
@@ -55,6 +54,10 @@ export function Answer({ room, threadRootSeq, above, quoted, run, onSent, onClos
     onClose();
   };
   const unsent = useOutbox().filter(isHere);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each answer pushes the field down
+  useEffect(() => {
+    field.current?.closest(".composer")?.scrollIntoView({ block: "nearest" });
+  }, [sent.length, unsent.length]);
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the key comes from the field inside
     <div className="answer" onKeyDown={onKey}>

@@ -28,7 +28,8 @@ export const { english, t } = catalogue({
   "level.muted": "{level} (mute)",
 
   "keywords.label": "Keywords",
-  "keywords.hint": "These words notify you in rooms that aren't muted. Separate them with commas.",
+  "keywords.hint":
+    "Separate them with commas. They won't notify you in muted rooms, or with “Only mentions”.",
   "keywords.saved": "Keywords saved.",
   "keywords.short": "“{keyword}” is too short. Use at least two characters.",
   "keywords.long": "A keyword is too long. Separate them with commas.",
