@@ -83,9 +83,9 @@ export class Cluster {
     this.#nodes[id - 1] = this.#servers.start(command, rest);
   }
 
-  /** Resolves when the node says that clients can use it. On loopback, without TLS. */
+  /** Resolves when the node says that clients can use it. On loopback. */
   ready(id: number): Promise<void> {
-    const url = `http://${this.http(id)}/readyz`;
+    const url = `${this.#options.tls ? "https" : "http"}://${this.http(id)}/readyz`;
     return this.#servers.until(url, () =>
       fetch(url).then(
         ({ ok }) => ok,
@@ -106,6 +106,11 @@ export class Cluster {
   /** After a full garbage collection. */
   memory(id: number): Promise<NodeJS.MemoryUsage> {
     return this.#ask(id, { kind: "memory" });
+  }
+
+  /** Until their next start, so that thousands can sign up quickly. Their passwords won't work. */
+  async skipPasswordHashing(): Promise<void> {
+    await Promise.all(this.ids.map((id) => this.#ask(id, { kind: "skipHashing" })));
   }
 
   async #ask<Answer>(id: number, question: object): Promise<Answer> {

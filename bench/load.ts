@@ -86,6 +86,21 @@ export async function openLoop(
   return turn;
 }
 
+/** Maps `items`, with at most `width` under way. */
+export async function inParallel<Item, Result>(
+  items: readonly Item[],
+  width: number,
+  work: (item: Item, at: number) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  const left = items.entries();
+  const lanes = Array.from({ length: width }, async () => {
+    for (const [at, item] of left) results[at] = await work(item, at);
+  });
+  await Promise.all(lanes);
+  return results;
+}
+
 export function latencyOf(latenciesMs: readonly number[]): Latency {
   const sorted = latenciesMs.toSorted((a, b) => a - b);
   return { p50Ms: percentile(sorted, 0.5), p99Ms: percentile(sorted, 0.99) };

@@ -11,7 +11,7 @@ export interface Options {
   readonly peers: readonly Peer[];
   /** The `parley` command whose servers are measured. */
   readonly program: string;
-  /** The `parley` command of another checkout, to compare sends with. */
+  /** The `parley` command of another checkout, to compare with. */
   readonly against: string | undefined;
   /** Numbers of writers, ascending. */
   readonly writers: readonly number[];
@@ -19,6 +19,7 @@ export interface Options {
   /** The length of one measurement. Warm-ups and long measurements are multiples of it. */
   readonly windowMs: number;
   readonly failovers: number;
+  readonly people: number;
   readonly sessions: number;
   readonly messages: number;
   readonly writesDocs: boolean;
@@ -36,6 +37,7 @@ const FLAGS = {
   rounds: { type: "string" },
   seconds: { type: "string" },
   failovers: { type: "string", default: "20" },
+  people: { type: "string", default: "2000" },
   sessions: { type: "string", default: "1000" },
   messages: { type: "string", default: "1000000" },
 } as const;
@@ -53,7 +55,7 @@ export function readOptions(parts: readonly string[]): Options {
 function parse(parts: readonly string[]): Options {
   const { values } = parseArgs({ options: FLAGS });
   const { quick, checkout, against } = values;
-  const only = against === undefined ? values.only : (values.only ?? "versus");
+  const only = against === undefined ? values.only : (values.only ?? "crowd,versus");
   const writers = (values.writers ?? (quick ? "16,256" : "1,16,256,1024")).split(",");
   return {
     parts: chosen(only ?? (quick ? "sends" : undefined), parts),
@@ -63,6 +65,7 @@ function parse(parts: readonly string[]): Options {
     rounds: count("rounds", values.rounds ?? (quick ? "2" : "3")),
     windowMs: count("seconds", values.seconds ?? (quick ? "2" : "3")) * 1_000,
     failovers: count("failovers", values.failovers),
+    people: count("people", values.people),
     sessions: count("sessions", values.sessions),
     messages: count("messages", values.messages),
     writesDocs: !quick && !values.print && checkout === undefined,

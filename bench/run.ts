@@ -5,6 +5,7 @@ import { cpus, totalmem, type } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./options.ts";
 import { ROOT, writePlot, writeRun, writeSection } from "./pages.ts";
+import { crowd } from "./parts/crowd.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
 import { floods } from "./parts/floods.ts";
@@ -21,6 +22,7 @@ import { saveCosts } from "./scaling/costs.ts";
 import { writeScaling } from "./scaling/report.ts";
 
 const PARTS: Record<string, Part> = {
+  crowd,
   sends,
   versus,
   overload,

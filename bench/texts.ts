@@ -3,11 +3,16 @@
 const VOCABULARY = 60_000;
 const LETTERS = "etaoinshrdlu";
 
-let state = 1;
-export function random(): number {
-  state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-  return state / 2 ** 32;
+/** A source of numbers from 0 to below 1. */
+export function seeded(seed: number): () => number {
+  let state = seed;
+  return () => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return state / 2 ** 32;
+  };
 }
+
+export const random = seeded(1);
 
 function word(rank: number): string {
   let text = "";

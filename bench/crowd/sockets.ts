@@ -1,0 +1,24 @@
+// WebSockets for thousands of tabs in one process. Node's own cost several times as much.
+import { get } from "node:https";
+import { createSecureContext } from "node:tls";
+import { WebSocket } from "ws";
+
+/** As the SDK's `webSocketTransport` takes them. */
+export interface SocketOptions {
+  readonly secure: true;
+  open(url: string): WebSocket;
+  knock(url: string, signal: AbortSignal): Promise<unknown>;
+}
+
+export function socketsTrusting(ca: string): SocketOptions {
+  const tls = { secureContext: createSecureContext({ ca }), perMessageDeflate: false };
+  return {
+    secure: true,
+    // A browser reports each failure as a close too.
+    open: (url) => new WebSocket(url, tls).on("error", () => {}),
+    knock: (url, signal) =>
+      new Promise((resolve, reject) => {
+        get(url, { ...tls, signal }, (answer) => resolve(answer.resume())).on("error", reject);
+      }),
+  };
+}

@@ -1,0 +1,137 @@
+// One person's tab, without the drawing. It uses the SDK as the page does, and takes both the SDK
+// and the page's read marks from the checkout that is measured. What 0.2.0 lacks is left out there.
+import { join } from "node:path";
+import type * as Sdk from "@parley/client";
+import { LIMITS } from "@parley/protocol";
+import type { Employee } from "./company.ts";
+import type { SocketOptions } from "./sockets.ts";
+
+interface ReadMarks {
+  seen(roomId: number, seq: number): void;
+  apply?(event: Sdk.Event): void;
+  close(): void;
+}
+
+type Newer = "ActivityList" | "LaterList" | "OwnNotifications" | "OwnSidebar" | "RoomEvents";
+
+export type PageCode = Omit<typeof Sdk, Newer> &
+  Partial<Pick<typeof Sdk, Newer>> & {
+    webSocketTransport(options: SocketOptions): Sdk.Transport;
+    ReadMarks: new (client: Sdk.ParleyClient) => ReadMarks;
+  };
+
+export async function pageCodeOf(program: string): Promise<PageCode> {
+  const checkout = join(program, "../../../..");
+  return {
+    ...(await import(join(checkout, "packages/client/src/browser/index.ts"))),
+    ...(await import(join(checkout, "apps/web/src/chat/read-marks.ts"))),
+  };
+}
+
+export interface TabOptions {
+  readonly code: PageCode;
+  readonly employee: Employee;
+  readonly origins: readonly string[];
+  readonly transport: Sdk.Transport;
+  readonly isHidden: boolean;
+  /** Those whose presence the sidebar shows. */
+  readonly peerIds: readonly number[];
+  onMessage(message: Sdk.Message): void;
+}
+
+export class Tab {
+  readonly client: Sdk.ParleyClient;
+  readonly options: TabOptions;
+  /** The open room. */
+  roomId = 0;
+  readonly #sync: Sdk.ChatSync;
+  readonly #marks: ReadMarks;
+  readonly #people: Sdk.People;
+  readonly #readers: Sdk.RoomReaders;
+  readonly #roomEvents: Sdk.RoomEvents | undefined;
+  readonly #parts: ({ close(): void } | undefined)[];
+  #leaveRoom: ((() => void) | undefined)[] = [];
+
+  /** Resolves when the rooms are listed. */
+  static async arrive(options: TabOptions): Promise<Tab> {
+    const { code, employee, origins: servers, transport, isHidden } = options;
+    const client = new code.ParleyClient({
+      servers,
+      transport,
+      token: employee.token,
+      quiet: true,
+    });
+    client.setHidden?.(isHidden);
+    await client.start();
+    await client.online();
+    const tab = new Tab(options, client);
+    await new Promise<void>((resolve) => tab.#sync.rooms.subscribe(resolve));
+    return tab;
+  }
+
+  private constructor(options: TabOptions, client: Sdk.ParleyClient) {
+    const { code, employee } = options;
+    const { accountId } = employee;
+    const sync = new code.ChatSync({ client, clusterId: client.state.clusterId, accountId });
+    const presences = new code.Presences(client);
+    const notifications = code.OwnNotifications && new code.OwnNotifications(client);
+    const waiting = { client, sync, accountId, unreadOnly: true, uncountedOnly: true };
+    this.options = options;
+    this.client = client;
+    this.#sync = sync;
+    this.#marks = new code.ReadMarks(client);
+    this.#people = new code.People(client);
+    this.#readers = new code.RoomReaders(client, sync);
+    this.#roomEvents = code.RoomEvents && new code.RoomEvents(client, sync);
+    this.#parts = [
+      ...[this.#marks, this.#readers, this.#roomEvents, presences, notifications],
+      new code.Deliveries(client),
+      new code.HealthMonitor(client),
+      new code.Typists(client),
+      new code.BlockedAccounts(client, sync),
+      new code.SavedMessages(client, sync),
+      code.OwnSidebar && new code.OwnSidebar(client, sync),
+      code.LaterList && new code.LaterList(client, sync),
+      code.ActivityList && new code.ActivityList(waiting),
+    ];
+    void notifications?.load();
+    presences.show(options.peerIds);
+    sync.onEvents((events) => {
+      for (const event of events) this.#take(event);
+    });
+    sync.start();
+  }
+
+  async open(roomId: number): Promise<void> {
+    if (roomId === this.roomId) return;
+    const room = this.#sync.rooms.getSnapshot().rooms.find(({ id }) => id === roomId);
+    const { memberCount = 0, lastSeq = 0, readSeq = 0 } = room ?? {};
+    for (const leave of this.#leaveRoom) leave?.();
+    this.roomId = roomId;
+    this.#leaveRoom = [
+      this.client.show?.({ roomId }),
+      memberCount <= LIMITS.receiptMembersMax ? this.#readers.watch(roomId) : undefined,
+    ];
+    this.#people.load(roomId);
+    const { messages } = await this.#sync.history(roomId);
+    this.#roomEvents?.want(roomId, messages[0]?.seq ?? 0, lastSeq);
+    if (lastSeq > readSeq) this.#see(roomId, lastSeq);
+  }
+
+  async close(): Promise<void> {
+    for (const part of this.#parts) part?.close();
+    await Promise.all([this.#sync.close(), this.client.close()]);
+  }
+
+  #take(event: Sdk.Event): void {
+    this.#marks.apply?.(event);
+    if (event.event?.$case !== "message") return;
+    const message = event.event.value;
+    this.options.onMessage(message);
+    this.#see(message.roomId, message.seq);
+  }
+
+  #see(roomId: number, seq: number): void {
+    if (roomId === this.roomId && !this.options.isHidden) this.#marks.seen(roomId, seq);
+  }
+}
