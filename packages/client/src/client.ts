@@ -15,6 +15,7 @@ import {
   type RequestOf,
 } from "@parley/protocol";
 import type { ConnectionState, Phase } from "./connection/connection-machine.ts";
+import type { Shown } from "./connection/own-focus.ts";
 import { ClientCore } from "./core.ts";
 import type { TypingNews } from "./events/signals.ts";
 import type { SubscribeOptions, Subscription } from "./events/subscription.ts";
@@ -67,6 +68,11 @@ export interface ClientOptions extends CarrierOption {
    * sends nothing. Calls with their own `deadlineMs` still wait, as all do by default.
    */
   readonly quorumPatienceMs?: number | undefined;
+  /**
+   * For applications with many users. Typists, read receipts and positions then come only as `show`
+   * asks, and `setHidden` has an effect. Events come as always.
+   */
+  readonly quiet?: boolean | undefined;
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
 }
@@ -146,6 +152,16 @@ export class ParleyClient {
   /** Tests the link at once: call it when the network changed or the page became visible again. */
   probe(): void {
     this.#core.connection.dispatch("silence");
+  }
+
+  /** Tells a quiet client what is on screen, until the result is called. The newest 16 rooms count. */
+  show(shown: Shown): () => void {
+    return this.#core.focus.show(shown);
+  }
+
+  /** Tells a quiet client whether nobody looks. A hidden one takes 30 s to notice a silent node. */
+  setHidden(isHidden: boolean): void {
+    this.#core.focus.setHidden(isHidden);
   }
 
   /** A snapshot of the connection, the sign-in and the outbox. */

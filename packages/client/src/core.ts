@@ -9,6 +9,7 @@ import { Connection, type ConnectionListener } from "./connection/connection.ts"
 import type { Phase } from "./connection/connection-machine.ts";
 import type { Hedging } from "./connection/hedging.ts";
 import type { Link } from "./connection/link.ts";
+import { OwnFocus } from "./connection/own-focus.ts";
 import { SignIn } from "./connection/sign-in.ts";
 import { Signals } from "./events/signals.ts";
 import { Subscribing } from "./events/subscribing.ts";
@@ -27,6 +28,7 @@ export class ClientCore implements ConnectionListener {
   readonly transport: Transport;
   readonly book: AddressBook;
   readonly signIn: SignIn;
+  readonly focus: OwnFocus;
   readonly connection: Connection;
   readonly hedging: Hedging;
   readonly cluster: ClusterTracker;
@@ -56,6 +58,7 @@ export class ClientCore implements ConnectionListener {
     this.signIn = new SignIn(options.token ?? "", options.tokenRevision ?? 0, () =>
       this.#onToken(),
     );
+    this.focus = new OwnFocus(options.quiet === true, () => this.connection.refocus());
     this.connection = new Connection(this, this, options);
     this.hedging = this.connection.hedging;
     this.cluster = new ClusterTracker(this, options);

@@ -55,6 +55,7 @@ export {
 export { type ClientOptions, type ClientState, ParleyClient } from "./client.ts";
 export { parseSeeds } from "./connection/address-book.ts";
 export type { ConnectionState, Phase } from "./connection/connection-machine.ts";
+export type { Shown } from "./connection/own-focus.ts";
 export type { TypingNews } from "./events/signals.ts";
 export {
   type SubscribeOptions,

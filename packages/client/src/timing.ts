@@ -11,6 +11,8 @@ export const TIMING = {
   silenceMs: 3_000,
   /** … and is lost when the probe that follows is not answered within this. */
   probeMs: 500,
+  /** A hidden client's node shows a sign of life every 25 s. */
+  hiddenSilenceMs: 30_000,
   /** A request unanswered for this long makes the client dial a second node. */
   unansweredMs: 700,
   /** The pause after a useless hedge. It doubles up to the maximum … */

@@ -110,6 +110,7 @@ export class FakeSession {
         cluster: node.view(),
         revision: node.revision,
         serverTimeMs: node.wallMs(),
+        heedsFocus: node.heedsFocus,
       },
     });
   }
@@ -154,6 +155,7 @@ export class FakeNode {
   mode: "up" | "down" | "stopped" = "up";
   greets = true;
   answersPings = true;
+  heedsFocus = false;
   hasQuorum = true;
   revision = 10;
   onRequest: ((session: FakeSession, request: SentRequest) => void) | undefined;

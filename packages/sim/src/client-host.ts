@@ -12,6 +12,7 @@ import { outcomeOf } from "./checkers/p7-no-errors.ts";
 import type { Coverage } from "./coverage.ts";
 import type { History } from "./history.ts";
 import type { Operation } from "./observer.ts";
+import { Screen } from "./screen.ts";
 import { type ClockOptions, MachineClock, ProcessClock, ProcessRandom } from "./world/clock.ts";
 import type { Network } from "./world/network.ts";
 import type { Prng } from "./world/prng.ts";
@@ -62,6 +63,8 @@ export class ClientHost {
   };
   process: VirtualProcess | undefined;
   sdk: ParleyClient | undefined;
+  /** Of a quiet client. */
+  screen: Screen | undefined;
   /** The highest revision that the application has been shown (P4). */
   seenRevision = 0;
   /** Whom this person's page shows, and whether each is online as far as it was told. */
@@ -106,6 +109,8 @@ export class ClientHost {
     const process = new VirtualProcess(`${this.name}.${this.#incarnation}`, scheduler);
     this.process = process;
     const remembered = this.#remembered;
+    const clock = new ProcessClock(this.#machine, scheduler, process);
+    const quiet = this.random.chance(0.5);
     const sdk = new ParleyClient({
       servers: this.random.shuffled(this.#world.servers),
       transport: this.#transport(process),
@@ -114,12 +119,14 @@ export class ClientHost {
       tokenRevision: remembered.tokenRevision,
       clusterId: remembered.clusterId,
       seenRevision: remembered.seenRevision,
-      clock: new ProcessClock(this.#machine, scheduler, process),
+      quiet,
+      clock,
       random: new ProcessRandom(this.random.branch(process.name)),
       preferLeader: this.random.chance(0.2),
       allEvents: this.random.chance(0.5),
     });
     this.sdk = sdk;
+    this.screen = quiet ? new Screen(sdk, clock, this.random, this.#world.coverage) : undefined;
     trace.add(this.name, `starts (${process.name})`);
     sdk.onOutbox((change) => {
       if (!process.alive) return;
@@ -176,6 +183,7 @@ export class ClientHost {
     trace.add(this.name, "is killed");
     process.kill();
     this.sdk = undefined;
+    this.screen = undefined;
     for (const operation of [...history.open]) {
       if (operation.client !== this.name) continue;
       if (operation.kind.kind === "send" && this.keepsOutbox) continue;
@@ -209,6 +217,7 @@ export class ClientHost {
   types(roomId: number): void {
     if (!this.isSignedIn) return;
     this.#world.history.types(this.accountId, roomId);
+    this.screen?.open(roomId);
     this.sdk?.typing(roomId);
   }
 

@@ -134,6 +134,7 @@ export const COVERAGE = [
   "settings-read-back",
   "presence-told",
   "people-shown-as-away",
+  "tabs-hidden",
   "typing-shown",
   "typing-of-strangers",
   "typing-between-nodes",

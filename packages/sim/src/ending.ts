@@ -107,6 +107,7 @@ export class Ending {
   /** In the end all are online, wherever they are, and whoever watches them is told so. */
   async seeEachOther(): Promise<void> {
     const { scheduler, clients, runUntil, report } = this.#parts;
+    for (const { screen } of clients) screen?.look();
     const blind = () => clients.find(({ missed }) => missed.length > 0);
     await runUntil(scheduler.nowUs + PRESENCE_US_MAX, () => blind() === undefined);
     const client = blind();

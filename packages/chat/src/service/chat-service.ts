@@ -21,6 +21,7 @@ import { Expiries } from "./expiries.ts";
 import { FanOut } from "./fan-out.ts";
 import { FlushScheduler } from "./flush-scheduler.ts";
 import { Refusals } from "./limits.ts";
+import { MarkBatches } from "./mark-batches.ts";
 import type { FrameSink } from "./ports.ts";
 import { Presence, PresenceWatch } from "./presence.ts";
 import { ReadReceipts } from "./read-receipts.ts";
@@ -84,6 +85,7 @@ export class ChatService {
     this.#sessionParts = {
       ...parts,
       flushScheduler,
+      markBatches: new MarkBatches(clock),
       fanOut: this.#fanOut,
       dispatcher: this.#dispatcher,
       reads: this.#reads,

@@ -22,12 +22,16 @@ export const DEFAULT_FAN_OUT_LIMITS = {
   waitingEntriesMax: 10_000,
   waitingBytesMax: 32 * 1024 * 1024,
   ringBytesMax: 8 * 1024 * 1024,
-  ringEntriesMax: 2_000,
+  /** A hidden tab's cursor can be half a minute old, and a crowd writes hundreds a second. */
+  ringEntriesMax: 20_000,
   /** One page of a catch-up from the chat file. */
   pageBytes: 256 * 1024,
   /** The most that the step from the ring to live may add at once; more comes in pages. */
   handOverBytesMax: LIMITS.sessionBacklogBytesMax / 4,
 };
+
+/** A room with no more subscribers on this node is small: its events leave at once. */
+const FEW_MAX = 16;
 
 export type FanOutLimits = Readonly<typeof DEFAULT_FAN_OUT_LIMITS>;
 
@@ -226,23 +230,37 @@ export class FanOut implements AppliedListener {
       case "everyone":
         for (const subscriber of this.#live) deliverTo(subscriber, revision, event);
         return;
-      case "account":
-        this.#dispatchTo(audience.accountId, revision, event);
+      case "account": {
+        const isForFew = this.#byAccount.of(audience.accountId).size <= FEW_MAX;
+        this.#dispatchTo(audience.accountId, revision, event, isForFew);
         return;
-      case "room":
-        for (const accountId of this.#roomAccounts.of(audience.roomId)) {
+      }
+      case "room": {
+        const accountIds = this.#roomAccounts.of(audience.roomId);
+        const isForFew = this.#areFew(accountIds);
+        for (const accountId of accountIds) {
           if (accountId === audience.exceptAccountId) continue;
           if (audience.ofSeq > 0 && !isShown(this.#replica.accessCache, audience, accountId))
             continue;
-          this.#dispatchTo(accountId, revision, event);
+          this.#dispatchTo(accountId, revision, event, isForFew);
         }
         return;
+      }
     }
   }
 
-  #dispatchTo(accountId: number, revision: number, event: SharedEvent): void {
+  #areFew(accountIds: Iterable<number>): boolean {
+    let subscribers = 0;
+    for (const accountId of accountIds) {
+      subscribers += this.#byAccount.of(accountId).size;
+      if (subscribers > FEW_MAX) return false;
+    }
+    return true;
+  }
+
+  #dispatchTo(accountId: number, revision: number, event: SharedEvent, isForFew: boolean): void {
     for (const subscriber of this.#byAccount.of(accountId)) {
-      deliverTo(subscriber, revision, event);
+      deliverTo(subscriber, revision, event, isForFew);
     }
   }
 
@@ -309,9 +327,14 @@ function share({ audience, event }: AppliedEntry["deliveries"][number]): SharedD
   return { audience, event: new SharedEvent(event) };
 }
 
-function deliverTo(subscriber: LiveSubscriber, revision: number, event: SharedEvent): void {
+function deliverTo(
+  subscriber: LiveSubscriber,
+  revision: number,
+  event: SharedEvent,
+  isForFew = false,
+): void {
   if (revision <= subscriber.liveAfter || subscriber.skips?.(event.event)) return;
-  subscriber.outlet.event(revision, event);
+  subscriber.outlet.event(revision, event, isForFew);
 }
 
 /** Whether a member sees the message that the event is about; as of now, as History shows it. */

@@ -1,6 +1,7 @@
 // The end of the turn: what was gathered for a connection is written once, in slices that leave
 // the loop to others (P11). A frame costs both ends more than the events in it. So after events
-// have gone to many connections, the next ones gather for a moment. Replies never wait.
+// have gone to many connections, the next ones gather for a moment. Replies and the events of small
+// rooms neither gather, nor queue behind those many.
 import type { Clock } from "./ports.ts";
 
 const SLICE_MS = 4;
@@ -15,7 +16,8 @@ export interface Flushable {
 
 export class FlushScheduler {
   readonly #clock: Clock;
-  readonly #dirty = new Set<Flushable>();
+  readonly #urgent = new Set<Flushable>();
+  readonly #bulk = new Set<Flushable>();
   readonly #gathering = new Set<Flushable>();
   #isScheduled = false;
   #isPaused = false;
@@ -26,44 +28,56 @@ export class FlushScheduler {
 
   /** Flushes `item` at the end of the turn, once however often it is called. */
   add(item: Flushable): void {
-    this.#dirty.add(item);
+    this.#urgent.add(item);
     this.#schedule();
   }
 
-  /** The same, but after the pause, if there is one. */
+  /** The same, but behind those. */
+  addLast(item: Flushable): void {
+    this.#bulk.add(item);
+    this.#schedule();
+  }
+
+  /** The same, but also after the pause, if there is one. */
   gather(item: Flushable): void {
     this.#gathering.add(item);
     if (!this.#isPaused) this.#schedule();
   }
 
   remove(item: Flushable): void {
-    this.#dirty.delete(item);
+    this.#urgent.delete(item);
+    this.#bulk.delete(item);
     this.#gathering.delete(item);
   }
 
-  /** The first slice at once, when nothing more is to come in this turn. */
+  /** The first slices at once, when nothing more is to come in this turn. */
   flush(): void {
     if (!this.#isPaused && this.#gathering.size > 0) this.#release();
-    if (this.#dirty.size === 0) return;
+    this.#slice(this.#urgent);
+    this.#slice(this.#bulk);
+  }
+
+  #slice(items: Set<Flushable>): void {
+    if (items.size === 0) return;
     const startedMs = this.#clock.monotonicMs();
-    for (const item of this.#dirty) {
-      this.#dirty.delete(item);
+    for (const item of items) {
+      this.remove(item);
       item.flush();
       if (this.#clock.monotonicMs() - startedMs >= SLICE_MS) break;
     }
-    if (this.#dirty.size > 0) this.#schedule();
+    if (items.size > 0) this.#schedule();
   }
 
   #release(): void {
     const pauseMs = Math.floor(this.#gathering.size / CONNECTIONS_PER_PAUSE_MS);
-    for (const item of this.#gathering) this.#dirty.add(item);
+    for (const item of this.#gathering) this.#bulk.add(item);
     this.#gathering.clear();
     if (pauseMs === 0) return;
     this.#isPaused = true;
     const startedMs = this.#clock.monotonicMs();
     const writingMs = () => this.#clock.monotonicMs() - startedMs;
     // The pause begins when the last of them is written.
-    this.#dirty.add({ flush: () => this.#pause(pauseMs + PAUSE_PER_WRITING * writingMs()) });
+    this.#bulk.add({ flush: () => this.#pause(pauseMs + PAUSE_PER_WRITING * writingMs()) });
   }
 
   #pause(ms: number): void {

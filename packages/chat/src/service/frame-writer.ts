@@ -131,9 +131,9 @@ export class FrameWriter {
 
   /**
    * Hands everything to the sink. `cursor`: everything visible up to it has been gathered by now;
-   * 0 = no subscription.
+   * 0 = no subscription. Returns whether there was anything.
    */
-  flush(cursor: number): void {
+  flush(cursor: number): boolean {
     if (this.#cluster !== undefined) {
       this.add(this.#cluster);
       this.#cluster = undefined;
@@ -145,11 +145,12 @@ export class FrameWriter {
     this.#closeFrame(cursor);
     this.#hasEvents = false;
     this.#sentCursor = this.#cursor;
-    if (this.#frames.length === 0) return;
+    if (this.#frames.length === 0) return false;
     const frames = this.#frames;
     this.#frames = [];
     this.#framesBytes = 0;
     for (const frame of frames) this.#sink.send(frame);
+    return true;
   }
 
   /** The last frame, then the end. What was gathered is dropped when the reader does not read. */

@@ -64,9 +64,13 @@ export class ReadReceipts {
       const told = positions.filter(
         ({ accountId }) => !accessCache.areApart(subscriber.accountId, accountId),
       );
-      if (told.length === positions.length) subscriber.outlet.notify(field);
+      if (told.length === positions.length) subscriber.outlet.notify("receipts", roomId, field);
       else if (told.length > 0) {
-        subscriber.outlet.notify(readReceiptsField({ roomId, positions: told }));
+        subscriber.outlet.notify(
+          "receipts",
+          roomId,
+          readReceiptsField({ roomId, positions: told }),
+        );
       }
     }
   }

@@ -24,6 +24,7 @@ export class SessionRegistry {
   #cursorTimer: Timer | undefined;
   #viewTimer: Timer | undefined;
   readonly #positions: PositionsPush;
+  readonly #positionsNow: () => Positions;
   #closing = false;
   #emptied: (() => void) | undefined;
 
@@ -43,6 +44,7 @@ export class SessionRegistry {
         for (const session of this.#sessions) session.positions(field);
       },
     });
+    this.#positionsNow = positions;
     this.#flushScheduler = flushScheduler;
     this.#sessionsMax = sessionsMax;
   }
@@ -70,9 +72,10 @@ export class SessionRegistry {
     this.#sweepTimer ??= this.#clock.after(SWEEP_MS, () => this.#sweep());
   }
 
-  /** A session has caught up, and is to be told where the disks are. */
-  wentLive(): void {
+  /** A session has caught up, and is to be told where the disks are. Returns a `positionsField`. */
+  wentLive(): Uint8Array {
     this.#positions.joined();
+    return positionsField(this.#positionsNow());
   }
 
   remove(session: Session): void {
@@ -113,7 +116,7 @@ export class SessionRegistry {
     this.#cursorTimer = this.#clock.after(delayMs, () => {
       this.#cursorTimer = undefined;
       for (const session of this.#sessions) {
-        if (session.isLive) this.#flushScheduler.gather(session);
+        if (session.followsCursor) this.#flushScheduler.gather(session);
       }
     });
   }

@@ -11,6 +11,7 @@ import {
 import type { Caller } from "../asked-node.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { FrameWriter } from "./frame-writer.ts";
+import type { MarkBatches, MarkHolder } from "./mark-batches.ts";
 import type { Clock, Timer } from "./ports.ts";
 import type { Answer } from "./writes.ts";
 
@@ -18,11 +19,12 @@ const RETRY_AFTER_MS = 200;
 
 export type RequestRunner = Pick<Dispatcher, "execute" | "send" | "refused">;
 
-export class SessionRequests {
+export class SessionRequests implements MarkHolder {
   readonly #dispatcher: RequestRunner;
   readonly #writer: FrameWriter;
   readonly #onAnswer: () => void;
   readonly #reads: ReadQueue;
+  #marks: (() => unknown)[] = [];
   #unanswered = 0;
   #closed = false;
 
@@ -38,8 +40,11 @@ export class SessionRequests {
     return this.#unanswered;
   }
 
-  /** Writes are queued before this returns, so that pipelined ones keep their order (P3). */
-  start(request: Request, caller: Caller): void {
+  /**
+   * Writes are queued in the order of these calls (P3). With `markBatches`, a read mark waits there,
+   * or until this session's next write.
+   */
+  start(request: Request, caller: Caller, markBatches?: MarkBatches): void {
     const { id, op } = request;
     if (op === undefined) {
       this.refuse(id, new ParleyError("UNKNOWN_OPERATION", "unsupported operation"));
@@ -56,6 +61,7 @@ export class SessionRequests {
     const reply = new PendingReply(this, id, fieldNumber);
     this.#unanswered += 1;
     if (op.$case === "send") {
+      this.releaseMarks();
       this.#dispatcher.send(op.value, caller, reply);
       return;
     }
@@ -65,7 +71,17 @@ export class SessionRequests {
         (cause: unknown) => reply.reject(cause),
       );
     if (kind === "read") this.#reads.add(run);
-    else void run();
+    else if (op.$case === "markRead" && markBatches !== undefined) {
+      this.#marks.push(run);
+      markBatches.add(this);
+    } else {
+      this.releaseMarks();
+      void run();
+    }
+  }
+
+  releaseMarks(): void {
+    if (this.#marks.length > 0) for (const run of this.#marks.splice(0)) run();
   }
 
   refuse(requestId: number, error: ParleyError): void {
@@ -73,9 +89,10 @@ export class SessionRequests {
     this.#onAnswer();
   }
 
-  /** Nothing is answered any more. */
+  /** Nothing is answered any more. A tab that closes has sent its last marks, which still count. */
   close(): void {
     this.#closed = true;
+    this.releaseMarks();
     this.#reads.close();
   }
 

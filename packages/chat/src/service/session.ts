@@ -8,6 +8,7 @@ import {
   CLIENT_FRAME_BOUNDS,
   ClientFrame,
   decodeUntrusted,
+  type Focus,
   type Hello,
   LIMITS,
   ParleyError,
@@ -22,9 +23,11 @@ import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import { FrameWriter, type SharedEvent } from "./frame-writer.ts";
 import type { Progress } from "./freshness.ts";
+import type { MarkBatches } from "./mark-batches.ts";
 import type { FrameSink, Logger } from "./ports.ts";
 import type { Presence, PresenceWatch, PresenceWatcher } from "./presence.ts";
 import type { Replica } from "./replica.ts";
+import { SessionFocus } from "./session-focus.ts";
 import type { SessionRegistry } from "./session-registry.ts";
 import { type RequestRunner, SessionRequests, timeoutMsOf } from "./session-requests.ts";
 import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
@@ -34,6 +37,8 @@ import type { Typing } from "./typing.ts";
 const INBOX_BYTES_MAX = 4 * LIMITS.clientFrameBytesMax;
 /** A frame of this size does not wait for more events. */
 const GATHERED_BYTES_MAX = 16 * 1024;
+/** A reader that is this far behind is not told who types. */
+const TYPIST_BACKLOG_BYTES_MAX = 64 * 1024;
 const RETRY_AFTER_MS = 200;
 /** How long requests under way may delay the farewell of a session whose token ended. */
 const REVOKED_GRACE_MS = 1_000;
@@ -56,6 +61,7 @@ export interface SessionParts extends SubscriptionParts {
   readonly presenceWatch: PresenceWatch;
   readonly registry: SessionRegistry;
   readonly flushScheduler: FlushScheduler;
+  readonly markBatches: MarkBatches;
 }
 
 export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushable {
@@ -64,6 +70,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   readonly #remote: string;
   readonly #writer: FrameWriter;
   readonly #requests: SessionRequests;
+  readonly #focus = new SessionFocus();
   /** Registering or logging in signs an anonymous session in. */
   readonly #onSignIn = (identity: Identity) => {
     if (!this.hasEnded && this.#identity === undefined) this.#signIn(identity);
@@ -91,8 +98,13 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     return this.#state === "ended";
   }
 
-  /** Whether its subscriber follows the newest entries, so that its cursor may be moved. */
-  get isLive(): boolean {
+  /** Whether it wants a frame when only its cursor has moved. */
+  get followsCursor(): boolean {
+    return this.#isLive && !this.#focus.isQuiet;
+  }
+
+  /** Whether its subscriber follows the newest entries. */
+  get #isLive(): boolean {
     return this.#subscription?.isLive === true;
   }
 
@@ -130,6 +142,8 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   }
 
   #handle(frame: ClientFrame): void {
+    if (frame.focus !== undefined) this.#setFocus(frame.focus);
+    if (this.hasEnded) return;
     if (frame.hello !== undefined) {
       const { registry, replica } = this.#parts;
       if (frame.hello.protocolVersion !== PROTOCOL_VERSION) this.leave("PROTOCOL_VERSION");
@@ -185,6 +199,17 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     if (frame.watch !== undefined) this.#watch(frame.watch.accountIds);
   }
 
+  #setFocus(focus: Focus): void {
+    if (focus.roomIds.length > LIMITS.focusRoomsMax) {
+      this.leave("TOO_LARGE");
+      return;
+    }
+    // What was waiting for a ride is on a screen now.
+    const isAwaited = focus.positions || (this.#focus.isHidden && !focus.hidden);
+    if (isAwaited) this.#parts.flushScheduler.add(this);
+    this.#focus.set(focus);
+  }
+
   #watch(accountIds: readonly number[]): void {
     if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE");
     else if (this.#isServed) this.#parts.presenceWatch.watch(this, accountIds);
@@ -225,6 +250,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       cluster,
       revision: replica.appliedRevision,
       serverTimeMs: clock.wallMs(),
+      heedsFocus: true,
     });
     const foreign = hello.clusterId !== "" && hello.clusterId !== cluster.clusterId;
     if (hello.subscribe && identity !== undefined) {
@@ -259,42 +285,53 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       const { op } = request;
       if (op?.$case === "send" && this.#identity !== undefined) {
         this.#parts.typing.sent(op.value.roomId, this.#identity.accountId);
+        this.#focus.sent();
       }
-      this.#requests.start(request, {
+      const caller = {
         identity: this.#identity,
         remote: this.#remote,
         deadlineMs: this.#parts.clock.monotonicMs() + timeoutMsOf(request),
         signal: this.#abort.signal,
         onSignIn: this.#onSignIn,
-      });
+      };
+      const markBatches = this.#focus.isQuiet ? this.#parts.markBatches : undefined;
+      this.#requests.start(request, caller, markBatches);
     }
   }
 
   // ---- Events out ----------------------------------------------------------------------------
 
-  event(revision: number, event: SharedEvent): void {
+  event(revision: number, event: SharedEvent, isForFew = false): void {
     if (this.hasEnded) return;
     this.#writer.event(revision, event);
     const { gatheredBytes } = this.#writer;
     if (gatheredBytes > LIMITS.sessionBacklogBytesMax) this.flush();
-    else if (gatheredBytes > GATHERED_BYTES_MAX) this.#parts.flushScheduler.add(this);
+    else if (isForFew || gatheredBytes > GATHERED_BYTES_MAX) this.#parts.flushScheduler.add(this);
+    else if (this.#focus.isHidden) this.#focus.beatSoon();
     else this.#parts.flushScheduler.gather(this);
   }
 
-  notify(field: Uint8Array, backlogBytesMax = Number.POSITIVE_INFINITY): void {
-    if (this.hasEnded) return;
-    if (this.#writer.backlogBytes < backlogBytesMax) this.#writer.add(field);
-    this.#parts.flushScheduler.add(this);
+  notify(kind: "typist" | "receipts", roomId: number, field: Uint8Array): void {
+    if (this.hasEnded || !this.#focus.has(roomId)) return;
+    const isLate = this.#focus.isHidden || this.#writer.backlogBytes >= TYPIST_BACKLOG_BYTES_MAX;
+    if (kind === "typist" && isLate) return;
+    this.#writer.add(field);
+    this.#flushIfSeen();
   }
 
   live(): void {
-    this.#parts.registry.wentLive();
+    const positions = this.#parts.registry.wentLive();
+    if (this.#focus.isQuiet) this.#writer.positions(positions);
   }
 
   presence(news: PresenceNews): void {
     if (this.hasEnded) return;
     this.#writer.presence(news);
-    this.#parts.flushScheduler.add(this);
+    this.#flushIfSeen();
+  }
+
+  #flushIfSeen(): void {
+    if (!this.#focus.isHidden) this.#parts.flushScheduler.addLast(this);
   }
 
   resync(reason: string, revision: number): void {
@@ -319,9 +356,9 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
 
   /** Members' disks moved: a `positionsField`. Only subscribers show it. */
   positions(field: Uint8Array): void {
-    if (this.#state !== "open" || !this.isLive) return;
+    if (this.#state !== "open" || !this.#isLive) return;
     this.#writer.positions(field);
-    this.#parts.flushScheduler.gather(this);
+    if (this.#focus.takePush()) this.#parts.flushScheduler.gather(this);
   }
 
   flush(): void {
@@ -330,7 +367,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
       return;
     }
-    this.#writer.flush(this.#subscription?.position ?? 0);
+    if (this.#writer.flush(this.#subscription?.position ?? 0)) this.#focus.flushed();
     const leaving = this.#leaving;
     if (leaving !== undefined && this.#requests.unanswered === 0) {
       this.leave(leaving.reason, leaving.retryAfterMs);
@@ -355,7 +392,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#parts.flushScheduler.add(this);
   }
 
-  /** Called once a second: ends what has waited too long. */
+  /** Called once a second: ends what has waited too long, and shows a quiet client signs of life. */
   sweep(nowMs: number, helloMsMax: number): void {
     if (this.hasEnded) return;
     if (this.#state === "new" && nowMs - this.openedMs > helloMsMax) {
@@ -366,6 +403,9 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.revoke();
     } else if (this.#writer.tooSlow) {
       this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
+    } else if (this.#focus.sweep()) {
+      this.#writer.pong(0, this.#parts.clock.wallMs());
+      this.#parts.flushScheduler.addLast(this);
     }
   }
 

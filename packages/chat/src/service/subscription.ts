@@ -18,9 +18,10 @@ const TAG_MAX_0_2_0 = EventFields.saved * 8 + 2;
 
 /** Where a subscription's events go: a session or a stream of events. */
 export interface Outlet {
-  event(revision: number, event: SharedEvent): void;
-  /** A frame's field that is not an event. It is dropped from this backlog on. */
-  notify(field: Uint8Array, backlogBytesMax?: number): void;
+  /** `isForFew`: so few others get it that it need not wait for more events. */
+  event(revision: number, event: SharedEvent, isForFew?: boolean): void;
+  /** A `typistField` or a `readReceiptsField`. It is dropped unless the client shows that room. */
+  notify(kind: "typist" | "receipts", roomId: number, field: Uint8Array): void;
   /** It has caught up. */
   live(): void;
   /** Writes what was gathered, then the subscription's position. */
@@ -124,7 +125,7 @@ export class Subscription implements LiveSubscriber {
     } else if (!(await this.#reachCursor())) {
       if (this.#ended) return;
       this.#resync("cursor from the future", this.#parts.fanOut.applied);
-    } else if (start.eventsMax > 0 && !this.#ended) {
+    } else if (start.eventsMax > 0 && !this.#ended && !this.#missedFew(start.eventsMax)) {
       const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
         kind: "catch-up-count",
         accountId: this.accountId,
@@ -160,6 +161,13 @@ export class Subscription implements LiveSubscriber {
     }
     await replica.waitApplied(this.#position, options);
     return true;
+  }
+
+  /** Most who resume have missed only seconds, and the ring can tell that without a query. */
+  #missedFew(eventsMax: number): boolean {
+    const { fanOut } = this.#parts;
+    if (!fanOut.covers(this.#position)) return false;
+    return [...fanOut.recentFor(this.accountId, this.#position)].length <= eventsMax;
   }
 
   #resync(reason: string, revision: number): void {

@@ -12,9 +12,6 @@ const ACCOUNTS_MAX = 50_000;
 /** Signals beyond this rate are dropped. */
 const TOLD_PER_SECOND_MAX = 1_000;
 
-/** A reader that is this far behind is not told. */
-const BACKLOG_BYTES_MAX = 64 * 1024;
-
 export interface TypingParts {
   readonly replica: Pick<Replica, "accessCache" | "tellTyping" | "onTyping">;
   readonly clock: Clock;
@@ -71,7 +68,7 @@ export class Typing {
     for (const subscriber of fanOut.liveIn(roomId)) {
       const isOther = subscriber.accountId !== accountId;
       if (isOther && !accessCache.areApart(subscriber.accountId, accountId))
-        subscriber.outlet.notify(field, BACKLOG_BYTES_MAX);
+        subscriber.outlet.notify("typist", roomId, field);
     }
     return true;
   }

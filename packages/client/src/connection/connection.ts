@@ -20,6 +20,7 @@ import {
 } from "./connection-machine.ts";
 import { Hedging } from "./hedging.ts";
 import { Link, type LinkListener } from "./link.ts";
+import type { OwnFocus } from "./own-focus.ts";
 import type { SignIn } from "./sign-in.ts";
 
 /** What a hello needs to know of a subscription to resume it. */
@@ -60,6 +61,7 @@ interface Needs {
   readonly transport: Transport;
   readonly book: AddressBook;
   readonly signIn: SignIn;
+  readonly focus: Pick<OwnFocus, "current">;
 }
 
 /** As in `ClientOptions`. */
@@ -172,6 +174,13 @@ export class Connection implements LinkListener {
     });
   }
 
+  /** Tells the node if the focus has changed. How long it may be silent depends on that. */
+  refocus(): void {
+    if (this.link?.welcome === undefined) return;
+    this.link.refocus(this.#needs.focus.current);
+    this.#watch();
+  }
+
   /** Gives up on the primary link. */
   broken(problem: string, event: ConnectionEvent = "lost"): void {
     this.problem = problem;
@@ -234,7 +243,7 @@ export class Connection implements LinkListener {
 
   #greet(link: Link, subscribe: boolean): void {
     const subscription = subscribe ? this.#listener.subscription : undefined;
-    link.greet({
+    const hello = {
       protocolVersion: PROTOCOL_VERSION,
       token: this.#needs.signIn.token,
       clusterId: subscription?.clusterId ?? this.#listener.clusterId,
@@ -242,7 +251,8 @@ export class Connection implements LinkListener {
       afterRevision: subscription?.received ?? 0,
       maxCatchUpEvents: subscription?.maxCatchUpEvents ?? 0,
       ...(subscription && this.#wishes.allEvents && { allEvents: true }),
-    });
+    };
+    link.greet(hello, this.#needs.focus.current);
   }
 
   #fail(link: Link, kind: Trouble["kind"], problem: string): void {
@@ -322,19 +332,23 @@ export class Connection implements LinkListener {
     if (subscribes !== link.subscribed || this.#needs.signIn.token !== link.token)
       this.greetAgain();
     this.#listener.onOnline(link);
-    this.#watch();
+    this.refocus();
   }
 
-  /** Pings a quiet link, and reports a silent one. */
+  /** Reports a silent link. Before that it pings, unless the node shows signs of life unasked. */
   #watch(): void {
-    if (this.link === undefined || !ONLINE.has(this.state)) return;
-    const quietMs = this.#needs.clock.monotonicMs() - this.link.heardAtMs;
+    const { link } = this;
+    if (link === undefined || !ONLINE.has(this.state)) return;
+    const silenceMs =
+      link.isQuiet && link.focus?.hidden ? TIMING.hiddenSilenceMs : TIMING.silenceMs;
+    const pingAfterMs = link.isQuiet ? silenceMs : TIMING.pingAfterMs;
+    const sinceMs = this.#needs.clock.monotonicMs() - link.heardAtMs;
     let nextMs: number = TIMING.pingAfterMs;
-    if (quietMs >= TIMING.silenceMs) this.dispatch("silence");
-    else if (quietMs >= TIMING.pingAfterMs) {
+    if (sinceMs >= silenceMs) this.dispatch("silence");
+    else if (sinceMs >= pingAfterMs) {
       this.#effects.ping();
-      nextMs = TIMING.silenceMs - quietMs;
-    } else nextMs -= quietMs;
+      nextMs = silenceMs - sinceMs;
+    } else nextMs = pingAfterMs - sinceMs;
     this.#livenessAlarm.set(nextMs, () => this.#watch());
   }
 

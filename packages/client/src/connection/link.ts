@@ -1,5 +1,6 @@
 import {
   ClientFrame,
+  type Focus,
   type Hello,
   LIMITS,
   messageOf,
@@ -29,6 +30,8 @@ export class Link {
   /** What the latest hello asked for. */
   token = "";
   subscribed = false;
+  /** What the node was told last. */
+  focus: Focus | undefined;
   heardAtMs: number;
 
   constructor(address: string, transport: Transport, clock: Clock, listener: LinkListener) {
@@ -52,11 +55,22 @@ export class Link {
     return this.welcome?.cluster?.hasQuorum !== false;
   }
 
-  greet(hello: Hello): void {
+  /** The node sends signs of life unasked. */
+  get isQuiet(): boolean {
+    return this.focus !== undefined && this.welcome?.heedsFocus === true;
+  }
+
+  greet(hello: Hello, focus: Focus | undefined): void {
     this.token = hello.token;
     this.subscribed = hello.subscribe;
     this.hellosUnanswered += 1;
-    this.post({ hello });
+    this.focus = focus;
+    this.post({ hello, focus });
+  }
+
+  refocus(focus: Focus | undefined): void {
+    if (focus !== this.focus) this.post({ focus });
+    this.focus = focus;
   }
 
   post(fields: Partial<ClientFrame>): void {

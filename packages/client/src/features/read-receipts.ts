@@ -66,11 +66,13 @@ export class RoomReaders extends View {
     const room = this.#rooms.get(roomId) ?? { watchers: 0, readers: NOBODY };
     this.#rooms.set(roomId, room);
     room.watchers += 1;
+    const stopShowing = this.#client.show({ roomId });
     if (room.watchers === 1) void this.#load(roomId, room);
     let isOver = false;
     return () => {
       if (isOver) return;
       isOver = true;
+      stopShowing();
       room.watchers -= 1;
       if (room.watchers === 0 && this.#rooms.get(roomId) === room) this.#rooms.delete(roomId);
     };

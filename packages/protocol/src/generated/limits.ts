@@ -191,6 +191,8 @@ export const LIMITS = {
   receiptMembersMax: 50,
   /** The time between two reports of one room's read positions. */
   receiptsGapMs: 1000,
+  /** The rooms in one session's focus. */
+  focusRoomsMax: 16,
   /** The accounts whose presence one session watches. */
   watchedAccountsMax: 200,
   /** The name of a device. */

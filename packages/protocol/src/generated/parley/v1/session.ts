@@ -271,6 +271,8 @@ export interface Welcome {
   revision: number;
   /** Cluster time, for displaying times; milliseconds since the Unix epoch. */
   serverTimeMs: number;
+  /** The node heeds a Focus. Those of 0.2.0 ignore it, and must be pinged. */
+  heedsFocus?: boolean | undefined;
 }
 
 /** One operation that a client asks for. */
@@ -531,14 +533,32 @@ export interface PresenceNews {
   offlineAccountIds: number[];
 }
 
+/**
+ * What the client shows. It replaces the last Focus, and makes the session quiet: cursors and
+ * positions ride on frames that go anyway, and the answer to MarkRead may take 250 ms longer. The
+ * client need not ping, since a node that has sent nothing for about 2 s sends a pong.
+ */
+export interface Focus {
+  /** Typists and read receipts are sent only for these rooms; at most 16. */
+  roomIds: number[];
+  /** Sends every change of the positions. Otherwise only those that follow a send go at once. */
+  positions: boolean;
+  /**
+   * Nobody looks, as in a hidden tab. Typists are left out, receipts and presence ride on other
+   * frames, events of large rooms may wait a second, and pongs come every 25 s.
+   */
+  hidden: boolean;
+}
+
 /** Asks for a pong, to learn whether the node still answers. */
 export interface Ping {
   /** Sent back unchanged. */
   nonce: number;
 }
 
-/** The answer to a ping. */
+/** The answer to a ping, or a sign of life for a quiet session. */
 export interface Pong {
+  /** 0 if it was not asked for. */
   nonce: number;
   serverTimeMs: number;
 }
@@ -570,7 +590,11 @@ export interface ClientFrame {
   requests: Request[];
   ping: Ping | undefined;
   typing: Typing | undefined;
-  watch: Watch | undefined;
+  watch:
+    | Watch
+    | undefined;
+  /** It is handled first. */
+  focus?: Focus | undefined;
 }
 
 /** Fields may be combined. Except for typists and receipts, handle them in field order. */
@@ -993,7 +1017,15 @@ export const Hello: MessageFns<Hello> = {
 };
 
 function createBaseWelcome(): Welcome {
-  return { protocolVersion: 0, nodeId: 0, account: undefined, cluster: undefined, revision: 0, serverTimeMs: 0 };
+  return {
+    protocolVersion: 0,
+    nodeId: 0,
+    account: undefined,
+    cluster: undefined,
+    revision: 0,
+    serverTimeMs: 0,
+    heedsFocus: undefined,
+  };
 }
 
 export const Welcome: MessageFns<Welcome> = {
@@ -1015,6 +1047,9 @@ export const Welcome: MessageFns<Welcome> = {
     }
     if (message.serverTimeMs !== 0) {
       writeUint64(writer.uint32(48), message.serverTimeMs);
+    }
+    if (message.heedsFocus !== undefined) {
+      writer.uint32(56).bool(message.heedsFocus);
     }
     return writer;
   },
@@ -1078,6 +1113,14 @@ export const Welcome: MessageFns<Welcome> = {
             }
 
             message.serverTimeMs = readUint64(reader);
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.heedsFocus = reader.bool();
             continue;
           }
         }
@@ -3632,6 +3675,88 @@ export const PresenceNews: MessageFns<PresenceNews> = {
   },
 };
 
+function createBaseFocus(): Focus {
+  return { roomIds: [], positions: false, hidden: false };
+}
+
+export const Focus: MessageFns<Focus> = {
+  encode(message: Focus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomIds.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.roomIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    if (message.positions !== false) {
+      writer.uint32(16).bool(message.positions);
+    }
+    if (message.hidden !== false) {
+      writer.uint32(24).bool(message.hidden);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Focus {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFocus();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.roomIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.roomIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.positions = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.hidden = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBasePing(): Ping {
   return { nonce: 0 };
 }
@@ -3861,7 +3986,7 @@ export const GoAway: MessageFns<GoAway> = {
 };
 
 function createBaseClientFrame(): ClientFrame {
-  return { hello: undefined, requests: [], ping: undefined, typing: undefined, watch: undefined };
+  return { hello: undefined, requests: [], ping: undefined, typing: undefined, watch: undefined, focus: undefined };
 }
 
 export const ClientFrame: MessageFns<ClientFrame> = {
@@ -3880,6 +4005,9 @@ export const ClientFrame: MessageFns<ClientFrame> = {
     }
     if (message.watch !== undefined) {
       Watch.encode(message.watch, writer.uint32(42).fork()).join();
+    }
+    if (message.focus !== undefined) {
+      Focus.encode(message.focus, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -3935,6 +4063,14 @@ export const ClientFrame: MessageFns<ClientFrame> = {
             }
 
             message.watch = Watch.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.focus = Focus.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -1,0 +1,186 @@
+import { type Focus, LIMITS, RoomVisibility } from "@parley/protocol";
+import { expect, test, vi } from "vitest";
+import { type TestClient, World } from "../../test/support/server-world.ts";
+import { HELD_MS_MAX } from "./mark-batches.ts";
+
+const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+let sent = 0;
+const helloIn = (roomId: number) => ({ roomId, body: "hello", clientMessageId: `m${sent++}` });
+const focusOf = (focus: Partial<Focus>) => ({
+  focus: { roomIds: [], positions: false, hidden: false, ...focus },
+});
+
+async function office() {
+  const world = await World.upgraded();
+  const owner = await world.register("owner");
+  const newRoom = async (name: string) =>
+    (await world.call("createRoom", { name, visibility }, owner.token)).room?.id ?? 0;
+  let people = 0;
+  /** Without a focus, it is a client of 0.2.0. */
+  const arrive = async (roomIds: number[], focus?: Partial<Focus>) => {
+    const { token, id } = await world.register(`person${people++}`);
+    for (const roomId of roomIds) await world.call("joinRoom", { roomId }, token);
+    const client = world.connect();
+    if (focus !== undefined) client.frame({ ...focusOf(focus), ...hello(token) });
+    else client.frame(hello(token));
+    return Object.assign(client, { id });
+  };
+  const hello = (token: string) => ({
+    hello: {
+      ...{ protocolVersion: 1, token, clusterId: "", subscribe: true, maxCatchUpEvents: 0 },
+      afterRevision: world.log.appliedRevision,
+    },
+  });
+  const say = (roomId: number) => world.call("send", helloIn(roomId), owner.token);
+  /** Lets all settle, and forgets the frames so far. */
+  const forget = async (...clients: TestClient[]) => {
+    await world.clock.advance(3_000);
+    for (const { sink } of clients) sink.sent.length = 0;
+  };
+  return { world, newRoom, arrive, say, forget };
+}
+
+const unasked = (client: TestClient) => client.frames.filter(({ pong }) => pong?.nonce === 0);
+const others = (client: TestClient) => client.frames.filter(({ pong }) => pong === undefined);
+
+test("with ten times the bystanders, a message causes the same frames and reads", async () => {
+  async function costAmong(count: number) {
+    const { world, newRoom, arrive, forget } = await office();
+    const [roomId, elsewhere] = [await newRoom("ours"), await newRoom("theirs")];
+    const [ann, bob] = [
+      await arrive([roomId], { roomIds: [roomId] }),
+      await arrive([roomId], { roomIds: [roomId] }),
+    ];
+    const bystanders: TestClient[] = [];
+    while (bystanders.length < count) {
+      bystanders.push(await arrive([elsewhere], { roomIds: [elsewhere] }));
+    }
+    await forget(ann, bob, ...bystanders);
+    const reads = vi.spyOn(world.log.chatStore, "read");
+    const before = world.log.lastIndex;
+    ann.frame({ typing: { roomId } });
+    await world.clock.advance(10);
+    await ann.call("send", helloIn(roomId));
+    await bob.call("markRead", { roomId, seq: 1 });
+    await world.clock.advance(3_000);
+    expect(bob.events.map(({ event }) => event?.$case)).toEqual(["message", "readMarker"]);
+    expect(bystanders.flatMap(others)).toEqual([]);
+    const frames = [ann, bob].flatMap(others).length;
+    return { frames, reads: reads.mock.calls.length, entries: world.log.lastIndex - before };
+  }
+  expect(await costAmong(50)).toEqual(await costAmong(5));
+});
+
+test("cursors and positions ride on signs of life; an older client gets them at once", async () => {
+  const { world, newRoom, arrive, say, forget } = await office();
+  const roomId = await newRoom("not theirs");
+  const [older, quiet, hidden] = [
+    await arrive([]),
+    await arrive([], {}),
+    await arrive([], { hidden: true }),
+  ];
+  await forget(older, quiet, hidden);
+  const { message } = await say(roomId);
+  await world.clock.advance(600);
+  expect(older.cursor).toBe(message?.id);
+  expect(older.frames.some(({ positions }) => positions)).toBe(true);
+
+  await world.clock.advance(49_400);
+  expect([older, quiet, hidden].map((one) => unasked(one).length)).toEqual([0, 25, 2]);
+  for (const client of [quiet, hidden]) {
+    expect(others(client)).toEqual([]);
+    expect(client.cursor).toBe(message?.id);
+    const told = client.frames.flatMap(({ positions }) => positions?.nodes ?? []);
+    expect(told.at(-1)).toEqual({ nodeId: 1, revision: message?.id });
+  }
+});
+
+test("positions get a frame for who has just sent, and for who shows them", async () => {
+  const { world, newRoom, arrive, say, forget } = await office();
+  const [roomId, elsewhere] = [await newRoom("ours"), await newRoom("theirs")];
+  const [sender, watcher] = [await arrive([roomId], {}), await arrive([], { positions: true })];
+  await forget(sender, watcher);
+  await sender.call("send", helloIn(roomId));
+  for (let turn = 0; turn < 10; turn += 1) {
+    await world.clock.advance(300);
+    await say(elsewhere);
+  }
+  const pushes = (client: TestClient) => others(client).filter(({ positions }) => positions);
+  expect([pushes(sender).length, pushes(watcher).length]).toEqual([2, 10]);
+});
+
+test("typists and receipts go to who shows the room; a hidden tab gets receipts when it is seen", async () => {
+  const { world, newRoom, arrive, say, forget } = await office();
+  const roomId = await newRoom("ours");
+  const roomIds = [roomId];
+  const ann = await arrive(roomIds, {});
+  const all = [
+    await arrive(roomIds),
+    await arrive(roomIds, { roomIds }),
+    await arrive(roomIds, {}),
+  ];
+  const hidden = await arrive(roomIds, { roomIds, hidden: true });
+  await say(roomId);
+  await forget(...all, hidden);
+  ann.frame({ typing: { roomId } });
+  await ann.call("markRead", { roomId, seq: 1 });
+  await world.clock.advance(1_500);
+  const told = ({ frames }: TestClient) => [
+    frames.flatMap(({ typists }) => typists).length,
+    frames.flatMap(({ readReceipts }) => readReceipts).length,
+  ];
+  expect([...all, hidden].map((client) => told(client).join())).toEqual([
+    ...["1,1", "1,1"],
+    ...["0,0", "0,0"],
+  ]);
+  hidden.frame(focusOf({ roomIds }));
+  await world.clock.advance(1);
+  expect(told(hidden)).toEqual([0, 1]);
+});
+
+test("a small room's message leaves at once while a large room's gather; hidden tabs get both", async () => {
+  const { world, newRoom, arrive, say, forget } = await office();
+  const [large, small] = [await newRoom("large"), await newRoom("small")];
+  const crowd: TestClient[] = [];
+  while (crowd.length < 120) crowd.push(await arrive([large], {}));
+  const [ann, hidden] = [await arrive([small], {}), await arrive([large, small], { hidden: true })];
+  await forget(ann, hidden, ...crowd);
+  for (const roomId of [large, large, small]) await say(roomId);
+  await world.clock.advance(1);
+  expect([ann, hidden, ...crowd.slice(-1)].map(({ events }) => events.length)).toEqual([1, 3, 1]);
+  await say(large);
+  await world.clock.advance(1_000);
+  expect([hidden, ...crowd.slice(-1)].map(({ events }) => events.length)).toEqual([4, 3]);
+});
+
+test("read marks are proposed together, before their session's next write, and also if it ends", async () => {
+  const { world, newRoom, arrive, say } = await office();
+  const roomId = await newRoom("ours");
+  const [ann, bob, cat, dan, older] = [
+    ...[await arrive([roomId], {}), await arrive([roomId], {})],
+    ...[await arrive([roomId], {}), await arrive([roomId], {})],
+    await arrive([roomId]),
+  ] as const;
+  await say(roomId);
+  await world.clock.advance(HELD_MS_MAX - (world.clock.wallMs() % HELD_MS_MAX));
+  world.log.proposed.length = 0;
+  const proposed = async (afterMs: number) => {
+    await world.clock.advance(afterMs);
+    return world.log.proposed.splice(0).map(({ op }) => op?.$case);
+  };
+  for (const client of [ann, bob, cat, dan, older]) {
+    client?.frame({ requests: [client.request("markRead", { roomId, seq: 1 })] });
+  }
+  expect(await proposed(10)).toEqual(["markRead"]);
+  cat?.frame({ requests: [cat.request("send", helloIn(roomId))] });
+  expect(await proposed(10)).toEqual(["markRead", "send"]);
+  dan?.end();
+  expect(await proposed(10)).toEqual(["markRead"]);
+  expect(await proposed(HELD_MS_MAX)).toEqual(["markRead", "markRead"]);
+});
+
+test("P11: a focus on too many rooms ends the session", async () => {
+  const { arrive } = await office();
+  const roomIds = Array.from({ length: LIMITS.focusRoomsMax + 1 }, (_, at) => at + 1);
+  expect((await arrive([], { roomIds })).goAway?.reason).toBe("TOO_LARGE");
+});
