@@ -60,6 +60,7 @@ export class Tab {
       transport,
       token: employee.token,
       quiet: true,
+      allEvents: true,
     });
     client.setHidden?.(isHidden);
     await client.start();

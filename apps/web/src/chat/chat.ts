@@ -103,7 +103,12 @@ export class Chat {
     this.avatars = this.own(new Avatars(client));
     const hasUnsent = () => kept.problem !== undefined && client.outbox().length > 0;
     this.own(new NodesOfPage(client, () => hasUnsent() || this.hasUnkept));
-    const onVisibility = () => document.visibilityState === "hidden" && this.reads.hurry();
+    const onVisibility = () => {
+      const isHidden = document.visibilityState === "hidden";
+      if (isHidden) this.reads.hurry();
+      client.setHidden(isHidden);
+    };
+    onVisibility();
     document.addEventListener("visibilitychange", onVisibility);
     this.#stops.push(
       () => document.removeEventListener("visibilitychange", onVisibility),
@@ -216,6 +221,7 @@ export class Chat {
       tokenRevision,
       clusterId,
       seenRevision: contents?.cursor ?? 0,
+      quiet: true,
       quorumPatienceMs: QUORUM_PATIENCE_MS,
       allEvents: true,
     });

@@ -1,3 +1,4 @@
+import { useEffect } from "react";
 import type { ParleyClient } from "@parley/client/browser";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
@@ -64,6 +65,7 @@ function standingOf(node: NodePicture, hasLeader: boolean): string {
 export function ClusterDialog({ onClose }: Closable) {
   const chat = useChat();
   const { ours, leaderId, term, hasQuorum, happenings } = useStore(clusterWatchOf(chat));
+  useEffect(() => chat.client.show("positions"), [chat]);
   const nodes = nodesOf(chat.client, ours);
   const health = useHealth();
   const healthText = useHealthText();
