@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ParleyError, type Transport } from "@parley/client";
 import type { Cluster } from "../cluster.ts";
-import { socketsTrusting } from "./sockets.ts";
 import { inParallel, inTurn } from "../load.ts";
 import { seeded, textOfWords } from "../texts.ts";
 import type { Employee } from "./company.ts";
+import { socketsTrusting } from "./sockets.ts";
 import { type PageCode, Tab } from "./tab.ts";
 
 const ARRIVALS_AT_ONCE = 64;

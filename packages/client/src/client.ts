@@ -154,7 +154,7 @@ export class ParleyClient {
     this.#core.connection.dispatch("silence");
   }
 
-  /** Tells a quiet client what is on screen, until the result is called. The newest 16 rooms count. */
+  /** Tells a quiet client what is on screen, until the result is called. Up to 16 rooms count. */
   show(shown: Shown): () => void {
     return this.#core.focus.show(shown);
   }

@@ -1,5 +1,5 @@
-// What a person has in front of them: the room where they last typed, unless the tab is hidden for a
-// while. It matters only to a quiet client.
+// What a person has in front of them: the room where they last typed, unless the tab is hidden for
+// a while. It matters only to a quiet client.
 import type { Clock, ParleyClient } from "@parley/client";
 import type { Coverage } from "./coverage.ts";
 import type { Prng } from "./world/prng.ts";

@@ -1,5 +1,5 @@
 // Each message draws a read mark from everybody who sees it, and nobody waits for those. So the
-// marks of quiet sessions are proposed together, and share a round of replication and a transaction.
+// marks of quiet sessions are proposed together, and share a sync and a transaction.
 import type { Clock, Timer } from "./ports.ts";
 
 export const HELD_MS_MAX = 250;

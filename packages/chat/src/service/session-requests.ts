@@ -41,8 +41,8 @@ export class SessionRequests implements MarkHolder {
   }
 
   /**
-   * Writes are queued in the order of these calls (P3). With `markBatches`, a read mark waits there,
-   * or until this session's next write.
+   * Writes are queued in the order of these calls (P3). With `markBatches`, a read mark waits for
+   * the next batch, or until this session's next write.
    */
   start(request: Request, caller: Caller, markBatches?: MarkBatches): void {
     const { id, op } = request;

@@ -392,7 +392,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#parts.flushScheduler.add(this);
   }
 
-  /** Called once a second: ends what has waited too long, and shows a quiet client signs of life. */
+  /** Called once a second: ends what has waited too long, and sends signs of life. */
   sweep(nowMs: number, helloMsMax: number): void {
     if (this.hasEnded) return;
     if (this.#state === "new" && nowMs - this.openedMs > helloMsMax) {

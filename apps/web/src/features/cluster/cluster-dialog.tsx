@@ -1,5 +1,5 @@
-import { useEffect } from "react";
 import type { ParleyClient } from "@parley/client/browser";
+import { useEffect } from "react";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
