@@ -152,6 +152,7 @@ export class ParleyClient {
   /** Tests the link at once: call it when the network changed or the page became visible again. */
   probe(): void {
     this.#core.connection.dispatch("silence");
+    this.#core.connection.hurry();
   }
 
   /** Tells a quiet client what is on screen, until the result is called. Up to 16 rooms count. */
@@ -289,6 +290,7 @@ export class ParleyClient {
     if (this.#core.signIn.token === "" && OPERATIONS[name].auth === "account") {
       return Promise.reject(new ParleyError("UNAUTHENTICATED", "not signed in"));
     }
+    this.#core.connection.hurry();
     return this.#core.calls.call(name, fields, options);
   }
 
@@ -313,6 +315,7 @@ export class ParleyClient {
   enqueue(roomId: number, body: string, options?: SendOptions): QueuedSend {
     if (this.#core.phase === "closed") return refusedSend("", closed());
     this.#core.signals.typedAtMs.delete(roomId);
+    this.#core.connection.hurry();
     return this.#core.outbox.enqueue(roomId, body, options);
   }
 

@@ -127,6 +127,7 @@ export class ClientCore implements ConnectionListener {
     this.cluster.offline();
     this.outbox.setReady(false);
     this.exchange.offline();
+    if (this.outbox.pending + this.calls.pending.size > 0) this.connection.hurry();
     this.changed();
   }
 

@@ -13,6 +13,9 @@ export const TIMING = {
   probeMs: 500,
   /** A hidden client's node shows a sign of life every 25 s. */
   hiddenSilenceMs: 30_000,
+  /** Bounds on what a crowded node can ask of its clients: see `Pace`. */
+  takeoverMsMax: 30_000,
+  crowdPatienceMsMax: 3_000,
   /** A request unanswered for this long makes the client dial a second node. */
   unansweredMs: 700,
   /** The pause after a useless hedge. It doubles up to the maximum … */

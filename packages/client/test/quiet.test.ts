@@ -1,9 +1,10 @@
 // A quiet client says what it shows, and leaves the signs of life to its node.
 import { expect, test } from "vitest";
-import { newWorld, startedWorld } from "./client-world.ts";
+import { type ClientWorld, newWorld, startedWorld } from "./client-world.ts";
+import { SeededRandom } from "./virtual-world.ts";
 
-async function quietWorld() {
-  const world = newWorld(3, { quiet: true });
+async function quietWorld(seed = 1) {
+  const world = newWorld(3, { quiet: true, random: new SeededRandom(seed) });
   for (const node of world.cluster.nodes) node.heedsFocus = true;
   await world.client.start();
   await world.clock.advance(0);
@@ -65,4 +66,68 @@ test("P7: a tab that is seen again leaves a silent node within a second", async 
   client.setHidden(false);
   await clock.advance(1_000);
   expect(client.state).toMatchObject({ phase: "online", nodeId: expect.toBeOneOf([2, 3]) });
+});
+
+async function crowd({ clock, node }: ClientWorld, takeoverMs = 4_000) {
+  node(1).session.send({ pong: { nonce: 0, serverTimeMs: node(1).wallMs(), takeoverMs } });
+  await clock.advance(0);
+}
+
+/** Kills the node, does `meanwhile` a moment later, and returns when the client dialled again. */
+async function redialMs({ clock, cluster, node }: ClientWorld, meanwhile = () => {}) {
+  const killedMs = clock.monotonicMs();
+  node(1).kill();
+  await clock.advance(10);
+  meanwhile();
+  await clock.advance(30_000);
+  return (cluster.dials[1]?.atMs ?? Number.NaN) - killedMs;
+}
+
+test("a crowded node's clients take turns to move, and hidden tabs come last", async () => {
+  const seconds = { inUse: new Set<number>(), hidden: new Set<number>() };
+  for (let seed = 0; seed < 40; seed += 1) {
+    const world = await quietWorld(seed);
+    const kind = seed % 2 === 0 ? "inUse" : "hidden";
+    world.client.setHidden(kind === "hidden");
+    await crowd(world);
+    seconds[kind].add(Math.floor((await redialMs(world)) / 1_000));
+  }
+  expect(seconds).toEqual({ inUse: new Set([0, 1]), hidden: new Set([2, 3]) });
+});
+
+test("who sends, calls or looks does not wait for a turn; nor does a client that is not quiet", async () => {
+  const acts = [
+    ({ client }: ClientWorld) => void client.send(1, "now"),
+    ({ client }: ClientWorld) => void client.call("listRooms").catch(() => {}),
+    ({ client }: ClientWorld) => client.probe(),
+  ];
+  for (const act of acts) {
+    const world = await quietWorld();
+    world.client.setHidden(true);
+    await crowd(world);
+    expect(await redialMs(world, () => act(world))).toBe(10);
+  }
+  const [sending, older] = [await quietWorld(), await startedWorld(3)];
+  void sending.client.send(1, "unanswered");
+  for (const world of [sending, older]) {
+    await crowd(world);
+    expect(await redialMs(world)).toBe(0);
+  }
+});
+
+test("P11: no node can make its clients wait for more than 30 s", async () => {
+  const world = await quietWorld();
+  await crowd(world, 2 ** 32 - 1);
+  expect(await redialMs(world)).toBeLessThan(30_000);
+});
+
+test("in a crowd a slow read dials a second node later than a slow send", async () => {
+  const [reading, sending] = [await quietWorld(), await quietWorld()];
+  for (const world of [reading, sending]) await crowd(world);
+  void reading.client.call("listRooms").catch(() => {});
+  void sending.client.send(1, "slow");
+  for (const { clock } of [reading, sending]) await clock.advance(2_800);
+  const hedgedAtMs = ({ cluster: { dials } }: ClientWorld) =>
+    (dials[1]?.atMs ?? 0) - (dials[0]?.atMs ?? 0);
+  expect([reading, sending].map(hedgedAtMs)).toEqual([2_700, 700]);
 });

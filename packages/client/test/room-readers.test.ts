@@ -114,18 +114,16 @@ test("only a member's new username or choice about receipts causes a load", asyn
   expect(loads()).toBe(3);
 });
 
-test("with a new session it is loaded anew, and once more when its subscription has caught up", async () => {
+test("with a new session it is loaded once, when its subscription has caught up", async () => {
   const { clock, read, node, now, loads } = await looking();
   read.set(BEN, 5);
   node(1).kill();
   await clock.advance(2_000);
-  expect(now()).toBe("ben 5");
-  expect(loads()).toBe(2);
-  // Read between what was loaded and the first that is told.
+  expect(loads()).toBe(1);
   read.set(BEN, 6);
   await clock.advance(TIMING.receiptsSettleMs);
   expect(now()).toBe("ben 6");
-  expect(loads()).toBe(3);
+  expect(loads()).toBe(2);
 });
 
 test("a room that nobody looks at any more is neither kept nor loaded", async () => {

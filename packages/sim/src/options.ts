@@ -222,6 +222,7 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
       ...(spares > 0 ? { autopilotDeadMs: random.pick([0, 2_000, 5_000]) } : {}),
       autopilotVotersMin: nodes === 5 ? new Prng(seed).branch("autopilot").pick([3, 5]) : 3,
       ...drawSignIns(seed),
+      ...drawCrowding(seed),
     },
     ...density(),
     bodyBytesMax: random.pick([40, 200, 4_000]),
@@ -251,6 +252,12 @@ function drawWitnesses(
   if (random.chance(0.6)) return { witnesses: 0, isSpareWitness: false };
   const witnesses = nodes === 5 ? random.pick([1, 2, 2]) : 1;
   return { witnesses, isSpareWitness: random.chance(0.3) };
+}
+
+/** In some worlds, a handful of clients count as a crowd, and take turns to leave a node. */
+function drawCrowding(seed: number): Partial<NodeTuning> {
+  const isCrowded = new Prng(seed).branch("crowding").chance(0.3);
+  return isCrowded ? { sessionsMovingAtOnce: 0, takeoverMsPerSession: 400 } : {};
 }
 
 /** In some worlds, sign-ins in use are renewed all the time, and reach their cap within the run. */

@@ -79,9 +79,7 @@ export class ChatService {
     this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
     this.#expiries = new Expiries(parts);
     const flushScheduler = new FlushScheduler(clock);
-    this.#registry = new SessionRegistry(clock, flushScheduler, tuning.sessionsMax, () =>
-      replica.positions(),
-    );
+    this.#registry = new SessionRegistry(clock, flushScheduler, tuning, () => replica.positions());
     this.#sessionParts = {
       ...parts,
       flushScheduler,

@@ -21,7 +21,7 @@ test("all that was gathered in a turn is one frame: replies, events, cursor, pon
   writer.reply(300, 2, new Uint8Array());
   writer.event(7, eventOf(7));
   writer.event(7, eventOf(7));
-  writer.pong(5, 6);
+  writer.pong({ nonce: 5, serverTimeMs: 6 });
   writer.flush(9);
   writer.flush(9);
   const [frame, ...others] = framesOf(sink);
@@ -37,7 +37,7 @@ test("presence news of one turn do not replace each other", () => {
   const writer = new FrameWriter(sink);
   const answer = { onlineAccountIds: [1, 2], offlineAccountIds: [3] };
   const change = { onlineAccountIds: [3], offlineAccountIds: [] };
-  writer.pong(5, 6);
+  writer.pong({ nonce: 5, serverTimeMs: 6 });
   writer.presence(answer);
   writer.presence(change);
   writer.flush(0);

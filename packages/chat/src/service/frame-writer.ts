@@ -33,6 +33,7 @@ export const clusterField = fieldOf(ServerFrameFields.cluster, ClusterView);
 export const positionsField = fieldOf(ServerFrameFields.positions, Positions);
 export const typistField = fieldOf(ServerFrameFields.typists, Typist);
 export const readReceiptsField = fieldOf(ServerFrameFields.readReceipts, ReadReceipts);
+const pongField = fieldOf(ServerFrameFields.pong, Pong);
 const presenceField = fieldOf(ServerFrameFields.presence, PresenceNews);
 
 export class FrameWriter {
@@ -123,10 +124,8 @@ export class FrameWriter {
     this.#openHasPresence = true;
   }
 
-  pong(nonce: number, serverTimeMs: number): void {
-    this.add(
-      lengthDelimitedField(ServerFrameFields.pong, Pong.encode({ nonce, serverTimeMs }).finish()),
-    );
+  pong(pong: Pong): void {
+    this.add(pongField(pong));
   }
 
   /**

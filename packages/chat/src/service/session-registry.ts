@@ -1,6 +1,7 @@
 // All sessions of this node: their limit, their tokens, and the periodic work on them.
 import { type ClusterView, ParleyError, type Positions } from "@parley/protocol";
 import { SetMap } from "../collections.ts";
+import type { NodeTuning } from "./config.ts";
 import type { FlushScheduler } from "./flush-scheduler.ts";
 import { clusterField, positionsField } from "./frame-writer.ts";
 import type { Clock, Timer } from "./ports.ts";
@@ -14,10 +15,12 @@ const CURSOR_MS_MIN = 500;
 const CURSOR_MS_PER_SESSION = 0.5;
 const RETRY_AFTER_MS = 1_000;
 
+type Tuning = Pick<NodeTuning, "sessionsMax" | "sessionsMovingAtOnce" | "takeoverMsPerSession">;
+
 export class SessionRegistry {
   readonly #clock: Clock;
   readonly #flushScheduler: FlushScheduler;
-  readonly #sessionsMax: number;
+  readonly #tuning: Tuning;
   readonly #sessions = new Set<Session>();
   readonly #bySignIn = new SetMap<Session>();
   #sweepTimer: Timer | undefined;
@@ -31,7 +34,7 @@ export class SessionRegistry {
   constructor(
     clock: Clock,
     flushScheduler: FlushScheduler,
-    sessionsMax: number,
+    tuning: Tuning,
     positions: () => Positions,
   ) {
     this.#clock = clock;
@@ -46,7 +49,7 @@ export class SessionRegistry {
     });
     this.#positionsNow = positions;
     this.#flushScheduler = flushScheduler;
-    this.#sessionsMax = sessionsMax;
+    this.#tuning = tuning;
   }
 
   get isClosing(): boolean {
@@ -57,11 +60,18 @@ export class SessionRegistry {
     return this.#sessions.size;
   }
 
+  /** As in a `Pong`. Undefined for a few sessions. */
+  get takeoverMs(): number | undefined {
+    const { sessionsMovingAtOnce, takeoverMsPerSession } = this.#tuning;
+    const waiting = this.#sessions.size - sessionsMovingAtOnce;
+    return waiting > 0 ? waiting * takeoverMsPerSession : undefined;
+  }
+
   /** Why no further session is taken; undefined = there is room. */
   refusal(): ParleyError | undefined {
     const retryAfterMs = RETRY_AFTER_MS;
     if (this.#closing) return shuttingDown();
-    if (this.#sessions.size >= this.#sessionsMax) {
+    if (this.#sessions.size >= this.#tuning.sessionsMax) {
       return new ParleyError("OVERLOADED", "the node has too many sessions", { retryAfterMs });
     }
     return undefined;

@@ -8,12 +8,10 @@ import {
   CLIENT_FRAME_BOUNDS,
   ClientFrame,
   decodeUntrusted,
-  type Focus,
   type Hello,
   LIMITS,
   ParleyError,
   PROTOCOL_VERSION,
-  type PresenceNews,
   type Reason,
   type Request,
 } from "@parley/protocol";
@@ -21,24 +19,20 @@ import type { Identity } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
-import { FrameWriter, type SharedEvent } from "./frame-writer.ts";
+import { FrameWriter } from "./frame-writer.ts";
 import type { Progress } from "./freshness.ts";
 import type { MarkBatches } from "./mark-batches.ts";
 import type { FrameSink, Logger } from "./ports.ts";
-import type { Presence, PresenceWatch, PresenceWatcher } from "./presence.ts";
+import type { Presence, PresenceWatch } from "./presence.ts";
 import type { Replica } from "./replica.ts";
-import { SessionFocus } from "./session-focus.ts";
+import { SessionOutlet } from "./session-outlet.ts";
 import type { SessionRegistry } from "./session-registry.ts";
 import { type RequestRunner, SessionRequests, timeoutMsOf } from "./session-requests.ts";
-import { type Outlet, Subscription, type SubscriptionParts } from "./subscription.ts";
+import { Subscription, type SubscriptionParts } from "./subscription.ts";
 import type { Typing } from "./typing.ts";
 
 /** Frames that may wait while a hello is answered, in bytes. */
 const INBOX_BYTES_MAX = 4 * LIMITS.clientFrameBytesMax;
-/** A frame of this size does not wait for more events. */
-const GATHERED_BYTES_MAX = 16 * 1024;
-/** A reader that is this far behind is not told who types. */
-const TYPIST_BACKLOG_BYTES_MAX = 64 * 1024;
 const RETRY_AFTER_MS = 200;
 /** How long requests under way may delay the farewell of a session whose token ended. */
 const REVOKED_GRACE_MS = 1_000;
@@ -64,13 +58,13 @@ export interface SessionParts extends SubscriptionParts {
   readonly markBatches: MarkBatches;
 }
 
-export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushable {
+export class Session implements SessionHandler, Flushable {
   readonly openedMs: number;
   readonly #parts: SessionParts;
   readonly #remote: string;
   readonly #writer: FrameWriter;
   readonly #requests: SessionRequests;
-  readonly #focus = new SessionFocus();
+  readonly #outlet: SessionOutlet;
   /** Registering or logging in signs an anonymous session in. */
   readonly #onSignIn = (identity: Identity) => {
     if (!this.hasEnded && this.#identity === undefined) this.#signIn(identity);
@@ -88,6 +82,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     this.#parts = parts;
     this.#remote = remote;
     this.#writer = new FrameWriter(sink);
+    this.#outlet = new SessionOutlet(parts, this.#writer, this);
     this.#requests = new SessionRequests(parts.dispatcher, parts.clock, this.#writer, () =>
       parts.flushScheduler.add(this),
     );
@@ -100,7 +95,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
 
   /** Whether it wants a frame when only its cursor has moved. */
   get followsCursor(): boolean {
-    return this.#isLive && !this.#focus.isQuiet;
+    return this.#isLive && !this.#outlet.isQuiet;
   }
 
   /** Whether its subscriber follows the newest entries. */
@@ -142,8 +137,11 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   }
 
   #handle(frame: ClientFrame): void {
-    if (frame.focus !== undefined) this.#setFocus(frame.focus);
-    if (this.hasEnded) return;
+    if (frame.focus !== undefined) {
+      if (frame.focus.roomIds.length > LIMITS.focusRoomsMax) this.leave("TOO_LARGE");
+      if (this.hasEnded) return;
+      this.#outlet.refocus(frame.focus);
+    }
     if (frame.hello !== undefined) {
       const { registry, replica } = this.#parts;
       if (frame.hello.protocolVersion !== PROTOCOL_VERSION) this.leave("PROTOCOL_VERSION");
@@ -189,7 +187,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.#request(request);
     }
     if (frame.ping !== undefined && !this.hasEnded) {
-      this.#writer.pong(frame.ping.nonce, this.#parts.clock.wallMs());
+      this.#outlet.pong(frame.ping.nonce);
       this.flush();
     }
     if (frame.typing && this.#identity && this.#isServed) {
@@ -199,20 +197,9 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     if (frame.watch !== undefined) this.#watch(frame.watch.accountIds);
   }
 
-  #setFocus(focus: Focus): void {
-    if (focus.roomIds.length > LIMITS.focusRoomsMax) {
-      this.leave("TOO_LARGE");
-      return;
-    }
-    // What was waiting for a ride is on a screen now.
-    const isAwaited = focus.positions || (this.#focus.isHidden && !focus.hidden);
-    if (isAwaited) this.#parts.flushScheduler.add(this);
-    this.#focus.set(focus);
-  }
-
   #watch(accountIds: readonly number[]): void {
     if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE");
-    else if (this.#isServed) this.#parts.presenceWatch.watch(this, accountIds);
+    else if (this.#isServed) this.#parts.presenceWatch.watch(this.#outlet, accountIds);
   }
 
   /** Signed in, and neither revoked nor ended. */
@@ -251,6 +238,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       revision: replica.appliedRevision,
       serverTimeMs: clock.wallMs(),
       heedsFocus: true,
+      takeoverMs: this.#parts.registry.takeoverMs,
     });
     const foreign = hello.clusterId !== "" && hello.clusterId !== cluster.clusterId;
     if (hello.subscribe && identity !== undefined) {
@@ -263,7 +251,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
         resyncReason: foreign ? "foreign cluster" : undefined,
       };
       this.flush();
-      this.#subscription = new Subscription(this.#parts, start, this);
+      this.#subscription = new Subscription(this.#parts, start, this.#outlet);
       this.#subscription.start();
     } else if (foreign) {
       this.#writer.resync("foreign cluster", fanOut.applied);
@@ -285,7 +273,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       const { op } = request;
       if (op?.$case === "send" && this.#identity !== undefined) {
         this.#parts.typing.sent(op.value.roomId, this.#identity.accountId);
-        this.#focus.sent();
+        this.#outlet.awaitPositions();
       }
       const caller = {
         identity: this.#identity,
@@ -294,54 +282,12 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
         signal: this.#abort.signal,
         onSignIn: this.#onSignIn,
       };
-      const markBatches = this.#focus.isQuiet ? this.#parts.markBatches : undefined;
+      const markBatches = this.#outlet.isQuiet ? this.#parts.markBatches : undefined;
       this.#requests.start(request, caller, markBatches);
     }
   }
 
-  // ---- Events out ----------------------------------------------------------------------------
-
-  event(revision: number, event: SharedEvent, isForFew = false): void {
-    if (this.hasEnded) return;
-    this.#writer.event(revision, event);
-    const { gatheredBytes } = this.#writer;
-    if (gatheredBytes > LIMITS.sessionBacklogBytesMax) this.flush();
-    else if (isForFew || gatheredBytes > GATHERED_BYTES_MAX) this.#parts.flushScheduler.add(this);
-    else if (this.#focus.isHidden) this.#focus.beatSoon();
-    else this.#parts.flushScheduler.gather(this);
-  }
-
-  notify(kind: "typist" | "receipts", roomId: number, field: Uint8Array): void {
-    if (this.hasEnded || !this.#focus.has(roomId)) return;
-    const isLate = this.#focus.isHidden || this.#writer.backlogBytes >= TYPIST_BACKLOG_BYTES_MAX;
-    if (kind === "typist" && isLate) return;
-    this.#writer.add(field);
-    this.#flushIfSeen();
-  }
-
-  live(): void {
-    const positions = this.#parts.registry.wentLive();
-    if (this.#focus.isQuiet) this.#writer.positions(positions);
-  }
-
-  presence(news: PresenceNews): void {
-    if (this.hasEnded) return;
-    this.#writer.presence(news);
-    this.#flushIfSeen();
-  }
-
-  #flushIfSeen(): void {
-    if (!this.#focus.isHidden) this.#parts.flushScheduler.addLast(this);
-  }
-
-  resync(reason: string, revision: number): void {
-    this.#writer.resync(reason, revision);
-    this.#parts.flushScheduler.add(this);
-  }
-
-  backlogBytes(): number {
-    return this.#writer.backlogBytes;
-  }
+  // ---- Frames out ----------------------------------------------------------------------------
 
   fail(error: ParleyError): void {
     this.leave(error.reason, error.retryAfterMs);
@@ -356,9 +302,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
 
   /** Members' disks moved: a `positionsField`. Only subscribers show it. */
   positions(field: Uint8Array): void {
-    if (this.#state !== "open" || !this.#isLive) return;
-    this.#writer.positions(field);
-    if (this.#focus.takePush()) this.#parts.flushScheduler.gather(this);
+    if (this.#state === "open" && this.#isLive) this.#outlet.positions(field);
   }
 
   flush(): void {
@@ -367,7 +311,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
       return;
     }
-    if (this.#writer.flush(this.#subscription?.position ?? 0)) this.#focus.flushed();
+    if (this.#writer.flush(this.#subscription?.position ?? 0)) this.#outlet.flushed();
     const leaving = this.#leaving;
     if (leaving !== undefined && this.#requests.unanswered === 0) {
       this.leave(leaving.reason, leaving.retryAfterMs);
@@ -380,7 +324,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
   revoke(): void {
     if (this.hasEnded || this.#revokedAtMs !== undefined) return;
     this.#revokedAtMs = this.#parts.clock.monotonicMs();
-    this.#parts.presenceWatch.end(this);
+    this.#parts.presenceWatch.end(this.#outlet);
     this.#subscription?.end();
     this.leaveWhenAnswered("UNAUTHENTICATED");
   }
@@ -403,9 +347,8 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
       this.revoke();
     } else if (this.#writer.tooSlow) {
       this.leave("SLOW_SUBSCRIBER", RETRY_AFTER_MS);
-    } else if (this.#focus.sweep()) {
-      this.#writer.pong(0, this.#parts.clock.wallMs());
-      this.#parts.flushScheduler.addLast(this);
+    } else {
+      this.#outlet.sweep();
     }
   }
 
@@ -431,7 +374,7 @@ export class Session implements SessionHandler, Outlet, PresenceWatcher, Flushab
     if (identity === undefined) return;
     this.#identity = undefined;
     this.#parts.presence.leave(identity.accountId);
-    this.#parts.presenceWatch.end(this);
+    this.#parts.presenceWatch.end(this.#outlet);
     this.#parts.registry.signedOut(this, identity.sessionId);
   }
 

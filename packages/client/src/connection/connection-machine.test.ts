@@ -20,7 +20,7 @@ const CODES: Record<string, ConnectionState> = {
   c: "closed",
 };
 // The columns: start, due, opened, welcome, lost, auth-rejected, timeout, heard, silence,
-// unanswered, settled, hedge-welcome, hedge-won, hedge-lost, addresses-changed, stop.
+// unanswered, settled, hedge-welcome, hedge-won, hedge-lost, reconsider, stop.
 const EXPECTED: Record<ConnectionState, string> = {
   idle: "     b     .   .      .       .    .    .       .     .       .          .       .         .     .      .         c",
   backoff:
@@ -56,7 +56,7 @@ test("an event that does not matter does nothing", () => {
       // What changes nothing but has effects is named here, so that none slips in.
       if (to === state && matters) {
         expect([
-          "backoff addresses-changed",
+          "backoff reconsider",
           "hedging heard",
           "hedging silence",
           "racing heard",

@@ -53,7 +53,8 @@ export const EVENTS = [
   "hedge-won",
   /** The hedge could not be reached, ended, or proved to be no better. */
   "hedge-lost",
-  "addresses-changed",
+  /** There is a new address, or no time to wait any more. */
+  "reconsider",
   "stop",
 ] as const;
 export type ConnectionEvent = (typeof EVENTS)[number];
@@ -125,7 +126,7 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
   backoff: {
     ...stay("backoff"),
     due: go("dialing", "dial", "arm-dial"),
-    "addresses-changed": go("backoff", "disarm", "choose"),
+    reconsider: go("backoff", "disarm", "choose"),
     stop: go("closed", "disarm", "notify-closed"),
   },
   dialing: { ...stay("dialing"), ...AWAIT_WELCOME, opened: go("greeting", "arm-greet") },

@@ -21,6 +21,7 @@ import {
 import { Hedging } from "./hedging.ts";
 import { Link, type LinkListener } from "./link.ts";
 import type { OwnFocus } from "./own-focus.ts";
+import { Pace } from "./pace.ts";
 import type { SignIn } from "./sign-in.ts";
 
 /** What a hello needs to know of a subscription to resume it. */
@@ -74,6 +75,7 @@ const ONLINE: ReadonlySet<ConnectionState> = new Set(["online", "probing", "hedg
 
 export class Connection implements LinkListener {
   readonly hedging: Hedging;
+  readonly pace: Pace;
   readonly #needs: Needs;
   readonly #listener: ConnectionListener;
   readonly #wishes: Wishes;
@@ -138,6 +140,7 @@ export class Connection implements LinkListener {
     this.#livenessAlarm = new Alarm(needs.clock);
     this.#helloAlarm = new Alarm(needs.clock);
     this.hedging = new Hedging(needs, this);
+    this.pace = new Pace(needs.random, needs.focus);
   }
 
   /** Events raised by an effect wait until the transition's other effects have run. */
@@ -181,6 +184,13 @@ export class Connection implements LinkListener {
     this.#watch();
   }
 
+  /** The application needs a node. A client that waits for its turn stops waiting. */
+  hurry(): void {
+    if (ONLINE.has(this.state) || this.pace.isHurried) return;
+    this.pace.isHurried = true;
+    if (this.pace.patienceMs > 0) this.dispatch("reconsider");
+  }
+
   /** Gives up on the primary link. */
   broken(problem: string, event: ConnectionEvent = "lost"): void {
     this.problem = problem;
@@ -215,7 +225,7 @@ export class Connection implements LinkListener {
   /** How long the node may take to open a link. It grows with the node's failures. */
   dialMs(address = ""): number {
     const growth = Math.min(TIMING.dialGrowthMax, 1 + this.#needs.book.failures(address) / 2);
-    return TIMING.dialMs * growth;
+    return TIMING.dialMs * growth + this.pace.patienceMs;
   }
 
   onOpen(link: Link): void {
@@ -225,6 +235,7 @@ export class Connection implements LinkListener {
   onFrame(link: Link, frame: ServerFrame): void {
     const isProbing = this.#stateAlarm.isSet && ONLINE.has(this.state);
     if (isProbing && link === this.link) this.dispatch("heard");
+    if (link === this.link) this.pace.learn(frame);
     if (frame.welcome !== undefined) this.#onWelcome(link, frame.welcome);
     if (link.isOpen && link.welcome) this.#listener.onFrame(link, frame, link === this.link);
     if (!link.isOpen) return;
@@ -270,8 +281,9 @@ export class Connection implements LinkListener {
     const candidate = book.choose(clock.monotonicMs(), wishes);
     if (candidate === undefined) return;
     this.#candidate = candidate.address;
-    if (candidate.waitMs === 0) this.dispatch("due");
-    else this.#stateAlarm.set(candidate.waitMs, () => this.dispatch("due"));
+    const waitMs = Math.max(candidate.waitMs, this.pace.drawWaitMs());
+    if (waitMs === 0) this.dispatch("due");
+    else this.#stateAlarm.set(waitMs, () => this.dispatch("due"));
   }
 
   #use(link: Link | undefined): void {
@@ -318,12 +330,13 @@ export class Connection implements LinkListener {
     this.#needs.book.quorum(link.address, view.hasQuorum);
     const grew = this.#needs.book.learn(view);
     if (link === this.link) this.#listener.onCluster(view);
-    if (grew) this.dispatch("addresses-changed");
+    if (grew) this.dispatch("reconsider");
   }
 
   #nowOnline(): void {
     const { link } = this;
     if (link?.welcome === undefined) return;
+    this.pace.isHurried = false;
     // The parts will set their goals again if this node does not suit them.
     this.hedging.dropGoal();
     this.#listener.onWelcome(link, link.welcome);

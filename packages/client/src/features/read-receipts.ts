@@ -78,12 +78,14 @@ export class RoomReaders extends View {
     };
   }
 
-  /** Reloads after a reconnect, and again once the subscription has caught up. */
+  /** Receipts are lost until the new subscription has caught up, so the rooms are loaded then. */
   #phase(isOnline: boolean): void {
     if (isOnline === this.#isOnline) return;
     this.#isOnline = isOnline;
     if (!isOnline) return;
-    this.#loadAll();
+    for (const [roomId, room] of this.#rooms) {
+      if (room.members === undefined && !room.loading) void this.#load(roomId, room);
+    }
     this.#settling.set(TIMING.receiptsSettleMs, () => this.#loadAll());
   }
 

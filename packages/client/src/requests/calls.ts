@@ -137,6 +137,7 @@ export class Calls {
 
 /** One call, over all its attempts. */
 class Call implements Ask {
+  readonly isPatient = true;
   readonly result: Deferred<object>;
   /** "" if the operation needs no sign-in. */
   readonly token: string;

@@ -24,6 +24,8 @@ export type Outcome = Exclude<NonNullable<Reply["result"]>, { $case: "error" }> 
 
 /** A request as its sender sees it: a call, or a message of the outbox. */
 export interface Ask {
+  /** In a crowd it waits longer before a second node is dialled for it. Sends don't. */
+  readonly isPatient?: boolean;
   /** Called before every transmission. */
   build(): { readonly op: Op; readonly timeoutMs: number };
   /** Called once. `isInDoubt`: another node also got the request and may still execute it. */
@@ -32,7 +34,7 @@ export interface Ask {
 
 interface Needs {
   readonly clock: Clock;
-  readonly connection: Pick<Connection, "broken">;
+  readonly connection: Pick<Connection, "broken" | "pace">;
   readonly hedging: Pick<Hedging, "overdue" | "settled" | "won">;
 }
 
@@ -213,24 +215,22 @@ export class Exchange {
     this.#overdue = this.#isOverdue();
     if (this.#overdue) this.#needs.hedging.overdue();
     const { unansweredMs } = TIMING;
-    const leftMs = Math.min(unansweredMs, this.#oldestSentAtMs() + unansweredMs - nowMs);
+    const leftMs = Math.min(unansweredMs, this.#overdueAtMs() - nowMs);
     this.#watch(this.#overdue ? unansweredMs / 2 : Math.max(1, leftMs));
   };
 
   #isOverdue(): boolean {
-    const dueMs = this.#needs.clock.monotonicMs() - TIMING.unansweredMs;
-    for (const { primary } of this.#pending.values()) {
-      if (primary !== undefined && primary.sentAtMs <= dueMs) return true;
-    }
-    return false;
+    return this.#overdueAtMs() <= this.#needs.clock.monotonicMs();
   }
 
-  #oldestSentAtMs(): number {
+  /** When the first request will have been unanswered for too long. */
+  #overdueAtMs(): number {
+    const { patienceMs } = this.#needs.connection.pace;
     let atMs = Number.POSITIVE_INFINITY;
-    for (const { primary } of this.#pending.values()) {
-      if (primary !== undefined) atMs = Math.min(atMs, primary.sentAtMs);
+    for (const { primary, ask } of this.#pending.values()) {
+      if (primary) atMs = Math.min(atMs, primary.sentAtMs + (ask.isPatient ? patienceMs : 0));
     }
-    return atMs;
+    return atMs + TIMING.unansweredMs;
   }
 }
 

@@ -272,7 +272,11 @@ export interface Welcome {
   /** Cluster time, for displaying times; milliseconds since the Unix epoch. */
   serverTimeMs: number;
   /** The node heeds a Focus. Those of 0.2.0 ignore it, and must be pinged. */
-  heedsFocus?: boolean | undefined;
+  heedsFocus?:
+    | boolean
+    | undefined;
+  /** As in Pong. */
+  takeoverMs?: number | undefined;
 }
 
 /** One operation that a client asks for. */
@@ -561,6 +565,11 @@ export interface Pong {
   /** 0 if it was not asked for. */
   nonce: number;
   serverTimeMs: number;
+  /**
+   * How long the other nodes would need to take over this node's sessions, if there are many. A
+   * client that loses the node should wait for a random part of it, unless it has work to do.
+   */
+  takeoverMs?: number | undefined;
 }
 
 /**
@@ -1025,6 +1034,7 @@ function createBaseWelcome(): Welcome {
     revision: 0,
     serverTimeMs: 0,
     heedsFocus: undefined,
+    takeoverMs: undefined,
   };
 }
 
@@ -1050,6 +1060,9 @@ export const Welcome: MessageFns<Welcome> = {
     }
     if (message.heedsFocus !== undefined) {
       writer.uint32(56).bool(message.heedsFocus);
+    }
+    if (message.takeoverMs !== undefined) {
+      writer.uint32(64).uint32(message.takeoverMs);
     }
     return writer;
   },
@@ -1121,6 +1134,14 @@ export const Welcome: MessageFns<Welcome> = {
             }
 
             message.heedsFocus = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.takeoverMs = reader.uint32();
             continue;
           }
         }
@@ -3804,7 +3825,7 @@ export const Ping: MessageFns<Ping> = {
 };
 
 function createBasePong(): Pong {
-  return { nonce: 0, serverTimeMs: 0 };
+  return { nonce: 0, serverTimeMs: 0, takeoverMs: undefined };
 }
 
 export const Pong: MessageFns<Pong> = {
@@ -3814,6 +3835,9 @@ export const Pong: MessageFns<Pong> = {
     }
     if (message.serverTimeMs !== 0) {
       writeUint64(writer.uint32(16), message.serverTimeMs);
+    }
+    if (message.takeoverMs !== undefined) {
+      writer.uint32(24).uint32(message.takeoverMs);
     }
     return writer;
   },
@@ -3845,6 +3869,14 @@ export const Pong: MessageFns<Pong> = {
             }
 
             message.serverTimeMs = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.takeoverMs = reader.uint32();
             continue;
           }
         }

@@ -184,3 +184,16 @@ test("P11: a focus on too many rooms ends the session", async () => {
   const roomIds = Array.from({ length: LIMITS.focusRoomsMax + 1 }, (_, at) => at + 1);
   expect((await arrive([], { roomIds })).goAway?.reason).toBe("TOO_LARGE");
 });
+
+test("a node with many sessions tells them how long the others need to take them over", async () => {
+  const { world, arrive } = await office();
+  const first = await arrive([], {});
+  for (let count = 1; count < 150; count += 1) world.connect().hello();
+  const last = await arrive([], {});
+  await world.clock.advance(2_000);
+  expect([first, last].map(({ frames }) => frames[0]?.welcome?.takeoverMs)).toEqual([
+    undefined,
+    153,
+  ]);
+  expect(unasked(first).at(-1)?.pong?.takeoverMs).toBe(153);
+});
