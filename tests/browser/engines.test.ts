@@ -110,10 +110,14 @@ async function search(tab: Tab): Promise<void> {
 async function outliveNode(tab: Tab, cluster: DevCluster): Promise<void> {
   const serving = () => tab.value<string>("document.querySelector('.pill').dataset.node");
   await tab.see(".pill[data-kind=online]");
-  cluster.kill(Number(await serving()));
+  await expect.poll(() => tab.value("navigator.serviceWorker.controller !== null")).toBe(true);
+  const killed = Number(await serving());
+  cluster.kill(killed);
   await tab.click(FIELD);
   await tab.type(`I'm on it${ENTER}`);
   await tab.see(SENT, "I'm on it");
+  // Without the page's own node, only the service worker can answer the reload.
+  if (killed !== 1) cluster.kill(1);
   await tab.ask("Refresh");
   await tab.see(SENT, "I'm on it");
   expect(await tab.count(".message", "I'm on it")).toBe(1);
