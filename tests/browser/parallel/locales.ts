@@ -282,7 +282,7 @@ describe.skipIf(CHROMIUM === undefined)("locales", { timeout: 300_000, concurren
     await page.setViewportSize({ width: 390, height: 780 });
     await isClean(page, "a room on a phone");
     await nav(page).waitFor({ state: "hidden" });
-    await page.getByRole("button", { name: said("room.back") }).click();
+    await page.getByRole("button", { name: said("room.backToView") }).click();
     await isClean(page, "a view on a phone");
     await nav(page)
       .getByRole("link", { name: said("sidebar.home") })
