@@ -167,7 +167,8 @@ export class Subscription implements LiveSubscriber {
   #missedFew(eventsMax: number): boolean {
     const { fanOut } = this.#parts;
     if (!fanOut.covers(this.#position)) return false;
-    return [...fanOut.recentFor(this.accountId, this.#position)].length <= eventsMax;
+    const { accountId, position } = this;
+    return [...fanOut.recentFor(accountId, position)].length <= eventsMax;
   }
 
   #resync(reason: string, revision: number): void {
