@@ -1,7 +1,7 @@
 // Makes the page's icon and the README's pictures, with a real cluster and Chromium. Run `node
 // scripts/screenshots.mjs`. It writes to docs/images.
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -104,7 +104,20 @@ async function arrive(name, id, options = {}) {
   return page;
 }
 
-const shot = (page, name) => page.screenshot({ path: join(images, `${name}.png`) });
+/** As WebP, which is half the size. The packages carry these pictures. */
+async function shot(page, name) {
+  const png = (await page.screenshot()).toString("base64");
+  const url = await drawing.evaluate(async (base64) => {
+    const picture = Object.assign(new Image(), { src: `data:image/png;base64,${base64}` });
+    await picture.decode();
+    const { width, height } = picture;
+    const canvas = Object.assign(document.createElement("canvas"), { width, height });
+    canvas.getContext("2d").drawImage(picture, 0, 0);
+    return canvas.toDataURL("image/webp", 0.9);
+  }, png);
+  writeFileSync(join(images, `${name}.webp`), url.slice(url.indexOf(",") + 1), "base64");
+}
+
 try {
   const ada = await arrive("ada", 1);
   const ben = await arrive("ben", 2, { colorScheme: "dark" });
