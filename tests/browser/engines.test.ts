@@ -118,7 +118,8 @@ async function outliveNode(tab: Tab, cluster: DevCluster): Promise<void> {
   await tab.see(SENT, "I'm on it");
   // Without the page's own node, only the service worker can answer the reload.
   if (killed !== 1) cluster.kill(1);
-  await tab.ask("Refresh");
+  // Firefox's "Refresh" is a forced reload, which goes around the worker.
+  await tab.ask("Navigate", { url: await tab.value("location.href") });
   await tab.see(SENT, "I'm on it");
   expect(await tab.count(".message", "I'm on it")).toBe(1);
 }
