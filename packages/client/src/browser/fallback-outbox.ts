@@ -1,11 +1,14 @@
-// Full or forbidden storage must not stop anyone from writing. Messages are then kept in memory and
-// still sent. They are saved as soon as the storage accepts them.
+// Full, forbidden or stalled storage must not stop anyone from writing. Messages are then kept in
+// memory and still sent. They are saved as soon as the storage accepts them.
 import type { ParleyError } from "@parley/protocol";
 import type { OutboxItem, OutboxStore } from "../ports.ts";
 import { storageError } from "./storage-error.ts";
 
 /** Called with the reason when messages stop being durable, and without one when they are again. */
 export type DurabilityListener = (problem: ParleyError | undefined) => void;
+
+/** A page that the browser has frozen can hold up all others' writes. */
+const STALL_MS = 5_000;
 
 /** Wraps another store, and never rejects. */
 export class FallbackOutbox implements OutboxStore {
@@ -17,6 +20,7 @@ export class FallbackOutbox implements OutboxStore {
   #problem: ParleyError | undefined;
   /** The store's contents are unknown. To keep the order, use only memory until it opens. */
   #unopened = false;
+  #isStalled = false;
 
   constructor(durable: OutboxStore, onDurability: DurabilityListener) {
     this.#durable = durable;
@@ -46,7 +50,16 @@ export class FallbackOutbox implements OutboxStore {
   put(item: OutboxItem): Promise<void> | undefined {
     this.#unsaved.set(item.clientMessageId, item);
     if (this.#unopened) return undefined;
-    return this.#save();
+    const saved = this.#save();
+    if (this.#isStalled) return undefined;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        this.#isStalled = true;
+        this.#report(storageError("it doesn't answer"));
+        resolve();
+      }, STALL_MS);
+      void saved.then(resolve).then(() => clearTimeout(timer));
+    });
   }
 
   lasts(clientMessageId: string): boolean {
@@ -62,8 +75,8 @@ export class FallbackOutbox implements OutboxStore {
   }
 
   async close(): Promise<void> {
-    await this.#saving;
-    await this.#durable.close();
+    const closed = Promise.resolve(this.#saving).then(() => this.#durable.close());
+    if (!this.#isStalled) await closed;
   }
 
   /** Resolves when an attempt that began after this call is over. */
@@ -82,6 +95,8 @@ export class FallbackOutbox implements OutboxStore {
     } catch (cause) {
       this.#report(storageError(cause));
       return;
+    } finally {
+      this.#isStalled = false;
     }
     for (const item of batch) {
       // An item that was replaced meanwhile is left for the next attempt.

@@ -33,7 +33,7 @@ export class IndexedDbOutbox implements OutboxStore {
 
   /** What the database holds now, other tabs' messages too. */
   items(): Promise<readonly OutboxItem[]> {
-    return this.#use((database) => database.getAll("messages"));
+    return this.#use((database) => untilFrozen(database.transaction("messages")).store.getAll());
   }
 
   put(item: OutboxItem): Promise<void> {
