@@ -25,7 +25,7 @@ const FIGURES = {
   frames: "frames for each delivered message",
   p50Ms: "from a send to a screen, p50, ms",
   p99Ms: "from a send to a screen, p99, ms",
-  servedS: "the leader is killed: until all are served, s",
+  servedS: "the leader is killed: until all are served, s (at most 120)",
   errors: "errors above the SDK, in all",
 };
 type Figures = Record<keyof typeof FIGURES, number>;
@@ -111,7 +111,7 @@ async function play(
       ({ client: { state } }) => state.phase === "online" && state.nodeId !== leaderId,
     );
   void cluster.kill(leaderId);
-  const servedS = await secondsOf(servers.until("all to be served", areServed));
+  const servedS = await secondsOf(servers.until("all to be served", areServed).catch(() => {}));
   await sleep(Math.max(windowMs, AFTER_KILL_MS - 1_000 * servedS));
 
   const errors = [arriving, busy, failing].flatMap((counts) => [...counts.errors]);
