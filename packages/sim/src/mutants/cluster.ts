@@ -93,7 +93,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
         replacement: "this.#dueMs =",
       },
     ],
-    caughtBy: [LIVENESS],
+    caughtBy: [LIVENESS, "old entries"],
     seedsMax: 2,
   },
   {
