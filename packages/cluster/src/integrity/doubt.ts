@@ -92,6 +92,20 @@ export function hasHeardAll(electorate: Electorate): boolean {
   return electorate.halves.length > 0 && !reachesOf(electorate).includes(undefined);
 }
 
+/**
+ * The voters besides `raftId`, as each peer with a longer log knows them. This node's own list may
+ * still have servers that are gone for good, so that it would never see a majority.
+ */
+export function newerVoters(
+  raftId: number,
+  end: LogPosition,
+  reaches: Electorate["reaches"],
+): number[][] {
+  return [...reaches.values()]
+    .filter((reach) => isBefore(end, endOf(reach)) && reach.voters.includes(raftId))
+    .map(({ voters }) => voters.filter((one) => one !== raftId));
+}
+
 /** Every majority with this node also holds an intact voter whose log the candidate's covers. */
 function isVouchedFor(candidate: LogPosition, { halves, reaches }: Electorate): boolean {
   const vouches = (raftId: number) => {

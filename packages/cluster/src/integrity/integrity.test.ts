@@ -43,6 +43,18 @@ describe("P9: after a power cut", () => {
     expect(warnings).toEqual([expect.stringContaining("voting without proof")]);
   });
 
+  test("P6: it counts a majority of the voters that a longer log knows of, too", async () => {
+    const wouldElectAmong = async (voters: number[]) => {
+      const { run, meet, wouldElect } = await member({ doubt: POWER_CUT });
+      // Its own voters are 1, 2 and 3.
+      meet(4, 9, { voters });
+      run(DOUBT_MS + 100);
+      return wouldElect(9);
+    };
+    expect(await wouldElectAmong([1, 4, 5])).toBe(true);
+    expect(await wouldElectAmong([1, 2, 3, 4, 5])).toBe(false);
+  });
+
   test("it waits for nothing once all have spoken, but only the longest log may win", async () => {
     const { meet, wouldElect, run } = await member({ doubt: POWER_CUT });
     meet(2, 9, { doubt: IN_DOUBT });

@@ -31,7 +31,7 @@ import { NO_REPAIR, positionsIn } from "../releases/0.2.0.ts";
 import type { Driver } from "../replication/driver.ts";
 import type { LogCache } from "../replication/log-cache.ts";
 import { Interval } from "../time/timers.ts";
-import { Doubter, type Electorate, hasHeardAll } from "./doubt.ts";
+import { Doubter, type Electorate, hasHeardAll, newerVoters } from "./doubt.ts";
 import { forkBetween, HELLO_SPANS_MAX, type Log, Standoffs } from "./forks.ts";
 import { fillGap, gapFor, wantedOf } from "./gaps.ts";
 import { completed, extended, forkOf, type History, historyOf, SPANS_MAX } from "./history.ts";
@@ -240,7 +240,7 @@ export class Integrity {
 
   #reachFor(raftId: number): LogReach {
     const end = this.#end;
-    const { term, progress } = this.#raft.status();
+    const { term, progress, config } = this.#raft.status();
     const wanted = wantedOf(this.#opened.salvage, end);
     return {
       ...{ spans: [], commit: 0, isLed: false },
@@ -249,6 +249,7 @@ export class Integrity {
       lastTerm: end.term,
       acknowledged: progress.get(raftId)?.match ?? 0,
       seen: this.#sightings.of(raftId),
+      voters: config.votersOutgoing.length === 0 ? [...config.voters] : [],
       doubt: this.#doubter && {
         damaged: this.#isDamaged,
         needed: this.#doubter.doubt.needed,
@@ -355,7 +356,9 @@ export class Integrity {
     const hasMajority = (others: readonly number[]) =>
       2 * others.filter(isUp).length >= others.length;
     const isAnyUp = [...mesh.peerIds].some(isUp);
-    this.#doubter.wait(elapsedMs, isAnyUp && halves.every(hasMajority));
+    const newer = newerVoters(this.#raft.id, this.#end, this.#reaches);
+    const canElect = (isAnyUp && halves.every(hasMajority)) || newer.some(hasMajority);
+    this.#doubter.wait(elapsedMs, canElect);
     const isOver = this.#endDoubtIfOver();
     if (!isOver && (this.#raft.lead !== 0 || !this.#telling.isDue(clock))) return;
     for (const peerId of mesh.peerIds) {

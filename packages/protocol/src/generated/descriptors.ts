@@ -202,7 +202,7 @@ export const MESSAGES = {
   RecordPushesCommand: { results: "PushResult" },
   PushResult: { session_id: "uint64", message_id: "uint64", failed: "bool", gone: "bool", is_notice: "bool" },
   PeerHello: { protocol_version: "uint32", cluster_id: "string", node_id: "uint64", raft_id: "uint64", server_uuid: "string", to_node_id: "uint64", to_server_uuid: "string", bootstrap_state: "BootstrapState", config_hash: "string", address: "string", http_address: "string", witness: "bool", state_version: "uint32", listening: "bool", missed_by: "string", log: "LogReach", takes_commands: "bool", settings: "Setting" },
-  LogReach: { term: "uint64", last_index: "uint64", last_term: "uint64", acknowledged: "uint64", seen: "Sighting", doubt: "LogDoubt", spans: "TermSpan", commit: "uint64", is_led: "bool" },
+  LogReach: { term: "uint64", last_index: "uint64", last_term: "uint64", acknowledged: "uint64", seen: "Sighting", doubt: "LogDoubt", spans: "TermSpan", commit: "uint64", is_led: "bool", voters: "uint64" },
   Sighting: { raft_id: "uint64", term: "uint64", index: "uint64", commit: "uint64" },
   LogDoubt: { damaged: "bool", needed: "uint64", wanted_index: "uint64", wanted_term: "uint64" },
   TermSpan: { term: "uint64", first: "uint64", last: "uint64", nonce: "uint32" },

@@ -121,6 +121,8 @@ export interface LogReach {
   commit: number;
   /** In hellos: the sender is in touch with a leader and a majority. */
   isLed: boolean;
+  /** The raft ids of the voters as it knows them. None during a joint change. */
+  voters: number[];
 }
 
 /** What a member's disk was known to hold. No honest disk ever has less. */
@@ -744,6 +746,7 @@ function createBaseLogReach(): LogReach {
     spans: [],
     commit: 0,
     isLed: false,
+    voters: [],
   };
 }
 
@@ -775,6 +778,13 @@ export const LogReach: MessageFns<LogReach> = {
     }
     if (message.isLed !== false) {
       writer.uint32(72).bool(message.isLed);
+    }
+    if (message.voters.length !== 0) {
+      writer.uint32(82).fork();
+      for (const v of message.voters) {
+        writeUint64(writer, v);
+      }
+      writer.join();
     }
     return writer;
   },
@@ -863,6 +873,24 @@ export const LogReach: MessageFns<LogReach> = {
 
             message.isLed = reader.bool();
             continue;
+          }
+          case 10: {
+            if (tag === 80) {
+              message.voters.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 82) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.voters.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {
