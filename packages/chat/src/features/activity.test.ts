@@ -235,6 +235,7 @@ function costOf(action: () => unknown): { statements: number; rows: number } {
   const { iterate } = prototype;
   let rows = 0;
   const [get, all] = [vi.spyOn(prototype, "get"), vi.spyOn(prototype, "all")];
+  const run = vi.spyOn(prototype, "run");
   const iterated = vi.spyOn(prototype, "iterate").mockImplementation(function* (
     this: StatementSync,
     ...values: unknown[]
@@ -247,7 +248,10 @@ function costOf(action: () => unknown): { statements: number; rows: number } {
   onTestFinished(() => void vi.restoreAllMocks());
   action();
   rows += get.mock.calls.length + all.mock.results.flatMap(({ value }) => value).length;
-  const statements = [get, all, iterated].reduce((sum, { mock }) => sum + mock.calls.length, 0);
+  const statements = [get, all, run, iterated].reduce(
+    (sum, { mock }) => sum + mock.calls.length,
+    0,
+  );
   vi.restoreAllMocks();
   return { statements, rows };
 }
@@ -309,4 +313,25 @@ test("mentions from before the upgrade are listed, and nothing new is stored bef
   world.ok(commandOf("react", { roomId, seq: 1, emoji: "👍", add: true }, ann, world.id()));
   world.upgrade();
   expect(activityOf(world, bob).map(line)).toEqual(["1 mention: @bob old"]);
+});
+
+test("a send to 10,000 members costs what a send to two does, even if it names them all", {
+  tags: ["slow"],
+}, () => {
+  const world = new World();
+  world.upgrade();
+  const [ann, bob] = [world.register("ann"), world.register("bob")];
+  const [small, large] = [roomWith(world, ann, bob, "small"), roomWith(world, ann, bob, "large")];
+  for (let members = 2; members < 10_000; members += 1) {
+    const joiner = world.register(`person${members}`);
+    const join = { roomId: large, inviteHash: new Uint8Array() };
+    world.ok(commandOf("joinRoom", join, joiner, world.id()));
+  }
+  for (const body of ["hello", "@room hello", "@bob hello"]) {
+    const [inSmall, inLarge] = [small, large].map((roomId) => {
+      world.send(ann, roomId, body);
+      return costOf(() => world.send(ann, roomId, body));
+    });
+    expect(inLarge, body).toEqual(inSmall);
+  }
 });
