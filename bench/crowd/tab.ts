@@ -22,10 +22,12 @@ export type PageCode = Omit<typeof Sdk, Newer> &
 
 export async function pageCodeOf(program: string): Promise<PageCode> {
   const checkout = join(program, "../../../..");
-  return {
-    ...(await import(join(checkout, "packages/client/src/browser/index.ts"))),
-    ...(await import(join(checkout, "apps/web/src/chat/read-marks.ts"))),
-  };
+  const load = (path: string) => import(join(checkout, path));
+  const sdk = await load("packages/client/src/browser/index.ts");
+  const { ReadMarks } = await load("apps/web/src/chat/read-marks.ts");
+  // In 0.2.0 it was a part of the page.
+  const { People } = sdk.People ? sdk : await load("apps/web/src/chat/people.ts");
+  return { ...sdk, ReadMarks, People };
 }
 
 export interface TabOptions {
