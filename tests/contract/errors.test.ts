@@ -251,17 +251,23 @@ beforeAll(async () => {
 
 const operations = operationsOf(contract, "Chat").filter(({ isStreaming }) => !isStreaming);
 
-test.each(operations)("$name fails with the reasons that it lists", ({ name, options }) => {
-  const sources = ["SOURCE_ANY_OPERATION", options?.kind === "KIND_WRITE" && "SOURCE_ANY_WRITE"];
-  const common = reasons.filter(({ source }) => source && sources.includes(source));
-  const special = [...(seen.get(camelCase(name) as OperationName) ?? [])].filter(
-    (outcome) => outcome !== "ok" && !common.some((reason) => reason.name === outcome),
-  );
-  const hint = "Mend its `errors`, or provoke the missing one with a value or a situation here";
-  expect(special.sort(), hint).toEqual(options?.errors?.toSorted() ?? []);
-});
+test.each(operations)(
+  "$name fails with the reasons that it lists",
+  { tags: ["slow", "ci"] },
+  ({ name, options }) => {
+    const sources = ["SOURCE_ANY_OPERATION", options?.kind === "KIND_WRITE" && "SOURCE_ANY_WRITE"];
+    const common = reasons.filter(({ source }) => source && sources.includes(source));
+    const special = [...(seen.get(camelCase(name) as OperationName) ?? [])].filter(
+      (outcome) => outcome !== "ok" && !common.some((reason) => reason.name === outcome),
+    );
+    const hint = "Mend its `errors`, or provoke the missing one with a value or a situation here";
+    expect(special.sort(), hint).toEqual(options?.errors?.toSorted() ?? []);
+  },
+);
 
-test("the SDK repeats a request for exactly the reasons that say so", () => {
+test("the SDK repeats a request for exactly the reasons that say so", {
+  tags: ["slow", "ci"],
+}, () => {
   const listed = operations.flatMap(({ options }) => options?.errors ?? []);
   for (const { name, source = "", retry } of reasons) {
     if (!source.startsWith("SOURCE_ANY") && !listed.includes(name)) continue;

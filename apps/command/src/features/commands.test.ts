@@ -73,7 +73,7 @@ it.each([{ args: ["--version"] }, { args: ["dev", "--help"] }])(
   },
 );
 
-describe("commands for scripts", () => {
+describe("commands for scripts", { tags: ["slow", "ci"] }, () => {
   it("register, talk, read, and see one another", SLOW, async () => {
     const ann = await json(["register", "--username", "ann", "--password", "correct horse"]);
     expect(ann.account).toMatchObject({ username: "ann", owner: true });
@@ -187,7 +187,7 @@ describe("commands for scripts", () => {
     expect([empty.code, empty.stderr]).toEqual([2, expect.stringContaining("input is empty")]);
   });
 
-  it("a reaction is an emoji or its name", { ...SLOW, tags: ["slow", "ci"] }, async () => {
+  it("a reaction is an emoji or its name", SLOW, async () => {
     const { message } = await json(["send", "lobby", "cake"]);
     const react = ["react", "lobby", String(message.seq)];
     expect((await run([...react, "tada"])).stdout).toMatch(/has 🎉 1\./);
@@ -195,7 +195,7 @@ describe("commands for scripts", () => {
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("no such emoji")]);
   });
 
-  it("threads are written, read and followed", { ...SLOW, tags: ["slow", "ci"] }, async () => {
+  it("threads are written, read and followed", SLOW, async () => {
     const bob = { as: "bob" };
     const { message } = await json(["send", "lobby", "lunch?"]);
     const seq = String(message.seq);
@@ -244,10 +244,7 @@ describe("commands for scripts", () => {
     expect([large.code, large.stderr]).toEqual([1, expect.stringContaining("larger than 8 MiB")]);
   });
 
-  it("a photo is sent byte for byte, or on request without its camera data", {
-    ...SLOW,
-    tags: ["slow", "ci"],
-  }, async () => {
+  it("a photo is sent byte for byte, or on request without its camera data", SLOW, async () => {
     const photo = Buffer.from("\xff\xd8\xff\xe1\0\x0cExif\0\0home\xff\xd9", "latin1");
     writeFileSync(join(folder, "photo.jpg"), photo);
     const sizeSent = async (...more: string[]) =>
@@ -307,7 +304,7 @@ describe("commands for scripts", () => {
     expect((await json(["accounts", "carl"])).accounts).toEqual([]);
   });
 
-  it("a token in PARLEY_TOKEN is enough", { ...SLOW, tags: ["slow", "ci"] }, async () => {
+  it("a token in PARLEY_TOKEN is enough", SLOW, async () => {
     const fresh = { as: "dora" };
     const { token } = await json(
       ["register", "--username", "dora", "--password", "correct horse"],
@@ -340,10 +337,7 @@ describe("commands for scripts", () => {
     expect([transfer.code, transfer.stderr]).toEqual([4, expect.stringContaining("can't reach")]);
   });
 
-  it("a server that is there and too busy to answer is not taken for none", {
-    ...SLOW,
-    tags: ["slow", "ci"],
-  }, async () => {
+  it("a server that is there and too busy to answer is not taken for none", SLOW, async () => {
     const busy = createServer();
     await new Promise<void>((resolve) => busy.listen(0, "127.0.0.1", resolve));
     const { port } = busy.address() as AddressInfo;
@@ -374,7 +368,7 @@ describe("commands for scripts", () => {
   });
 });
 
-describe("a piped chat", () => {
+describe("a piped chat", { tags: ["slow", "ci"] }, () => {
   it("takes commands and texts as lines, in their order", SLOW, async () => {
     const input =
       "/create piped\nfirst\nsecond\n/reply 1 an answer\n/delete 2\n/history\n/nonsense\n/quit\n";
@@ -390,7 +384,7 @@ describe("a piped chat", () => {
   });
 });
 
-describe("bin/parley.mjs", () => {
+describe("bin/parley.mjs", { tags: ["slow", "ci"] }, () => {
   it("works from any folder", SLOW, async () => {
     expect((await run(["--version"])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
     const login = await run(["login", "--username", "nobody", "--password", "-Very secret"]);
