@@ -16,7 +16,8 @@ const answers = {
     return delay.max / 1e6;
   },
   skipHashing() {
-    crypto.argon2 = (_, { tagLength }, done) => done(null, crypto.randomBytes(tagLength));
+    // Not random, since a repeated sign-up is checked against the first.
+    crypto.argon2 = (_, { tagLength }, done) => done(null, Buffer.alloc(tagLength));
     syncBuiltinESMExports();
     return true;
   },
