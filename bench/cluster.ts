@@ -1,7 +1,7 @@
 // Three nodes of Parley, each started by `parley server` as an operator would.
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Machines } from "../tests/harness/machines.ts";
 import { inTurn } from "./load.ts";
@@ -11,6 +11,7 @@ const PROBE = new URL("probe.mjs", import.meta.url).href;
 /** A few accounts write for everybody. This is the only limit that is not at its default. */
 const LIMITS = "limits: {sends_per_second: 1000000, sends_burst: 1000000}";
 const HTTP_OFFSET = 1_000;
+const PORTS_FILE = "ports.json";
 
 export interface ClusterOptions {
   readonly program: string;
@@ -35,6 +36,16 @@ export class Cluster {
     for (const id of cluster.ids) cluster.start(id);
     if (options.machines === undefined) await servers.listening(ports);
     else await servers.until("the set-up token", () => cluster.setupToken !== "");
+    return cluster;
+  }
+
+  /** Starts a copy of what `save` kept. It needs the same ports, since the nodes store them. */
+  static async resume(servers: Servers, options: ClusterOptions, dir: string): Promise<Cluster> {
+    cpSync(dir, servers.dir, { recursive: true });
+    const ports: number[] = JSON.parse(readFileSync(join(dir, PORTS_FILE), "utf8"));
+    const cluster = new Cluster(servers, options, ports);
+    for (const id of cluster.ids) cluster.start(id);
+    await servers.listening(ports);
     return cluster;
   }
 
@@ -96,6 +107,13 @@ export class Cluster {
 
   kill(id: number): Promise<void> {
     return this.#servers.kill(inTurn(this.#nodes, id - 1));
+  }
+
+  /** Kills the nodes, and copies their data and certificates. */
+  async save(dir: string): Promise<void> {
+    await Promise.all(this.ids.map((id) => this.kill(id)));
+    this.#servers.file(PORTS_FILE, [JSON.stringify(this.#ports)]);
+    cpSync(this.#servers.dir, dir, { recursive: true });
   }
 
   /** The longest time between two turns of the node's loop, in the window that begins now. */

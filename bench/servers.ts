@@ -11,7 +11,7 @@ import { freePort } from "../tests/harness/ports.ts";
 import { total, watchCpu } from "./cpu.ts";
 
 export const NODES = 3;
-const WAIT_MS_MAX = 120_000;
+export const WAIT_MS_MAX = 120_000;
 const POLL_MS = 20;
 /** Servers that together use less processor time a second are idle. */
 const QUIET_US = 300_000;

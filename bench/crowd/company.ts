@@ -8,6 +8,8 @@ import { seeded, textOfWords } from "../texts.ts";
 
 const AT_ONCE = 64;
 const PASSWORD = "benchmark-password";
+/** The length of what each has said in each room before the first round. */
+export const FIRST_WORDS = 12;
 
 export interface Employee {
   readonly accountId: number;
@@ -16,7 +18,16 @@ export interface Employee {
   readonly roomIds: readonly number[];
 }
 
-/** The same number of people always gives the same rooms. Each has said something in each. */
+/** The same number of people always gives the same rooms. Ids count from 0; nobody has a token. */
+export function planCompany(people: number): Employee[] {
+  const roomsOf = Array.from({ length: people }, (): number[] => []);
+  for (const [rank, members] of membersOfRooms(people).entries()) {
+    for (const at of members) roomsOf[at]?.push(rank);
+  }
+  return roomsOf.map((roomIds, accountId) => ({ accountId, token: "", roomIds }));
+}
+
+/** The planned company, with Parley's ids. Each has said something in each room. */
 export async function foundCompany(cluster: Cluster, people: number): Promise<Employee[]> {
   await cluster.skipPasswordHashing();
   const transport = grpcTransport({ tls: { ca: cluster.ca } });
@@ -28,17 +39,16 @@ export async function foundCompany(cluster: Cluster, people: number): Promise<Em
   };
   const owner = await signUp(0, "owner");
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
-  const roomsOf = Array.from({ length: people }, (): number[] => []);
-  const rooms = await inParallel(membersOfRooms(people), AT_ONCE, async (members, at) => {
+  const idsByRank = await inParallel(membersOfRooms(people), AT_ONCE, async (_, at) => {
     const { room } = await owner.call("createRoom", { name: `room-${at}`, visibility });
-    return { roomId: room?.id ?? 0, members };
+    return room?.id ?? 0;
   });
-  for (const { roomId, members } of rooms) for (const at of members) roomsOf[at]?.push(roomId);
   await owner.close();
-  return inParallel(roomsOf, AT_ONCE, async (roomIds, at) => {
+  return inParallel(planCompany(people), AT_ONCE, async (planned, at) => {
+    const roomIds = planned.roomIds.map((rank) => inTurn(idsByRank, rank));
     const client = await signUp(at, `person-${at}`);
     await Promise.all(roomIds.map((roomId) => client.call("joinRoom", { roomId })));
-    await Promise.all(roomIds.map((roomId) => client.send(roomId, textOfWords(12))));
+    await Promise.all(roomIds.map((roomId) => client.send(roomId, textOfWords(FIRST_WORDS))));
     const employee = { accountId: client.account?.id ?? 0, token: client.token, roomIds };
     await client.close();
     return employee;

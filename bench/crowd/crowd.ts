@@ -1,14 +1,14 @@
 // A company at work. Half of its tabs are hidden. The others write, open rooms and search.
 import { setTimeout as sleep } from "node:timers/promises";
-import { ParleyError, type Transport } from "@parley/client";
-import type { Cluster } from "../cluster.ts";
-import { inParallel, inTurn } from "../load.ts";
+import { ParleyError } from "@parley/client";
+import { inParallel, inTurn, within } from "../load.ts";
 import { seeded, textOfWords } from "../texts.ts";
 import type { Employee } from "./company.ts";
-import { socketsTrusting } from "./sockets.ts";
-import { type PageCode, Tab } from "./tab.ts";
+import type { Person, Venue } from "./person.ts";
 
 const ARRIVALS_AT_ONCE = 64;
+/** Then one person gives up arriving. */
+const PATIENCE_MS = 60_000;
 const PEERS = 30;
 /** For each person online, also those whose tab is hidden. */
 const EVERY_MS = { write: 120_000, open: 60_000, search: 1_200_000 };
@@ -19,65 +19,103 @@ const TICK_MS = 20;
 
 /** What the people have seen since `Crowd.count` was last called. */
 export class Counts {
-  /** From the nodes. */
+  /** From the servers. */
   frames = 0;
   deliveries = 0;
+  /** Deliveries that have yet to come, of what was sent meanwhile. It still falls afterwards. */
+  missing = 0;
   /** From a send to each tab that is not hidden. */
   readonly screenMs: number[] = [];
-  /** Those that the SDK let through, by reason. */
+  /** Those that reached a person, by reason. */
   readonly errors = new Map<string, number>();
 }
 
+/** Somebody who has arrived. */
+interface Present {
+  readonly employee: Employee;
+  readonly isHidden: boolean;
+  readonly person: Person;
+  openRoomId?: number;
+}
+
+interface Sent {
+  readonly atMs: number;
+  readonly counts: Counts;
+  /** The members who have not got it yet. */
+  readonly waiting: Set<Employee>;
+}
+
+type Random = () => number;
+
 export class Crowd implements AsyncDisposable {
-  readonly tabs: Tab[] = [];
-  readonly #random = seeded(1);
-  readonly #sentAtMs = new Map<string, number>();
+  readonly #present: Present[] = [];
+  /** Those present, by room. */
+  readonly #members = new Map<number, Employee[]>();
+  /** By body. */
+  readonly #sent = new Map<string, Sent>();
   #counts = new Counts();
   #work: NodeJS.Timeout | undefined;
+  /** The people's clock is behind by so much. */
+  #restedMs = 0;
+  #isGone = false;
 
-  /** Resolves when everybody has a room open. */
-  async arrive(code: PageCode, company: readonly Employee[], cluster: Cluster): Promise<void> {
-    const origins = cluster.ids.map((id) => `https://${cluster.http(id)}`);
-    const sockets = socketsTrusting(cluster.ca);
+  /** Resolves when everybody has a room open, or has failed, which counts as an error. */
+  async arrive({ company, arrive }: Venue): Promise<void> {
+    const random = seeded(1);
     await inParallel(company, ARRIVALS_AT_ONCE, async (employee, at) => {
+      if (this.#isGone) return;
       const isHidden = at % 2 === 1;
-      const tab = await Tab.arrive({
-        code,
+      const firstRoomId = pick(employee.roomIds, random);
+      const arriving = arrive({
         employee,
-        origins,
-        transport: this.#counting(code.webSocketTransport(sockets)),
         isHidden,
-        peerIds: Array.from({ length: PEERS }, () => this.#pick(company).accountId),
-        onMessage: ({ body }) => this.#delivered(body, isHidden),
+        peerIds: Array.from({ length: PEERS }, () => pick(company, random).accountId),
+        onFrame: this.#countFrame,
+        onMessage: (body) => this.#delivered(body, employee, isHidden),
+        onError: this.#failed,
       });
-      this.tabs.push(tab);
-      await tab.open(this.#pick(employee.roomIds)).catch(this.#failed);
+      const person = await within(PATIENCE_MS, "an arrival", arriving).catch(this.#failed);
+      if (person === undefined || this.#isGone) {
+        arriving.then((late) => late.close()).catch(() => {});
+        return;
+      }
+      const present = { employee, isHidden, person };
+      this.#admit(present, at);
+      await this.#open(present, firstRoomId).catch(this.#failed);
     });
   }
 
   /** People act by the clock, however slowly the chat answers. */
   work(): void {
-    const inUse = this.tabs.filter(({ options }) => !options.isHidden);
-    const acts = [
-      { everyMs: EVERY_MS.write, done: 0, act: (tab: Tab) => this.#write(tab) },
+    const online = this.#present.flat();
+    const inUse = online.filter(({ isHidden }) => !isHidden);
+    if (inUse.length === 0) throw new Error("nobody has arrived");
+    const acts: Record<keyof typeof EVERY_MS, (one: Present, random: Random) => Promise<unknown>> =
       {
-        everyMs: EVERY_MS.open,
-        done: 0,
-        act: (tab: Tab) => tab.open(this.#pick(tab.options.employee.roomIds)),
-      },
-      {
-        everyMs: EVERY_MS.search,
-        done: 0,
-        act: ({ client }: Tab) => client.search({ query: textOfWords(1) }),
-      },
-    ];
+        write: (one, random) => this.#write(one, 3 + Math.floor(random() * 20)),
+        open: (one, random) => this.#open(one, pick(one.employee.roomIds, random)),
+        search: async ({ person }) => person.search?.(textOfWords(1)),
+      };
+    // With dice for each kind of act, the same people do the same in every chat, at any speed.
+    const kinds = Object.entries(acts).map(([name, act], at) => {
+      const everyMs = EVERY_MS[name as keyof typeof acts];
+      return { act, everyMs, random: seeded(2 + at), done: 0 };
+    });
     const beganMs = performance.now();
     this.#work = setInterval(() => {
-      for (const kind of acts) {
-        const due = (this.tabs.length * (performance.now() - beganMs)) / kind.everyMs;
-        for (; kind.done < due; kind.done += 1) kind.act(this.#pick(inUse)).catch(this.#failed);
+      for (const kind of kinds) {
+        const { act, everyMs, random } = kind;
+        const due = (online.length * (performance.now() - beganMs - this.#restedMs)) / everyMs;
+        for (; kind.done < due; kind.done += 1)
+          act(pick(inUse, random), random).catch(this.#failed);
       }
     }, TICK_MS);
+  }
+
+  /** Nobody acts for so long. Then all go on where they were, also in the middle of typing. */
+  async rest(ms: number): Promise<void> {
+    this.#restedMs += ms;
+    await sleep(ms);
   }
 
   /** Begins new counts, which grow until the next call. */
@@ -87,50 +125,66 @@ export class Crowd implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isGone = true;
     clearInterval(this.#work);
     this.count();
-    await Promise.all(this.tabs.map((tab) => tab.close()));
+    await Promise.all(this.#present.flat().map(({ person }) => person.close()));
+  }
+
+  /** In the company's order, whoever came first. Those who failed leave holes. */
+  #admit(present: Present, at: number): void {
+    this.#present[at] = present;
+    for (const roomId of present.employee.roomIds) {
+      const members = this.#members.get(roomId) ?? [];
+      members.push(present.employee);
+      this.#members.set(roomId, members);
+    }
+  }
+
+  async #open(present: Present, roomId: number): Promise<void> {
+    if (roomId === present.openRoomId) return;
+    present.openRoomId = roomId;
+    await present.person.open?.(roomId);
   }
 
   /** Nobody writes to the room of all in passing. */
-  async #write({ client, roomId: openId, options }: Tab): Promise<void> {
-    const [ofAll, ...others] = options.employee.roomIds;
-    const roomId = openId === ofAll ? others.at(-1) : openId;
+  async #write({ employee, person, openRoomId }: Present, words: number): Promise<void> {
+    const [ofAll, ...others] = employee.roomIds;
+    const roomId = openRoomId === ofAll ? others.at(-1) : openRoomId;
     if (roomId === undefined) return;
     for (let typedMs = 0; typedMs < TYPING_MS; typedMs += TYPING_PAUSE_MS) {
-      client.typing(roomId);
+      person.typing?.(roomId);
+      const restedMs = this.#restedMs;
       await sleep(TYPING_PAUSE_MS);
+      if (this.#restedMs > restedMs) await sleep(this.#restedMs - restedMs);
+      if (this.#isGone) return;
     }
-    const body = `${textOfWords(3 + Math.floor(this.#random() * 20))} ${this.#sentAtMs.size}`;
-    this.#sentAtMs.set(body, performance.now());
-    await client.send(roomId, body);
+    const body = `${textOfWords(words)} ${this.#sent.size}`;
+    const waiting = new Set(this.#members.get(roomId));
+    this.#counts.missing += waiting.size;
+    this.#sent.set(body, { atMs: performance.now(), counts: this.#counts, waiting });
+    await person.send(roomId, body);
   }
 
-  #delivered(body: string, isHidden: boolean): void {
-    const sentAtMs = this.#sentAtMs.get(body);
-    if (sentAtMs === undefined) return;
+  #delivered(body: string, employee: Employee, isHidden: boolean): void {
+    const sent = this.#sent.get(body);
+    if (sent === undefined || !sent.waiting.delete(employee)) return;
+    sent.counts.missing -= 1;
     this.#counts.deliveries += 1;
-    if (!isHidden) this.#counts.screenMs.push(performance.now() - sentAtMs);
+    if (!isHidden) this.#counts.screenMs.push(performance.now() - sent.atMs);
   }
 
-  readonly #failed = (cause: unknown): void => {
+  readonly #countFrame = (): void => {
+    this.#counts.frames += 1;
+  };
+
+  readonly #failed = (cause: unknown): undefined => {
     // The other checkout's errors are of its own class.
     const { reason = ParleyError.from(cause).message } = cause as Partial<ParleyError>;
     this.#counts.errors.set(reason, (this.#counts.errors.get(reason) ?? 0) + 1);
   };
+}
 
-  #counting(transport: Transport): Transport {
-    const dial: Transport["dial"] = (address, events) => {
-      const onFrame = (frame: Uint8Array): void => {
-        this.#counts.frames += 1;
-        events.onFrame(frame);
-      };
-      return transport.dial(address, { ...events, onFrame });
-    };
-    return { ...transport, dial };
-  }
-
-  #pick<Item>(items: readonly Item[]): Item {
-    return inTurn(items, Math.floor(this.#random() * items.length));
-  }
+function pick<Item>(items: readonly Item[], random: Random): Item {
+  return inTurn(items, Math.floor(random() * items.length));
 }

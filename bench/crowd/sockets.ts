@@ -6,7 +6,7 @@ import { WebSocket } from "ws";
 /** As the SDK's `webSocketTransport` takes them. */
 export interface SocketOptions {
   readonly secure: true;
-  open(url: string): WebSocket;
+  open(url: string, protocol?: string): WebSocket;
   knock(url: string, signal: AbortSignal): Promise<unknown>;
 }
 
@@ -15,7 +15,7 @@ export function socketsTrusting(ca: string): SocketOptions {
   return {
     secure: true,
     // A browser reports each failure as a close too.
-    open: (url) => new WebSocket(url, tls).on("error", () => {}),
+    open: (url, protocol) => new WebSocket(url, protocol, tls).on("error", () => {}),
     knock: (url, signal) =>
       new Promise((resolve, reject) => {
         get(url, { ...tls, signal }, (answer) => resolve(answer.resume())).on("error", reject);

@@ -14,33 +14,47 @@ const STREAM =
   "<stream:stream xmlns:stream='http://etherx.jabber.org/streams' xmlns='jabber:client' version='1.0' to='localhost'>";
 const XMPP = "urn:ietf:params:xml:ns:xmpp";
 
-/** One node. It has no name, so Erlang opens no port for other nodes. */
 export async function startEjabberd(servers: Servers): Promise<Contestant> {
   const port = await freePort();
-  const config = servers.file("ejabberd.yml", [
-    "hosts: [localhost]",
+  runEjabberd(servers, [
     `listen: [{module: ejabberd_c2s, ip: 127.0.0.1, port: ${port}, backlog: 1024}]`,
     "auth_method: anonymous",
-    "acme: {auto: false}",
-    "loglevel: error",
-    "sql_type: sqlite",
-    `sql_database: ${join(servers.dir, "archive.db")}`,
     "modules:",
     "  mod_mam: {db_type: sql, clear_archive_on_room_destroy: false}",
     "  mod_muc: {default_room_options: {mam: true}}",
   ]);
-  servers.start("erl", ["-noinput", "-s", "ejabberd"], {
-    HOME: servers.dir,
-    ERL_LIBS: globSync("/usr/lib/*/ejabberd-*").map(dirname).join(":"),
-    EJABBERD_CONFIG_PATH: config,
-    EJABBERD_LOG_PATH: join(servers.dir, "ejabberd.log"),
-  });
   await servers.listening([port]);
   return {
     name: `ejabberd ${versionOf("ejabberd")}`,
     durability: "in SQLite, one node",
     connect: (count) => connectWriters(port, count),
   };
+}
+
+/** One node. It has no name, so Erlang opens no port for other nodes. */
+export function runEjabberd(
+  servers: Servers,
+  settings: readonly string[],
+  erlangFlags: readonly string[] = [],
+): void {
+  const config = servers.file("ejabberd.yml", [
+    "hosts: [localhost]",
+    "acme: {auto: false}",
+    "loglevel: error",
+    "sql_type: sqlite",
+    `sql_database: ${archiveOf(servers)}`,
+    ...settings,
+  ]);
+  servers.start("erl", [...erlangFlags, "-noinput", "-s", "ejabberd"], {
+    HOME: servers.dir,
+    ERL_LIBS: globSync("/usr/lib/*/ejabberd-*").map(dirname).join(":"),
+    EJABBERD_CONFIG_PATH: config,
+    EJABBERD_LOG_PATH: join(servers.dir, "ejabberd.log"),
+  });
+}
+
+export function archiveOf(servers: Servers): string {
+  return join(servers.dir, "archive.db");
 }
 
 async function connectWriters(port: number, count: number): Promise<Writers> {

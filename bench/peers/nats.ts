@@ -7,21 +7,30 @@ import { versionOf } from "./packages.ts";
 
 const SUBJECT = "room";
 
-/** Three servers with routes to each other. */
 export async function startNats(servers: Servers): Promise<Broadcaster> {
+  const ports = await startRouted(servers);
+  return {
+    name: `NATS ${versionOf("nats")}`,
+    connect: (listeners, onText) => connectRoom(ports, listeners, onText),
+  };
+}
+
+/** Three servers with routes to each other. Resolves with their ports for plain clients. */
+export async function startRouted(
+  servers: Servers,
+  settingsOf?: (at: number) => readonly string[],
+): Promise<number[]> {
   const ports = await freePorts(NODES);
   const routes = (await freePorts(NODES)).map((port) => `nats://127.0.0.1:${port}`);
   for (const [at, port] of ports.entries()) {
     servers.start("/usr/sbin/nats-server", [
       ...["--addr", "127.0.0.1", "--port", `${port}`, "--cluster_name", "bench"],
       ...["--cluster", inTurn(routes, at), "--routes", routes.join(",")],
+      ...(settingsOf ? ["--config", servers.file(`nats-${at}.conf`, settingsOf(at))] : []),
     ]);
     await servers.listening([port]);
   }
-  return {
-    name: `NATS ${versionOf("nats")}`,
-    connect: (listeners, onText) => connectRoom(ports, listeners, onText),
-  };
+  return ports;
 }
 
 async function connectRoom(

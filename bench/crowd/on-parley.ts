@@ -1,0 +1,121 @@
+// The crowd on three nodes of one checkout, with that checkout's SDK.
+import { createHash } from "node:crypto";
+import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setDefaultCACertificates } from "node:tls";
+import type { ParleyClient, Transport } from "@parley/client";
+import { Cluster } from "../cluster.ts";
+import { ROOT } from "../pages.ts";
+import { Servers } from "../servers.ts";
+import { type Employee, foundCompany } from "./company.ts";
+import type { Arrival, Faults, Person, Side } from "./person.ts";
+import { socketsTrusting } from "./sockets.ts";
+import { pageCodeOf, Tab } from "./tab.ts";
+
+const CACHE = join(ROOT, ".crowd.tmp");
+/** After a day, the nodes would begin a round by clearing away what has expired. */
+const CACHE_MS_MAX = 12 * 3_600_000;
+const COMPANY_FILE = "company.json";
+
+/** Every round begins with a copy of the same data. */
+export async function onParley(name: string, program: string, people: number): Promise<Side> {
+  const dir = await founded(program, people);
+  const company: Employee[] = JSON.parse(readFileSync(join(dir, COMPANY_FILE), "utf8"));
+  const code = await pageCodeOf(program);
+  const start: Side["start"] = async (servers) => {
+    const cluster = await Cluster.resume(servers, { program, tls: true }, dir);
+    setDefaultCACertificates([cluster.ca]);
+    for (const id of cluster.ids) await cluster.ready(id);
+    const origins = cluster.ids.map((id) => `https://${cluster.http(id)}`);
+    const sockets = socketsTrusting(cluster.ca);
+    const clients = new Set<ParleyClient>();
+    const arrive = async (arrival: Arrival): Promise<Person> => {
+      const { employee, isHidden, peerIds, onFrame, onMessage } = arrival;
+      const tab = await Tab.arrive({
+        ...{ code, employee, origins, isHidden, peerIds },
+        transport: counting(code.webSocketTransport(sockets), onFrame),
+        onMessage: ({ body }) => onMessage(body),
+      });
+      const { client } = tab;
+      clients.add(client);
+      return {
+        open: (roomId) => tab.open(roomId),
+        typing: (roomId) => client.typing(roomId),
+        send: (roomId, body) => client.send(roomId, body),
+        search: (query) => client.search({ query }),
+        close: () => {
+          clients.delete(client);
+          return tab.close();
+        },
+      };
+    };
+    return { company, arrive, faults: faultsOf(servers, cluster, clients) };
+  };
+  return { name, start };
+}
+
+/** The folder of a stopped cluster with this company. Founding is slow, so later runs reuse it. */
+async function founded(program: string, people: number): Promise<string> {
+  const checkout = join(program, "../../../..");
+  const { STATE_VERSION } = await import(join(checkout, "packages/chat/src/state-version.ts"));
+  const hash = createHash("sha256").update(checkout).digest("hex").slice(0, 8);
+  const dir = join(CACHE, `${hash}-state-${STATE_VERSION}-people-${people}`);
+  const companyFile = join(dir, COMPANY_FILE);
+  const foundedAtMs = statSync(companyFile, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (Date.now() - foundedAtMs < CACHE_MS_MAX) {
+    console.error(`Reusing the company in ${dir}. Delete that folder to found it anew.`);
+    return dir;
+  }
+  rmSync(dir, { recursive: true, force: true });
+  await using servers = new Servers();
+  const cluster = await Cluster.start(servers, { program, tls: true });
+  const company = await foundCompany(cluster, people);
+  await servers.quiet();
+  await cluster.save(dir);
+  // It comes last, so a folder that has it is whole.
+  writeFileSync(companyFile, JSON.stringify(company));
+  return dir;
+}
+
+function faultsOf(servers: Servers, cluster: Cluster, clients: ReadonlySet<ParleyClient>): Faults {
+  let killedId = 0;
+  const untilAll = (isServed: (client: ParleyClient) => boolean): Promise<void> => {
+    const all = [...clients];
+    const isOnline = (client: ParleyClient): boolean => client.state.phase === "online";
+    return servers.until("all to be served", () =>
+      all.every((client) => isOnline(client) && isServed(client)),
+    );
+  };
+  return {
+    killLeader: () => {
+      killedId = [...clients].find(({ state }) => state.leaderId > 0)?.state.leaderId ?? 0;
+      void cluster.kill(killedId);
+      return untilAll(({ state }) => state.nodeId !== killedId);
+    },
+    heal: () => {
+      cluster.start(killedId);
+      return cluster.ready(killedId);
+    },
+    restartAll: async () => {
+      // A tab that has not noticed yet still calls itself online.
+      const dropped = new Set<ParleyClient>();
+      for (const client of clients) {
+        client.onState(({ phase }) => void (phase === "online" || dropped.add(client)));
+      }
+      await Promise.all(cluster.ids.map((id) => cluster.kill(id)));
+      for (const id of cluster.ids) cluster.start(id);
+      await untilAll((client) => dropped.has(client) && client.state.hasQuorum);
+    },
+  };
+}
+
+function counting(transport: Transport, count: () => void): Transport {
+  const dial: Transport["dial"] = (address, events) => {
+    const onFrame = (frame: Uint8Array): void => {
+      count();
+      events.onFrame(frame);
+    };
+    return transport.dial(address, { ...events, onFrame });
+  };
+  return { ...transport, dial };
+}

@@ -1,0 +1,172 @@
+// One round of the crowd: people arrive, work and rest. Then they lose their leader, and all nodes.
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { total, watchCpu } from "../cpu.ts";
+import { latencyOf, within } from "../load.ts";
+import type { Options } from "../options.ts";
+import { Servers, WAIT_MS_MAX } from "../servers.ts";
+import { sum } from "../stats.ts";
+import { type Counts, Crowd, TYPING_MS } from "./crowd.ts";
+import type { Side, Venue } from "./person.ts";
+
+const BUSY_WINDOWS = 5;
+/** A call that a fault holds up fails after 10 s. */
+const AFTER_FAULT_MS = 11_000;
+/** What has not come by then is missing. */
+const DELIVERY_MS_MAX = 30_000;
+const POLL_MS = 20;
+
+/** A round that ends early lacks the later ones. A wait that reached its bound is infinite. */
+export type Figures = Partial<Record<Figure, number>>;
+export type Figure =
+  | Wait
+  | "arrivalCpuS"
+  | "idlePercent"
+  | "serversPercent"
+  | "serversMiB"
+  | "peoplePercent"
+  | "frames"
+  | "p50Ms"
+  | "p99Ms"
+  | "missing"
+  | "errors"
+  | "failoverErrors"
+  | "restartErrors"
+  | "unfinished";
+type Wait = "arrivalS" | "failoverS" | "restartS";
+type Size = Pick<Options, "people" | "windowMs">;
+
+/** The longest that a round waits for each, in seconds. */
+export function boundsOf(people: number): Figures & Record<Wait, number> {
+  const faultS = WAIT_MS_MAX / 1_000;
+  return { arrivalS: Math.max(120, Math.ceil(people / 10)), failoverS: faultS, restartS: faultS };
+}
+
+/** Throws only if the servers don't start. They run for this round alone. */
+export async function playRound(side: Side, size: Size): Promise<Figures> {
+  // The servers go first. So they, not this process, hold the ports of closed connections.
+  await using crowd = new Crowd();
+  await using servers = new Servers();
+  const venue = await side.start(servers);
+  await servers.quiet();
+  const round = new Round(servers, crowd, size);
+  try {
+    await round.play(venue);
+  } catch (cause) {
+    round.figures.unfinished = 1;
+    console.error(`${side.name} did not finish the round: ${(cause as Error).message}`);
+  }
+  const shown = Object.entries(round.figures).map(([name, one]) => `${name} ${one.toFixed(1)}`);
+  console.error(`${side.name}: ${[...shown, ...round.reasons].join(", ")}`);
+  return round.figures;
+}
+
+class Round {
+  readonly figures: Figures = { unfinished: 0 };
+  /** Of the errors. */
+  readonly reasons: string[] = [];
+  readonly #servers: Servers;
+  readonly #crowd: Crowd;
+  readonly #size: Size;
+
+  constructor(servers: Servers, crowd: Crowd, size: Size) {
+    this.#servers = servers;
+    this.#crowd = crowd;
+    this.#size = size;
+  }
+
+  async play(venue: Venue): Promise<void> {
+    const { faults } = venue;
+    const counts = [this.#crowd.count()];
+    try {
+      await this.#arrive(venue);
+      await this.#work(counts);
+      await this.#rest();
+    } finally {
+      this.#noteErrors("errors", counts);
+    }
+    if (faults === undefined) return;
+    await this.#suffer("failoverS", "failoverErrors", async () => {}, faults.killLeader);
+    await this.#suffer("restartS", "restartErrors", faults.heal, faults.restartAll);
+  }
+
+  async #arrive(venue: Venue): Promise<void> {
+    const arrivalCpu = watchCpu(this.#servers.pids);
+    const seconds = await this.#time("arrivalS", this.#crowd.arrive(venue));
+    this.figures.arrivalCpuS = (total(arrivalCpu(), "all") * seconds) / 1e6;
+  }
+
+  /** After work, because servers are still compiling and collecting after the arrival. */
+  async #rest(): Promise<void> {
+    const idlePercent = watchPercent(this.#servers.pids);
+    await this.#crowd.rest(this.#size.windowMs);
+    this.figures.idlePercent = idlePercent();
+  }
+
+  /** The people go on working afterwards. */
+  async #work(counts: Counts[]): Promise<void> {
+    const { pids } = this.#servers;
+    const { windowMs } = this.#size;
+    this.#crowd.work();
+    await sleep(TYPING_MS + windowMs);
+    const busy = this.#crowd.count();
+    counts.push(busy);
+    const [serversPercent, peoplePercent] = [watchPercent(pids), watchPercent([process.pid])];
+    await sleep(BUSY_WINDOWS * windowMs);
+    Object.assign(this.figures, {
+      serversPercent: serversPercent(),
+      serversMiB: sum(pids.map(residentMiB)),
+      peoplePercent: peoplePercent(),
+      frames: busy.frames / busy.deliveries,
+      ...latencyOf(busy.screenMs),
+    } satisfies Figures);
+
+    const afterwards = this.#crowd.count();
+    const checked = [...counts];
+    counts.push(afterwards);
+    const missing = (): number => sum(checked.map((one) => one.missing));
+    const deadlineMs = performance.now() + DELIVERY_MS_MAX;
+    while (missing() > 0 && performance.now() < deadlineMs) await sleep(POLL_MS);
+    this.figures.missing = missing();
+  }
+
+  async #suffer(
+    wait: Wait,
+    errors: Figure,
+    prepare: () => Promise<void>,
+    fault: () => Promise<void>,
+  ): Promise<void> {
+    const counts = this.#crowd.count();
+    try {
+      await prepare();
+      const seconds = await this.#time(wait, fault());
+      await sleep(Math.max(this.#size.windowMs, AFTER_FAULT_MS - 1_000 * seconds));
+    } finally {
+      this.#noteErrors(errors, [counts]);
+    }
+  }
+
+  async #time(wait: Wait, work: Promise<void>): Promise<number> {
+    const beganMs = performance.now();
+    this.figures[wait] = Number.POSITIVE_INFINITY;
+    await within(1_000 * boundsOf(this.#size.people)[wait], wait, work);
+    this.figures[wait] = (performance.now() - beganMs) / 1_000;
+    return this.figures[wait];
+  }
+
+  #noteErrors(figure: Figure, counts: readonly Counts[]): void {
+    const errors = counts.flatMap((one) => [...one.errors]);
+    this.figures[figure] = sum(errors.map(([, count]) => count));
+    this.reasons.push(...errors.map(([reason, count]) => `${figure}: ${count} × ${reason}`));
+  }
+}
+
+/** Of one core, for these processes together. */
+function watchPercent(pids: readonly number[]): () => number {
+  const usage = watchCpu(pids);
+  return () => total(usage(), "all") / 10_000;
+}
+
+function residentMiB(pid: number): number {
+  return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_024;
+}
