@@ -163,7 +163,7 @@ export interface Membership extends ConfState {
   readonly servers: readonly ServerRecord[];
   /** The raft id of the next server; no id is given twice (P9). */
   readonly nextRaftId: number;
-  /** Of the last change that was asked for; empty = none yet. */
+  /** Of the last change that was asked for, as in `second-entry.ts`; empty = none yet. */
   readonly lastChangeId: string;
 }
 

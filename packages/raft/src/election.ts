@@ -3,7 +3,9 @@
  * disruptive server from deposing a healthy leader (4.2.3).
  */
 
+import type { EntryId } from "./log.ts";
 import { jointVoters } from "./quorum/joint.ts";
+import { decodeRound, encodeRound } from "./read-rounds.ts";
 import { broadcastAppend } from "./replication.ts";
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from "./roles.ts";
 import type { RaftState } from "./state.ts";
@@ -63,7 +65,7 @@ function campaign(r: RaftState, kind: CampaignKind): void {
   const term = pre ? r.term + 1 : r.term;
   const type = pre ? "MsgPreVote" : "MsgVote";
   const last = r.log.lastEntryId();
-  const context = kind === "transfer" ? TRANSFER_MARK : NO_BYTES;
+  const context = pre ? commitContext(r) : kind === "transfer" ? TRANSFER_MARK : NO_BYTES;
   for (const to of jointVoters(r.tracker.voters)) {
     if (to === r.id) {
       // Its own vote counts as soon as it is durable.
@@ -75,6 +77,21 @@ function campaign(r: RaftState, kind: CampaignKind): void {
     );
     r.send({ type, to, term, index: last.index, logTerm: last.term, context });
   }
+}
+
+/** A pre-vote's context is the newest committed entry: two numbers, each encoded like a round. */
+function commitContext({ log }: RaftState): Uint8Array {
+  const term = log.termOrZero(log.committed);
+  return term === 0 ? NO_BYTES : Uint8Array.of(...encodeRound(log.committed), ...encodeRound(term));
+}
+
+/** Zeros if there is none. */
+function commitIn(context: Uint8Array): EntryId {
+  const half = context.length / 2;
+  return {
+    index: decodeRound(context.subarray(0, half)),
+    term: decodeRound(context.subarray(half)),
+  };
 }
 
 function voteResponse(type: "MsgVote" | "MsgPreVote"): "MsgVoteResp" | "MsgPreVoteResp" {
@@ -122,9 +139,13 @@ export function handleVoteRequest(r: RaftState, m: Message, type: "MsgVote" | "M
  * A removed or demoted member may have a longer log than every candidate. The candidates still need
  * its vote until they apply that change, which would be a deadlock. So if a candidate's log is too
  * short but reaches the commit index, the rejection carries that index.
+ *
+ * The same holds for a learner that has not heard of its promotion. It takes the candidate's commit
+ * index, and can then campaign itself.
  */
 export function rejectVote(r: RaftState, m: Message, type: "MsgVote" | "MsgPreVote"): void {
   r.logger.info?.(`${voter(r)} rejected ${type} from ${candidate(m)} at term ${r.term}`);
+  if (type === "MsgPreVote" && !r.promotable()) learnCommit(r, commitIn(m.context), m);
   const refusal = { type: voteResponse(type), to: m.from, term: r.term, reject: true } as const;
   const { committed } = r.log;
   const stuck =
@@ -140,13 +161,14 @@ export function rejectVote(r: RaftState, m: Message, type: "MsgVote" | "MsgPreVo
 }
 
 /**
- * Takes the commit index from a rejection. This is safe: (index, term) is committed everywhere, and
- * a log with that entry has all earlier ones. A campaign in an outdated configuration ends.
+ * Takes the commit index from a member that does not lead. This is safe: that entry is committed
+ * everywhere, and a log with it has all earlier ones. A campaign in an outdated configuration ends.
  */
-function learnCommit(r: RaftState, m: Message): void {
-  if (m.commit <= r.log.committed || !r.log.matchTerm(m.commit, m.logTerm)) return;
-  r.log.commitTo(m.commit);
-  r.logger.info?.(`${hex(r.id)} learned commit ${m.commit} from the refusal of ${hex(m.from)}`);
+function learnCommit(r: RaftState, { index, term }: EntryId, m: Message): void {
+  if (index <= r.log.committed || !r.log.matchTerm(index, term)) return;
+  r.log.commitTo(index);
+  const source = m.reject ? "refusal" : "request";
+  r.logger.info?.(`${hex(r.id)} learned commit ${index} from the ${source} of ${hex(m.from)}`);
   if (r.state !== "StateFollower" && hasUnappliedConfChange(r)) becomeFollower(r, r.term, NONE);
 }
 
@@ -186,5 +208,5 @@ export function handleVoteResponse(r: RaftState, m: Message, type: MessageType):
     case "pending":
       break;
   }
-  if (m.reject) learnCommit(r, m);
+  if (m.reject) learnCommit(r, { index: m.commit, term: m.logTerm }, m);
 }

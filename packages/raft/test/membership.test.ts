@@ -5,11 +5,13 @@ import { describe, expect, it } from "vitest";
 import type { ConfChange, ConfChangeTransition } from "../src/index.ts";
 import {
   describeConfig,
+  encodeConfChange,
   InvariantViolation,
   makeMessage,
   NO_BYTES,
   parseChanges,
 } from "../src/index.ts";
+import { encodeRound } from "../src/read-rounds.ts";
 import { World } from "./world.ts";
 
 const three = { size: 5, voters: [1, 2, 3] };
@@ -304,6 +306,57 @@ describe("disruptive servers (4.2.3)", () => {
     }
     expect(world.leaders()).toEqual([1]);
     expect(world.node(1).term).toBe(1);
+  });
+});
+
+describe("a pre-vote that says what is committed", () => {
+  /** 1 has promoted 3 and is gone. 2 knows of that, but 3 has the longer log, and does not. */
+  function promotedUnawares(): World {
+    const world = new World({ size: 3, voters: [1, 2], config: { preVote: true } }).elect(1);
+    world.node(1).proposeConfChange(change("l3"));
+    world.settle().tick(1).settle();
+    const { term, lastIndex, commit } = world.node(3);
+    const data = encodeConfChange(change("v3"));
+    const entries = [
+      { type: "EntryConfChangeV2", term, index: lastIndex + 1, data },
+      { type: "EntryNormal", term, index: lastIndex + 2, data: NO_BYTES },
+    ] as const;
+    const append = { type: "MsgApp", from: 1, term, logTerm: term, index: lastIndex } as const;
+    world.reaches = (from, to) => from !== 1 && to !== 1;
+    world
+      .node(2)
+      .step(makeMessage({ ...append, to: 2, entries: [entries[0]], commit: commit + 1 }));
+    world.node(3).step(makeMessage({ ...append, to: 3, entries, commit }));
+    world.settle();
+    expect(config(world, 2)).toBe("voters=(1 2 3)");
+    expect(config(world, 3)).toBe("voters=(1 2) learners=(3)");
+    return world;
+  }
+
+  it("tells a learner with the longest log that it votes, so that it can lead", () => {
+    const world = promotedUnawares();
+    world.node(2).campaign();
+    world.settle().node(3).campaign();
+    expect(world.settle().node(3).state).toBe("StateLeader");
+  });
+
+  it("says nothing if the entry there is another one, or if its context is no position", () => {
+    const world = promotedUnawares();
+    const { term, commit } = world.node(3);
+    const position = (index: number, logTerm: number) => [
+      ...encodeRound(index),
+      ...encodeRound(logTerm),
+    ];
+    const request = { type: "MsgPreVote", from: 2, to: 3, term: term + 1 } as const;
+    for (const bytes of [
+      position(commit + 1, term + 1),
+      position(99, term),
+      position(99, 0),
+      [7],
+    ]) {
+      world.node(3).step(makeMessage({ ...request, context: Uint8Array.from(bytes) }));
+    }
+    expect(world.node(3).commit).toBe(commit);
   });
 });
 

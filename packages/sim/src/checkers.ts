@@ -9,6 +9,7 @@ import { Blocking } from "./checkers/blocking.ts";
 import { Clocks } from "./checkers/clocks.ts";
 import { CommitRule } from "./checkers/commit-rule.ts";
 import { DataFloor } from "./checkers/data-floor.ts";
+import { Departures, type SyncedLog } from "./checkers/departures.ts";
 import { DurablePromises } from "./checkers/durable-promises.ts";
 import { ElectionSafety } from "./checkers/election-safety.ts";
 import { Files } from "./checkers/files.ts";
@@ -45,6 +46,7 @@ import type { Disks } from "./disks.ts";
 import type { Report } from "./observer.ts";
 import type { WorldOptions } from "./options.ts";
 import type { Server } from "./server.ts";
+import { endOf } from "./world/durable-log.ts";
 
 export interface CheckersParts {
   readonly audience: Audience;
@@ -125,6 +127,11 @@ export class Checkers {
       this.#linearizability,
       new P7NoErrors(report, isSdk, parts.servedSinceUs, now),
       growth,
+      new Departures(
+        report,
+        (index) => growth.from(index)[0]?.membership,
+        (raftId) => syncedLogOf(servers.find((one) => one.raftId === raftId)),
+      ),
       new Autopilot(
         report,
         {
@@ -181,4 +188,11 @@ export class Checkers {
     coverage.add("searches-with-hidden-messages", this.#search.withHidden);
     coverage.add("state-hashes-compared", this.stateMachine.compared);
   }
+}
+
+function syncedLogOf(server: Server | undefined): SyncedLog | undefined {
+  if (server === undefined || server.damaged) return undefined;
+  const { durable, doubt } = server.logDisk;
+  if (doubt !== undefined || durable.forgotten !== undefined) return undefined;
+  return { end: endOf(durable.entries), commit: durable.syncedCommit };
 }

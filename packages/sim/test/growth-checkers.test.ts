@@ -1,6 +1,7 @@
 import type { Membership } from "@parley/cluster";
 import { MemberRole } from "@parley/protocol";
 import { beforeEach, describe, expect, test } from "vitest";
+import { Departures } from "../src/checkers/departures.ts";
 import { majoritiesOverlap, P8SafeGrowth } from "../src/checkers/p8-safe-growth.ts";
 import { P9Wiped } from "../src/checkers/p9-wiped.ts";
 import { Coverage } from "../src/coverage.ts";
@@ -42,6 +43,19 @@ describe("P8 safe growth", () => {
     checker.onMembership(1, 13, membership([1, 5, 6]));
     expect(found).toEqual([]);
     expect(checker.candidates(12)).toHaveLength(2);
+  });
+
+  test("catches a removal while a majority of the rest would go by the voters before", () => {
+    const history = [membership([1, 2]), membership([1], { learners: [2] }), membership([1])];
+    const remove = (commit: number) => {
+      const log = { end: { index: 2, term: 1 }, commit };
+      const asOf = (index: number) => history[index];
+      new Departures(report, asOf, () => log).onMembership(1, 2, membership([1]));
+    };
+    remove(1);
+    expect(found).toEqual([]);
+    remove(0);
+    expect(found[0]).toContain("r2 is removed at index 2, but after a crash, voters 1 of 1");
   });
 
   test("catches nodes that disagree, and a change that only one of them made", () => {

@@ -97,8 +97,8 @@ function connect({ mesh, members }: RunningNode): void {
 }
 
 /**
- * A removed server stops serving at once, but votes a little longer. If the leader dies now, voters
- * that do not know yet that the change is complete need that vote (P6).
+ * A removed server stops serving at once, but votes a little longer. A leader of 0.2.0 appends no
+ * second entry. If it dies now, voters that don't know of the removal yet need that vote (P6).
  */
 function leave(node: RunningNode, why: string): void {
   const { members, logger } = node;

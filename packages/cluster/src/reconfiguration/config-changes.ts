@@ -24,6 +24,7 @@ import {
 } from "./change-plan.ts";
 import type { Invitations } from "./invitations.ts";
 import { type Answer, type Operation, waiting } from "./leader-requests.ts";
+import { askedId, type ChangeEntry, firstEntry, secondEntry } from "./second-entry.ts";
 import type { StateVersions } from "./state-versions.ts";
 
 /** How long a learner must stay caught up before it votes. */
@@ -64,9 +65,12 @@ export class ConfigChanges {
     if (changeId !== "" && membership.lastChangeId === changeId) {
       return isJoint(membership) ? waiting("the change to complete") : { done: true };
     }
+    // Whoever has seen the first entry's effect may ask for the next change already.
+    if (this.#isHalfDone) return waiting("a change to complete");
     const underWay = this.#underWay();
     if (underWay === "earlier") return waiting("the new leader to commit earlier entries");
-    if (underWay === changeId) return waiting("a majority to agree");
+    if (underWay !== undefined && askedId(underWay) === changeId)
+      return waiting("a majority to agree");
     if (underWay !== undefined) {
       throw new ParleyError(
         "CHANGE_IN_PROGRESS",
@@ -122,7 +126,11 @@ export class ConfigChanges {
     return this.#handOver(plan.why, "another server to take over as leader");
   }
 
-  propose({ changes, servers, what }: Change, changeId = uuidV4(this.#node.ports.random)): Answer {
+  propose(change: Change, changeId = uuidV4(this.#node.ports.random)): Answer {
+    return this.#append(firstEntry(this.#node.members.membership, change, changeId));
+  }
+
+  #append({ changes, servers, what, changeId }: ChangeEntry): Answer {
     const { raft, driver, logger } = this.#node;
     const change = confChange(changes, encodeContext(changeId, servers));
     const result = driver.run(() => raft.proposeConfChange(change));
@@ -136,6 +144,7 @@ export class ConfigChanges {
   tick(): void {
     const { versions, tuning } = this.#node;
     this.#leaveStuckJoint();
+    this.#complete();
     // Not during a change: a server that is being added was checked against the current version.
     if (this.isIdle()) versions.tick();
     const situation = this.#situation();
@@ -165,6 +174,16 @@ export class ConfigChanges {
     driver.run(() => raft.proposeConfChange(confChange([], new Uint8Array(0))));
   }
 
+  #complete(): void {
+    const entry = secondEntry(this.#node.members.membership);
+    if (entry !== undefined && this.#underWay() === undefined) this.#append(entry);
+  }
+
+  get #isHalfDone(): boolean {
+    const { membership } = this.#node.members;
+    return !isJoint(membership) && secondEntry(membership) !== undefined;
+  }
+
   /** How long a server has been silent while this node was listening. */
   silentMs(raftId: number): number {
     const { liveness, driver } = this.#node;
@@ -172,10 +191,10 @@ export class ConfigChanges {
   }
 
   isIdle(): boolean {
-    return this.#underWay() === undefined;
+    return this.#underWay() === undefined && !this.#isHalfDone;
   }
 
-  /** The id of the unfinished change, or "earlier" while a former leader may have left one. */
+  /** The id of the unfinished entry, or "earlier" while a former leader may have left one. */
   #underWay(): string | undefined {
     const { term, applied, lastIndex } = this.#node.raft;
     const { membership } = this.#node.members;

@@ -2,6 +2,7 @@
 // clusters alone, and promotes only caught-up spares. Checked when it writes the change.
 import type { AppliedBatch } from "@parley/chat";
 import type { LogWrite, Membership } from "@parley/cluster";
+import { MembershipChange } from "@parley/protocol";
 import { type ConfChange, decodeConfChange, type Entry } from "@parley/raft";
 import type { Checker, ObservedRaftMessage, Report } from "../observer.ts";
 import { UNDER_WAY_MAX } from "./p8-safe-growth.ts";
@@ -91,7 +92,7 @@ export class Autopilot implements Checker {
   }
 }
 
-/** Finds a swap of a voter and a learner. Operators never request that in one change. */
+/** Finds a swap of a voter and a learner. An operator's swap goes on to remove the former voter. */
 function exchangeIn(
   change: ConfChange,
 ): { readonly dead: number; readonly spare: number } | undefined {
@@ -99,5 +100,6 @@ function exchangeIn(
   const dead = changes.find(({ kind }) => kind === "add-learner");
   const spare = changes.find(({ kind }) => kind === "add-voter");
   if (dead === undefined || spare === undefined || changes.length !== 2) return undefined;
+  if (MembershipChange.decode(change.context).changeId.includes("then remove")) return undefined;
   return { dead: dead.nodeId, spare: spare.nodeId };
 }

@@ -238,6 +238,20 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     worlds: { ...SLOW_SNAPSHOTS, spares: 2 },
   },
   {
+    name: "removed-in-one-entry",
+    what: "a voter is sent away while those who forget that it was removed would still need it",
+    edits: [
+      {
+        file: "packages/cluster/src/reconfiguration/second-entry.ts",
+        search: " - added.length >= majorityOf(voters);",
+        replacement: " - added.length >= 0;",
+      },
+    ],
+    caughtBy: ["a removed server is not needed"],
+    seedsMax: 6,
+    worlds: { nodes: 5, witnesses: 0, spares: 2, operatorGapUs: 1_000_000 },
+  },
+  {
     name: "autopilot-below-the-minimum",
     what: "a dead voter is replaced although the cluster has fewer voters than it is to have for that",
     edits: [

@@ -34,6 +34,8 @@ export class DurableLog implements LogImage {
   readonly #observer: DiskObserver;
   identity: NodeIdentity | undefined;
   hardState: HardState = EMPTY_HARD_STATE;
+  /** The commit index that is sure to outlive a crash. A newer one may wait for the next entry. */
+  syncedCommit = 0;
   /** The node has forgotten everything up to here. */
   compacted: LogPosition = { index: 0, term: 0 };
   /** Which chat file is current. */
@@ -60,6 +62,7 @@ export class DurableLog implements LogImage {
     this.entries.length = kept;
     for (const entry of entries) this.entries.push(entry);
     this.hardState = hardState ?? this.hardState;
+    if (entries.length > 0) this.syncedCommit = this.hardState.commit;
     if (!this.isBehind(this.forgotten)) this.forgotten = undefined;
     return replaced;
   }
@@ -86,6 +89,7 @@ export class DurableLog implements LogImage {
     }
     this.compacted = compacted;
     this.hardState = hardState;
+    this.syncedCommit = hardState.commit;
     if (!this.isBehind(this.forgotten)) this.forgotten = undefined;
   }
 
