@@ -22,6 +22,14 @@ test("a hit shows its words without the marks of their writing, and what was mat
   expect(shown("found by its **author**")).toBe("found by its author");
 });
 
+test("the language of a code block shows only if it was matched", () => {
+  const body = "try\n```python\nprint(x)\n```\nfirst";
+  expect(shown(body, "print")).toBe("try [print](x) first");
+  expect(shown("```sh\nls -l\n```", "ls")).toBe("[ls] -l");
+  expect(shown(body, "python")).toBe("try [python] print(x) first");
+  expect(shown("run ```make\n```", "run")).toBe("[run] make");
+});
+
 test("what was matched is seen also where a reader of the message does not see it", () => {
   const body = "see [the map](https://x.example/knife)";
   expect(shown(body, "knife")).toBe(body.replace("knife", "[knife]"));

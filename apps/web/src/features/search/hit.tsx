@@ -33,12 +33,21 @@ function Marked({ parts }: { readonly parts: readonly SnippetPart[] }) {
  */
 const [OPEN, CLOSE] = ["\ufdd0", "\ufdd1"];
 const MATCH = /\ufdd0([^\ufdd0\ufdd1]*)\ufdd1/;
+/** A code fence's language. On one line, it would read as the first word of the code. */
+const LANGUAGE = /(?<=^ {0,3}(?:```|~~~)) ?[\w+#-]+(?=\r?\n(?!```))/gm;
 
 export function wordsOfHit(hit: SearchHit): readonly SnippetPart[] {
-  const written = snippetOf(hit);
+  const { message, ranges } = hit;
+  // Spaces keep the ranges in place. A language that was matched stays.
+  const blank = (word: string, at: number) =>
+    ranges.some(({ start, end }) => start < at + word.length && end > at)
+      ? word
+      : " ".repeat(word.length);
+  const blanked = message && { ...message, body: message.body.replace(LANGUAGE, blank) };
+  const written = snippetOf({ message: blanked, ranges });
   const marked = written.map(({ text, isMatch }) => (isMatch ? OPEN + text + CLOSE : text));
   const pieces = lineOf(marked.join("")).split(MATCH);
   // The match may be in hidden text, such as a link's address.
-  if (pieces.length === 1 && hit.ranges.length > 0) return written;
+  if (pieces.length === 1 && ranges.length > 0) return written;
   return pieces.map((text, at) => ({ text, isMatch: at % 2 === 1 }));
 }
