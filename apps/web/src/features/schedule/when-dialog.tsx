@@ -8,16 +8,16 @@ import { useAction } from "../../ui/hooks.ts";
 import { type Closable, Modal } from "../../ui/modal.tsx";
 import { Alert, PrimaryButton, Status } from "../../ui/parts.tsx";
 import { t } from "./later-texts.ts";
-import { dueName } from "./moments.ts";
+import { dueName, nextWeek } from "./moments.ts";
 
 /** By what one would type. */
-const USUAL = new Map([
+const usualAt = (nowMs: number): readonly [string, string][] => [
   ["20m", t("later.inMinutes")],
   ["1h", t("later.inHour")],
   ["3h", t("later.inHours")],
   ["tomorrow", t("later.tomorrow")],
-  ["monday", t("later.nextWeek")],
-]);
+  [nextWeek(nowMs), t("later.nextWeek")],
+];
 
 export const FLAWS: Readonly<Record<Exclude<When["kind"], "at">, string>> = {
   unknown: t("later.noTime"),
@@ -55,7 +55,7 @@ export function WhenDialog(props: WhenDialogProps) {
     <Modal title={title} className="when" onClose={onClose}>
       {children}
       <div>
-        {[...USUAL].map(([text, label], at) => {
+        {usualAt(nowMs).map(([text, label], at) => {
           const when = whenOf(text, nowMs);
           const focus = at === 0 && !children ? { "data-first-focus": true } : {};
           return (
