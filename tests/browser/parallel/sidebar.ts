@@ -136,6 +136,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const close = async () => {
         await roomRow(page, "fayolapal").hover();
         await button(page, "Options for fayolapal").click();
+        await item(page, "Mute this conversation").waitFor();
         await item(page, "Close conversation").click();
         await roomRow(second.page, "fayolapal").waitFor({ state: "detached" });
         await roomRow(page, "fayolapal").waitFor({ state: "detached" });

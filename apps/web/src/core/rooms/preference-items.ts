@@ -1,4 +1,5 @@
 import type { ParleyClient } from "@parley/client/browser";
+import { isDirect } from "../../ui/format.ts";
 import type { MenuItem } from "../../ui/menu.tsx";
 import type { RoomPartProps } from "./room-panel.tsx";
 import { t } from "./texts.ts";
@@ -11,7 +12,9 @@ export function preferenceItems(client: ParleyClient, { room, run }: RoomPartPro
     onSelect: () => run(() => client.call("setRoomPreference", { roomId, starred: !starred })),
   };
   const mute: MenuItem = {
-    label: t(muted ? "room.unmute" : "room.mute"),
+    label: isDirect(room)
+      ? t(muted ? "room.unmuteDirect" : "room.muteDirect")
+      : t(muted ? "room.unmute" : "room.mute"),
     icon: muted ? "bell" : "bellOff",
     onSelect: () => run(() => client.call("setRoomPreference", { roomId, muted: !muted })),
   };
