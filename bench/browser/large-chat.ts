@@ -41,6 +41,7 @@ export async function largeChat(options: LargeChat): Promise<void> {
     await say(writer, roomIds, each);
     // The nodes index a burst afterwards, on the cores that the browser needs.
     await until(() => areQuiet(cluster.nodes.flatMap(({ pid }) => pid ?? [])), "the nodes to rest");
+    await watchSidebar(page);
     for (let at = 0; at < Math.min(samples, 5); at += 1) {
       await comeBack(page, home, options.times, at === 0 ? each : 0);
       await page.goto("about:blank");
@@ -99,15 +100,25 @@ async function jump(page: Page, at: number, times: Times): Promise<void> {
   times.note("Ctrl-K among 1,000 rooms: Enter → the room", 50, there);
 }
 
+/**
+ * From the next load, notes in `window.shownMs` the first frame with all rooms. A watch that begins
+ * after the load would first have to wait its turn behind the page's long tasks.
+ */
+async function watchSidebar(page: Page): Promise<void> {
+  await page.addInitScript((rooms) => {
+    const look = () => {
+      if (document.querySelectorAll(".sidebar a.room").length < rooms) requestAnimationFrame(look);
+      else Object.assign(window, { shownMs: performance.now() });
+    };
+    if (location.protocol !== "about:") look();
+  }, ROOMS);
+}
+
 /** Also waits for the badges, unless `unread` is 0. */
 async function comeBack(page: Page, home: string, times: Times, unread: number): Promise<void> {
   const before = performance.now();
   await page.goto(home);
-  // By the page's clock, because a locator may look again only after half a second.
-  const shownMs = await page.waitForFunction(
-    (rooms) => document.querySelectorAll(".sidebar a.room").length >= rooms && performance.now(),
-    ROOMS,
-  );
+  const shownMs = await page.waitForFunction(() => (window as { shownMs?: number }).shownMs);
   times.note("back after a long time → the sidebar", 1_000, Number(await shownMs.jsonValue()));
   if (unread === 0) return;
   await until(async () => (await page.locator(".sidebar .badge").count()) >= ROOMS - 1, "counts");
