@@ -145,9 +145,11 @@ export default defineConfig({
   ],
   build: {
     target: "es2023",
-    // The content security policy forbids data: URLs and inline scripts.
+    // The content security policy forbids data: URLs.
     assetsInlineLimit: 0,
-    modulePreload: { polyfill: false },
+    // The preloader searches the whole document for each of some seventy imports. It would gain
+    // nothing, because the page itself asks for the chunks that they need side by side.
+    modulePreload: false,
     // The emoji table is the largest chunk, and loads on demand.
     chunkSizeWarningLimit: 800,
     rolldownOptions: {

@@ -8,6 +8,7 @@ import { CHROMIUM } from "./chromium.ts";
 import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
 import { sharedStage } from "./stage.ts";
 import { composer, say } from "./steps/composer.ts";
+import { roomRow } from "./steps/sidebar.ts";
 
 const stage = sharedStage();
 
@@ -15,6 +16,10 @@ const ROOMS = 1_000;
 /** Too many to catch up on event by event. */
 const MESSAGES_EACH = 6;
 const EVENTS_MAX = 2_000;
+/** The first group of rows, and one more that may show. */
+const ROW_BUTTONS_MAX = 64;
+/** Each may walk through all rows. One for each late part would be over 70. */
+const SEARCHES_MAX = 40;
 
 let planner: ParleyClient;
 let roomIds: readonly number[];
@@ -31,6 +36,18 @@ function countEvents(page: Page): { told: number } {
     }),
   );
   return count;
+}
+
+/** From the next load, counts the page's searches of the whole document in `window.searches`. */
+async function countSearches(page: Page): Promise<void> {
+  await page.addInitScript(() => {
+    const counted = Object.assign(window, { searches: 0 });
+    const search = document.querySelector.bind(document);
+    document.querySelector = (selector: string) => {
+      counted.searches += 1;
+      return search(selector);
+    };
+  });
 }
 
 describe.skipIf(CHROMIUM === undefined)(
@@ -79,6 +96,7 @@ describe.skipIf(CHROMIUM === undefined)(
       );
       await inTurns(sends, ({ roomId, text }) => planner.send(roomId, text), 200);
       const count = countEvents(page);
+      await countSearches(page);
       await page.goto(`http://${stage.cluster.node(2).http}/r/${roomIds[7]}`);
       const unread = (at: number) =>
         links.filter({ has: page.getByText(nameOf(at), { exact: true }) }).locator(".badge");
@@ -93,6 +111,13 @@ describe.skipIf(CHROMIUM === undefined)(
       await planner.send(roomIds[7] ?? 0, "live again");
       await page.getByText("live again", { exact: true }).waitFor();
       expect(count.told).toBeGreaterThan(toldInPassing);
+      expect(await page.evaluate("window.searches")).toBeLessThanOrEqual(SEARCHES_MAX);
+      // Rows get their buttons when they show.
+      expect(await page.locator(".row-options").count()).toBeLessThanOrEqual(ROW_BUTTONS_MAX);
+      await roomRow(page, nameOf(999)).hover();
+      await page.getByRole("button", { name: `Options for ${nameOf(999)}` }).click();
+      await page.getByRole("menuitem", { name: "Mark as read" }).click();
+      await unread(999).waitFor({ state: "detached" });
       expect(builder.complaints).toEqual([]);
       await stage.dismiss(builder);
     });

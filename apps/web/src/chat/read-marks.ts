@@ -96,6 +96,7 @@ export class ReadMarks extends Store {
 
   /** Clears unread counts for what the user has seen. Returns `room` itself if none change. */
   asSeen(room: Room): Room {
+    if (room.unreadCount + room.threads.length === 0) return room;
     const isSeen = (threadRootSeq: number, readSeq: number) => {
       const key = keyOf(room.id, threadRootSeq);
       return this.#watched.includes(key) || (this.#marks.get(key)?.end ?? 0) > readSeq;

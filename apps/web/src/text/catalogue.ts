@@ -58,6 +58,8 @@ export function filledIn(
   message: string | Plural,
   values: Readonly<Record<string, string | number>>,
 ): string {
+  // Most texts have no slots, and a long list asks for them in every row.
+  if (!isPseudo && typeof message === "string" && !message.includes("{")) return message;
   const isolates = Object.entries(values).map(([slot, value]) => [slot, isolated(value)] as const);
   return piecesOf<string | number>(message, Object.fromEntries(isolates)).join("");
 }

@@ -42,10 +42,16 @@ function tagOfFormats(): string {
 
 export const tag = tagOfFormats();
 const plurals = new Intl.PluralRules("en");
-const lists = new Intl.ListFormat("en-GB");
+/** Made at first use: in a new tab, Chromium takes tens of milliseconds for it. */
+let lists: Intl.ListFormat | undefined;
 
 export const formatNumber = new Intl.NumberFormat(tag).format;
-export const formatList = (items: readonly string[]): string => lists.format(items);
+
+export function formatList(items: readonly string[]): string {
+  if (items.length < 2) return items.join();
+  lists ??= new Intl.ListFormat("en-GB");
+  return lists.format(items);
+}
 
 export function pluralOf(count: number): Intl.LDMLPluralRule {
   return plurals.select(count);
@@ -53,6 +59,10 @@ export function pluralOf(count: number): Intl.LDMLPluralRule {
 
 /** Formats Unix milliseconds in this device's time zone. */
 export function dateFormat(options: Intl.DateTimeFormatOptions): (ms: number) => string {
-  const format = new Intl.DateTimeFormat(tag, options);
-  return (ms) => (isPseudo ? pseudo([format.format(ms)]) : format.format(ms));
+  // Formats are dear to make, and the first screen needs few of them.
+  let format: Intl.DateTimeFormat | undefined;
+  return (ms) => {
+    format ??= new Intl.DateTimeFormat(tag, options);
+    return isPseudo ? pseudo([format.format(ms)]) : format.format(ms);
+  };
 }

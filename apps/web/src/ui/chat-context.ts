@@ -6,14 +6,7 @@ import {
   type Room,
   type RoomList,
 } from "@parley/client/browser";
-import {
-  createContext,
-  useCallback,
-  useContext,
-  useEffect,
-  useMemo,
-  useSyncExternalStore,
-} from "react";
+import { createContext, useCallback, useContext, useEffect, useSyncExternalStore } from "react";
 import type { Chat } from "../chat/chat.ts";
 import { heldMarksOf } from "../chat/held-marks.ts";
 import { dayLeftMs } from "./format.ts";
@@ -31,6 +24,9 @@ export const useHealth = () => useStore(useChat().health);
 export const useOutbox = () => useStore(useChat().outbox);
 export const useBlocked = () => useStore(useChat().blocked);
 
+/** A dozen views ask for the same rooms. The first one works them out, for each list of the SDK. */
+const shownRooms = new WeakMap<RoomList, { seen: object; batches: object; shown: RoomList }>();
+
 /** Unread counts reflect what the user has seen, even before the servers know. */
 export function useRooms(): RoomList {
   const chat = useChat();
@@ -39,11 +35,12 @@ export function useRooms(): RoomList {
   const batches = useStore(held);
   const list = useStore(sync.rooms);
   const seen = useStore(reads);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the stores say when to ask again
-  return useMemo(() => {
-    const rooms = list.rooms.map((room) => held.asHeld(reads.asSeen(room)));
-    return rooms.every((room, at) => room === list.rooms[at]) ? list : { ...list, rooms };
-  }, [list, reads, seen, held, batches]);
+  const known = shownRooms.get(list);
+  if (known?.seen === seen && known.batches === batches) return known.shown;
+  const rooms = list.rooms.map((room) => held.asHeld(reads.asSeen(room)));
+  const shown = rooms.every((room, at) => room === list.rooms[at]) ? list : { ...list, rooms };
+  shownRooms.set(list, { seen, batches, shown });
+  return shown;
 }
 
 export function useAuthor(message: Message | undefined): string {

@@ -24,8 +24,8 @@ export function useIsPhone(): boolean {
   return useSyncExternalStore(onResize, () => matchMedia("(width<=640px)").matches);
 }
 
-export function useIsOnScreen() {
-  const ref = useRef<HTMLSpanElement>(null);
+export function useIsOnScreen<Watched extends Element = HTMLSpanElement>() {
+  const ref = useRef<Watched>(null);
   const [isOnScreen, setOnScreen] = useState(false);
   useEffect(() => {
     if (ref.current === null) return;

@@ -1,7 +1,6 @@
 // There may be thousands of these, so their props are minimal and stable.
 import { type Account, addressedIn, type Room } from "@parley/client/browser";
-import { type KeyboardEvent, type MouseEvent, memo, useSyncExternalStore } from "react";
-import { draftedRooms } from "../../chat/local-storage.ts";
+import { type KeyboardEvent, type MouseEvent, memo } from "react";
 import { useChat, usePresent } from "../../ui/chat-context.ts";
 import { isUnread, mentionsOf, peerOf, roomName, waitingIn } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -18,16 +17,17 @@ const LastWords = lazyPart(async () => (await import("./last-words.tsx")).LastWo
 export interface RoomLinkProps {
   readonly room: Room;
   readonly isOpen: boolean;
+  readonly hasDraft: boolean;
+  /** Adds the button for the menu. The keys and the pointer open the menu without it too. */
+  readonly hasOptions: boolean;
   /** Adds the newest message as a second line. */
   readonly hasWords: boolean;
   readonly onMenu: (roomId: number, anchor: Element) => void;
 }
 
-export const RoomLink = memo(function RoomLink({ room, isOpen, hasWords, onMenu }: RoomLinkProps) {
-  const chat = useChat();
-  const isDrafted = () => !isOpen && draftedRooms.has(chat.scope, room.id);
-  const hasDraft = useSyncExternalStore(draftedRooms.subscribe, isDrafted);
-  const name = roomName(room, chat.accountId);
+export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
+  const { room, isOpen, hasDraft, hasOptions, hasWords, onMenu } = props;
+  const name = roomName(room, useChat().accountId);
   const openMenu = (event: MouseEvent | KeyboardEvent) => {
     event.preventDefault();
     const link = event.currentTarget.closest(".room-line")?.firstElementChild;
@@ -73,14 +73,16 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, hasWords, onMenu 
         <Badge room={room} />
         {hasWords && room.lastSeq > 0 && <LastWords roomId={room.id} peerId={peer?.id} />}
       </a>
-      <IconButton
-        icon="more"
-        className="row-options"
-        label={t("sidebar.optionsOf", { room: name })}
-        tabIndex={-1}
-        aria-haspopup="menu"
-        onClick={openMenu}
-      />
+      {hasOptions && (
+        <IconButton
+          icon="more"
+          className="row-options"
+          label={t("sidebar.optionsOf", { room: name })}
+          tabIndex={-1}
+          aria-haspopup="menu"
+          onClick={openMenu}
+        />
+      )}
     </div>
   );
 });

@@ -1,6 +1,7 @@
 // The sidebar's sections. `sections.ts` decides what is in them.
 import type { Room, Sidebar } from "@parley/client/browser";
 import {
+  memo,
   type ReactNode,
   useEffect,
   useLayoutEffect,
@@ -35,7 +36,13 @@ const TITLES = {
   direct: "sidebar.direct",
 } as const;
 
-export function RoomList({ openRoomId, run }: { readonly openRoomId: number; readonly run: Run }) {
+interface RoomListProps {
+  readonly openRoomId: number;
+  readonly run: Run;
+}
+
+/** Memoized, so that the rest of the sidebar changes without arranging every room again. */
+export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProps) {
   const open = useOpenDialog();
   const { client } = useChat();
   const list = useRef<HTMLDivElement>(null);
@@ -91,7 +98,7 @@ export function RoomList({ openRoomId, run }: { readonly openRoomId: number; rea
       {menu.popup}
     </div>
   );
-}
+});
 
 function useSections(openRoomId: number, isAiming: boolean) {
   const { accountId, scope } = useChat();

@@ -1,13 +1,15 @@
 // The rows of one list of rooms, and the one menu that they share.
 import type { Room } from "@parley/client/browser";
-import { useCallback, useState } from "react";
-import { type Run, useIsPhone } from "../../ui/hooks.ts";
+import { memo, useCallback, useState, useSyncExternalStore } from "react";
+import { draftedRooms } from "../../chat/local-storage.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { type Run, useIsOnScreen, useIsPhone } from "../../ui/hooks.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { RoomLink, type RoomLinkProps } from "./room-link.tsx";
 
 const RowMenu = lazyPart(async () => (await import("./menus.tsx")).RowMenu);
 
-/** The browser lays out only the groups that are visible. */
+/** The browser lays out only the groups that are visible. React renders only those that change. */
 const GROUP_SIZE = 32;
 
 interface RowsProps extends Pick<RoomLinkProps, "hasWords" | "onMenu"> {
@@ -17,7 +19,6 @@ interface RowsProps extends Pick<RoomLinkProps, "hasWords" | "onMenu"> {
 
 export function Rows({ rooms, openRoomId, ...rest }: RowsProps) {
   const isPhone = useIsPhone();
-  const rowRem = rest.hasWords ? 3.5 : isPhone ? 2.75 : 2;
   const groups = Array.from({ length: Math.ceil(rooms.length / GROUP_SIZE) }, (_, at) =>
     rooms.slice(at * GROUP_SIZE, (at + 1) * GROUP_SIZE),
   );
@@ -25,20 +26,61 @@ export function Rows({ rooms, openRoomId, ...rest }: RowsProps) {
     // biome-ignore lint/a11y/useSemanticElements: a <ul> holds nothing but items
     <div role="list">
       {groups.map((group, at) => (
-        <div
+        <Group
           // biome-ignore lint/suspicious/noArrayIndexKey: groups are positional
           key={at}
-          role="none"
-          className="room-group"
-          style={{ containIntrinsicBlockSize: `auto ${rowRem * group.length}rem` }}
-        >
-          {group.map((room) => (
-            <RoomLink key={room.id} room={room} isOpen={room.id === openRoomId} {...rest} />
-          ))}
-        </div>
+          rooms={group}
+          openRoomId={group.some(({ id }) => id === openRoomId) ? openRoomId : 0}
+          isFirst={at === 0}
+          rowRem={rest.hasWords ? 3.5 : isPhone ? 2.75 : 2}
+          {...rest}
+        />
       ))}
     </div>
   );
+}
+
+interface GroupProps extends RowsProps {
+  readonly isFirst: boolean;
+  readonly rowRem: number;
+}
+
+const Group = memo(function Group(props: GroupProps) {
+  const { rooms, openRoomId, isFirst, rowRem, hasWords, onMenu } = props;
+  const { scope } = useChat();
+  const hasDraft = ({ id }: Room) => id !== openRoomId && draftedRooms.has(scope, id);
+  useSyncExternalStore(draftedRooms.subscribe, () => rooms.map(hasDraft).join());
+  // A row's button is nearly half of its elements, so it waits until the group shows. Then it
+  // stays, because it may have the focus.
+  const { ref, isOnScreen } = useIsOnScreen<HTMLDivElement>();
+  const [hasOptions, setHasOptions] = useState(isFirst);
+  if (isOnScreen && !hasOptions) setHasOptions(true);
+  return (
+    <div
+      ref={ref}
+      role="none"
+      className="room-group"
+      style={{ containIntrinsicBlockSize: `auto ${rowRem * rooms.length}rem` }}
+    >
+      {rooms.map((room) => (
+        <RoomLink
+          key={room.id}
+          room={room}
+          isOpen={room.id === openRoomId}
+          hasDraft={hasDraft(room)}
+          hasOptions={hasOptions}
+          hasWords={hasWords}
+          onMenu={onMenu}
+        />
+      ))}
+    </div>
+  );
+}, areAlike);
+
+/** A group's array of rooms is new each time, but its rooms mostly are not. */
+function areAlike(one: GroupProps, other: GroupProps): boolean {
+  const [before, now] = [Object.values(one).flat(), Object.values(other).flat()];
+  return before.length === now.length && before.every((value, at) => value === now[at]);
 }
 
 export function useRowMenu(run: Run) {

@@ -60,9 +60,11 @@ const perSection = (): Record<SectionName, Room[]> => ({
  */
 export function arrange(listing: Listing, before?: Sections, isHeld = false): Sections {
   const { rooms, sidebar, openRoomId, isDrafted } = listing;
+  const mayStay = ({ id }: Room) => isHeld || id === openRoomId;
   const placed = SECTIONS.flatMap(
-    (name) => before?.rows[name].map(({ id }) => ({ id, name })) ?? [],
+    (name) => before?.rows[name].filter(mayStay).map(({ id }) => ({ id, name })) ?? [],
   );
+  const isQuiet = (room: Room) => !room.starred && !isUnread(room) && !isDrafted(room.id);
   const was = new Map(placed.map(({ id, name }, at) => [id, { name, at }]));
   const leftOut = before && isHeld ? [before.quiet, ...Object.values(before.folded)].flat() : [];
   const staysOut = new Set(leftOut.map(({ id }) => id));
@@ -70,14 +72,13 @@ export function arrange(listing: Listing, before?: Sections, isHeld = false): Se
   for (const room of rooms) {
     const home = room.starred ? "starred" : isDirect(room) ? "direct" : "rooms";
     const isOpen = room.id === openRoomId;
-    const kept = isHeld || isOpen ? was.get(room.id)?.name : undefined;
-    const isQuiet = !room.starred && !isUnread(room) && !isDrafted(room.id);
+    const kept = was.get(room.id)?.name;
     if (kept !== undefined) rows[kept === "forYou" ? kept : home].push(room);
     else if (addressedIn(room) > 0) rows[isHeld ? home : "forYou"].push(room);
     else if (isOpen) rows[home].push(room);
     else if (!isInUse(room, sidebar) && !isDrafted(room.id)) continue;
     else if (sidebar[FOLDS[home]]) folded[home].push(room);
-    else if ((sidebar.quietHidden && isQuiet) || staysOut.has(room.id)) quiet.push(room);
+    else if ((sidebar.quietHidden && isQuiet(room)) || staysOut.has(room.id)) quiet.push(room);
     else rows[home].push(room);
   }
   rows.forYou.sort((one, other) => Number(isDirect(other)) - Number(isDirect(one)));
