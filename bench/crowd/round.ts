@@ -39,7 +39,7 @@ type Size = Pick<Options, "people" | "windowMs">;
 /** The longest that a round waits for each, in seconds. */
 export function boundsOf(people: number): Figures & Record<Wait, number> {
   const faultS = WAIT_MS_MAX / 1_000;
-  return { arrivalS: Math.max(120, Math.ceil(people / 10)), failoverS: faultS, restartS: faultS };
+  return { arrivalS: Math.max(400, Math.ceil(people / 10)), failoverS: faultS, restartS: faultS };
 }
 
 /** Throws only if the servers don't start. They run for this round alone. */

@@ -1,4 +1,4 @@
-// One person's tab in XMPP: an occupant of all their rooms (XEP-0045), who reads their archives
+// One person's tab in XMPP: a member of multi-user chats (XEP-0045), who reads their archives
 // (XEP-0313), and tells of typing (XEP-0085), of reading (XEP-0333) and of being hidden (XEP-0352).
 import { LIMITS } from "@parley/protocol";
 import type { WebSocket } from "ws";
@@ -11,9 +11,17 @@ const PROTOCOL = "http://jabber.org/protocol";
 const LAST_PAGE = `<set xmlns='${PROTOCOL}/rsm'><max>50</max><before/></set>`;
 const MARK_PAUSE_MS = 2_000;
 
+export const ROOMS_HOST = "conference.localhost";
 export const nickOf = ({ accountId }: Employee): string => `person-${accountId}`;
 export const accountOf = (employee: Employee): string => `${nickOf(employee)}@localhost`;
-export const roomOf = (roomId: number): string => `room-${roomId}@conference.localhost`;
+export const roomOf = (roomId: number): string => `room-${roomId}@${ROOMS_HOST}`;
+
+export type Membership = "occupants" | "subscribers";
+
+interface Rooms {
+  readonly membership: Membership;
+  readonly memberCounts: ReadonlyMap<number, number>;
+}
 
 /** In ids of the archive, which are times. */
 interface Mark {
@@ -25,17 +33,13 @@ interface Mark {
 export class XmppPerson implements Person {
   readonly #stream: XmppStream;
   readonly #arrival: Arrival;
-  readonly #memberCounts: ReadonlyMap<number, number>;
+  readonly #rooms: Rooms;
   readonly #marks = new Map<number, Mark>();
   readonly #typingIn = new Set<number>();
   #roomId: number | undefined;
 
-  static async arrive(
-    socket: WebSocket,
-    arrival: Arrival,
-    memberCounts: ReadonlyMap<number, number>,
-  ): Promise<XmppPerson> {
-    const person = new XmppPerson(socket, arrival, memberCounts);
+  static async arrive(socket: WebSocket, arrival: Arrival, rooms: Rooms): Promise<XmppPerson> {
+    const person = new XmppPerson(socket, arrival, rooms);
     try {
       await person.#enter();
       return person;
@@ -45,20 +49,16 @@ export class XmppPerson implements Person {
     }
   }
 
-  private constructor(
-    socket: WebSocket,
-    arrival: Arrival,
-    memberCounts: ReadonlyMap<number, number>,
-  ) {
+  private constructor(socket: WebSocket, arrival: Arrival, rooms: Rooms) {
     this.#stream = new XmppStream(socket, { ...arrival, onMessage: (one) => this.#take(one) });
     this.#arrival = arrival;
-    this.#memberCounts = memberCounts;
+    this.#rooms = rooms;
   }
 
   async open(roomId: number): Promise<void> {
     this.#roomId = roomId;
     const query = `<query xmlns='urn:xmpp:mam:2'>${LAST_PAGE}</query>`;
-    const end = await this.#stream.ask("iq", `type='set' to='${roomOf(roomId)}'`, query);
+    const end = await this.#stream.ask(`type='set' to='${roomOf(roomId)}'`, query);
     const lastId = /<last>(\d+)</.exec(end)?.[1];
     if (lastId === undefined) throw new Error("ejabberd gave an empty page of history");
     this.#see(roomId, Number(lastId));
@@ -84,13 +84,26 @@ export class XmppPerson implements Person {
   async #enter(): Promise<void> {
     const { employee, isHidden } = this.#arrival;
     await this.#stream.signIn(accountOf(employee), employee.token);
-    const join = (roomId: number): Promise<string> => {
-      const to = `to='${roomOf(roomId)}/${nickOf(employee)}'`;
-      return this.#stream.ask("presence", to, `<x xmlns='${PROTOCOL}/muc'/>`);
-    };
-    await Promise.all(employee.roomIds.map(join));
+    const { membership } = this.#rooms;
+    await Promise.all(membership === "occupants" ? this.#join() : this.#becomeAvailable());
     // Any earlier, and the server would hold back the rooms' answers.
     if (isHidden) this.#stream.tell("<inactive xmlns='urn:xmpp:csi:0'/>");
+  }
+
+  #join(): Promise<unknown>[] {
+    const { employee } = this.#arrival;
+    return employee.roomIds.map((id) => this.#stream.join(`${roomOf(id)}/${nickOf(employee)}`));
+  }
+
+  /** The roster is empty, so nobody is told. */
+  #becomeAvailable(): Promise<unknown>[] {
+    this.#stream.tell(stanzaOf("presence", "", ""));
+    const listRooms = "<subscriptions xmlns='urn:xmpp:mucsub:0'/>";
+    return [
+      this.#stream.ask(`type='get' to='${ROOMS_HOST}'`, listRooms),
+      // Otherwise each person's first delivery would read these from the disk, while work is timed.
+      this.#stream.ask("type='get'", "<prefs xmlns='urn:xmpp:mam:2'/>"),
+    ];
   }
 
   #take(stanza: string): void {
@@ -112,7 +125,7 @@ export class XmppPerson implements Person {
   }
 
   /**
-   * A room passes each marker to all its occupants. So only rooms in which Parley shows receipts get
+   * A room passes each marker to all its members. So only rooms in which Parley shows receipts get
    * them. For the others, the mark goes to the account's private storage (XEP-0049).
    */
   #mark(roomId: number, mark: Mark): void {
@@ -120,13 +133,13 @@ export class XmppPerson implements Person {
     if (mark.seen === mark.told) return;
     mark.told = mark.seen;
     mark.pause = setTimeout(() => this.#mark(roomId, mark), MARK_PAUSE_MS);
-    if ((this.#memberCounts.get(roomId) ?? 0) <= LIMITS.receiptMembersMax) {
+    if ((this.#rooms.memberCounts.get(roomId) ?? 0) <= LIMITS.receiptMembersMax) {
       this.#say(roomId, `<displayed xmlns='urn:xmpp:chat-markers:0' id='${mark.seen}'/>`);
       return;
     }
     const read = `<read xmlns='urn:example:read:${roomId}' id='${mark.seen}'/>`;
     const query = `<query xmlns='jabber:iq:private'>${read}</query>`;
-    this.#stream.ask("iq", "type='set'", query).catch(this.#arrival.onError);
+    this.#stream.ask("type='set'", query).catch(this.#arrival.onError);
   }
 
   #say(roomId: number, content: string): void {

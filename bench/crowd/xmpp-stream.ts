@@ -5,9 +5,11 @@ import type { WebSocket } from "ws";
 import { within } from "../load.ts";
 
 const XMPP = "urn:ietf:params:xml:ns:xmpp";
+const MUC = "http://jabber.org/protocol/muc";
 const OPEN = `<open xmlns='${XMPP}-framing' to='localhost' version='1.0'/>`;
 /** As long as Parley's SDK waits for an answer. */
 const ANSWER_MS_MAX = 10_000;
+const JOIN_MS_MAX = 60_000;
 
 export interface StreamEvents {
   onFrame(): void;
@@ -37,18 +39,20 @@ export class XmppStream {
     await this.#exchange(OPEN, "stream:features");
     await this.#exchange(`<auth xmlns='${XMPP}-sasl' mechanism='PLAIN'>${plain}</auth>`, "success");
     await this.#exchange(OPEN, "stream:features");
-    await this.ask(
-      "iq",
-      "type='set'",
-      `<bind xmlns='${XMPP}-bind'><resource>tab</resource></bind>`,
-    );
+    await this.ask("type='set'", `<bind xmlns='${XMPP}-bind'><resource>tab</resource></bind>`);
   }
 
-  /** Resolves with the answer. A room answers a presence by reflecting it. */
-  ask(name: "iq" | "presence", attributes: string, content = ""): Promise<string> {
-    this.#asked += 1;
-    const id = `q${this.#asked}`;
-    return this.#exchange(stanzaOf(name, `id='${id}' ${attributes}`, content), id);
+  /** Sends an `iq`, and resolves with the answer. */
+  ask(attributes: string, content: string): Promise<string> {
+    const id = this.#nextId();
+    return this.#exchange(stanzaOf("iq", `id='${id}' ${attributes}`, content), id);
+  }
+
+  /** Resolves when the room has reflected the presence. */
+  join(occupant: string): Promise<string> {
+    const id = this.#nextId();
+    const presence = stanzaOf("presence", `id='${id}' to='${occupant}'`, `<x xmlns='${MUC}'/>`);
+    return this.#exchange(presence, id, JOIN_MS_MAX);
   }
 
   tell(xml: string): void {
@@ -59,12 +63,17 @@ export class XmppStream {
     this.#socket.removeAllListeners("close").terminate();
   }
 
-  #exchange(xml: string, key: string): Promise<string> {
+  #nextId(): string {
+    this.#asked += 1;
+    return `q${this.#asked}`;
+  }
+
+  #exchange(xml: string, key: string, msMax = ANSWER_MS_MAX): Promise<string> {
     const answer = Promise.withResolvers<string>();
     this.#awaited.set(key, answer);
     this.tell(xml);
     const forget = (): boolean => this.#awaited.delete(key);
-    return within(ANSWER_MS_MAX, "an answer", answer.promise).finally(forget);
+    return within(msMax, "an answer", answer.promise).finally(forget);
   }
 
   #take(stanza: string): void {

@@ -38,7 +38,7 @@ export async function crowd(options: Options): Promise<Report> {
   checkOpenFiles(people);
   const sides = [await onParley("this", program, people)];
   if (against !== undefined) sides.push(await onParley("the other", against, people));
-  if (peers.includes("ejabberd")) sides.push(onEjabberd(program, people));
+  if (peers.includes("ejabberd")) sides.push(...onEjabberd(program, people));
   if (peers.includes("nats")) sides.push(onNats(program, people));
   const played = sides.map((side) => ({ side, all: [] as Figures[] }));
   for (let round = 0; round < rounds; round += 1) {
