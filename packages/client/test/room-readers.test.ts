@@ -126,6 +126,14 @@ test("with a new session it is loaded once, when its subscription has caught up"
   expect(loads()).toBe(2);
 });
 
+test("it is also loaded when the node says that receipts were skipped", async () => {
+  const { clock, read, isTold, now } = await looking();
+  read.set(BEN, 6);
+  await isTold();
+  await clock.advance(TIMING.receiptsSettleMs);
+  expect(now()).toBe("ben 6");
+});
+
 test("a room that nobody looks at any more is neither kept nor loaded", async () => {
   const { end, isTold, happens, now, loads } = await looking();
   end();

@@ -2,7 +2,7 @@
 // its client shows. One that has never said, such as a client of 0.2.0, is told everything.
 import { type Focus, LIMITS, type ParleyError, type PresenceNews } from "@parley/protocol";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
-import type { FrameWriter, SharedEvent } from "./frame-writer.ts";
+import { type FrameWriter, readReceiptsField, type SharedEvent } from "./frame-writer.ts";
 import type { Clock } from "./ports.ts";
 import type { PresenceWatcher } from "./presence.ts";
 import type { Outlet } from "./subscription.ts";
@@ -99,6 +99,10 @@ export class SessionOutlet implements Outlet, PresenceWatcher {
   live(): void {
     const positions = this.#parts.registry.wentLive();
     if (this.isQuiet) this.#writer.positions(positions);
+    // Catching up skips receipts, so the client must hear that it may have missed some.
+    for (const roomId of this.#focus?.roomIds ?? []) {
+      this.#writer.add(readReceiptsField({ roomId, positions: [] }));
+    }
   }
 
   resync(reason: string, revision: number): void {

@@ -16,6 +16,8 @@ export interface Reader {
   readonly seq: number;
 }
 
+type Client = Pick<ParleyClient, "state" | "onState" | "onReadReceipts" | "show" | "call">;
+
 const NOBODY: readonly Reader[] = [];
 
 interface Room {
@@ -34,12 +36,12 @@ interface Room {
  * receipts and blocking both work in both directions.
  */
 export class RoomReaders extends View {
-  readonly #client: ParleyClient;
+  readonly #client: Client;
   readonly #rooms = new Map<number, Room>();
   #isOnline: boolean;
   readonly #settling: Alarm;
 
-  constructor(client: ParleyClient, sync: EventFeed, clock: Clock = platformClock) {
+  constructor(client: Client, sync: EventFeed, clock: Clock = platformClock) {
     super();
     this.#client = client;
     this.#settling = new Alarm(clock);
@@ -86,12 +88,18 @@ export class RoomReaders extends View {
     for (const [roomId, room] of this.#rooms) {
       if (room.members === undefined && !room.loading) void this.#load(roomId, room);
     }
+    this.#loadSoon();
+  }
+
+  #loadSoon(): void {
     this.#settling.set(TIMING.receiptsSettleMs, () => this.#loadAll());
   }
 
   #take({ roomId, positions }: ReadReceipts): void {
     const room = this.#rooms.get(roomId);
     if (room === undefined) return;
+    // The subscription has caught up, perhaps without the client ever being offline.
+    if (positions.length === 0) this.#loadSoon();
     const moved = new Map(positions.map(({ accountId, seq }) => [accountId, seq]));
     const readers = room.readers.map((reader) => {
       const seq = moved.get(reader.accountId) ?? 0;
