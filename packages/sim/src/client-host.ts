@@ -357,8 +357,10 @@ export class ClientHost {
           this.#remembered.cursor = item.cursor;
           history.subscription(this.name, this.accountId, { kind: "event", event: item.event });
           this.saw(item.event.revision);
+          this.screen?.onEvents([item.event]);
         } else {
           this.#remembered.cursor = item.revision;
+          this.screen?.onReset();
           history.subscription(this.name, this.accountId, {
             kind: "resync",
             revision: item.revision,

@@ -23,6 +23,7 @@ import type { WorldOptions } from "./options.ts";
 import { DatagramMode, PeerWatch } from "./peer-watch.ts";
 import { Server } from "./server.ts";
 import { ServerWatch } from "./server-watch.ts";
+import { Tabs } from "./tabs.ts";
 import { Guests } from "./workload/guests.ts";
 import { Intruder } from "./workload/intruder.ts";
 import { Operator } from "./workload/operator.ts";
@@ -80,6 +81,7 @@ export class World {
   readonly #health: Health;
   readonly #operator: Operator;
   readonly #ending: Ending;
+  readonly #tabs: Tabs;
   readonly #watch = new ServerWatch(this);
   violation: Violation | undefined;
 
@@ -218,10 +220,11 @@ export class World {
       nemesis: this.nemesis,
       report: this.report,
       logAgeMs: options.tuning.logAgeMs,
-      isOver: () => this.#isOver,
+      isOver: () => this.isOver,
       runUntil: (untilUs, stop) => this.#runUntil(untilUs, stop),
       membership: () => growth.newest,
     });
+    this.#tabs = new Tabs(this);
     this.audience.add(this.#intruder);
     const witnesses = new WitnessServesNoChat(this.servers, this.report);
     const peers = new PeerWatch(this.audience, this.trace, coverage);
@@ -263,13 +266,14 @@ export class World {
       this.nemesis.healAll();
       this.#jobs?.calmDown();
       await this.#ending.settle();
+      await this.#tabs.readAlong(this.#people, this.#ending);
       if (this.#jobs !== undefined) {
         await this.#jobs.finish();
         await this.#ending.settle();
       }
       await this.#ending.seeEachOther();
       await this.#ending.forget();
-      if (!this.#isOver) this.#checkEnd();
+      if (!this.isOver) this.#checkEnd();
       if (this.losses.excused !== undefined) await liveThroughLoss(this);
     } catch (error) {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -307,13 +311,13 @@ export class World {
   };
 
   /** There is no more to see of the ordinary promises. */
-  get #isOver(): boolean {
+  get isOver(): boolean {
     return this.violation !== undefined || this.losses.excused !== undefined;
   }
 
   #runUntil(untilUs: number, stop: () => boolean = () => false): Promise<void> {
-    if (this.#isOver) return Promise.resolve();
-    return this.runUntil(untilUs, () => this.#isOver || stop());
+    if (this.isOver) return Promise.resolve();
+    return this.runUntil(untilUs, () => this.isOver || stop());
   }
 
   /** Goes on after a loss too. */
@@ -325,7 +329,7 @@ export class World {
   /** Not after a chat file was lost: that is a fault beside those that the others are left in. */
   #mayHealQuorumFirst(): boolean {
     const isChatLost = this.servers.some((one) => one.chatFileLost);
-    return this.options.healsQuorumFirst && !isChatLost && !this.#isOver;
+    return this.options.healsQuorumFirst && !isChatLost && !this.isOver;
   }
 
   #checkEnd(): void {
@@ -339,6 +343,7 @@ export class World {
     this.checkers.sample(this.network.longestBacklogBytes(CLIENT_SERVICE));
     this.#health.sample();
     this.losses.sample();
+    this.#tabs.sample();
     this.#jobs?.sample();
     this.scheduler.after(SAMPLE_US, () => this.#sample());
   }
@@ -384,7 +389,7 @@ export class World {
       visitGapUs: options.operationGapUs * OPERATIONS_PER_DEVICE,
       mayRegister: () => this.#people.owner() !== undefined,
       serving: () => servers.filter(isServing).map(({ name }) => name),
-      isOver: () => this.#isOver,
+      isOver: () => this.isOver,
       runUntil: (untilUs) => this.#runUntil(untilUs),
     });
   }

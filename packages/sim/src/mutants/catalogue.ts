@@ -4,11 +4,13 @@ import { CLUSTER_MUTANTS } from "./cluster.ts";
 import { DISK_MUTANTS } from "./disks.ts";
 import { JOB_MUTANTS } from "./jobs.ts";
 import type { Mutant } from "./mutant.ts";
+import { QUIET_MUTANTS } from "./quiet.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...CLUSTER_MUTANTS,
   ...DISK_MUTANTS,
   ...CHAT_MUTANTS,
+  ...QUIET_MUTANTS,
   ...JOB_MUTANTS,
 ];
 

@@ -117,13 +117,19 @@ export class People implements Company {
   }
 
   /** Every client that can sends one message, even after the workload has ended. */
-  everybodySpeaks(): void {
+  everybodySpeaks(roomId?: number): void {
     for (const person of this.all) {
       const { client, random } = person;
       const rooms = [...person.rooms];
       if (rooms.length === 0 || !client.isSignedIn) continue;
-      client.process?.deliver(() => MESSAGES.send(person, random.pick(rooms)));
+      client.process?.deliver(() => MESSAGES.send(person, roomId ?? random.pick(rooms)));
     }
+  }
+
+  /** The room in which most of them believe to be. */
+  busiestRoom(): number | undefined {
+    const size = (roomId: number) => this.all.filter(({ rooms }) => rooms.has(roomId)).length;
+    return this.rooms.toSorted((a, b) => size(b) - size(a))[0];
   }
 
   /** Runs a few activities later, if the device is up. */

@@ -23,6 +23,14 @@ export interface Connection {
   backlogBytes(): number;
 }
 
+/** Sees what the process at one end sees, just before it does; for the checkers. */
+export interface Tap {
+  onReceived(bytes: Uint8Array): void;
+  onSent?(bytes: Uint8Array): void;
+  /** Its process has closed it, or hears of its end. */
+  onEnd?(): void;
+}
+
 export interface Machine {
   readonly name: string;
   powered: boolean;
@@ -44,6 +52,7 @@ export class End implements Connection {
   readonly boot: number;
   readonly remote: string;
   events: ConnectionEvents | undefined;
+  tap: Tap | undefined;
   out: Pipe | undefined;
   /** The process has closed it, and hears nothing more of it. */
   closed = false;
@@ -66,6 +75,7 @@ export class End implements Connection {
 
   send(bytes: Uint8Array): boolean {
     if (this.closed || !this.process.alive) return false;
+    this.tap?.onSent?.(bytes);
     // A process that has not heard of the end yet writes into the void.
     if (this.ended) return true;
     if (this.out !== undefined) return this.out.send(bytes);
@@ -82,6 +92,7 @@ export class End implements Connection {
   close(): void {
     if (this.closed || !this.process.alive) return;
     this.closed = true;
+    this.tap?.onEnd?.();
     this.out?.finish();
   }
 
@@ -100,6 +111,7 @@ export class End implements Connection {
     if (this.over) return;
     this.tell((events) => {
       this.closed = true;
+      this.tap?.onEnd?.();
       events.onEnd(end, detail);
     });
     this.ended = true;

@@ -6,6 +6,7 @@ import {
   End,
   type Listener,
   type Machine,
+  type Tap,
 } from "./connection.ts";
 import { Pipe, type PipeConditions } from "./pipe.ts";
 import type { Prng } from "./prng.ts";
@@ -64,6 +65,8 @@ export class Network {
   onSent: ((from: string, to: string, service: string, bytes: Uint8Array) => void) | undefined;
   /** Sees every frame that is handed to a process; for the checkers. */
   onDelivered: ((from: string, to: string, service: string, bytes: Uint8Array) => void) | undefined;
+  /** Asked for each end of a new connection. */
+  tap: ((service: string, end: End) => Tap | undefined) | undefined;
   readonly counts: NetworkCounts = {
     dials: 0,
     refused: 0,
@@ -122,6 +125,7 @@ export class Network {
     const to = this.#machines.get(toName);
     const dialler = new End(process, from, toName);
     dialler.events = events;
+    dialler.tap = this.tap?.(service, dialler);
     let opened = false;
     const timeout = this.#scheduler.after(this.#options.dialTimeoutUs, () => {
       if (!opened && !dialler.over) {
@@ -229,6 +233,7 @@ export class Network {
 
   #connect(dialler: End, from: Machine, to: Machine, service: string, listener: Listener): Pair {
     const answerer = new End(listener.process, to, from.name);
+    answerer.tap = this.tap?.(service, answerer);
     const pair: Pair = { dialler, answerer, service };
     this.#pairs.add(pair);
     answerer.open(this.#pipe(pair, answerer, dialler));
@@ -285,6 +290,7 @@ export class Network {
     for (const frame of mangled ?? [bytes]) {
       to.tell((events) => {
         this.onDelivered?.(fromName, toName, pair.service, frame);
+        to.tap?.onReceived(frame);
         events.onFrame(frame);
       });
     }

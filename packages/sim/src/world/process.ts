@@ -32,6 +32,12 @@ export class VirtualProcess {
     return this.#slownessUs > 0;
   }
 
+  /** Whether a callback would run at once. */
+  get isPrompt(): boolean {
+    const isBehind = this.isSlow || this.#lastDeliveryUs > this.#scheduler.nowUs;
+    return this.#state === "running" && !isBehind;
+  }
+
   /** How many callbacks wait for the process to continue. */
   get backlog(): number {
     return this.#waiting.length;

@@ -506,7 +506,7 @@ export interface Typist {
 /**
  * The read positions that moved in a small room, at most once a second per room. Moves during
  * catch-up are not sent; ListMembers has the current positions. Handle it before the frame's
- * events.
+ * events. A quiet session that has caught up gets one without positions for each room it shows.
  */
 export interface ReadReceipts {
   roomId: number;
