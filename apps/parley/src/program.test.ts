@@ -125,6 +125,7 @@ describe("the command line", () => {
         "recover",
         "backup-key",
         "backups",
+        "init-pod",
       ];
       if (local.includes(command.name())) continue;
       const flags = command.options.map((option) => option.long);

@@ -4,11 +4,12 @@ import type { ClusterConfig, ServerNode } from "./config/load.ts";
 
 /** The jobs that the configuration turns on. The others' files are not even loaded. */
 export async function loadJobs(config: ClusterConfig, self: ServerNode): Promise<JobFactory[]> {
-  const { push, backup } = config;
-  const jobs: (JobFactory | false | undefined)[] = [
+  const { push, backup, statefulSet } = config;
+  const jobs: (JobFactory | false | "" | undefined)[] = [
     !self.isWitness && (await import("@parley/node/later-job")).laterJob,
     push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),
     backup && (await import("./backup/job.ts")).backupJob(backup, self.dbPath),
+    statefulSet && (await import("./kubernetes/job.ts")).membersJob(statefulSet),
   ];
   return jobs.filter((job) => typeof job === "function");
 }

@@ -1,8 +1,10 @@
 // `parley server` as a process: from its flags to a running server, and on to a signal or an error.
 import { flushCompileCache } from "node:module";
 import { setFlagsFromString } from "node:v8";
+import { RemovedDisk } from "@parley/cluster";
 import { writePrivately } from "@parley/platform/files";
 import { configOf, type ServerFlags, selfIn } from "./config/flags.ts";
+import type { Pod } from "./kubernetes/pod.ts";
 import { createLogger } from "./log/logger.ts";
 import { watchProcess } from "./process/shutdown.ts";
 import { filesMoved, rejoinCommand, withAdvice } from "./process/way-back.ts";
@@ -15,28 +17,52 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
   const self = selfIn(config, flags);
   const logger = createLogger(config.logLevel, { node: self.id });
   for (const warning of config.warnings) logger.warn({ event: "configuration" }, warning);
+  const { statefulSet: name } = config;
+  const pod = name
+    ? new (await import("./kubernetes/pod.ts")).Pod({ name, self, logger })
+    : undefined;
   const watch = watchProcess(logger);
   const onFatal = (error: unknown) => watch.onFatal(withAdvice(error, flags, config, self));
   let server: ParleyServer | undefined;
-  watch.stopOnSignals({ stop: async (graceMs) => await server?.stop(graceMs) });
+  watch.stopOnSignals({
+    beforeStop: () => pod?.beforeStop(server?.replica),
+    stop: async (graceMs) => await server?.stop(graceMs),
+  });
   // A server that has diverged keeps its ports open, to say why. Once `parley rejoin` has set its
-  // files aside, the next turn starts it over with an empty disk.
+  // files aside, the next turn starts it over with an empty disk. A removed pod does that itself.
   for (let { isFirstStart } = more; ; isFirstStart = false) {
-    const diverged = Promise.withResolvers<void>();
+    const diverged = Promise.withResolvers<"diverged">();
     try {
-      const options = { config, self, logger, onFatal, onDiverged: diverged.resolve };
+      const onDiverged = () => diverged.resolve("diverged");
+      const options = { config, self, logger, onFatal, onDiverged };
       server = new ParleyServer({ ...options, ...more, isFirstStart });
-      await Promise.race([server.start().then(tuneForServing), diverged.promise]);
-      await diverged.promise;
-      logger.error({ event: "diverged" }, `waiting for \`${rejoinCommand(flags)}\``);
-      await filesMoved(self.dbPath);
+      const end = await Promise.race([serve(server, pod), diverged.promise]);
+      if (end === "diverged") {
+        logger.error({ event: "diverged" }, `waiting for \`${rejoinCommand(flags)}\``);
+        await filesMoved(self.dbPath);
+      }
       await server.stop(0);
+      if (end === "removed") pod?.clearPlace();
     } catch (error) {
       onFatal(error);
       // A signal has cut the start short, and ends the process.
       await new Promise<never>(() => {});
     }
   }
+}
+
+/** Resolves only in a pod that is to join again. */
+async function serve(server: ParleyServer, pod: Pod | undefined): Promise<"removed"> {
+  try {
+    await server.start();
+  } catch (error) {
+    if (pod !== undefined && error instanceof RemovedDisk) return "removed";
+    throw error;
+  }
+  tuneForServing();
+  const { replica } = server;
+  await (pod && replica ? pod.untilRecalled(replica) : new Promise<never>(() => {}));
+  return "removed";
 }
 
 function tuneForServing(): void {

@@ -96,6 +96,11 @@ export class ParleyServer {
     this.#readiness = new Readiness({ self, node: this.#node, tls });
   }
 
+  /** Undefined until the node serves, and once it has diverged. */
+  get replica(): ChatNode["replica"] {
+    return this.#node.condition.diverged ? undefined : this.#node.replica;
+  }
+
   /** Resolves when the node belongs to its cluster and serves. */
   async start(): Promise<void> {
     const { config, self, logger, onFatal } = this.#options;

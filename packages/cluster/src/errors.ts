@@ -10,6 +10,9 @@ export class WipedDisk extends StartupError {
   readonly kind = "wiped";
 }
 
+/** The disk belongs to a server that was removed, so it can never be a member again (P9). */
+export class RemovedDisk extends StartupError {}
+
 /** `found` describes the evidence. */
 export function wipedDisk(found: string): WipedDisk {
   return new WipedDisk(`${found}, so this disk counts as wiped, and may never vote again.`);

@@ -2,7 +2,7 @@
 
 export { founderOf } from "./bootstrap/founding.ts";
 export * from "./config.ts";
-export { divergedText, StartupError } from "./errors.ts";
+export { divergedText, RemovedDisk, StartupError } from "./errors.ts";
 export { ClusterNode } from "./node/cluster-node.ts";
 export type { ClusterMetrics } from "./node/metrics.ts";
 export type { ReplicatedLog } from "./node/running-node.ts";

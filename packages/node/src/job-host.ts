@@ -3,7 +3,7 @@ import { type AccessCache, askStore, commandOf, NOBODY, STATE_VERSION_0_3_0 } fr
 import { jobCursor } from "@parley/chat/features/job-cursors";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
 import type { Replica } from "@parley/chat/service/replica";
-import type { ReplicatedLog } from "@parley/cluster";
+import type { Operation, ReplicatedLog } from "@parley/cluster";
 import type { Job } from "@parley/jobs/job";
 import type { Cursors, JobHost } from "@parley/jobs/ports";
 import { type BackupSource, backupSourceOf } from "./backup.ts";
@@ -18,6 +18,10 @@ export type JobFactory = (host: ChatJobHost) => Job;
 export interface ChatJobHost extends JobHost {
   readonly accessCache: AccessCache;
   readonly backups: BackupSource;
+  readonly members: Pick<Replica, "status"> & {
+    /** As an operator would ask. Rejects with the refusal, or with what it still waits for. */
+    change(operation: Operation, withinMs: number): Promise<void>;
+  };
   /** For `deliveryJob`. */
   readonly cursors: Cursors;
   /** Runs a feature's internal read on this node's chat. */
@@ -41,6 +45,11 @@ export function jobHostOf(
     isWitness: log.isWitness,
     accessCache: replica.accessCache,
     backups: backupSourceOf(log),
+    members: {
+      status: () => replica.status(),
+      change: (operation, withinMs) =>
+        log.requests.carryOut(operation, { deadlineMs: clock.monotonicMs() + withinMs }),
+    },
     cursors: {
       get isAvailable() {
         return replica.accessCache.stateVersion >= STATE_VERSION_0_3_0;

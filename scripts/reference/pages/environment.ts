@@ -26,6 +26,12 @@ const VARIABLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "HTTPS_PROXY https_proxy HTTP_PROXY http_proxy": "A proxy for outgoing requests.",
     NODE_USE_ENV_PROXY: "Node uses that proxy only if this is `1`.",
   },
+  Pods: {
+    "KUBERNETES_SERVICE_HOST KUBERNETES_SERVICE_PORT":
+      "Where a server with a `kubernetes` section asks for the cluster's size. Kubernetes sets them.",
+    RESTORE:
+      "What `parley init-pod` restores without `--restore`: a backup's address, and perhaps `--identity FILE`.",
+  },
   Buckets: {
     "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN":
       "The bucket's keys, unless a file with credentials is configured.",

@@ -5,6 +5,7 @@ export const OPERATOR: Catalog = {
   "Run servers": [
     ["server", () => import("./server.ts")],
     ["certs", () => import("./certs/commands.ts")],
+    ["init-pod", () => import("./init-pod.ts")],
     ["status leader", () => import("./status.ts")],
   ],
   "Change the cluster": [

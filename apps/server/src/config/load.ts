@@ -85,6 +85,8 @@ export interface ClusterConfig {
   readonly backup: BackupConfig | undefined;
   /** Undefined: turned off. */
   readonly push: PushConfig | undefined;
+  /** The StatefulSet whose size the membership follows. Undefined: operators change it. */
+  readonly statefulSet: string | undefined;
   readonly logLevel: LogLevel;
   readonly warnings: readonly string[];
 }
@@ -276,6 +278,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
     backup: parsed.backup && backupIn(dirname(file), parsed.backup),
     push: pushOf(parsed),
+    statefulSet: parsed.kubernetes?.stateful_set,
     logLevel: parsed.log?.level ?? "info",
     warnings,
   };

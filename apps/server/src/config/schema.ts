@@ -362,6 +362,12 @@ const entries = {
       TUNING.autopilotVotersMin,
     ),
   }),
+  kubernetes: optionalSection({
+    stateful_set: about(
+      text("a name"),
+      "The members follow the pods of this StatefulSet and of NAME-replica. The chart sets it.",
+    ),
+  }),
   backup: v.optional(backup),
   push: optionalSection({
     enabled: about(yesOrNo, "Whether push notifications are sent.", "true"),

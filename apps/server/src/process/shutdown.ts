@@ -39,6 +39,8 @@ function exitWith(logger: ProcessLogger, error: unknown): never {
 }
 
 interface Stoppable {
+  /** The server still serves meanwhile. It must bound its own time, and never reject. */
+  beforeStop(): Promise<void> | undefined;
   stop(graceMs: number): Promise<void>;
 }
 
@@ -48,8 +50,9 @@ export function watchProcess(logger: ProcessLogger) {
     if (!isStopping) exitWith(logger, error);
   };
   const stop = async (server: Stoppable, why: string) => {
-    isStopping = true;
     logger.info({ event: "signal", why }, `shutting down: ${why}`);
+    await server.beforeStop();
+    isStopping = true;
     setTimeout(() => {
       logger.fatal({ event: "fatal" }, "shutdown took too long; exiting now");
       process.exit(ExitCode.failure);

@@ -5,7 +5,14 @@ import { ParleyError, type PeerHello, Verdict } from "@parley/protocol";
 import { type ConfState, EMPTY_CONF_STATE } from "@parley/raft";
 import { Bootstrap } from "../bootstrap/bootstrap.ts";
 import type { ClusterConfig } from "../config.ts";
-import { divergedText, outOfTheCluster, StartupError, stateLost, wipedDisk } from "../errors.ts";
+import {
+  divergedText,
+  outOfTheCluster,
+  RemovedDisk,
+  StartupError,
+  stateLost,
+  wipedDisk,
+} from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
 import { Integrity } from "../integrity/integrity.ts";
 import { mendLog } from "../integrity/mend.ts";
@@ -124,7 +131,7 @@ export class ClusterNode<Result extends LogPosition> {
     disk.state.restore();
     this.#members = new Members(adoption, this.#config.nodes, membership, membershipIndex);
     if (this.#members.standing === "removed") {
-      throw new StartupError(
+      throw new RemovedDisk(
         `Server ${self.nodeId} was removed from cluster ${record.clusterId}, and this is its data. To reuse the machine, ` +
           "run `parley rejoin`, start it and add it with `parley add-server`.",
       );

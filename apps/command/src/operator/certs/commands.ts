@@ -27,10 +27,10 @@ import type { Issuer } from "./issuer.ts";
 /** The authority outlives what it signs. */
 const AUTHORITY_DAYS = 3_650;
 /** Browsers accept at most 825. */
-const CERTIFICATE_DAYS = 800;
+export const CERTIFICATE_DAYS = 800;
 
 /** A node is also called from its own machine. */
-const OWN_MACHINE = ["localhost", "127.0.0.1", "::1"];
+export const OWN_MACHINE = ["localhost", "127.0.0.1", "::1"];
 
 const VALIDITY = {
   days: option("--days <n>", "how long it is valid", wholeUnits("days", 1, 3_650)).or(
@@ -173,7 +173,7 @@ function warnIfCut(issuer: Issuer, days: number): void {
 }
 
 /** A mistake here would only show when a client refuses the node. */
-function hostList(text: string, before: string[] = []): string[] {
+export function hostList(text: string, before: string[] = []): string[] {
   const hosts = text.split(/[\s,]+/).filter((host) => host !== "");
   const valid = (host: string) => {
     const address = host.replace(/^\[(.*)\]$/, "$1");

@@ -49,8 +49,11 @@ export class Issuer {
     this.until = new X509Certificate(authority.certificate).validToDate;
   }
 
-  /** Throws a UsageError that says what to do when the folder has no usable authority. */
-  static async load(folder: string): Promise<Issuer> {
+  /**
+   * Throws a UsageError that says what to do when the folder has no usable authority. The
+   * certificates that it issues go `into` that folder, or another.
+   */
+  static async load(folder: string, into = folder): Promise<Issuer> {
     const paths = pairIn(folder, "ca");
     for (const path of Object.values(paths)) {
       if (existsSync(path)) continue;
@@ -63,7 +66,7 @@ export class Issuer {
       if (trusted.length === 0) throw new Error("no certificate found");
       const key = readFileSync(paths.key, "utf8");
       const authority = await readAuthority(ownerOfKey(trusted, key).toString(), key);
-      return new Issuer(folder, authority, trusted);
+      return new Issuer(into, authority, trusted);
     } catch (cause) {
       const files = `${paths.certificate} and ${paths.key}`;
       throw new UsageError(`${files} cannot be used: ${reasonOf(cause)}.`);

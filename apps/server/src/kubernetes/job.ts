@@ -1,0 +1,87 @@
+// The leader adds and removes members until they are the pods of the StatefulSets. It asks for the
+// same changes as an operator would, and never forces one, so none can cost the majority (P8).
+import type { Operation } from "@parley/cluster";
+import type { Steps, Turn } from "@parley/jobs/job";
+import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
+import { ParleyError, type Reason } from "@parley/protocol";
+import { addressOf, inRemovalOrder, isReplica, surplusOf, wantedIds } from "./places.ts";
+import { StatefulSets } from "./sizes.ts";
+
+/** Short, so that a pod which doesn't start holds up no other change. */
+const CHANGE_MS_MAX = 1_500;
+const IDLE_MS = 1_000;
+const AFTER_FAILURE_MS = 5_000;
+/** These pass by themselves. */
+const UNREMARKABLE: readonly Reason[] = [
+  "SERVER_UNREACHABLE",
+  "OUTCOME_UNKNOWN",
+  "CHANGE_IN_PROGRESS",
+  "NOT_READY",
+  "SHUTTING_DOWN",
+];
+
+export function membersJob(name: string): JobFactory {
+  const sets = new StatefulSets(name);
+  return (host) => ({
+    kind: "leader",
+    name: "members",
+    plural: "changes of the cluster's size",
+    results: ["added", "removed", "refused"],
+    hasWork: () => true,
+    begin: (turn) => new Resizing(name, sets, host.members, turn),
+  });
+}
+
+class Resizing implements Steps {
+  readonly #name: string;
+  readonly #sets: StatefulSets;
+  readonly #members: ChatJobHost["members"];
+  readonly #turn: Turn;
+  /** The last refusal that was logged, by node id. */
+  readonly #refusals = new Map<number, string>();
+  #additions = 0;
+
+  constructor(name: string, sets: StatefulSets, members: ChatJobHost["members"], turn: Turn) {
+    this.#name = name;
+    this.#sets = sets;
+    this.#members = members;
+    this.#turn = turn;
+  }
+
+  async step(): Promise<void> {
+    const sizes = await this.#sets.sizes().catch(async (cause: unknown) => {
+      await this.#turn.sleep(AFTER_FAILURE_MS);
+      throw cause;
+    });
+    const { members, leaderId } = this.#members.status();
+    const surplus = inRemovalOrder(surplusOf(this.#name, sizes, members), leaderId);
+    const missing = wantedIds(sizes).filter((id) => !members.some((one) => one.id === id));
+    this.#turn.waiting = surplus.length + missing.length;
+    if (this.#turn.waiting === 0) return await this.#turn.sleep(IDLE_MS);
+
+    // Surplus pods have only their grace period, so all of them go before the next one is added.
+    for (const id of surplus) {
+      await this.#change(id, "removed", { $case: "removeServer", value: { id, force: false } });
+    }
+    const id = missing[this.#additions++ % missing.length];
+    if (id === undefined) return;
+    const value = { id, address: addressOf(this.#name, id), learner: isReplica(id) };
+    await this.#change(id, "added", { $case: "addServer", value });
+  }
+
+  async #change(id: number, result: "added" | "removed", operation: Operation): Promise<void> {
+    if (this.#turn.isOver) return;
+    try {
+      await this.#members.change(operation, CHANGE_MS_MAX);
+      this.#turn.count(result);
+      this.#refusals.delete(id);
+    } catch (cause) {
+      const { reason, message } = ParleyError.from(cause);
+      if (UNREMARKABLE.includes(reason)) return;
+      this.#turn.count("refused");
+      if (this.#refusals.get(id) === message) return;
+      this.#refusals.set(id, message);
+      this.#turn.warn(`server ${id} can't be ${result} yet: ${message}`);
+    }
+  }
+}
