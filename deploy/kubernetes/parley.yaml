@@ -1,38 +1,50 @@
-# Set `image` and PUBLIC_URL. See docs/operating/containers.md.
+# Rendered from deploy/helm/parley by `npm run generate:manifest`.
+# In your copy, replace registry.example.org/parley:VERSION and chat.example.org wherever they
+# stand. See docs/operating/kubernetes.md.
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: parley
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: parley }
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: parley
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: parley
+  name: parley-settings
 data:
-  # Any setting except `nodes` and `join`. Add your ingress's network to http.trusted_proxies.
+  # Any setting except `nodes`, `join` and `kubernetes`. A pod reads them when it is created.
   settings.yaml: |
     data_dir: /var/lib/parley
-    tls: { dir: /etc/parley/certs }
-  # Pod parley-N is node N. The first three form the cluster, and later ones join it.
-  start.sh: |
-    id=${POD_NAME##*-}
-    members="1 2 3"
-    {
-      cat /etc/parley/config/settings.yaml
-      if [ "$id" -gt 3 ]; then
-        members=$id
-        echo "join: [parley-1.parley:7400, parley-2.parley:7400, parley-3.parley:7400]"
-      fi
-      echo "nodes:"
-      for n in $members; do
-        echo "  - id: $n"
-        echo "    host: parley-$n.parley"
-        echo "    port: 7400"
-        echo "    db_path: data/node.db"
-        echo "    public_url: $PUBLIC_URL"
-        # DNS may still have this pod's previous address.
-        if [ "$n" = "$id" ]; then echo "    listen_host: 0.0.0.0"; fi
-      done
-    } >/tmp/parley.yaml
-    if [ -n "${RESTORE-}" ] && [ "$id" -le 3 ] && [ ! -e /var/lib/parley/data/node.db ]; then
-      parley restore $RESTORE --id "$id" --config /tmp/parley.yaml
-    fi
-    exec parley server --id "$id" --config /tmp/parley.yaml
+    tls:
+      dir: /etc/parley/certs
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: parley
+rules:
+  # The membership follows these two numbers. The nodes may read nothing else.
+  - apiGroups: [apps]
+    resources: [statefulsets/scale]
+    resourceNames: [parley, parley-replica]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: parley
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: parley }
+subjects:
+  - { kind: ServiceAccount, name: parley }
 ---
 apiVersion: v1
 kind: Service
@@ -40,7 +52,7 @@ metadata:
   name: parley
 spec:
   clusterIP: None
-  # Nodes must find each other to become ready.
+  # Nodes must find each other to become ready, and to leave.
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: parley }
   ports:
@@ -52,27 +64,20 @@ kind: Service
 metadata:
   name: parley-web
 spec:
+  type: ClusterIP
   selector: { app.kubernetes.io/name: parley }
   ports:
     - { name: https, port: 443, targetPort: 8400, appProtocol: https }
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: parley
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app.kubernetes.io/name: parley }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: parley
 spec:
-  serviceName: parley
+  # Pod N is node N. The leader adds and removes voters to match this number.
   replicas: 3
   ordinals: { start: 1 }
+  serviceName: parley
   # No node is ready alone, so the default order would wait forever.
   podManagementPolicy: Parallel
   minReadySeconds: 10
@@ -80,10 +85,17 @@ spec:
     matchLabels: { app.kubernetes.io/name: parley }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: parley }
+      labels:
+        app.kubernetes.io/name: parley
+        app.kubernetes.io/part-of: parley
+      annotations:
+        kubectl.kubernetes.io/default-container: parley
+        checksum/settings: "89baa88e4d50d502"
     spec:
-      terminationGracePeriodSeconds: 30
-      automountServiceAccountToken: false
+      # A node puts off its stop while the cluster shrinks, or while the majority needs it.
+      terminationGracePeriodSeconds: 60
+      serviceAccountName: parley
+      automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -98,20 +110,49 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: { app.kubernetes.io/name: parley }
-      containers:
-        - name: parley
-          image: registry.example.org/parley:VERSION
-          command: [sh, -eu, /etc/parley/config/start.sh]
+      initContainers:
+        - name: init
+          command:
+            - parley
+            - init-pod
+            - --name=parley
+            - --id=$(NODE_ID)
+            - --founders=3
+            - --public-url=https://chat.example.org
+            - --host=parley-web,chat.example.org
+            - --settings=/etc/parley/config/settings.yaml
+            - --secret=/etc/parley/certs
+            - --config=/tmp/parley.yaml
+            - --certs=/run/parley/certs
+          image: "registry.example.org/parley:VERSION"
           envFrom:
-            - secretRef: { name: parley-env, optional: true }
+            - secretRef: { name: "parley-env", optional: true }
           env:
-            - { name: PUBLIC_URL, value: "https://chat.example.org" }
-            - name: POD_NAME
+            - name: NODE_ID
               valueFrom:
-                fieldRef: { fieldPath: metadata.name }
+                fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" }
             # For commands run with `kubectl exec`.
             - { name: PARLEY_SERVER, value: "127.0.0.1:7400" }
             - { name: PARLEY_CA, value: /etc/parley/certs/ca.crt }
+          resources:
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/parley }
+            - { name: tmp, mountPath: /tmp }
+            - { name: config, mountPath: /etc/parley/config, readOnly: true }
+            - { name: certs, mountPath: /etc/parley/certs, readOnly: true }
+            - { name: own-certs, mountPath: /run/parley/certs }
+      containers:
+        - name: parley
+          command: [parley, server, --id=$(NODE_ID), --config=/tmp/parley.yaml]
           ports:
             - { name: grpc, containerPort: 7400 }
             - { name: https, containerPort: 8400 }
@@ -131,23 +172,37 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 3
+          image: "registry.example.org/parley:VERSION"
+          envFrom:
+            - secretRef: { name: "parley-env", optional: true }
+          env:
+            - name: NODE_ID
+              valueFrom:
+                fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" }
+            # For commands run with `kubectl exec`.
+            - { name: PARLEY_SERVER, value: "127.0.0.1:7400" }
+            - { name: PARLEY_CA, value: /etc/parley/certs/ca.crt }
           resources:
-            requests: { cpu: 500m, memory: 1Gi }
-            limits: { memory: 2Gi }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/parley }
-            - { name: config, mountPath: /etc/parley/config, readOnly: true }
-            - { name: certs, mountPath: /etc/parley/certs, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            - { name: own-certs, mountPath: /etc/parley/certs, readOnly: true }
       volumes:
         - name: config
-          configMap: { name: parley }
+          configMap: { name: parley-settings }
         - name: certs
-          secret: { secretName: parley-certs, defaultMode: 288 } # 0440
+          secret: { secretName: "parley-certs", defaultMode: 288 } # 0440
+        - name: own-certs
+          emptyDir: { medium: Memory }
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

@@ -14,6 +14,8 @@ export interface CrowdOptions {
   readonly tls?: TlsOptions | undefined;
   /** What the first account of an instance beyond loopback needs. */
   readonly setupToken?: string | undefined;
+  /** Between one writer's sends. */
+  readonly pauseMs?: number;
   /** The servers predate registration modes, so anyone may register. */
   readonly isOlder?: boolean;
 }
@@ -79,7 +81,7 @@ export class Crowd {
       const client = await connect(`writer-${at}`);
       for (const roomId of crowd.roomIds) await client.call("joinRoom", { roomId });
       crowd.#clients.push(client);
-      crowd.#loops.push(crowd.#write(client, at));
+      crowd.#loops.push(crowd.#write(client, at, options.pauseMs ?? 5));
     }
     return crowd;
   }
@@ -120,7 +122,7 @@ export class Crowd {
   }
 
   /** A few sends in flight at a time, to one room after the other. */
-  async #write(client: ParleyClient, writer: number): Promise<void> {
+  async #write(client: ParleyClient, writer: number, pauseMs: number): Promise<void> {
     for (let number = 0; this.#running; number += 1) {
       const roomId = this.roomIds[Math.floor(number / 4) % this.roomIds.length] ?? 0;
       const body = `writer ${writer} #${number}`;
@@ -136,7 +138,7 @@ export class Crowd {
         (error: unknown) => this.errors.push(error),
       );
       if (number % 4 === 3) await send;
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
     // Everything in flight: the outbox is in order, so the last one of each room settles last.
     while (client.state.pendingSends > 0) await new Promise((resolve) => setTimeout(resolve, 10));

@@ -8,7 +8,7 @@ import { CACHE, missing, ROOT, Shell, WORK } from "./shell.ts";
 
 export const IMAGE = "localhost/parley";
 /** The machine on which commands are typed. */
-const DESK = 200;
+export const DESK = 200;
 const DOCKERFILE = join(ROOT, "deploy/Dockerfile");
 const STATE = join(WORK, "podman");
 

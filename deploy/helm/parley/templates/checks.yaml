@@ -1,0 +1,72 @@
+{{- /* Renders nothing. It refuses what the schema lets pass, with a sentence that says what to do. */}}
+{{- $name := include "parley.name" . }}
+{{- $voters := int .Values.voters }}
+{{- $hasReplicas := include "parley.hasReplicas" . }}
+{{- with .Values }}
+
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" $name) }}
+  {{- fail "Set name to at most 40 small letters, digits and dashes, beginning with a letter." }}
+{{- end }}
+{{- if not .image }}
+  {{- fail "Set image to Parley's image, such as registry.example.org/parley:0.3.0." }}
+{{- end }}
+{{- if not (regexMatch "^https://[A-Za-z0-9.-]+(:[0-9]+)?/?$" .publicUrl) }}
+  {{- fail "Set publicUrl to an address such as https://chat.example.org, without a path." }}
+{{- end }}
+{{- if eq $voters 2 }}
+  {{- fail "Two voters stop whenever either does. Set voters to 3, or to 1 for a trial." }}
+{{- end }}
+{{- if gt (int .readReplicas.autoscaling.min) (int .readReplicas.autoscaling.max) }}
+  {{- fail "readReplicas.autoscaling.min is above its max." }}
+{{- end }}
+{{- if not (regexMatch "^[0-9.]+[MGT]i?$" .storage.size) }}
+  {{- fail "Set storage.size to a size such as 30Gi." }}
+{{- end }}
+{{- if and .ingress.enabled (not .ingress.trustedProxies) }}
+  {{- fail "Set ingress.trustedProxies to the controller's network, or all people share one address and its limits." }}
+{{- end }}
+{{- if and .backup.to (not (hasPrefix "s3://" .backup.to)) }}
+  {{- fail "Set backup.to to s3://bucket/prefix. For a folder, set backup.claim instead." }}
+{{- end }}
+{{- if and .backup.to .backup.claim }}
+  {{- fail "Set backup.to or backup.claim, but not both." }}
+{{- end }}
+{{- if and .restore.keySecret (not .restore.from) }}
+  {{- fail "restore.keySecret needs restore.from, which names the backup." }}
+{{- end }}
+{{- range $key, $_ := pick .settings "nodes" "join" "kubernetes" "data_dir" "tls" "insecure" "backup" }}
+  {{- fail (printf "Remove settings.%s: the chart makes it from its other values." $key) }}
+{{- end }}
+{{- if and $hasReplicas (hasKey .settings "autopilot") }}
+  {{- fail "Remove settings.autopilot: it would give a vote to a read replica, which may go at any time." }}
+{{- end }}
+{{- end }}
+
+{{- /* The running cluster. `helm template` sees none. */}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $size := int .spec.replicas }}
+{{- $staying := min $size $voters }}
+{{- $ready := 0 }}
+{{- $isRisky := false }}
+{{- range $id := untilStep 1 (add1 $size | int) 1 }}
+  {{- with lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $id) }}
+    {{- $isOld := not (hasKey .metadata.labels "app.kubernetes.io/part-of") }}
+    {{- if and $isOld (or $hasReplicas (lt $voters $size)) }}
+      {{- fail (printf "The pods are still those of an older manifest. Roll the chart out with voters=%d and no read replicas first, and change the numbers afterwards." $size) }}
+    {{- end }}
+    {{- range .status.conditions }}
+      {{- if and (le $id $staying) (eq .type "Ready") (eq .status "True") }}
+        {{- /* A rollout goes downwards. It waits for the pods above, but not for those below. */}}
+        {{- $others := add $ready (sub $staying $id) }}
+        {{- $isRisky = or $isRisky (le (mul 2 $others) $staying) }}
+        {{- $ready = add1 $ready }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $hasMajority := gt (mul 2 $ready) $staying }}
+{{- $mayStop := ternary (and $isRisky (ge $staying 3)) (lt $voters $size) $hasMajority }}
+{{- if and $mayStop (not $.Values.allowOutage) }}
+  {{- fail (printf "Only %d of the voters 1 to %d are ready, so this could stop the chat. Bring the others back first, or add --set allowOutage=true." $ready $staying) }}
+{{- end }}
+{{- end }}

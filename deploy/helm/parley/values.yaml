@@ -1,0 +1,97 @@
+# See docs/operating/kubernetes.md. Only `image` and `publicUrl` are required.
+
+# Built from deploy/Dockerfile, such as registry.example.org/parley:0.3.0.
+image: ""
+imagePullSecrets: []
+# Where browsers reach the chat, such as https://chat.example.org.
+publicUrl: ""
+# Of every object. The default is the release's name.
+name: ""
+
+# The nodes that vote. Three outlive one failure, and five outlive two. One is for trials.
+voters: 3
+# Turn this off only for a trial, since one host's failure can then stop the chat.
+oneVoterPerHost: true
+# Upgrade even though so many voters are down that it could stop the chat.
+allowOutage: false
+
+# Nodes that have the whole chat and take sessions, but don't vote.
+readReplicas:
+  count: 0
+  # With this, `count` is ignored.
+  autoscaling:
+    enabled: false
+    min: 1
+    max: 8
+    # Of the requested processor time.
+    cpuPercent: 100
+    # Also scale by `parley_sessions`, which needs an adapter for custom metrics. 0 = don't.
+    sessionsPerPod: 0
+
+certificates:
+  # It has ca.crt, and either ca.key or a pair for each node.
+  secret: parley-certs
+  # More names for the certificates that pods issue with ca.key.
+  hosts: []
+
+# For browsers. It leads to voters and read replicas alike.
+service:
+  type: ClusterIP
+  annotations: {}
+
+ingress:
+  enabled: false
+  className: ""
+  # The Secret with the certificate for the host of `publicUrl`.
+  tlsSecret: ""
+  # The networks of the controller's pods, such as 10.244.0.0/16.
+  trustedProxies: []
+  # The pods speak HTTPS, and each controller is told so in its own way.
+  annotations:
+    nginx.ingress.kubernetes.io/backend-protocol: HTTPS
+
+# Set `to` or `claim` to turn backups on.
+backup:
+  # s3://bucket/prefix
+  to: ""
+  endpoint: ""
+  region: ""
+  # A ReadWriteMany claim, which all pods mount at /backups.
+  claim: ""
+  every: 1 day
+  keep: 14
+  # Public keys from `parley backup-key`.
+  encryptTo: []
+
+# Its keys become variables, such as AWS_ACCESS_KEY_ID. It need not exist.
+envSecret: parley-env
+
+# What a new cluster starts from. Pods that have data, or whose cluster runs, ignore it.
+restore:
+  # A backup, or the bucket or folder whose newest is meant.
+  from: ""
+  # A Secret whose backup.key opens an encrypted backup.
+  keySecret: ""
+
+monitoring:
+  # A PodMonitor and the alert rules, for the Prometheus Operator.
+  enabled: false
+  # Those by which your Prometheus selects them.
+  labels: {}
+  # The networks that may read /metrics. Empty = everybody, also through the ingress.
+  metricsFor: []
+
+# Any other settings of docs/reference/settings.md, such as `limits` or `push`.
+settings: {}
+
+# For each node. Kubernetes lets neither change after the installation.
+storage:
+  size: 30Gi
+  className: ""
+
+resources:
+  requests: { cpu: 500m, memory: 1Gi }
+  limits: { memory: 2Gi }
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}

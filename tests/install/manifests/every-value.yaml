@@ -1,0 +1,25 @@
+image: registry.example.org/parley:0.3.0
+imagePullSecrets: [{ name: registry }]
+publicUrl: https://chat.example.org:8443
+voters: 5
+readReplicas:
+  autoscaling: { enabled: true, min: 2, max: 6, sessionsPerPod: 1000000 }
+certificates: { secret: authority, hosts: [chat.internal] }
+service: { type: LoadBalancer, annotations: { example.org/internal: "true" } }
+ingress: { enabled: true, className: nginx, tlsSecret: public, trustedProxies: [10.244.0.0/16] }
+backup:
+  to: s3://bucket/chat
+  endpoint: https://s3.example.org
+  region: eu-west-1
+  every: 6h
+  keep: 28
+  encryptTo: [age1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq]
+restore: { from: s3://bucket/chat, keySecret: backup-key }
+monitoring: { enabled: true, labels: { release: prometheus }, metricsFor: [10.1.0.0/16] }
+settings:
+  limits: { sessions_max: 1000000 }
+  push: { enabled: false }
+storage: { size: 100Gi, className: fast }
+nodeSelector: { disk: ssd }
+tolerations: [{ key: chat, operator: Exists }]
+podAnnotations: { example.org/team: chat }
