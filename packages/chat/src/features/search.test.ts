@@ -33,7 +33,7 @@ import { HOUR_MS, START_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
 import { ChatMachine } from "../machine/machine.ts";
 import { ChatReader } from "../machine/reader.ts";
-import { SEARCH_TABLES } from "../search/segments.ts";
+import { SEARCH_TABLES, SEGMENT_REVISIONS } from "../search/segments.ts";
 import { UNICODE_MARKS, unicodeMark } from "../search/unicode.ts";
 import { mentionsIn } from "./mentions.ts";
 
@@ -403,6 +403,44 @@ test("P11: a page sifts so many revisions and no more, and ends at none of the m
   const { hits, nextPageToken } = pageOf(world.db, anna.accountId, { query: "needle" });
   expect([hits, nextPageToken.slice(16)]).toEqual([[], `${world.revision + 1 - 131_072}`]);
   expect(bodiesOf(world, anna, "needle")).toEqual(["needle"]);
+});
+
+/** Adds so many full segments without a message. */
+function passSegments(world: World, count: number): void {
+  const [first, command] = [world.revision + 1, new Uint8Array(0)];
+  const length = count * SEGMENT_REVISIONS;
+  world.machine.apply(Array.from({ length }, (_, at) => ({ index: first + at, term: 1, command })));
+  while (world.machine.indexingDue) world.machine.index();
+}
+
+test("in rooms with few messages, a search skips the segments that have none of them", () => {
+  const { world, anna, roomId } = trio();
+  world.send(anna, roomId, "needle one");
+  passSegments(world, 2);
+  world.send(anna, roomId, "needle two");
+  world.send(anna, roomId, "hay");
+  passSegments(world, 60);
+  world.send(anna, roomId, "needle three");
+  const get = vi.spyOn(StatementSync.prototype, "get");
+  onTestFinished(() => get.mockRestore());
+  expect(bodiesOf(world, anna, "needle")).toEqual(["needle three", "needle two", "needle one"]);
+  const statements = get.mock.contexts as StatementSync[];
+  expect(statements.filter((one) => one.sourceSQL.includes("buckets")).length).toBeLessThan(40);
+});
+
+test("P11: a stale index goes a slice at a time, and nothing of it stays", () => {
+  const { world, anna, roomId } = trio();
+  passSegments(world, 4);
+  world.send(anna, roomId, "older");
+  world.machine.index();
+  world.db.exec(`PRAGMA secure_delete = ON; UPDATE messages SET body = 'newer';
+    UPDATE meta SET search_followed = 0`);
+  const hasOlder = () => Buffer.from(world.db.serialize()).includes("older");
+  world.reopen();
+  world.machine.index();
+  expect([hasOlder(), bodiesOf(world, anna, "older")]).toEqual([true, []]);
+  while (world.machine.indexingDue) world.machine.index();
+  expect([hasOlder(), bodiesOf(world, anna, "newer")]).toEqual([false, ["newer"]]);
 });
 
 test("a file that a program without an index has written gets one, whole, in slices", () => {

@@ -23,6 +23,12 @@ const CHARACTERS_MAX = 1024 * 1024;
 /** Segments asked for one page, and words that each is asked for. */
 const SEGMENTS_MAX = 8_192;
 const WORDS_ASKED_MAX = 8;
+/**
+ * If so many segments have not filled the page, and the rooms have no more messages than this, only
+ * the segments that hold one of those are asked.
+ */
+const SEGMENTS_BEFORE_SKIPPING = 32;
+const FEW_MESSAGES_MAX = 32_768;
 /** Unindexed revisions sifted for a page. That is all of them, except during a rebuild. */
 const SIFTED_MAX = 131_072;
 /** SQLite's LIKE sifts ASCII texts up to this length quickly. All others are candidates. */
@@ -34,6 +40,11 @@ const FIRST_FROM = query<[number, number]>(
   "SELECT id, sent_at_ms FROM messages WHERE id >= ? ORDER BY id LIMIT 1",
 );
 const ID_AT = scalar("SELECT id FROM messages WHERE room_id = ? AND seq = ?");
+const IN_ROOMS = "IN (SELECT value FROM json_each(?))";
+const MESSAGE_COUNT = scalar(`SELECT sum(last_seq) FROM rooms WHERE id ${IN_ROOMS}`);
+const ALL_IDS = scalar<string>(
+  `SELECT json_group_array(id) FROM messages WHERE room_id ${IN_ROOMS}`,
+);
 const LIKE = "replace(body, '''', '') LIKE ?";
 // The pluses keep SQLite from the indexes by room and author, which have all messages.
 const SIFT = query<[id: number, roomId: number]>(
@@ -169,7 +180,7 @@ function findPage(
   return { hits, nextBeforeId: end.beforeId };
 }
 
-/** Where the next page begins, if there was too much to sift; otherwise 0. */
+/** Where the next page begins, if there was too much to ask or sift; otherwise 0. */
 interface End {
   beforeId: number;
 }
@@ -184,18 +195,34 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
   const lookups = [...words.slice(0, WORDS_ASKED_MAX), ...tags.map((tag) => [tag])];
   const sift = sieve(context, search, end);
   let { beforeId } = search;
-  let usable = meta.searchFollowed === followedTo(meta.appliedIndex) ? SEGMENTS_MAX : 0;
-  for (const [firstId, lastId] of db.iterate(SEGMENTS, beforeId - 1)) {
-    if (usable-- === 0 || lastId < fromId) break;
-    if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
+  const isIndexed = meta.searchFollowed === followedTo(meta.appliedIndex);
+  let few: Float64Array | undefined;
+  for (let asked = 0; isIndexed; asked += 1) {
+    if (asked === SEGMENTS_BEFORE_SKIPPING) few = fewIds(context, search);
+    if (few !== undefined) {
+      few = few.subarray(0, few.findLastIndex((id) => id < beforeId) + 1);
+      beforeId = (few.at(-1) ?? 0) + 1;
+    }
+    const [firstId = 0, lastId = 0] = db.get(SEGMENTS, beforeId - 1) ?? [];
+    if (lastId < fromId || beforeId <= fromId) break;
+    if (asked === SEGMENTS_MAX) end.beforeId = beforeId;
+    else if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
     if (end.beforeId > 0) return;
     beforeId = Math.min(beforeId, lastId + 1);
     const ids = matchesIn(db, [firstId, lastId], lookups);
-    if (ids === undefined) continue;
-    yield* ids.filter((id) => id >= fromId && id < beforeId);
-    beforeId = firstId;
+    if (ids === undefined) yield* sift(Math.max(firstId, fromId), beforeId);
+    else yield* ids.filter((id) => id >= fromId && id < beforeId);
+    if (end.beforeId > 0) return;
+    beforeId = Math.min(beforeId, firstId);
   }
   yield* sift(fromId, beforeId);
+}
+
+/** The ids of all messages in the rooms, ascending; undefined if there are many. */
+function fewIds({ db }: ReadContext, { rooms }: Search): Float64Array | undefined {
+  const roomIds = JSON.stringify([...rooms.keys()]);
+  if (db.number(MESSAGE_COUNT, roomIds) > FEW_MESSAGES_MAX) return undefined;
+  return Float64Array.from(JSON.parse(db.get(ALL_IDS, roomIds) ?? "[]")).sort();
 }
 
 /** Finds one page's candidates in ranges that the index lacks. */

@@ -122,22 +122,26 @@ function bucketsOf(number: number, message: StoredText): Uint8Array[] {
 
 /**
  * The ids of a segment's messages that fit one lookup of each list, the newest first.
- * Undefined if the segment is damaged.
+ * Undefined if the segment is damaged. The list that rules the segment out is moved to the front,
+ * since it will probably rule out the next one too.
  */
 export function matchesIn(
   db: Connection,
   [firstId, lastId]: Range,
-  lists: readonly (readonly Lookup[])[],
+  lists: (readonly Lookup[])[],
 ): number[] | undefined {
   let matches: Set<number> | undefined;
-  for (const lookups of lists) {
+  for (const [at, lookups] of lists.entries()) {
     const left = new Set<number>();
     for (const lookup of lookups) {
       const terms = readBucket(db, firstId * BUCKETS + lookup.bucket, lastId);
       if (terms === undefined) return undefined;
       find(terms, firstId, lookup, (id) => matches?.has(id) !== false && left.add(id));
     }
-    if (left.size === 0) return [];
+    if (left.size === 0) {
+      lists.unshift(...lists.splice(at, 1));
+      return [];
+    }
     matches = left;
   }
   return matches && [...matches].sort((x, y) => y - x);
@@ -239,7 +243,7 @@ export class SearchIndex {
   advance(appliedIndex: number, messages: Messages): number {
     if (this.#isStale) {
       for (const name of OLD_TABLES) this.#db.run(`DROP TABLE IF EXISTS ${name}`);
-      for (const name of Object.keys(SEARCH_TABLES)) this.#db.run(`DELETE FROM ${name}`);
+      this.#db.run("DELETE FROM search_segments");
       this.#isStale = false;
     }
     const gap = this.#lagsBySegment(appliedIndex) ? undefined : this.#gaps.pop();
@@ -253,6 +257,8 @@ export class SearchIndex {
       const [firstId = 0, lastId, isFull] = this.#db.get(SEGMENTS, before) ?? [];
       const grows = lastId === before && !isFull;
       if (grows) this.#drop(firstId);
+      // A stale index's buckets go as the new one advances. All at once could be gigabytes.
+      this.#dropBuckets(before + 1, SEGMENT_REVISIONS + DUE_REVISIONS);
       this.#indexed = this.#build([grows ? firstId : before + 1, appliedIndex], messages);
     }
     if (this.#indexed === appliedIndex) this.#lagCharacters = 0;
@@ -295,8 +301,13 @@ export class SearchIndex {
   }
 
   #drop(firstId: number): void {
-    const id = firstId * BUCKETS;
     this.#db.run("DELETE FROM search_segments WHERE first_id = ?", firstId);
-    this.#db.run("DELETE FROM search_buckets WHERE id >= ? AND id < ?", id, id + BUCKETS);
+    this.#dropBuckets(firstId, 1);
+  }
+
+  /** Those of the segments that begin at one of `count` ids. */
+  #dropBuckets(firstId: number, count: number): void {
+    const ids = [firstId * BUCKETS, (firstId + count) * BUCKETS];
+    this.#db.run("DELETE FROM search_buckets WHERE id >= ? AND id < ?", ...ids);
   }
 }
