@@ -34,6 +34,8 @@ import { type Asked, asked, bestStatus } from "./status.ts";
 const HASH_INTERVAL = 256;
 const ATTEMPTS_MAX = 20;
 const PAUSE_MS = 200;
+/** Beyond `--timeout`, a node gets the time to hash its chat at this rate, which is a slow one. */
+const DEEP_BYTES_PER_MS = 2_000;
 
 const IDENTITY = option("--identity <file>", "the private key of an encrypted backup", givenPath);
 
@@ -210,8 +212,10 @@ async function compareHashes(from: Asked, deep: boolean) {
     // Before the first interval only the newest hash is kept. An idle cluster agrees on it.
     const revision = common > 0 ? common : Math.max(...applied);
     try {
-      const answers = members.map(async ({ id, address }) => {
-        const answer = await askNode(address, "stateHash", { atIndex: revision, deep }, from);
+      const answers = members.map(async ({ id, address, storage }) => {
+        const hashingMs = deep ? Math.ceil((storage?.chatBytes ?? 0) / DEEP_BYTES_PER_MS) : 0;
+        const options = { ...from, timeoutMs: from.timeoutMs + hashingMs };
+        const answer = await askNode(address, "stateHash", { atIndex: revision, deep }, options);
         const isSound = deep ? answer.recomputedHash === answer.recomputedKeptHash : undefined;
         return { node: id, hash: answer.hash, isSound };
       });

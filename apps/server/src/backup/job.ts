@@ -29,6 +29,8 @@ import { readOrigin } from "./origin.ts";
 
 /** A bucket's requests time out by themselves, well before this many timeouts. */
 const STUCK_TIMEOUTS = 5;
+/** Making the snapshot shows no progress, and takes minutes in a large chat. */
+const SNAPSHOT_MS_MAX = 6 * 60 * 60_000;
 
 export function backupJob(config: BackupConfig, dbPath: string): JobFactory {
   return (host) => new BackupJob(config, dbPath, host);
@@ -75,6 +77,7 @@ class BackupJob implements ScheduledJob {
       this.#warn(`unfinished backups may remain: ${reasonOf(cause)}`);
     });
     if (own?.restoredFrom === undefined) await this.#noteOrigin(place);
+    run.progress(SNAPSHOT_MS_MAX);
     const made = await this.#source.snapshot((head, chat) => this.#save(run, place, head, chat));
     // Only what was there before the snapshot goes, so two nodes never delete each other's.
     const earlier = own?.backups.filter(({ name }) => name !== made.name) ?? [];
@@ -131,6 +134,7 @@ class BackupJob implements ScheduledJob {
   }
 
   async #save(run: Run, place: Destination, head: BackupHead, chat: AsyncIterable<Uint8Array>) {
+    run.progress();
     const { encrypt_to: keys } = this.#config;
     const { revision, bytes, madeAtMs } = head;
     const name = nameOf(head, keys !== undefined);
