@@ -119,8 +119,13 @@ export interface StateStore<Result = LogPosition> {
   eraseDeleted(): Promise<Erasure>;
   /** 0 = the newest. Undefined if it is not kept. */
   stateHash(atIndex: number): Promise<StateHash | undefined>;
-  /** Reads the whole state, and resolves with any damage in words. The next start repairs it. */
-  verify(): Promise<string | undefined>;
+  /**
+   * Reads the whole state, and resolves with any damage in words. The next start repairs it.
+   * It spares the machine except while `isUrgent`.
+   */
+  verify(isUrgent?: () => boolean): Promise<string | undefined>;
+  /** The state was too large to be verified before its use, and no `verify` has begun since. */
+  readonly isUnchecked?: boolean;
   sizeBytes(): Promise<number>;
   readonly snapshots: SnapshotStore;
   close(): Promise<void>;

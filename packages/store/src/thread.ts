@@ -3,6 +3,7 @@
  * calls and need no ids. An ArrayBuffer travels bare: an envelope would cost more than its bytes.
  */
 import { flushCompileCache } from "node:module";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type MessagePort, parentPort, Worker } from "node:worker_threads";
 import { StorageError } from "./errors.ts";
 
@@ -24,6 +25,8 @@ export interface Health {
 const PENDING_MAX = 65_536;
 /** Smaller buffers are cheaper to copy than to transfer. */
 const TRANSFER_BYTES_MIN = 16 * 1024;
+/** How long {@link Thread.leave} waits. */
+const LEAVE_MS = 1_000;
 
 function post(port: Worker | MessagePort, message: Call | Reply | ArrayBuffer): void {
   const isLarge = message instanceof ArrayBuffer && message.byteLength >= TRANSFER_BYTES_MIN;
@@ -103,6 +106,11 @@ export class Thread<Api extends Methods> {
       (cause: unknown) => this.worker.terminate().then(() => Promise.reject(cause)),
     );
     return this.closing;
+  }
+
+  /** Closes, but does not wait out a long call: SQLite's statements can't be interrupted. */
+  async leave(): Promise<void> {
+    await Promise.race([this.close(), sleep(LEAVE_MS, undefined, { ref: false })]);
   }
 
   private refusal(): Promise<never> | undefined {

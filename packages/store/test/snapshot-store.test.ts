@@ -106,6 +106,38 @@ test("a snapshot is made while the node goes on: the loop is not held, and apply
   expect(delay.max / 1e6).toBeLessThan(1_000);
 });
 
+test("a snapshot is read while the next is made, and a large one is checked once it serves", {
+  tags: "slow",
+}, async () => {
+  const { chat } = await openOn(scratchDirectory());
+  await chat.apply({ entries: chatEntries(300), confState: undefined });
+  const head = await chat.snapshots.make("one");
+  const piece = await chat.snapshots.read("one", 0, head.bytes);
+  const made = chat.snapshots.make("two").then(() => "made");
+  // By this answer the making has been asked for.
+  await chat.stateHash(0);
+  const read = chat.snapshots.read("one", 0, 1).then(() => "read");
+  expect(await Promise.race([made, read])).toBe("read");
+  await made;
+
+  const { dbPath, remove } = scratchDirectory();
+  const log = logStoreAt(dbPath);
+  await log.open();
+  const to = new SqliteChatStore({ dbPath, owner: log, verifyBytesMax: 0 });
+  closing.push(
+    remove,
+    () => log.close(),
+    () => to.close(),
+  );
+  await to.open(undefined);
+  await to.snapshots.receive(head);
+  await to.snapshots.write(0, piece);
+  await to.snapshots.finish(head);
+  expect(to.isUnchecked).toBe(false);
+  await to.install(head, { term: head.term, vote: 0, commit: head.index });
+  expect([to.isUnchecked, await to.verify(), to.isUnchecked]).toEqual([true, undefined, false]);
+});
+
 test("a full disk while a snapshot is made: it says so, leaves nothing, and the node goes on", async () => {
   const directory = scratchDirectory();
   const { chat } = await openOn(directory, 10);

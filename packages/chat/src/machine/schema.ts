@@ -18,10 +18,10 @@ const STATE_HASHES =
   "CREATE TABLE state_hashes (at_index INTEGER PRIMARY KEY, hash TEXT NOT NULL) STRICT";
 
 const FIRST_ID_FROM = scalar<number | null>("SELECT min(id) FROM messages WHERE id >= ?");
-const VISIT_RANGE = scalar(
+export const VISIT_RANGE = scalar(
   `SELECT count(visit(${MESSAGES.columns})) FROM messages WHERE id >= ? AND id < ?`,
 );
-const IDS_PER_RANGE = 256;
+export const IDS_PER_RANGE = 256;
 
 /** Creates whatever the file lacks. Throws if it has another schema version. */
 export function openSchema(database: ChatDatabase): void {

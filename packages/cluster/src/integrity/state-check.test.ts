@@ -22,3 +22,27 @@ test("a node reads its whole state again once a day, and tells of damage", async
   expect(await lookAt(24)).toEqual([1, [expect.stringContaining("the file is damaged")]]);
   expect(stop).toHaveBeenCalledOnce();
 });
+
+test("a state that was too large to verify at the start is verified soon after it", async () => {
+  let nowMs = 0;
+  const store = {
+    isUnchecked: true,
+    verify: vi.fn(async () => {
+      store.isUnchecked = false;
+      return "the file is damaged";
+    }),
+  };
+  const clock = { monotonicMs: () => nowMs };
+  const ports = { store, random: { int: () => 0 }, clock, logger: { error() {} } };
+  const others = { mesh: { peerIds: [] }, members: {}, driver: {} };
+  const stop = vi.fn();
+  const check = new StateCheck(fakeNode({ ports, applied: 1, ...others }), stop);
+  const lookAt = async (seconds: number) => {
+    nowMs = seconds * 1_000;
+    check.look();
+    await new Promise(setImmediate);
+    return [store.verify.mock.calls.length, stop.mock.calls.length];
+  };
+  expect(await lookAt(1)).toEqual([0, 0]);
+  expect(await lookAt(15)).toEqual([1, 1]);
+});

@@ -15,6 +15,8 @@ export const ROUND_MS = 5_000;
 /** A node acts once it has differed in so many rounds in a row. By then all peers have spoken. */
 const ROUNDS_DIFFERING = 2;
 const VERIFY_MS = 24 * 60 * 60 * 1000;
+/** A state that was too large to verify at the start waits this long, while clients come back. */
+const UNCHECKED_MS = 10_000;
 
 interface Comparison {
   readonly agrees: boolean;
@@ -48,6 +50,7 @@ export class StateCheck {
   readonly #waiting = new Map<number, readonly StateSample[]>();
   readonly #comparisons = new Map<number, Comparison>();
   #differing = 0;
+  readonly #startedMs: number;
   #verifyAtMs: number;
   #isVerifying = false;
   /** Why the state's file can't be trusted. */
@@ -59,7 +62,8 @@ export class StateCheck {
     this.#stopIfReplaceable = stopIfReplaceable;
     // Spread out, so that the servers don't all read their disks at once.
     const spreadMs = node.ports.random.int(VERIFY_MS / 24);
-    this.#verifyAtMs = node.clock.monotonicMs() + VERIFY_MS - spreadMs;
+    this.#startedMs = node.clock.monotonicMs();
+    this.#verifyAtMs = this.#startedMs + VERIFY_MS - spreadMs;
   }
 
   get problems(): string[] {
@@ -105,20 +109,34 @@ export class StateCheck {
   }
 
   async #round(): Promise<void> {
-    const { clock, ports } = this.#node;
     await this.#tell();
     if (this.#damage !== undefined) return this.onDamage(this.#damage);
     if (this.#isVerifying) return;
     this.#differing = this.#peers(false).length > 0 ? this.#differing + 1 : 0;
     // A damaged row spoils the hash too, and that is repaired without a person.
-    if (this.#differing === ROUNDS_DIFFERING || clock.monotonicMs() >= this.#verifyAtMs) {
-      this.#verifyAtMs = clock.monotonicMs() + VERIFY_MS;
+    if (this.#differing === ROUNDS_DIFFERING || this.#isVerifyDue) {
       this.#isVerifying = true;
-      const damage = await ports.store.verify().catch(this.#couldNotVerify);
+      const damage = await this.#verify().catch(this.#couldNotVerify);
       this.#isVerifying = false;
       if (damage !== undefined) return this.onDamage(new StartupError(damage));
     }
     if (this.#differing >= ROUNDS_DIFFERING && !this.#node.isStopping) this.#stopIfOutvoted();
+  }
+
+  get #isVerifyDue(): boolean {
+    const nowMs = this.#node.clock.monotonicMs();
+    const { isUnchecked = false } = this.#node.ports.store;
+    return nowMs >= this.#verifyAtMs || (isUnchecked && nowMs >= this.#startedMs + UNCHECKED_MS);
+  }
+
+  async #verify(): Promise<string | undefined> {
+    const { clock, ports, logger } = this.#node;
+    const beganMs = clock.monotonicMs();
+    this.#verifyAtMs = beganMs + VERIFY_MS;
+    const damage = await ports.store.verify(() => this.#peers(false).length > 0);
+    const ms = Math.round(clock.monotonicMs() - beganMs);
+    if (damage === undefined) logger.info({ event: "checked", ms }, "checked the state's file");
+    return damage;
   }
 
   /** Running out of files or memory says nothing about the disk. */

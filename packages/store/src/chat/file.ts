@@ -27,13 +27,15 @@ type WalState = Record<"busy" | "log" | "checkpointed", number>;
 const CHECKPOINT_FRAMES = 1_000;
 /** Above this, a checkpoint briefly waits for readers that keep the WAL from restarting. */
 const WAL_FRAMES_MAX = 16_000;
+/** A WAL that has grown behind a long read is cut back to this when it restarts. */
+const WAL_BYTES_KEPT = 64 * 1024 * 1024;
 const BUSY_TIMEOUT_MS = 1_000;
 
 export class ChatFile {
   readonly machine: ChatMachine;
   /** As of when the file was opened. */
   readonly membership: Membership | undefined;
-  /** Snapshots under way. They read too long to be waited for. */
+  /** Snapshots and checks under way. They read too long to be waited for. */
   longReads = 0;
   /** The WAL's length while a checkpoint is due; otherwise 0. */
   walFrames = 0;
@@ -54,6 +56,7 @@ export class ChatFile {
         PRAGMA fullfsync = ON;
         PRAGMA secure_delete = ON;
         PRAGMA wal_autocheckpoint = 0;
+        PRAGMA journal_size_limit = ${WAL_BYTES_KEPT};
         PRAGMA cache_size = -${CACHE_KIB};
       `);
       this.machine = needsCheck

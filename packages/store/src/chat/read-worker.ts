@@ -5,7 +5,7 @@ import type { ChatQuery } from "@parley/chat";
 import { opened, StorageError } from "../errors.ts";
 import { serve } from "../thread.ts";
 import { packAnswer } from "./codec.ts";
-import { damageOf, markSuspect, passes, READ_ONLY, structureOf, withDatabase } from "./verify.ts";
+import { fitsHash, markSuspect, passes, READ_ONLY, withDatabase } from "./verify.ts";
 
 const CACHE_KIB = 16_384;
 
@@ -17,22 +17,8 @@ let path = "the chat file";
 let db: DatabaseSync | undefined;
 let reader: InstanceType<typeof ChatReader> | undefined;
 
-function fitsHash(db: DatabaseSync): boolean {
-  const answer = new ChatReader(db).read({ kind: "recompute-hash" });
-  return answer.kind === "hash" && answer.hash === answer.keptHash;
-}
-
 const api = {
-  fitsHash: (file: string) => passes(file, fitsHash),
-  /** Throws if the check itself fails, for lack of memory or the like. */
-  isWhole(file: string): boolean {
-    try {
-      return withDatabase(file, READ_ONLY, (db) => structureOf(db) === "ok" && fitsHash(db));
-    } catch (cause) {
-      if (damageOf(cause, file) === undefined) throw cause;
-      return false;
-    }
-  },
+  fitsHash: (file: string) => passes(file, (db) => fitsHash(db, ChatReader)),
   open(next: string): void {
     api.close();
     path = next;

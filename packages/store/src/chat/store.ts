@@ -24,6 +24,7 @@ import {
 import type { DiskLogStore } from "../log/store.ts";
 import { type Health, Thread } from "../thread.ts";
 import type { ApplyApi } from "./apply-worker.ts";
+import { BackgroundCheck } from "./background-check.ts";
 import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
 import type { OpenOptions } from "./file.ts";
 import type { ReadApi } from "./read-worker.ts";
@@ -41,7 +42,7 @@ export interface SqliteChatStoreOptions {
   readonly dbPath: string;
   /** Knows the current generation. It must be open before this store is opened. */
   readonly owner: DiskLogStore;
-  /** For tests: larger files are checked only if they are suspect. */
+  /** For tests: larger files are checked in the background, unless they are suspect. */
   readonly verifyBytesMax?: number;
   /** For tests: a module that stands in for `ChatMachine` and `ChatReader`. */
   readonly module?: string;
@@ -54,6 +55,7 @@ export class SqliteChatStore implements ChatStore {
   readonly snapshots: SnapshotFiles;
   /** Everything up to this index survives a power cut without the log. */
   durableApplied = 0;
+  isUnchecked = false;
   private readonly options: SqliteChatStoreOptions;
   private readonly health: Health = {};
   private readonly applier: Thread<ApplyApi>;
@@ -63,6 +65,8 @@ export class SqliteChatStore implements ChatStore {
     second?: Thread<ReadApi>;
     /** However long a search takes, no other read waits for it. */
     search?: Thread<ReadApi>;
+    /** Nor for an operator who has all rows hashed. */
+    hash?: Thread<ReadApi>;
   };
   private path: string;
   private isOpen = false;
@@ -72,15 +76,20 @@ export class SqliteChatStore implements ChatStore {
   /** The checkpoints under way, one after the other. Never rejects. */
   private checkpointing: Promise<void> | undefined;
   private isFirstMovingWal = false;
+  private longReads = 0;
+  /** Apply has gone on behind a long read, where it would have waited for the checkpoint. */
+  private isWalOverlong = false;
+  private checking: BackgroundCheck | undefined;
   private readonly repairs: Repair[] = [];
 
   constructor(options: SqliteChatStoreOptions) {
-    const { dbPath, module, snapshotPagesMax: pagesMax } = options;
+    const { dbPath, module, verifyBytesMax, snapshotPagesMax: pagesMax } = options;
     this.options = options;
     this.path = `${dbPath}-chat`;
     this.applier = new Thread(APPLY_WORKER, module, this.path, this.health);
     this.readers = { first: new Thread(READ_WORKER, module, this.path, this.health) };
-    this.snapshots = new SnapshotFiles({ dbPath, module, pagesMax }, (read) => this.longRead(read));
+    const how = { dbPath, module, verifyBytesMax, pagesMax };
+    this.snapshots = new SnapshotFiles(how, (read) => this.longRead(read));
   }
 
   async open(initial: Membership | undefined, logBeginsAfter = 0): Promise<ChatStoreState> {
@@ -117,7 +126,10 @@ export class SqliteChatStore implements ChatStore {
     this.noteDurable(durableApplied);
     // A failure is kept, and rejects the next call.
     if (walFrames > 0 && this.checkpointing === undefined) void this.checkpoint();
-    if (walFrames >= WAL_FRAMES_WAIT) await this.checkpointing;
+    if (walFrames < WAL_FRAMES_WAIT) return batch;
+    // No checkpoint gets past a long read, so waiting would only slow the chat down.
+    if (this.longReads > 0) this.isWalOverlong = true;
+    else await this.checkpointing;
     return batch;
   }
 
@@ -125,7 +137,11 @@ export class SqliteChatStore implements ChatStore {
     if (this.isAhead) this.committed = this.applier.call("commit");
     this.isAhead = false;
     await this.committed;
-    return unpackAnswer(await this.readerFor(query).call("read", packQuery(query)));
+    const reader = this.readerFor(query);
+    if (query.kind !== "recompute-hash") {
+      return unpackAnswer(await reader.call("read", packQuery(query)));
+    }
+    return unpackAnswer(await this.longRead(() => reader.call("read", packQuery(query))));
   }
 
   private readerFor(query: ChatQuery): Thread<ReadApi> {
@@ -133,8 +149,8 @@ export class SqliteChatStore implements ChatStore {
     const { first, second } = this.readers;
     const isSearch = query.kind === "operation" && query.operation === "search";
     const isFirstBusier = this.isFirstMovingWal || first.callsPending > (second?.callsPending ?? 0);
-    if (!isSearch && !isFirstBusier) return first;
-    const role = isSearch ? "search" : "second";
+    const role = query.kind === "recompute-hash" ? "hash" : isSearch ? "search" : "second";
+    if (role === "second" && !isFirstBusier) return first;
     if (this.readers[role] === undefined) {
       this.readers[role] = new Thread(READ_WORKER, this.options.module, this.path, this.health);
       // A failure also rejects the read that follows.
@@ -147,17 +163,24 @@ export class SqliteChatStore implements ChatStore {
     return this.applier.call("stateHash", atIndex);
   }
 
-  /** On a thread of its own, since it takes as long as the file is large. */
-  verify(): Promise<string | undefined> {
-    return this.longRead(async (path) => {
-      const thread = new Thread<ReadApi>(READ_WORKER, this.options.module, path);
-      const isWhole = await thread.call("isWhole", path).finally(() => thread.close());
-      // A snapshot may have taken its place meanwhile.
-      if (isWhole || path !== this.path) return undefined;
-      const found = `${path}: the chat file is damaged (found by reading all its rows)`;
-      markSuspect(path, found);
-      return found;
-    });
+  /** One at a time. */
+  async verify(isUrgent = () => false): Promise<string | undefined> {
+    const { path } = this;
+    const check = new BackgroundCheck(path, (read) => this.longRead(read));
+    this.checking = check;
+    this.isUnchecked = false;
+    try {
+      // A snapshot may take its place meanwhile.
+      if ((await check.isWhole(isUrgent)) || path !== this.path) return undefined;
+    } catch (cause) {
+      if (path !== this.path) return undefined;
+      throw cause;
+    } finally {
+      await check.stop();
+    }
+    const found = `${path}: the chat file is damaged (found by reading all its rows)`;
+    markSuspect(path, found);
+    return found;
   }
 
   async sizeBytes(): Promise<number> {
@@ -208,6 +231,8 @@ export class SqliteChatStore implements ChatStore {
       await this.snapshots.moveTo(head, chatPath(dbPath, generation));
       const log = await owner.install({ generation, position: { index, term }, hardState });
       const chat = await this.openCurrent({ skipsCheck: true }, false);
+      await this.checking?.stop();
+      this.isUnchecked = !needsCheck(this.path, this.options.verifyBytesMax);
       removeOtherChats(dbPath, generation);
       return { log, chat };
     } catch (cause) {
@@ -217,12 +242,13 @@ export class SqliteChatStore implements ChatStore {
   }
 
   async close(): Promise<void> {
+    const { hash, ...readers } = this.readers;
+    await Promise.all([this.checking?.stop(), hash?.leave(), this.snapshots.close()]);
     await this.checkpointing;
     // The next start can then tell an older chat file from this one.
     if (this.isOpen) await this.checkpoint().catch(() => {});
-    await this.snapshots.close();
     this.isOpen = false;
-    await Promise.all(Object.values(this.readers).map((reader) => reader.close()));
+    await Promise.all(Object.values(readers).map((reader) => reader.close()));
     // The last connection moves the WAL into the main file, so it must be the writing one.
     await this.applier.close();
   }
@@ -242,7 +268,10 @@ export class SqliteChatStore implements ChatStore {
   private async check(): Promise<OpenOptions> {
     const { dbPath, owner, verifyBytesMax } = this.options;
     const path = chatPath(dbPath, owner.chatGeneration);
-    if (!needsCheck(path, verifyBytesMax)) return { skipsCheck: true };
+    if (!needsCheck(path, verifyBytesMax)) {
+      this.isUnchecked = existsSync(path);
+      return { skipsCheck: true };
+    }
     const [isWellFormed, fitsHash] = await Promise.all([
       this.applier.call("isWellFormed", path),
       this.readers.first.call("fitsHash", path),
@@ -299,7 +328,16 @@ export class SqliteChatStore implements ChatStore {
 
   private async longRead<Result>(read: (path: string) => Promise<Result>): Promise<Result> {
     await this.applier.call("countLongRead", 1);
-    return await read(this.path).finally(() => this.applier.call("countLongRead", -1));
+    this.longReads += 1;
+    try {
+      return await read(this.path);
+    } finally {
+      // What has piled up is moved before apply has to wait for checkpoints again.
+      if (this.isWalOverlong) await this.checkpoint();
+      this.isWalOverlong = false;
+      this.longReads -= 1;
+      await this.applier.call("countLongRead", -1);
+    }
   }
 
   private noteDurable(index: number): void {

@@ -2,6 +2,7 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { DatabaseSync, type DatabaseSyncOptions } from "node:sqlite";
 import type { ChatMachine } from "@parley/chat/machine";
+import type { ChatReader } from "@parley/chat/reader";
 import { StorageError } from "../errors.ts";
 import { suspectPath, syncDirectoryOf } from "../files.ts";
 
@@ -13,7 +14,8 @@ export interface ChatModule {
 export const READ_ONLY: DatabaseSyncOptions = { readOnly: true, timeout: 5_000 };
 
 export const CACHE_KIB = 32_768;
-const VERIFY_BYTES_MAX = 512 * 1024 * 1024;
+/** The check of such a file takes a second or two. Nobody waits for that of a larger one. */
+const VERIFY_BYTES_MAX = 128 * 1024 * 1024;
 
 export class ChatFileDamage extends Error {
   override readonly name = "ChatFileDamage";
@@ -36,7 +38,7 @@ export function withDatabase<Result>(
   }
 }
 
-/** A large file is checked only if it is suspect. */
+/** Whether it is checked before it is used. A large file is so only if it is suspect. */
 export function needsCheck(path: string, bytesMax = VERIFY_BYTES_MAX): boolean {
   return existsSync(path) && (statSync(path).size <= bytesMax || existsSync(suspectPath(path)));
 }
@@ -61,6 +63,11 @@ export function openVerified(
   const machine = module.ChatMachine.open(db);
   verifyHash(machine.recomputeHash(), machine.stateHash(0)?.hash, machine.appliedIndex);
   return machine;
+}
+
+export function fitsHash(db: DatabaseSync, Reader: typeof ChatReader): boolean {
+  const answer = new Reader(db).read({ kind: "recompute-hash" });
+  return answer.kind === "hash" && answer.hash === answer.keptHash;
 }
 
 /** "ok", or the first flaw. */

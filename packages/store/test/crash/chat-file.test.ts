@@ -267,6 +267,33 @@ test("a row that changes under a running store is found by reading the file agai
   expect(await store.verify()).toContain("the chat file is damaged");
 });
 
+test("a large file serves at once, its damage is found meanwhile, and the next start repairs it", {
+  tags: "slow",
+}, async () => {
+  const { dbPath, owner, store } = await filledStore();
+  await store.close();
+  damageBody(chatPath(dbPath, 1));
+  const start = async () => {
+    const large = new SqliteChatStore({ dbPath, owner, verifyBytesMax: 0 });
+    closing.push(() => large.close());
+    const { accessCache, repairs } = await large.open(undefined);
+    return { large, found: [accessCache.appliedIndex, large.isUnchecked, repairs] };
+  };
+  const first = await start();
+  expect(first.found).toEqual([ENTRIES.length, true, []]);
+  expect(await first.large.verify()).toContain("the chat file is damaged");
+  await first.large.close();
+  expect((await start()).found).toMatchObject([0, false, [{ file: "state" }]]);
+  expect(existsSync(`${chatPath(dbPath, 1)}-corrupt`)).toBe(true);
+});
+
+test("a store that closes ends its check", { tags: "slow" }, async () => {
+  const { store } = await filledStore();
+  const checked = store.verify().catch((cause: unknown) => cause);
+  await store.close();
+  expect(await checked).toMatchObject({ kind: "closed" });
+});
+
 /** Changes one letter of a stored message. */
 function damageBody(path: string): void {
   const bytes = readFileSync(path);

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { fstatSync, fsyncSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
+import type { ChatMachine } from "@parley/chat/machine";
 import type { SnapshotHead } from "@parley/cluster/ports";
 import { decodeConfState, encodeConfiguration } from "../../conf-state-codec.ts";
 import { StorageError } from "../../errors.ts";
@@ -14,7 +15,10 @@ const BLOCK_BYTES = 1024 * 1024;
 
 /** Runs the full check, and throws what it finds. Errors call the snapshot `name`. */
 export function verifyContent(db: DatabaseSync, name: string, module: ChatModule): SnapshotState {
-  const machine = openVerified(db, module);
+  return stateOf(openVerified(db, module), name);
+}
+
+export function stateOf(machine: ChatMachine, name: string): SnapshotState {
   const confState = machine.confState();
   const stateHash = machine.stateHash(0)?.hash;
   if (confState === undefined || stateHash === undefined) {

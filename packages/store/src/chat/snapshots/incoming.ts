@@ -23,8 +23,8 @@ import {
   syncDirectoryOf,
   writeAll,
 } from "../../files.ts";
-import { type ChatModule, withDatabase } from "../verify.ts";
-import { hashAndSync, isSameSnapshot, isSameState, verifyContent } from "./head.ts";
+import { type ChatModule, needsCheck, withDatabase } from "../verify.ts";
+import { hashAndSync, isSameSnapshot, isSameState, stateOf, verifyContent } from "./head.ts";
 
 /** After a crash no more than this has to be sent again. */
 const SYNC_BYTES = 4 * 1024 * 1024;
@@ -40,13 +40,15 @@ export class IncomingSnapshot {
   private readonly path: string;
   private readonly headPath: string;
   private readonly module: ChatModule;
+  private readonly verifyBytesMax: number | undefined;
   private receiving: Receiving | undefined;
   private verified: SnapshotHead | undefined;
 
-  constructor(dbPath: string, module: ChatModule) {
+  constructor(dbPath: string, module: ChatModule, verifyBytesMax: number | undefined) {
     this.path = incomingPath(dbPath);
     this.headPath = `${this.path}-head`;
     this.module = module;
+    this.verifyBytesMax = verifyBytesMax;
   }
 
   /** Returns how many bytes of this snapshot are durably here. */
@@ -87,7 +89,10 @@ export class IncomingSnapshot {
     }
   }
 
-  /** Verifies SHA-256, structure, rows and membership. A snapshot that fails is dropped. */
+  /**
+   * Verifies SHA-256, structure, rows and membership. A snapshot that fails is dropped. The sender
+   * has checked these very bytes, so a large one has its structure and rows checked once it serves.
+   */
   finish(head: SnapshotHead): void {
     const { receiving } = this;
     if (receiving === undefined || !isSameSnapshot(receiving.head, head)) {
@@ -98,7 +103,12 @@ export class IncomingSnapshot {
       if (!isSameSnapshot({ ...head, ...hashAndSync(this.path) }, head)) {
         throw this.error("the snapshot is corrupt: SHA-256 mismatch");
       }
-      const found = withDatabase(this.path, {}, (db) => verifyContent(db, this.path, this.module));
+      const { path, module } = this;
+      const found = withDatabase(path, {}, (db) =>
+        needsCheck(path, this.verifyBytesMax)
+          ? verifyContent(db, path, module)
+          : stateOf(module.ChatMachine.open(db), path),
+      );
       if (!isSameState(found, head)) {
         throw this.error("the snapshot is corrupt: it doesn't match its header");
       }

@@ -6,18 +6,17 @@ import { wholeBuffer } from "../../bytes.ts";
 import { StorageError } from "../../errors.ts";
 import { incomingPath } from "../../files.ts";
 import { Thread } from "../../thread.ts";
+import type { LongRead } from "../background-check.ts";
 import type { SnapshotApi, SnapshotOptions } from "./worker.ts";
 
 const WORKER = new URL("./worker.ts", import.meta.url);
-
-/** Runs `read` on the current chat file, and keeps checkpoints from waiting for it. */
-type LongRead = (read: (chatFile: string) => Promise<SnapshotHead>) => Promise<SnapshotHead>;
 
 export class SnapshotFiles implements SnapshotStore {
   private readonly options: SnapshotOptions;
   private readonly longRead: LongRead;
   /** Most nodes never need the thread. */
   private started: Thread<SnapshotApi> | undefined;
+  private readonly making = new Set<Thread<SnapshotApi>>();
   private lastSeenMs: number | undefined;
 
   constructor(options: SnapshotOptions, longRead: LongRead) {
@@ -26,12 +25,21 @@ export class SnapshotFiles implements SnapshotStore {
     this.lastSeenMs = this.incomingChangedMs();
   }
 
-  make(snapshotId: string): Promise<SnapshotHead> {
-    return this.longRead(async (chatFile) => {
-      const made = await this.thread.call("make", snapshotId, chatFile);
+  /** On a thread of its own: a transfer that had to wait behind it would time out. */
+  async make(snapshotId: string): Promise<SnapshotHead> {
+    const thread = this.newThread();
+    this.making.add(thread);
+    try {
+      const [chatFile, damage] = await this.longRead(
+        async (chatFile) => [chatFile, await thread.call("copy", snapshotId, chatFile)] as const,
+      );
+      const made = damage ?? (await thread.call("seal", snapshotId, chatFile));
       if (typeof made === "string") throw StorageError.at("corrupt", chatFile, made);
       return made;
-    });
+    } finally {
+      this.making.delete(thread);
+      await thread.close();
+    }
   }
 
   async read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
@@ -71,12 +79,16 @@ export class SnapshotFiles implements SnapshotStore {
   }
 
   async close(): Promise<void> {
-    await this.started?.close();
+    await Promise.all([this.started?.close(), ...[...this.making].map((one) => one.leave())]);
   }
 
   private get thread(): Thread<SnapshotApi> {
-    this.started ??= new Thread(WORKER, this.options, `${this.options.dbPath}-copy`);
+    this.started ??= this.newThread();
     return this.started;
+  }
+
+  private newThread(): Thread<SnapshotApi> {
+    return new Thread(WORKER, this.options, `${this.options.dbPath}-copy`);
   }
 
   private incomingChangedMs(): number | undefined {

@@ -1,4 +1,4 @@
-/** The snapshot thread: makes snapshots, hands out their bytes, and receives those of peers. */
+/** A snapshot thread: makes a snapshot, or hands out their bytes and receives those of peers. */
 import { workerData } from "node:worker_threads";
 import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
 import { StorageError } from "../../errors.ts";
@@ -12,26 +12,44 @@ import { IncomingSnapshot } from "./incoming.ts";
 export interface SnapshotOptions {
   readonly dbPath: string;
   readonly module: string | undefined;
+  readonly verifyBytesMax: number | undefined;
   readonly pagesMax: number | undefined;
 }
 
-const { dbPath, module, pagesMax = Infinity }: SnapshotOptions = workerData;
+const { dbPath, module, verifyBytesMax, pagesMax = Infinity }: SnapshotOptions = workerData;
 const chat = await loadChat(module);
-const incoming = new IncomingSnapshot(dbPath, chat);
+const incoming = new IncomingSnapshot(dbPath, chat, verifyBytesMax);
 
-/** Answers with a string if the chat file itself is damaged. A failure leaves nothing behind. */
-function make(snapshotId: string, chatFile: string): SnapshotHead | string {
-  const path = snapshotPath(dbPath, snapshotId);
-  removeWithSidecars(path);
-  try {
+/** The first half of making a snapshot, and all that reads the chat file. */
+function copy(snapshotId: string, chatFile: string): undefined | string {
+  return making(snapshotId, chatFile, (path) => {
+    removeWithSidecars(path);
     withDatabase(chatFile, READ_ONLY, (db) => {
       if (Number(db.prepare("PRAGMA page_count").get()?.page_count) > pagesMax) {
         throw Object.assign(new Error("database or disk is full"), { code: "ENOSPC" });
       }
       db.prepare("VACUUM INTO ?").run(path);
     });
+    return undefined;
+  });
+}
+
+function seal(snapshotId: string, chatFile: string): SnapshotHead | string {
+  return making(snapshotId, chatFile, (path) => {
     const state = withDatabase(path, {}, (db) => verifyContent(db, path, chat));
     return { snapshotId, ...hashAndSync(path), ...state };
+  });
+}
+
+/** Answers with a string if the chat file itself is damaged. A failure leaves nothing behind. */
+function making<Result>(
+  snapshotId: string,
+  chatFile: string,
+  work: (path: string) => Result,
+): Result | string {
+  const path = snapshotPath(dbPath, snapshotId);
+  try {
+    return work(path);
   } catch (cause) {
     removeWithSidecars(path);
     const error = StorageError.from(cause, path, "creating a snapshot");
@@ -50,7 +68,8 @@ function read(snapshotId: string, offset: number, length: number): ArrayBuffer {
 }
 
 const api = {
-  make,
+  copy,
+  seal,
   read,
   remove: (snapshotId: string) => removeWithSidecars(snapshotPath(dbPath, snapshotId)),
   receive: (head: SnapshotHead) => incoming.begin(head),

@@ -1,0 +1,169 @@
+// The full check of a file that is in use. One transaction would keep the WAL from restarting for
+// minutes, so messages and files are read in short ones. The last transaction reads again what has
+// changed meanwhile, and so compares the hashes at one revision.
+import { FILE_CHUNKS } from "../features/file-store.ts";
+import { invariant } from "../invariant.ts";
+import { type ChatDatabase, Connection, query, scalar } from "../sql/database.ts";
+import { type Hash, HashSum, hashValues } from "../sql/hash.ts";
+import { readMeta, stateHashOf } from "../state/meta.ts";
+import { MESSAGES } from "../state/tables.ts";
+import { IDS_PER_RANGE, REPLICATED_TABLES, VISIT_RANGE } from "./schema.ts";
+
+/** A `short` step takes milliseconds. A `long` one grows with the file. */
+export type Step = "short" | "long";
+
+const OTHER_TABLES = scalar<string>(
+  "SELECT name FROM sqlite_schema WHERE type = 'table' AND name <> 'messages'",
+);
+const INDEXES = scalar<string>(
+  "SELECT sql FROM sqlite_schema WHERE type = 'index' AND tbl_name = 'messages'",
+);
+const INDEX = /INDEX (\w+) ON messages \((.+?)\)(?: WHERE (.+))?$/s;
+const CHANGED = query<[id: number, revision: number]>(
+  `SELECT m.id, m.changed_revision FROM rooms r CROSS JOIN messages m ON m.room_id = r.id
+   WHERE m.changed_revision > 0 AND m.changed_revision > ?`,
+);
+const CHUNK_IDS = scalar("SELECT id FROM file_chunks");
+
+interface Index {
+  readonly name: string;
+  readonly columns: readonly string[];
+  /** Which rows it has; undefined = all. */
+  readonly condition: string | undefined;
+}
+
+/** The messages of `IDS_PER_RANGE` revisions, as of one revision. */
+interface Range {
+  readonly revision: number;
+  readonly hash: Hash;
+  /** By index, how many of the messages belong in it. */
+  readonly counts: readonly number[];
+  readonly isIndexed: boolean;
+}
+
+/**
+ * Yields the kind of its next step, while no transaction is open. Returns whether the file is whole:
+ * its pages, its indexes against its rows, and its rows against the state hash.
+ */
+export function* checkGradually(database: ChatDatabase): Generator<Step, boolean> {
+  const db = new Connection(database);
+  const passes = (check: string) => db.get(scalar<string>(`PRAGMA ${check}`)) === "ok";
+  const rows = new Rows(db);
+  yield "long";
+  if (!passes("quick_check(1)")) return false;
+  for (const name of db.all(OTHER_TABLES)) {
+    yield "long";
+    if (!passes(`integrity_check("${name}")`)) return false;
+  }
+  for (const id of db.all(CHUNK_IDS)) {
+    yield "short";
+    rows.hashOfChunk(id);
+  }
+  do yield "short";
+  while (inTransaction(db, () => rows.readNextRange()));
+  yield "long";
+  return inTransaction(db, () => rows.areWhole());
+}
+
+function inTransaction(db: Connection, read: () => boolean): boolean {
+  db.run("BEGIN");
+  try {
+    return read();
+  } finally {
+    db.run("COMMIT");
+  }
+}
+
+/** What has been read so far. */
+class Rows {
+  readonly #db: Connection;
+  readonly #indexes: readonly Index[];
+  readonly #ranges: Range[] = [];
+  /** Chunks come and go, but never change. */
+  readonly #chunks = new Map<number, Hash>();
+  readonly #lookUpRange;
+  #visited = new HashSum();
+
+  constructor(db: Connection) {
+    this.#db = db;
+    this.#indexes = db.all(INDEXES).map(indexOf);
+    this.#lookUpRange = query<number[]>(lookUpSql(this.#indexes));
+    const { tag, defaults } = MESSAGES;
+    db.define("visit", (values) => this.#visited.add(hashValues(tag, values, defaults)));
+  }
+
+  hashOfChunk(id: number): Hash {
+    const known = this.#chunks.get(id);
+    if (known !== undefined) return known;
+    const [sum, { tag, values, byKey, defaults }] = [new HashSum(), FILE_CHUNKS];
+    for (const row of this.#db.all(byKey, id)) sum.add(hashValues(tag, values(row), defaults));
+    this.#chunks.set(id, sum);
+    return sum;
+  }
+
+  /** False if that range may still get messages, in which case it is left for later. */
+  readNextRange(): boolean {
+    const { appliedIndex } = readMeta(this.#db);
+    if ((this.#ranges.length + 1) * IDS_PER_RANGE > appliedIndex) return false;
+    this.#read(this.#ranges.length, appliedIndex);
+    return true;
+  }
+
+  areWhole(): boolean {
+    const [db, ranges] = [this.#db, this.#ranges];
+    const meta = readMeta(db);
+    const revision = meta.appliedIndex;
+    for (const [id, changedAt] of db.all(CHANGED, ranges[0]?.revision ?? revision)) {
+      const at = Math.floor(id / IDS_PER_RANGE);
+      if (changedAt > (ranges[at]?.revision ?? revision)) this.#read(at, revision);
+    }
+    while (ranges.length * IDS_PER_RANGE <= revision) this.#read(ranges.length, revision);
+    const sum = new HashSum();
+    for (const { hash } of ranges) sum.add(hash);
+    for (const id of db.all(CHUNK_IDS)) sum.add(this.hashOfChunk(id));
+    for (const table of REPLICATED_TABLES) {
+      if (table.name === MESSAGES.name || table.name === FILE_CHUNKS.name) continue;
+      for (const row of db.iterate(table.scan())) {
+        sum.add(hashValues(table.tag, row, table.defaults));
+      }
+    }
+    const areIndexed = ranges.every(({ isIndexed }) => isIndexed) && this.#haveNoSurplus();
+    return areIndexed && stateHashOf(meta, sum) === stateHashOf(meta);
+  }
+
+  /** `quick_check` counts the entries of an index only if it has all rows. */
+  #haveNoSurplus(): boolean {
+    return this.#indexes.every(({ name, condition }, at) => {
+      if (condition === undefined) return true;
+      const entries = scalar(`SELECT count(*) FROM messages INDEXED BY ${name} WHERE ${condition}`);
+      const rows = this.#ranges.reduce((total, { counts }) => total + (counts[at] ?? 0), 0);
+      return this.#db.number(entries) === rows;
+    });
+  }
+
+  #read(at: number, revision: number): void {
+    const ids = [at * IDS_PER_RANGE, (at + 1) * IDS_PER_RANGE];
+    this.#visited = new HashSum();
+    this.#db.get(VISIT_RANGE, ...ids);
+    const [missing, ...counts] = this.#db.get(this.#lookUpRange, ...ids) ?? [];
+    this.#ranges[at] = { revision, hash: this.#visited, counts, isIndexed: missing === 0 };
+  }
+}
+
+function indexOf(sql: string): Index {
+  const [, name, columns, condition] = INDEX.exec(sql) ?? [];
+  invariant(name !== undefined && columns !== undefined, "an index names its columns");
+  return { name, columns: columns.split(/,\s*/), condition };
+}
+
+/** Counts a range's messages that an index lacks, and then those that belong in each index. */
+function lookUpSql(indexes: readonly Index[]): string {
+  const lacks = indexes.map(({ name, columns, condition = "true" }) => {
+    const isSame = [...columns, "id"].map((column) => `${column} = m.${column}`).join(" AND ");
+    const entry = `SELECT 1 FROM messages INDEXED BY ${name} WHERE ${condition} AND ${isSame}`;
+    return `${condition} AND NOT EXISTS (${entry})`;
+  });
+  const counted = [lacks.join(" OR "), ...indexes.map(({ condition = "false" }) => condition)];
+  const counts = counted.map((condition) => `count(*) FILTER (WHERE ${condition})`);
+  return `SELECT ${counts} FROM messages m NOT INDEXED WHERE id >= ? AND id < ?`;
+}
