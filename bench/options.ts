@@ -39,7 +39,7 @@ const FLAGS = {
   failovers: { type: "string", default: "20" },
   people: { type: "string", default: "2000" },
   sessions: { type: "string", default: "1000" },
-  messages: { type: "string", default: "1000000" },
+  messages: { type: "string", default: "10000000" },
 } as const;
 
 /** Installs the peers on request. Exits with a message if an option is invalid. */

@@ -1,102 +1,130 @@
-// A large chat against a small one. Both are filled through the SDK, started anew, and then asked
-// in turn, one request at a time.
-import { Cluster } from "../cluster.ts";
-import { connectWriters, type Fleet, prepareFleet, type Writer } from "../fleet.ts";
+// A large chat beside one of a tenth of its size. Each runs on one node, one after the other, and
+// does what could take longer in a larger chat.
+import { statSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ParleyClient } from "@parley/client";
+import { filledChats, OLDEST_WORD, PEOPLE } from "../large/fill.ts";
+import { LargeNode } from "../large/node.ts";
 import { inTurn, TEXTS } from "../load.ts";
 import type { Options } from "../options.ts";
-import { writersOver } from "../peers/parley.ts";
-import { NODES, Servers } from "../servers.ts";
-import { median, table, whole } from "../stats.ts";
-import { random, textOfWords, words } from "../texts.ts";
+import { Servers } from "../servers.ts";
+import { median, percentile, table, whole } from "../stats.ts";
+import { random, words } from "../texts.ts";
 import type { Report } from "./part.ts";
 
-const SMALL = 10_000;
-const FILLERS = 3_000;
+const TURNS = 15;
+const SEND_PAUSE_MS = 100;
+const MIB = 2 ** 20;
 
-interface Chat extends Writer, AsyncDisposable {
-  /** In the room of this session. */
-  readonly messages: number;
-  readonly startMs: number;
+interface Chat {
+  readonly node: LargeNode;
+  readonly owner: ParleyClient;
+  readonly loner: ParleyClient;
+  /** The largest room. */
+  readonly room: { readonly id: number; readonly lastSeq: number };
 }
 
+/** Notes a row. Its first figure is the one that is compared. */
+type Note = (name: string, value: number, cpuValue?: number) => void;
 type Request = (chat: Chat, turn: number) => Promise<unknown>;
 
+const common = (turn: number): string => inTurn(words, turn);
+const rare = (turn: number): string => inTurn(words, words.length - 1 - 17 * turn);
+
 const REQUESTS: Readonly<Record<string, Request>> = {
-  "a page of history, anywhere in a room": ({ client, roomId, messages }) =>
-    client.call("history", { roomId, beforeSeq: Math.ceil(random() * messages) }),
-  // The hundred commonest words fill a page in the small chat too.
-  "a page of search hits": ({ client }, turn) =>
-    client.search({ query: inTurn(words, turn % 100) }),
-  "a send": ({ client, roomId }, turn) => client.send(roomId, inTurn(TEXTS, turn)),
+  "a send": ({ owner, room }, turn) => owner.send(room.id, inTurn(TEXTS, turn)),
+  "a page of history, anywhere in the largest room": ({ owner, room }) =>
+    owner.call("history", { roomId: room.id, beforeSeq: Math.ceil(random() * room.lastSeq) }),
+  "Activity, in 500 rooms": ({ owner }) => owner.call("listActivity", {}),
+  "Activity, in 5 small rooms": ({ loner }) => loner.call("listActivity", {}),
+  "a common word, in 500 rooms": ({ owner }, turn) => owner.search({ query: common(turn) }),
+  "a rare word, in 500 rooms": ({ owner }, turn) => owner.search({ query: rare(turn) }),
+  "a word of the oldest message alone": ({ owner }) => owner.search({ query: OLDEST_WORD }),
+  "a common word from one person": ({ owner }, turn) =>
+    owner.search({ query: `${common(turn)} from:person-${5_000 + turn}` }),
+  "a common word, in 5 small rooms": ({ loner }, turn) => loner.search({ query: common(turn) }),
+  "a rare word, in 5 small rooms": ({ loner }, turn) => loner.search({ query: rare(turn) }),
 };
 
-export async function large({ program, messages, windowMs }: Options): Promise<Report> {
-  await using bigServers = new Servers();
-  await using big = await prepare(bigServers, program, messages);
-  await using smallServers = new Servers();
-  await using small = await prepare(smallServers, program, SMALL);
-  const rows: string[][] = [];
-  for (const [name, request] of Object.entries(REQUESTS)) {
-    const [smallMs, bigMs]: [number[], number[]] = [[], []];
-    const endMs = performance.now() + windowMs;
-    for (let turn = 0; performance.now() < endMs; turn += 1) {
-      smallMs.push(await timeMs(() => request(small, turn)));
-      bigMs.push(await timeMs(() => request(big, turn)));
-    }
-    rows.push(row(name, median(smallMs), median(bigMs)));
-  }
-  rows.push(row("a killed node, from its start to serving", small.startMs, big.startMs));
-  const sizes = [SMALL, messages].map((count) => `${whole(count)} messages`);
-  return { sections: { large: table(["median, ms", ...sizes, "ratio"], rows) } };
-}
-
-async function prepare(servers: Servers, program: string, messages: number): Promise<Chat> {
-  const cluster = await Cluster.start(servers, { program });
-  const fleet = await prepareFleet(cluster.addresses, "bench", { accounts: NODES });
-  await fill(cluster, fleet, messages);
-  await servers.quiet();
-  const startsMs: number[] = [];
-  for (const id of cluster.ids) {
-    await cluster.kill(id);
-    startsMs.push(await timeMs(() => startAndRead(cluster, fleet, id)));
-  }
-  await servers.quiet();
-  // Query both chats at their leaders, so that sends take the same path.
-  await using scouts = await connectWriters(cluster.addresses, fleet, 1);
-  const leader = cluster.grpc(inTurn(scouts, 0).client.state.leaderId);
-  const session = inTurn(await connectWriters([leader], fleet, 1), 0);
-  return {
-    ...session,
-    messages: messages / fleet.rooms.length,
-    startMs: median(startsMs),
-    [Symbol.asyncDispose]: () => session.client.close(),
+export async function large({ program, messages }: Options): Promise<Report> {
+  const sizes = [Math.ceil(messages / 10), messages];
+  const rows = new Map<string, { values: number[]; cells: string[] }>();
+  const note: Note = (name, value, cpuValue) => {
+    const cell = `${figure(value)}${cpuValue === undefined ? "" : ` (${figure(cpuValue)})`}`;
+    const { values = [], cells = [] } = rows.get(name) ?? {};
+    rows.set(name, { values: [...values, value], cells: [...cells, cell] });
+    console.log(`${name}: ${cell}`);
   };
-}
-
-async function fill(cluster: Cluster, fleet: Fleet, messages: number): Promise<void> {
-  await using writers = writersOver(await connectWriters(cluster.addresses, fleet, NODES));
-  let sent = 0;
-  const loops = Array.from({ length: FILLERS }, async () => {
-    while (sent < messages) await writers.write(sent++, textOfWords(2 + Math.floor(random() * 19)));
+  for (const file of filledChats(sizes)) await measure(program, file, note);
+  const header = ["wall time (processor time)", ...sizes.map((size) => `${whole(size)} messages`)];
+  const lines = [...rows].map(([name, { values, cells }]) => {
+    const ratio = inTurn(values, 1) / inTurn(values, 0);
+    return [name, ...cells, `**${ratio.toFixed(1)}**`];
   });
-  await Promise.all(loops);
+  return { sections: { large: table([...header, "ratio"], lines) } };
 }
 
-async function startAndRead(cluster: Cluster, fleet: Fleet, id: number): Promise<void> {
-  cluster.start(id);
-  await cluster.ready(id);
-  await using sessions = await connectWriters([cluster.grpc(id)], fleet, 1);
-  const { client, roomId } = inTurn(sessions, 0);
-  await client.call("history", { roomId });
-}
-
-async function timeMs(work: () => Promise<unknown>): Promise<number> {
+async function measure(program: string, file: string, note: Note): Promise<void> {
+  await using servers = new Servers();
+  const node = await LargeNode.place(servers, program, file);
+  const timed = async (name: string, work: () => Promise<unknown>): Promise<void> => {
+    const [beganMs, cpuMs] = [performance.now(), node.cpuMs];
+    await work();
+    note(`${name}, s`, (performance.now() - beganMs) / 1_000, (node.cpuMs - cpuMs) / 1_000);
+  };
+  note("the chat file, MiB", statSync(file).size / MIB);
+  await using first = await startAndRead(node);
+  for (const text of TEXTS.slice(0, TURNS)) await first.owner.send(first.room.id, text);
+  await first[Symbol.asyncDispose]();
+  await node.kill();
   const beganMs = performance.now();
-  await work();
+  await using chat = await startAndRead(node);
+  const startMs = performance.now() - beganMs;
+  note("a killed node, from its start to serving, s", startMs / 1_000, node.cpuMs / 1_000);
+  note("memory after the start, MiB", node.memoryBytes("VmRSS") / MIB);
+  if (node.isCheckedLater) {
+    const checked = timed("the full check, in the background", () => node.checked());
+    note("a send meanwhile, p99, ms", await sendsUntil(chat, checked));
+  }
+  for (const [name, request] of Object.entries(REQUESTS)) {
+    const [times, cpuMs]: [number[], number] = [[], node.cpuMs];
+    for (let turn = 0; turn < TURNS; turn += 1) times.push(await timeMs(request(chat, turn)));
+    note(`${name}, ms`, median(times), (node.cpuMs - cpuMs) / TURNS);
+  }
+  const backedUp = timed("a backup", () => node.backUp());
+  note("a send during the backup, p99, ms", await sendsUntil(chat, backedUp));
+  await timed("a new server, until it votes", () => node.addServer());
+  note("memory at its peak, MiB", node.memoryBytes("VmHWM") / MIB);
+}
+
+async function startAndRead(node: LargeNode): Promise<Chat & AsyncDisposable> {
+  await node.start();
+  const [owner, loner] = await Promise.all([node.signIn(PEOPLE.owner), node.signIn(PEOPLE.loner)]);
+  const { rooms } = await owner.call("listRooms", { pattern: "room-1" });
+  const room = inTurn(rooms, 0);
+  await owner.call("history", { roomId: room.id });
+  const close = async (): Promise<void> => void (await Promise.all([owner.close(), loner.close()]));
+  return { node, owner, loner, room, [Symbol.asyncDispose]: close };
+}
+
+/** Sends a few messages a second until the work is done, and returns their p99. */
+async function sendsUntil({ owner, room }: Chat, work: Promise<void>): Promise<number> {
+  const times: number[] = [];
+  const done = work.then(() => true);
+  do times.push(await timeMs(owner.send(room.id, inTurn(TEXTS, times.length))));
+  while (!(await Promise.race([done, sleep(SEND_PAUSE_MS, false)])));
+  return percentile(
+    times.sort((x, y) => x - y),
+    0.99,
+  );
+}
+
+async function timeMs(work: Promise<unknown>): Promise<number> {
+  const beganMs = performance.now();
+  await work;
   return performance.now() - beganMs;
 }
 
-function row(name: string, smallMs: number, bigMs: number): string[] {
-  const times = [smallMs, bigMs].map((ms) => (ms < 100 ? ms.toFixed(2) : whole(ms)));
-  return [name, ...times, `**${(bigMs / smallMs).toFixed(2)}**`];
+function figure(value: number): string {
+  return value < 100 ? value.toFixed(1) : whole(value);
 }
