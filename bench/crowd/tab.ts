@@ -6,6 +6,9 @@ import { LIMITS } from "@parley/protocol";
 import type { Employee } from "./company.ts";
 import type { SocketOptions } from "./sockets.ts";
 
+/** Each shows its author by name. */
+const ROWS_ON_SCREEN = 12;
+
 interface ReadMarks {
   seen(roomId: number, seq: number): void;
   apply?(event: Sdk.Event): void;
@@ -76,6 +79,7 @@ export class Tab {
     const { code, employee } = options;
     const { accountId } = employee;
     const sync = new code.ChatSync({ client, clusterId: client.state.clusterId, accountId });
+    sync.start();
     const presences = new code.Presences(client);
     const notifications = code.OwnNotifications && new code.OwnNotifications(client);
     const waiting = { client, sync, accountId, unreadOnly: true, uncountedOnly: true };
@@ -97,12 +101,11 @@ export class Tab {
       code.LaterList && new code.LaterList(client, sync),
       code.ActivityList && new code.ActivityList(waiting),
     ];
-    void notifications?.load();
+    sync.onReset(() => void notifications?.load());
     presences.show(options.peerIds);
     sync.onEvents((events) => {
       for (const event of events) this.#take(event);
     });
-    sync.start();
   }
 
   async open(roomId: number): Promise<void> {
@@ -117,6 +120,7 @@ export class Tab {
     ];
     this.#people.load(roomId);
     const { messages } = await this.#sync.history(roomId);
+    for (const { authorId } of messages.slice(-ROWS_ON_SCREEN)) void this.#people.lookUp(authorId);
     this.#roomEvents?.want(roomId, messages[0]?.seq ?? 0, lastSeq);
     if (lastSeq > readSeq) this.#see(roomId, lastSeq);
   }
@@ -131,6 +135,7 @@ export class Tab {
     if (event.event?.$case !== "message") return;
     const message = event.event.value;
     this.options.onMessage(message);
+    if (message.roomId === this.roomId) void this.#people.lookUp(message.authorId);
     this.#see(message.roomId, message.seq);
   }
 

@@ -212,6 +212,13 @@ export class AccessCache {
     return this.#members.get(roomId)?.size ?? 0;
   }
 
+  /** Any `countMax` of them, in ascending order. */
+  memberIds(roomId: number, countMax: number): number[] {
+    const ids: number[] = [];
+    for (const id of this.#members.of(roomId).keys()) if (ids.push(id) === countMax) break;
+    return ids.sort((x, y) => x - y);
+  }
+
   /** Whether one of the two has blocked the other. */
   areApart(oneId: number, otherId: number): boolean {
     return (

@@ -34,6 +34,7 @@ export interface AskedNode {
   /** Catches up with the cluster before it gives up on a username (P4). */
   accountIdOf(username: string, caller: Caller): Promise<number>;
   ownAccount(actor: Actor): Account | undefined;
+  isOnline(accountId: number): boolean;
   /** Presence is not replicated, so it is filled in on the way out. */
   markOnline(accounts: readonly (Account | undefined)[]): void;
 

@@ -3,6 +3,11 @@ import { ParleyError, type Error as WireError } from "@parley/protocol";
 
 /** A read, answered from one consistent state. Each answer says which revision it saw. */
 export type ChatQuery =
+  | SingleQuery
+  /** The first is answered, and as many more as the reader has time for. */
+  | { readonly kind: "several"; readonly queries: readonly QueryOf<"operation">[] };
+
+export type SingleQuery =
   /** One read of parley.v1.Chat: `request` and the answer are encoded messages. */
   | {
       readonly kind: "operation";
@@ -35,6 +40,7 @@ export type ChatQuery =
 
 export type ChatAnswer =
   | { readonly kind: "response"; readonly revision: number; readonly response: Uint8Array }
+  | { readonly kind: "several"; readonly revision: number; readonly answers: readonly ChatAnswer[] }
   | { readonly kind: "refused"; readonly revision: number; readonly error: WireError }
   | {
       readonly kind: "credentials";
@@ -64,7 +70,7 @@ export type ChatAnswer =
       readonly keptHash: string;
     };
 
-export type QueryOf<Kind extends ChatQuery["kind"]> = Extract<ChatQuery, { kind: Kind }>;
+export type QueryOf<Kind extends SingleQuery["kind"]> = Extract<SingleQuery, { kind: Kind }>;
 
 export function expectAnswer<Kind extends ChatAnswer["kind"]>(
   answer: ChatAnswer,

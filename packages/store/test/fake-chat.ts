@@ -138,6 +138,8 @@ export class ChatReader {
     switch (query.kind) {
       case "operation":
         return { kind: "response", revision, response: query.request };
+      case "several":
+        return { kind: "several", revision, answers: query.queries.map((one) => this.answer(one)) };
       case "catch-up": {
         const rows = this.db
           .prepare("SELECT idx, body FROM row WHERE idx > ? ORDER BY idx")

@@ -1,7 +1,7 @@
 // What a route declares. Each file in routes/ holds some, and routes.ts lists them.
 import type { IncomingMessage } from "node:http";
-import type { WebSocket } from "ws";
 import type { Exchange } from "./exchange.ts";
+import type { OpenSocket } from "./web-sockets.ts";
 
 export const TIMEOUT_MS_DEFAULT = 10_000;
 
@@ -29,5 +29,5 @@ export interface WebSocketRoute<Parts> {
   /** A request that is not accepted goes to the route's `answer`, which can say why. */
   readonly accepts: (request: IncomingMessage, parts: Parts) => boolean;
   /** `caller` is as in `Exchange`. */
-  readonly serve: (socket: WebSocket, caller: string, parts: Parts) => void;
+  readonly serve: (open: OpenSocket, caller: string, parts: Parts) => void;
 }

@@ -3,8 +3,17 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 
-/** A client that answers no ping for so long is gone. */
-const PING_MS = 15_000;
+const LOOK_MS = 15_000;
+/** A ping wakes a phone's radio, so it waits for this many looks. No answer by the next ends it. */
+const PING_AT_LOOK = 3;
+/** The first byte of a binary message in one frame (RFC 6455, 5.2). */
+const WHOLE_BINARY = 0x82;
+
+export interface OpenSocket {
+  readonly socket: WebSocket;
+  /** As `socket.send`, but in one plain write. A crowd's node does little else. */
+  sendBinary(message: Uint8Array): void;
+}
 
 export class WebSockets {
   readonly #server: WebSocketServer;
@@ -14,12 +23,15 @@ export class WebSockets {
     this.#server = new WebSocketServer(options);
   }
 
-  upgrade(request: IncomingMessage, raw: Duplex, head: Buffer, serve: (socket: WebSocket) => void) {
+  upgrade(request: IncomingMessage, raw: Duplex, head: Buffer, serve: (open: OpenSocket) => void) {
     this.#server.handleUpgrade(request, raw, head, (socket) => {
       // For a message that is too large or malformed, the library closes the socket and says why.
       socket.on("error", () => {});
       keepPinging(socket);
-      serve(socket);
+      const sendBinary = (message: Uint8Array) => {
+        if (socket.readyState === socket.OPEN) raw.write(frameOf(message));
+      };
+      serve({ socket, sendBinary });
     });
   }
 
@@ -29,15 +41,28 @@ export class WebSockets {
   }
 }
 
+function frameOf(message: Uint8Array): Buffer {
+  const { length } = message;
+  const headBytes = length < 126 ? 2 : length < 65_536 ? 4 : 10;
+  const frame = Buffer.allocUnsafe(headBytes + length);
+  frame[0] = WHOLE_BINARY;
+  frame[1] = headBytes === 2 ? length : headBytes === 4 ? 126 : 127;
+  if (headBytes === 4) frame.writeUInt16BE(length, 2);
+  if (headBytes === 10) frame.writeBigUInt64BE(BigInt(length), 2);
+  frame.set(message, headBytes);
+  return frame;
+}
+
 function keepPinging(socket: WebSocket): void {
-  let hasAnswered = true;
-  socket.on("pong", () => {
-    hasAnswered = true;
-  });
-  const pings = setInterval(() => {
-    if (hasAnswered) socket.ping();
-    else socket.terminate();
-    hasAnswered = false;
-  }, PING_MS);
-  socket.once("close", () => clearInterval(pings));
+  let silentLooks = 0;
+  const heard = () => {
+    silentLooks = 0;
+  };
+  socket.on("pong", heard).on("message", heard);
+  const looks = setInterval(() => {
+    silentLooks += 1;
+    if (silentLooks > PING_AT_LOOK) socket.terminate();
+    else if (silentLooks === PING_AT_LOOK) socket.ping();
+  }, LOOK_MS);
+  socket.once("close", () => clearInterval(looks));
 }

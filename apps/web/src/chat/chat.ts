@@ -244,9 +244,10 @@ export class Chat {
     });
     client.onSignedOut(() => void signedOut(t("app.signedOut")));
     await client.start();
+    // It tells nothing before the next turn. Its followers see whether to wait for a first reset.
+    sync.start();
     chat = new Chat(signIn, client, sync, cache, outbox);
     events.onStart(chat);
-    sync.start();
     return chat;
   }
 

@@ -18,6 +18,7 @@ import { MUTING_FEATURE } from "./muting.ts";
 import { NOTICES_FEATURE } from "./notices.ts";
 import { NOTIFICATIONS_FEATURE } from "./notifications.ts";
 import { PASSWORDS_FEATURE } from "./passwords.ts";
+import { PEOPLE_FEATURE } from "./people.ts";
 import { PINS_FEATURE } from "./pins.ts";
 import { PREFERENCES_FEATURE } from "./preferences.ts";
 import { PROFILE_FEATURE } from "./profile.ts";
@@ -77,4 +78,5 @@ export const FEATURES: readonly Feature[] = [
   PROFILE_FEATURE,
   NOTICES_FEATURE,
   ACTIVITY_FEATURE,
+  PEOPLE_FEATURE,
 ];

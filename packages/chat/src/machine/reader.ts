@@ -1,9 +1,10 @@
 // Answers each query from one read transaction. Runs beside apply, on its own connection.
-import { ParleyError } from "@parley/protocol";
+import { encode, ParleyError } from "@parley/protocol";
+import { NO_BYTES } from "../bytes.ts";
 import { accountGone, signInEnded } from "../checks.ts";
-import { ENTRIES, encodeResponse } from "../commands.ts";
+import { ENTRIES } from "../commands.ts";
 import type { InternalRead } from "../operation.ts";
-import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
+import type { ChatAnswer, ChatQuery, QueryOf, SingleQuery } from "../queries.ts";
 import { expectAnswer } from "../queries.ts";
 import { type ChatDatabase, Connection } from "../sql/database.ts";
 import { ReadContext } from "../state/context.ts";
@@ -20,17 +21,21 @@ export class ChatReader {
     this.#db = new Connection(db);
   }
 
-  /** A bad query gets a `refused` answer. Throws only when the file fails. */
-  read(query: ChatQuery): ChatAnswer {
-    let revision = 0;
+  /**
+   * A bad query gets a `refused` answer. Throws only when the file fails. `hasTime` is asked between
+   * several queries.
+   */
+  read(query: ChatQuery, hasTime: () => boolean = () => true): ChatAnswer {
     this.#db.run("BEGIN");
     try {
       const context = new ReadContext(this.#db);
-      revision = context.revision;
-      return answer(context, query);
-    } catch (cause) {
-      if (!(cause instanceof ParleyError)) throw cause;
-      return { kind: "refused", revision, error: cause.toWire() };
+      if (query.kind !== "several") return answerOrRefusal(context, query);
+      const answers: ChatAnswer[] = [];
+      for (const one of query.queries) {
+        if (answers.length > 0 && !hasTime()) break;
+        answers.push(answerOrRefusal(context, one));
+      }
+      return { kind: "several", revision: context.revision, answers };
     } finally {
       this.#db.run("COMMIT");
     }
@@ -46,7 +51,16 @@ export class ChatReader {
   }
 }
 
-function answer(context: ReadContext, query: ChatQuery): ChatAnswer {
+function answerOrRefusal(context: ReadContext, query: SingleQuery): ChatAnswer {
+  try {
+    return answer(context, query);
+  } catch (cause) {
+    if (!(cause instanceof ParleyError)) throw cause;
+    return { kind: "refused", revision: context.revision, error: cause.toWire() };
+  }
+}
+
+function answer(context: ReadContext, query: SingleQuery): ChatAnswer {
   const { db, meta, revision } = context;
   switch (query.kind) {
     case "operation":
@@ -81,7 +95,8 @@ function readOperation(context: ReadContext, query: QueryOf<"operation">): Uint8
   const rules = ENTRIES.get(operation)?.read;
   if (rules === undefined) throw unknownRead(operation);
   const fields = rules.answer(context, account, decode(rules.request, query.request), sessionId);
-  return encodeResponse(rules.response, context.revision, fields);
+  const { revision } = context;
+  return encode(rules.response, { ...rules.response.decode(NO_BYTES), revision, ...fields });
 }
 
 function unknownRead(name: string): ParleyError {

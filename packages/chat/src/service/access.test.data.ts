@@ -109,6 +109,7 @@ export const ELSEWHERE = [
   elsewhere("listSessions",       "ok       ok",      () => ({})),
   elsewhere("listAccounts",       "ok       ok",      () => ({})),
   elsewhere("getAccount",         "ok       ok",      () => ({ username: "paul" })),
+  elsewhere("getPeople",          "ok       ok",      () => ({})),
   elsewhere("listRooms",          "ok       ok",      () => ({})),
   elsewhere("listRooms",          "ok       ok",      () => ({ public: true })),
   elsewhere("listInvites",        "ok       ok",      () => ({})),

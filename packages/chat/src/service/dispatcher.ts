@@ -3,6 +3,7 @@
 import {
   type Account,
   type Command,
+  encode,
   joinBytes,
   OPERATIONS,
   type OperationName,
@@ -157,9 +158,13 @@ export class Dispatcher implements AskedNode {
     return account && { ...account, id: accountId, online: true };
   }
 
+  isOnline(accountId: number): boolean {
+    return this.#parts.replica.isOnline(accountId);
+  }
+
   markOnline(accounts: readonly (Account | undefined)[]): void {
     for (const account of accounts) {
-      if (account) account.online = !account.deleted && this.#parts.replica.isOnline(account.id);
+      if (account) account.online = !account.deleted && this.isOnline(account.id);
       // The command that removes it comes a little later, and needs a quorum.
       if (account?.status && account.status.untilMs <= this.#parts.clock.wallMs())
         account.status = undefined;
@@ -202,7 +207,7 @@ export class Dispatcher implements AskedNode {
     actor: Actor,
   ): Promise<Uint8Array> {
     const { accountId, sessionId } = actor;
-    const request = rules.request.encode(asked).finish();
+    const request = encode(rules.request, asked);
     await this.reads.freshen(asked, caller);
     const query = { kind: "operation", operation, request, accountId, sessionId } as const;
     const answer = await this.reads.query(query, caller);
@@ -211,7 +216,7 @@ export class Dispatcher implements AskedNode {
     if (rules.complete !== undefined) {
       const message = rules.response.decode(response);
       rules.complete(message, this, actor);
-      response = rules.response.encode(message).finish();
+      response = encode(rules.response, message);
     }
     // The age of the data (P6). Joined messages merge, so it is appended without decoding.
     const staleMs = this.staleMs();

@@ -29,7 +29,7 @@ interface Lane {
 }
 
 /** Its callers bound the number of jobs (P11). */
-export class FairQueue {
+export class FairQueue<Queued extends Job = Job> {
   waiting = 0;
   readonly #clock: Clock;
   readonly #share: number;
@@ -45,7 +45,7 @@ export class FairQueue {
   }
 
   /** Starts the job before it returns, unless the owner's share is used up. */
-  add(job: Job): void {
+  add(job: Queued): void {
     let lane = this.#lanes.get(job.owner);
     if (lane === undefined) {
       lane = { running: 0, waiting: [], isStarting: false };
@@ -78,6 +78,11 @@ export class FairQueue {
     }
     lane.isStarting = false;
     if (lane.running === 0) this.#lanes.delete(owner);
+  }
+
+  /** The owner's jobs that have not started, the next one first. */
+  lineOf(owner: Owner): readonly Queued[] {
+    return (this.#lanes.get(owner)?.waiting ?? []) as Queued[];
   }
 
   /** When all is full: drops the last job of the longest line, if that is longer than `owner`'s. */

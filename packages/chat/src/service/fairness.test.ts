@@ -67,6 +67,26 @@ test("P11: reads and catch-ups pass another account's, and ended ones are not ru
   expect(client.cursor).toBe(world.log.appliedRevision);
 });
 
+test("an account's waiting reads share a turn, as far as the reader has time", async () => {
+  const { world, ann, roomId } = await pair();
+  const { chatStore } = world.log;
+  const ask = () =>
+    reasonsOf(world, [
+      world.start("unread", {}, ann.token),
+      world.start("history", { roomId: 999 }, ann.token),
+      world.start("history", { roomId }, ann.token),
+    ]);
+  const whole = chatStore.read.bind(chatStore);
+  const read = vi.spyOn(chatStore, "read");
+  expect(await ask()).toEqual(["ok", "ROOM_NOT_FOUND", "ok"]);
+  expect(read).toHaveBeenCalledTimes(1);
+  read.mockImplementation((query) =>
+    whole(query.kind === "several" ? { ...query, queries: query.queries.slice(0, 1) } : query),
+  );
+  expect(await ask()).toEqual(["ok", "ROOM_NOT_FOUND", "ok"]);
+  expect(read).toHaveBeenCalledTimes(4);
+});
+
 test("P11: on a full node, the account with the longest line is refused", async () => {
   const tuning = { pendingWritesMax: 20, pendingReadsMax: 20 };
   const { world, ann, bob, send } = await pair({ tuning });

@@ -32,16 +32,18 @@ test("all that was gathered in a turn is one frame: replies, events, cursor, pon
   expect(frame?.pong).toEqual({ nonce: 5, serverTimeMs: 6 });
 });
 
-test("presence news of one turn do not replace each other", () => {
+test("presence news of one turn are joined, and the newest counts", () => {
   const sink = new TestSink();
   const writer = new FrameWriter(sink);
-  const answer = { onlineAccountIds: [1, 2], offlineAccountIds: [3] };
+  const answer = { onlineAccountIds: [1, 2], offlineAccountIds: [3, 4] };
   const change = { onlineAccountIds: [3], offlineAccountIds: [] };
   writer.pong({ nonce: 5, serverTimeMs: 6 });
   writer.presence(answer);
   writer.presence(change);
   writer.flush(0);
-  expect(framesOf(sink).map(({ presence }) => presence)).toEqual([answer, change]);
+  expect(framesOf(sink).map(({ presence }) => presence)).toEqual([
+    { onlineAccountIds: [1, 2, 3], offlineAccountIds: [4] },
+  ]);
 });
 
 test("a revision is never split between frames, and each frame's cursor is whole (P5)", () => {

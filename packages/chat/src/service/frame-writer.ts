@@ -3,6 +3,7 @@
 import {
   ClusterView,
   type Codec,
+  encode,
   envelope,
   GoAway,
   joinBytes,
@@ -27,7 +28,7 @@ const REPLY_BACKLOG_BYTES_MAX = 4 * LIMITS.sessionBacklogBytesMax;
 
 /** Encodes a message as a field of a ServerFrame, so that many sessions can share the bytes. */
 function fieldOf<T>(fieldNumber: number, codec: Codec<T>): (message: T) => Uint8Array {
-  return (message) => lengthDelimitedField(fieldNumber, codec.encode(message).finish());
+  return (message) => lengthDelimitedField(fieldNumber, encode(codec, message));
 }
 export const clusterField = fieldOf(ServerFrameFields.cluster, ClusterView);
 export const positionsField = fieldOf(ServerFrameFields.positions, Positions);
@@ -47,7 +48,8 @@ export class FrameWriter {
   /** The revision of the last event gathered, 0 when the open frame holds none. */
   #openRevision = 0;
   #hasEvents = false;
-  #openHasPresence = false;
+  /** Whether they are online, of those who have come or gone since the last frame. */
+  #presence: Map<number, boolean> | undefined;
   /** The last cursor written into a frame, and the last one in a frame that the sink has. */
   #cursor = 0;
   #sentCursor = 0;
@@ -79,7 +81,7 @@ export class FrameWriter {
   }
 
   welcome(welcome: Welcome): void {
-    this.#control(ServerFrameFields.welcome, Welcome.encode(welcome).finish());
+    this.#control(ServerFrameFields.welcome, encode(Welcome, welcome));
   }
 
   resync(reason: string, revision: number): void {
@@ -117,11 +119,11 @@ export class FrameWriter {
     this.#positions = field;
   }
 
-  /** A frame has one such field. A second would replace the first, so it opens the next frame. */
-  presence(news: PresenceNews): void {
-    if (this.#openHasPresence) this.#closeFrame(this.#openRevision);
-    this.add(presenceField(news));
-    this.#openHasPresence = true;
+  /** A frame has one such field, so it joins the news that was not sent yet. */
+  presence({ onlineAccountIds, offlineAccountIds }: PresenceNews): void {
+    this.#presence ??= new Map();
+    for (const id of onlineAccountIds) this.#presence.set(id, true);
+    for (const id of offlineAccountIds) this.#presence.set(id, false);
   }
 
   pong(pong: Pong): void {
@@ -140,6 +142,10 @@ export class FrameWriter {
     if (this.#positions !== undefined) {
       this.add(this.#positions);
       this.#positions = undefined;
+    }
+    if (this.#presence !== undefined) {
+      this.add(presenceField(newsOf(this.#presence)));
+      this.#presence = undefined;
     }
     this.#closeFrame(cursor);
     this.#hasEvents = false;
@@ -169,6 +175,7 @@ export class FrameWriter {
     this.#framesBytes = 0;
     this.#cluster = undefined;
     this.#positions = undefined;
+    this.#presence = undefined;
     this.#openRevision = 0;
     this.#hasEvents = false;
   }
@@ -188,7 +195,6 @@ export class FrameWriter {
     const hasMoved = cursor > this.#cursor;
     if (hasMoved) this.#cursor = cursor;
     this.#openRevision = 0;
-    this.#openHasPresence = false;
     if (this.#parts.length === 0 && !hasMoved) return;
     const frame = joinBytes(this.#parts, ServerFrameFields.cursor, hasMoved ? cursor : 0);
     this.#parts = [];
@@ -196,6 +202,14 @@ export class FrameWriter {
     this.#frames.push(frame);
     this.#framesBytes += frame.length;
   }
+}
+
+function newsOf(presence: ReadonlyMap<number, boolean>): PresenceNews {
+  const news: PresenceNews = { onlineAccountIds: [], offlineAccountIds: [] };
+  for (const [id, isOnline] of presence) {
+    (isOnline ? news.onlineAccountIds : news.offlineAccountIds).push(id);
+  }
+  return news;
 }
 
 /** An event for many subscribers. It is wrapped for their frames once. */

@@ -104,6 +104,7 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("ann", "removeMember", { roomId, username: "eve" });
   await say("ann", "removeMember", { roomId, username: "nobody" });
   await say("ann", "listMembers", { roomId });
+  await say("ann", "getPeople", { roomId });
   await say("ann", "suggestPeople", { roomId, text: "e" });
   await say("ann", "checkMentions", { roomId, body: "@eve" });
   await say("ann", "removeMember", { roomId, username: "carol", ban: true });

@@ -49,7 +49,8 @@ export const PRESENCE_PUSH_MS_MIN = 500;
 const PUSH_MS_PER_WATCHER = 0.5;
 
 export interface PresenceWatcher {
-  presence(news: PresenceNews): void;
+  /** `isAsked`: it answers a new list. */
+  presence(news: PresenceNews, isAsked?: boolean): void;
 }
 
 /** An account that somebody watches. */
@@ -96,7 +97,7 @@ export class PresenceWatch {
       // What the other watchers know. If it is out of date, the next push corrects them all.
       add(news, id, watched.online);
     }
-    watcher.presence(news);
+    watcher.presence(news, true);
   }
 
   end(watcher: PresenceWatcher): void {

@@ -1,11 +1,12 @@
 // Queries of the chat file: as fresh as asked for (P4), and bounded in number and time (P11). An
 // account's queries of one kind run one at a time, so a flood of them leaves the others a thread.
+// Waking a thread costs more than most reads, so a read takes along those that wait behind it.
 import { Consistency, LIMITS, ParleyError } from "@parley/protocol";
 import type { Caller, Freshness, StateReads } from "../asked-node.ts";
 import { CountMap } from "../collections.ts";
 import type { InternalRead } from "../operation.ts";
 import { askStore } from "../operation.ts";
-import type { ChatAnswer, ChatQuery, QueryOf } from "../queries.ts";
+import { type ChatAnswer, type ChatQuery, expectAnswer, type QueryOf } from "../queries.ts";
 import type { NodeTuning } from "./config.ts";
 import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
 import { becomeCurrent, type Progress, reachRevision } from "./freshness.ts";
@@ -13,6 +14,13 @@ import { remoteHost } from "./limits.ts";
 import type { ChatReads, Clock } from "./ports.ts";
 
 const RETRY = { retryAfterMs: 100 };
+const AT_ONCE_MAX = 8;
+
+interface Read extends Job {
+  readonly query: ChatQuery;
+  /** It was answered together with an earlier one. */
+  answer?: ChatAnswer | undefined;
+}
 
 interface Parts {
   readonly replica: Progress;
@@ -26,11 +34,11 @@ export class Reads implements StateReads {
   readonly #parts: Parts;
   /** By account. A search holds its thread for a while, and others want to search too. */
   readonly #searches = new CountMap<number>();
-  readonly #queues: Record<"search" | "catchUp" | "other", FairQueue>;
+  readonly #queues: Record<"search" | "catchUp" | "other", FairQueue<Read>>;
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    const queue = () => new FairQueue(parts.clock, 1);
+    const queue = () => new FairQueue<Read>(parts.clock, 1);
     this.#queues = { search: queue(), catchUp: queue(), other: queue() };
   }
 
@@ -94,7 +102,7 @@ export class Reads implements StateReads {
   }
 
   #enqueue(
-    queue: FairQueue,
+    queue: FairQueue<Read>,
     query: ChatQuery,
     asker: Pick<Job, "owner" | "deadlineMs" | "signal">,
     settle: (result: ChatAnswer | ParleyError) => void,
@@ -103,15 +111,31 @@ export class Reads implements StateReads {
       settle(result);
       queue.finish(job);
     };
-    const job: Job = {
+    const job: Read = {
       ...asker,
+      query,
       cost: 1,
       start: () => {
-        this.#parts.chatStore.read(query).then(finish, (cause) => finish(ParleyError.from(cause)));
+        if (job.answer !== undefined) finish(job.answer);
+        else this.#read(queue, job).then(finish, (cause) => finish(ParleyError.from(cause)));
       },
       drop: (reason) => settle(errorOf(reason)),
     };
     queue.add(job);
+  }
+
+  async #read(queue: FairQueue<Read>, first: Read): Promise<ChatAnswer> {
+    const { chatStore } = this.#parts;
+    if (queue !== this.#queues.other) return chatStore.read(first.query);
+    // Now the other reads of the same frame are in the line.
+    await undefined;
+    const reads = [first, ...queue.lineOf(first.owner).slice(0, AT_ONCE_MAX - 1)];
+    const queries = reads.flatMap(({ query }) => (query.kind === "operation" ? query : []));
+    if (queries.length < Math.max(2, reads.length)) return chatStore.read(first.query);
+    const found = await chatStore.read({ kind: "several", queries });
+    const { answers } = expectAnswer(found, "several", "several reads");
+    for (const [at, read] of reads.entries()) read.answer = answers[at];
+    return first.answer as ChatAnswer;
   }
 }
 

@@ -77,10 +77,12 @@ export class SessionOutlet implements Outlet, PresenceWatcher {
     this.#flushIfSeen();
   }
 
-  presence(news: PresenceNews): void {
+  presence(news: PresenceNews, isAsked = false): void {
     if (this.#session.hasEnded) return;
     this.#writer.presence(news);
-    this.#flushIfSeen();
+    // In a crowd somebody is always coming or going.
+    const mayRide = this.isQuiet && this.#parts.registry.takeoverMs !== undefined;
+    if (isAsked || !mayRide) this.#flushIfSeen();
   }
 
   /** The client has sent a message, and will draw its ticks. */

@@ -66,7 +66,8 @@ export class Connection {
   protected statement(sql: string): StatementSync {
     let statement = this.#statements.get(sql);
     if (statement === undefined) {
-      statement = this.#db.prepare(sql);
+      // SQLite compiles a statement again whenever a bare LIMIT is bound.
+      statement = this.#db.prepare(sql.replaceAll("LIMIT ?", "LIMIT +?"));
       statement.setReturnArrays(true);
       this.#statements.set(sql, statement);
     }

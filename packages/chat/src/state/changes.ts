@@ -31,7 +31,7 @@ type Part<Row, Field extends keyof Row> = Readonly<Pick<Row, Field>>;
 
 type CachedAccount = Part<AccountRow, "username" | "displayName" | "owner" | "deleted"> &
   Part<AccountRow, "lastSeenMs" | "credentialsRevision" | "readsHidden"> &
-  Part<Account, "avatarVersion" | "status"> & { readonly usernameKey: string };
+  Part<Account, "avatarVersion" | "status" | "deactivated"> & { readonly usernameKey: string };
 
 type CachedSignIn = Part<SignInRow, "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax">;
 
@@ -76,6 +76,8 @@ export type AccessChange =
   | { readonly kind: "time"; readonly time: ChatTime }
   /** From here on commands that came with this version may be proposed. */
   | { readonly kind: "state-version"; readonly stateVersion: number };
+
+export type AccountChange = Extract<AccessChange, { kind: "account" }>;
 
 /** The changes that bring an empty access cache to the state at `appliedIndex`. */
 export interface AccessSnapshot {

@@ -118,6 +118,8 @@ export class ReadContext implements Rows {
   readonly meta: MetaRow;
   readonly time: ChatTime;
   readonly revision: number;
+  /** A page often names the same people again and again. */
+  readonly #accounts = new Map<number, AccountRow | undefined>([[0, undefined]]);
 
   constructor(db: Connection) {
     this.db = db;
@@ -127,7 +129,8 @@ export class ReadContext implements Rows {
   }
 
   account(id: number): AccountRow | undefined {
-    return this.db.get(ACCOUNTS.byKey, id);
+    if (!this.#accounts.has(id)) this.#accounts.set(id, this.db.get(ACCOUNTS.byKey, id));
+    return this.#accounts.get(id);
   }
 
   accountByKey(usernameKey: string): AccountRow | undefined {
@@ -165,6 +168,7 @@ export function accountChange(account: AccountRow): AccessChange {
     lastSeenMs: account.lastSeenMs,
     credentialsRevision: account.credentialsRevision,
     readsHidden: account.readsHidden,
+    deactivated: account.deactivated || undefined,
     ...profileView(account),
   };
 }

@@ -80,7 +80,7 @@ export class ActivityList extends ObservableValue<ActivityPages> {
       sync.onReset(() => this.#outdate()),
       sync.onEvents((events) => events.some((one) => this.#concerns(one)) && this.#outdate()),
     );
-    this.#outdate();
+    if (!sync.isReloading) this.#outdate();
   }
 
   /** Adds a page, up to 20. */

@@ -8,6 +8,7 @@ import { Listeners } from "../waiting.ts";
 /** The account's items, the earliest first. The snapshot is undefined until they are known. */
 export class LaterList extends View implements Observable<readonly LaterItem[] | undefined> {
   readonly #client: ParleyClient;
+  readonly #feed: EventFeed;
   readonly #dueListeners = new Listeners<LaterItem>();
   #items: readonly LaterItem[] | undefined;
   #revision = 0;
@@ -17,6 +18,7 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
   constructor(client: ParleyClient, feed: EventFeed) {
     super();
     this.#client = client;
+    this.#feed = feed;
     this.onClose.push(
       feed.onEvents((events) => events.some((one) => this.#isAbout(one)) && this.#reload()),
       feed.onReset(() => this.#reload()),
@@ -57,7 +59,8 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
 
   /** One read at a time, however many events there are. */
   async #load(): Promise<void> {
-    if (this.#isLoading || !this.#isOutdated || this.#client.stateVersion < SINCE_0_3_0) return;
+    if (this.#isLoading || !this.#isOutdated || this.#feed.isReloading) return;
+    if (this.#client.stateVersion < SINCE_0_3_0) return;
     [this.#isLoading, this.#isOutdated] = [true, false];
     const listed = await this.#client.call("listLater", {}).catch(() => undefined);
     this.#isLoading = false;

@@ -1,4 +1,4 @@
-import type { Account, Message } from "@parley/protocol";
+import { type Account, type Message, SINCE_0_3_0 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import type { ParleyClient } from "../client.ts";
 import { People } from "./people.ts";
@@ -25,7 +25,7 @@ function peopleOf() {
       return promise;
     },
   };
-  return { people: new People(client as unknown as Pick<ParleyClient, "call">), asked };
+  return { people: new People(client as unknown as ParleyClient), asked };
 }
 
 test("who is in the open room is known by the name that they have chosen, and anew when something changed", async () => {
@@ -76,4 +76,20 @@ test("a new name counts from when it is told, also for what was read or written 
   people.reset();
   await asked[2]?.answer("Ada of old");
   expect([people.nameOf(1), people.authorOf(message)]).toEqual(["Ada of old", "ada"]);
+});
+
+test("lookups wait for the room's members, and the rest share one request", async () => {
+  const asked: object[] = [];
+  const named = (id: number) => ({ id, displayName: `Person ${id}` });
+  const call = async (_: string, request: { roomId?: number; accountIds?: number[] }) => {
+    asked.push(request);
+    return { members: request.roomId ? [named(1)] : [], accounts: request.accountIds?.map(named) };
+  };
+  const people = new People({ call, stateVersion: SINCE_0_3_0 } as unknown as ParleyClient);
+  const names = [1, 2, 3, 2].map((id) => people.lookUp(id));
+  people.load(7);
+  expect(await Promise.all(names)).toEqual(["Person 1", "Person 2", "Person 3", "Person 2"]);
+  await Promise.all(Array.from({ length: 204 }, (_, at) => people.lookUp(at + 1)));
+  expect(asked.slice(0, 2)).toEqual([{ roomId: 7 }, { accountIds: [2, 3] }]);
+  expect(asked.slice(3)).toEqual([{ accountIds: [204] }]);
 });

@@ -1,11 +1,9 @@
 // People's present names. A message carries only the username that its author had at the time.
-import type { Account, Event, Message } from "@parley/protocol";
+import { type Account, type Event, LIMITS, type Message, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
 import { setNewest } from "../set-newest.ts";
 import { View } from "../views/observable.ts";
 
-/** Further members of a room are not loaded with it. */
-const MEMBERS_MAX = 200;
 /** Beyond these, the oldest are forgotten. */
 const TOLD_MAX = 1_000;
 const KNOWN_MAX = 10_000;
@@ -17,7 +15,7 @@ const NOBODY: readonly Account[] = [];
  * event, and call `reset` after a resync. What an event said outranks whatever was loaded.
  */
 export class People extends View {
-  readonly #client: Pick<ParleyClient, "call">;
+  readonly #client: Pick<ParleyClient, "call" | "stateVersion">;
   #roomId = 0;
   #hasFailed = false;
   #members = NOBODY;
@@ -26,8 +24,12 @@ export class People extends View {
   readonly #told = new Map<number, Account>();
   readonly #known = new Map<number, Account>();
   readonly #lookups = new Map<number, Promise<void>>();
+  /** The next lookup, which still takes more ids. */
+  #next: { readonly ids: number[]; readonly done: Promise<void> } | undefined;
+  /** The open room's members are under way. Never rejects. */
+  #loading: Promise<void> | undefined;
 
-  constructor(client: Pick<ParleyClient, "call">) {
+  constructor(client: Pick<ParleyClient, "call" | "stateVersion">) {
     super();
     this.#client = client;
   }
@@ -37,16 +39,15 @@ export class People extends View {
     return this.#known.values();
   }
 
-  /** Makes this the open room, and loads its members. Keeps the old list if the request fails. */
+  /** Makes this the open room, and loads up to 200 members. Keeps the old list if that fails. */
   load(roomId = this.#roomId): void {
     if (roomId !== this.#roomId) this.#members = NOBODY;
     this.#roomId = roomId;
     this.#hasFailed = false;
     if (roomId === 0) return;
-    this.#client.call("listMembers", { roomId, pageSize: MEMBERS_MAX }).then(
-      ({ members }) => {
-        if (roomId !== this.#roomId) return;
-        this.#show(members.flatMap(({ account }) => account ?? []));
+    this.#loading = this.#membersOf(roomId).then(
+      (members) => {
+        if (roomId === this.#roomId) this.#show(members);
       },
       () => {
         this.#hasFailed ||= roomId === this.#roomId;
@@ -106,19 +107,53 @@ export class People extends View {
     return this.accountOf(accountId)?.displayName ?? "";
   }
 
-  /** Like `nameOf`, but asks a node if needed. Never rejects. */
+  /** Like `nameOf`, but asks a node if needed, once for all lookups of a turn. Never rejects. */
   async lookUp(accountId: number): Promise<string> {
     if (!this.#lookups.has(accountId) && this.accountOf(accountId) === undefined) {
-      this.#lookups.set(accountId, this.#fetch(accountId));
+      this.#lookups.set(accountId, this.#soon(accountId));
     }
     await this.#lookups.get(accountId);
     return this.nameOf(accountId);
   }
 
-  async #fetch(accountId: number): Promise<void> {
-    const found = await this.#client.call("getAccount", { accountId }, LOOKUP).catch(() => {});
-    this.#lookups.delete(accountId);
-    this.add(found?.account);
+  #soon(accountId: number): Promise<void> {
+    if (this.#next === undefined || this.#next.ids.length === LIMITS.peopleMax) {
+      const ids: number[] = [];
+      this.#next = { ids, done: this.#fetch(ids) };
+    }
+    this.#next.ids.push(accountId);
+    return this.#next.done;
+  }
+
+  async #fetch(ids: readonly number[]): Promise<void> {
+    // A view looks people up before its room loads them, and most of them are members.
+    await undefined;
+    await this.#loading;
+    if (this.#next?.ids === ids) this.#next = undefined;
+    const unknown = ids.filter((id) => this.accountOf(id) === undefined);
+    const found = unknown.length > 0 ? await this.#accounts(unknown).catch(() => []) : [];
+    for (const id of ids) this.#lookups.delete(id);
+    for (const account of found) this.add(account);
+  }
+
+  async #accounts(accountIds: number[]): Promise<readonly (Account | undefined)[]> {
+    const client = this.#client;
+    if (client.stateVersion >= SINCE_0_3_0) {
+      return (await client.call("getPeople", { accountIds }, LOOKUP)).accounts;
+    }
+    const one = (accountId: number) => client.call("getAccount", { accountId }, LOOKUP);
+    return Promise.all(accountIds.map(async (id) => (await one(id).catch(() => {}))?.account));
+  }
+
+  /** GetPeople has none for somebody who only visits a public room. */
+  async #membersOf(roomId: number): Promise<readonly Account[]> {
+    const client = this.#client;
+    if (client.stateVersion >= SINCE_0_3_0) {
+      const { members } = await client.call("getPeople", { roomId });
+      if (members.length > 0) return members;
+    }
+    const { members } = await client.call("listMembers", { roomId, pageSize: LIMITS.peopleMax });
+    return members.flatMap(({ account }) => account ?? []);
   }
 
   #show(members: readonly Account[]): void {

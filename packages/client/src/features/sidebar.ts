@@ -40,15 +40,15 @@ export class OwnSidebar extends ObservableValue<Arrangement> {
         }
         this.#note(events.flatMap(({ event }) => (event?.$case === "message" ? event.value : [])));
       }),
-      feed.onReset(() => void this.#load(client)),
+      feed.onReset(() => void this.#load(client, feed)),
       // Tries again after a failure or a stale answer, and once the cluster is upgraded.
-      client.onState(() => this.#hasAsked || void this.#load(client)),
+      client.onState(() => this.#hasAsked || void this.#load(client, feed)),
     );
-    void this.#load(client);
+    void this.#load(client, feed);
   }
 
-  async #load(client: ParleyClient): Promise<void> {
-    if (client.stateVersion < SINCE_0_3_0) return;
+  async #load(client: ParleyClient, feed: EventFeed): Promise<void> {
+    if (feed.isReloading || client.stateVersion < SINCE_0_3_0) return;
     this.#hasAsked = true;
     const answer = await client.call("getSidebar", { withNewest: true }).catch(() => undefined);
     if (answer === undefined || answer.stale) this.#hasAsked = false;

@@ -70,6 +70,7 @@ export class ChatSync implements EventFeed {
   /** The first events of a revision whose others have not arrived. */
   #held: Event[] = [];
   #running: Promise<void> | undefined;
+  #isReloading = false;
 
   constructor(options: ChatSyncOptions) {
     this.#options = options;
@@ -87,6 +88,11 @@ export class ChatSync implements EventFeed {
   /** Everything up to here is in `rooms` and has been told to `onEvents`. */
   get cursor(): number {
     return this.#cursor;
+  }
+
+  /** True from `start` without a cache, and after too long an absence, until the reset. */
+  get isReloading(): boolean {
+    return this.#isReloading;
   }
 
   /** Delivers each event once, in order (P5). */
@@ -206,7 +212,9 @@ export class ChatSync implements EventFeed {
 
   /** All rooms as of `revision` or later (0 = any); events after it follow. */
   async #reload(revision: number): Promise<void> {
+    this.#isReloading = true;
     const contents = await this.#loadPatiently(revision);
+    this.#isReloading = false;
     if (this.#isForeign()) return;
     this.#replace(contents);
     // Start this first, so that a listener that asks for messages gets no stale ones.

@@ -6,4 +6,6 @@ export interface EventFeed {
   onEvents(listener: (events: readonly Event[]) => void): () => void;
   /** Events were skipped, so whatever was built from them must be loaded again. */
   onReset(listener: () => void): () => void;
+  /** A reset is on its way, so whatever is loaded now would be loaded again. */
+  readonly isReloading?: boolean;
 }

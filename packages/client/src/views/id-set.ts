@@ -17,11 +17,11 @@ export abstract class IdSet extends View implements Observable<ReadonlySet<numbe
       sync.onEvents((events) => {
         for (const event of events) this.#set(this.idsIn(event), event.revision);
       }),
-      sync.onReset(() => void this.#load(client)),
+      sync.onReset(() => void this.#load(client, sync)),
       // Tries again after a failure or a stale answer.
-      client.onState(() => this.#hasAsked || void this.#load(client)),
+      client.onState(() => this.#hasAsked || void this.#load(client, sync)),
     );
-    void this.#load(client);
+    void this.#load(client, sync);
   }
 
   readonly getSnapshot = (): ReadonlySet<number> => this.#ids;
@@ -31,8 +31,8 @@ export abstract class IdSet extends View implements Observable<ReadonlySet<numbe
   /** The whole list, if the event is one that carries it. */
   protected abstract idsIn(event: Event): readonly number[] | undefined;
 
-  async #load(client: ParleyClient): Promise<void> {
-    const listing = this.list(client);
+  async #load(client: ParleyClient, sync: EventFeed): Promise<void> {
+    const listing = sync.isReloading ? undefined : this.list(client);
     if (listing === undefined) return;
     this.#hasAsked = true;
     const listed = await listing.catch(() => undefined);

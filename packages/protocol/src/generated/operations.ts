@@ -5,6 +5,7 @@ import * as v1 from "./messages.ts";
 /** Keyed by the `$case` of Request.op and Reply.result. */
 export const OPERATIONS = {
   getAccount: operation(19, "GetAccount", "read", "account", v1.GetAccountRequest, v1.GetAccountResponse),
+  getPeople: operation(100, "GetPeople", "read", "account", v1.GetPeopleRequest, v1.GetPeopleResponse),
   listAccounts: operation(18, "ListAccounts", "read", "account", v1.ListAccountsRequest, v1.ListAccountsResponse),
   updateProfile: operation(20, "UpdateProfile", "write", "account", v1.UpdateProfileRequest, v1.UpdateProfileResponse),
   deleteAccount: operation(17, "DeleteAccount", "write", "account", v1.DeleteAccountRequest, v1.DeleteAccountResponse),

@@ -14,7 +14,7 @@ import type {
   Outcome,
 } from "@parley/chat";
 import type { ApplyRequest } from "@parley/chat/service";
-import { ByteReader, ByteWriter, wholeBuffer } from "../bytes.ts";
+import { ByteReader, ByteWriter } from "../bytes.ts";
 import { encodeConfState } from "../conf-state-codec.ts";
 
 const NO_CHANGES: readonly AccessChange[] = [];
@@ -127,23 +127,64 @@ function unpackAudience(reader: ByteReader): Audience {
   return { kind: "room", roomId, exceptAccountId: reader.u53(), ofSeq: reader.u53() };
 }
 
-export function packQuery(query: ChatQuery): ChatQuery {
-  return query.kind === "operation" ? { ...query, request: wholeBuffer(query.request) } : query;
+/** Operations and their responses are packed, as are pages. The rest is rare, and is cloned. */
+const PACKED = { one: 0, several: 1, page: 2 } as const;
+
+export function packQuery(query: ChatQuery): ChatQuery | ArrayBuffer {
+  if (query.kind !== "operation" && query.kind !== "several") return query;
+  const queries = query.kind === "several" ? query.queries : [query];
+  writer.reset().u8(query.kind === "several" ? PACKED.several : PACKED.one);
+  writer.u32(queries.length);
+  for (const { operation, accountId, sessionId, request } of queries) {
+    writer.text(operation).u53(accountId).u53(sessionId).bytes(request);
+  }
+  return writer.take();
 }
 
-/** Only a page has many byte arrays. Other answers are cloned. */
+export function unpackQuery(packed: ArrayBuffer): ChatQuery {
+  const reader = new ByteReader(new Uint8Array(packed));
+  const isSeveral = reader.u8() === PACKED.several;
+  const queries = reader.list(() => ({
+    kind: "operation" as const,
+    operation: reader.text(),
+    accountId: reader.u53(),
+    sessionId: reader.u53(),
+    request: reader.bytes(),
+  }));
+  return isSeveral ? { kind: "several", queries } : (queries[0] as ChatQuery);
+}
+
 export function packAnswer(answer: ChatAnswer): ChatAnswer | ArrayBuffer {
-  if (answer.kind === "response") return { ...answer, response: wholeBuffer(answer.response) };
-  if (answer.kind !== "page") return answer;
-  writer.reset().u53(answer.revision).u53(answer.upToRevision).u32(answer.events.length);
-  for (const { revision, event } of answer.events) writer.u53(revision).bytes(event);
+  if (answer.kind === "page") {
+    writer.reset().u8(PACKED.page).u53(answer.revision);
+    writer.u53(answer.upToRevision).u32(answer.events.length);
+    for (const { revision, event } of answer.events) writer.u53(revision).bytes(event);
+    return writer.take();
+  }
+  if (answer.kind !== "response" && answer.kind !== "several") return answer;
+  const answers = answer.kind === "several" ? answer.answers : [answer];
+  writer.reset().u8(answer.kind === "several" ? PACKED.several : PACKED.one);
+  writer.u53(answer.revision).u32(answers.length);
+  for (const one of answers) {
+    if (one.kind === "response") writer.u8(OUTCOME.ok).bytes(one.response);
+    else writer.u8(OUTCOME.refused).text(JSON.stringify(one));
+  }
   return writer.take();
 }
 
 export function unpackAnswer(packed: ChatAnswer | ArrayBuffer): ChatAnswer {
   if (!(packed instanceof ArrayBuffer)) return packed;
   const reader = new ByteReader(new Uint8Array(packed));
-  const page = { revision: reader.u53(), upToRevision: reader.u53() };
-  const events = reader.list(() => ({ revision: reader.u53(), event: reader.bytes() }));
-  return { kind: "page", ...page, events };
+  const [form, revision] = [reader.u8(), reader.u53()];
+  if (form === PACKED.page) {
+    const upToRevision = reader.u53();
+    const events = reader.list(() => ({ revision: reader.u53(), event: reader.bytes() }));
+    return { kind: "page", revision, upToRevision, events };
+  }
+  const answers = reader.list<ChatAnswer>(() =>
+    reader.u8() === OUTCOME.ok
+      ? { kind: "response", revision, response: reader.bytes() }
+      : JSON.parse(reader.text()),
+  );
+  return form === PACKED.one ? (answers[0] as ChatAnswer) : { kind: "several", revision, answers };
 }

@@ -1,13 +1,15 @@
 /** A read thread. Each query is one short transaction, so checkpoints are not held up. */
 import { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
-import type { ChatQuery } from "@parley/chat";
+import type { ChatAnswer, ChatQuery } from "@parley/chat";
 import { opened, StorageError } from "../errors.ts";
 import { serve } from "../thread.ts";
-import { packAnswer } from "./codec.ts";
+import { packAnswer, unpackQuery } from "./codec.ts";
 import { fitsHash, markSuspect, passes, READ_ONLY, withDatabase } from "./verify.ts";
 
 const CACHE_KIB = 16_384;
+/** After this, the rest of several queries waits for another turn. */
+const SEVERAL_MS_MAX = 2;
 
 const standIn: string | undefined = workerData;
 const { ChatReader }: typeof import("@parley/chat/reader") = await (standIn === undefined
@@ -26,8 +28,10 @@ const api = {
     db.exec(`PRAGMA cache_size = -${CACHE_KIB}`);
     reader = new ChatReader(db);
   },
-  read(query: ChatQuery) {
-    const answer = opened(reader, path).read(query);
+  bare: (packed: ArrayBuffer): ChatAnswer | ArrayBuffer => api.read(unpackQuery(packed)),
+  read(query: ChatQuery): ChatAnswer | ArrayBuffer {
+    const endMs = performance.now() + SEVERAL_MS_MAX;
+    const answer = opened(reader, path).read(query, () => performance.now() < endMs);
     if (answer.kind === "hash" && answer.hash !== answer.keptHash) {
       markSuspect(path, "the rows do not match the state hash");
     }

@@ -137,11 +137,10 @@ export class SqliteChatStore implements ChatStore {
     if (this.isAhead) this.committed = this.applier.call("commit");
     this.isAhead = false;
     await this.committed;
-    const reader = this.readerFor(query);
-    if (query.kind !== "recompute-hash") {
-      return unpackAnswer(await reader.call("read", packQuery(query)));
-    }
-    return unpackAnswer(await this.longRead(() => reader.call("read", packQuery(query))));
+    const [reader, packed] = [this.readerFor(query), packQuery(query)];
+    const ask = () =>
+      packed instanceof ArrayBuffer ? reader.callBare(packed) : reader.call("read", packed);
+    return unpackAnswer(await (query.kind === "recompute-hash" ? this.longRead(ask) : ask()));
   }
 
   private readerFor(query: ChatQuery): Thread<ReadApi> {

@@ -6,6 +6,7 @@ import { LIMITS } from "@parley/protocol";
 import type { WebSocket } from "ws";
 import type { MemberOrigins } from "../member-origins.ts";
 import type { Route } from "../route.ts";
+import type { OpenSocket } from "../web-sockets.ts";
 
 interface SessionParts {
   /** Undefined until the node belongs to a cluster. */
@@ -44,8 +45,9 @@ export const session: Route<SessionParts> = {
   },
 };
 
-function serve(socket: WebSocket, caller: string, { services }: SessionParts): void {
-  const opened = services()?.chat.openSession(new SocketSink(socket), caller);
+function serve(open: OpenSocket, caller: string, { services }: SessionParts): void {
+  const { socket } = open;
+  const opened = services()?.chat.openSession(new SocketSink(open), caller);
   if (opened === undefined) {
     socket.close(TRY_AGAIN_LATER, "this node has not joined its cluster yet");
     return;
@@ -59,13 +61,11 @@ function serve(socket: WebSocket, caller: string, { services }: SessionParts): v
 
 class SocketSink implements FrameSink {
   readonly #socket: WebSocket;
+  readonly send: (bytes: Uint8Array) => void;
 
-  constructor(socket: WebSocket) {
+  constructor({ socket, sendBinary }: OpenSocket) {
     this.#socket = socket;
-  }
-
-  send(bytes: Uint8Array): void {
-    if (this.#socket.readyState === this.#socket.OPEN) this.#socket.send(bytes);
+    this.send = sendBinary;
   }
 
   backlogBytes(): number {

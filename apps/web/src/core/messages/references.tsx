@@ -1,7 +1,6 @@
 // Turns @names and #rooms in a message into links.
 import type { Message, Room } from "@parley/client/browser";
 import { NAMINGS_MAX, namingsIn } from "@parley/protocol/text";
-import { useContext } from "react";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
@@ -11,7 +10,6 @@ import { mentionAt, useMentioned } from "../../ui/markdown/mentioned.ts";
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
 import { publicRooms } from "../rooms/public-rooms.ts";
-import { ListedContext } from "./listed.ts";
 import { findRoom } from "./room-names.ts";
 
 /** It does not count inside a word. */
@@ -71,7 +69,7 @@ interface ReferenceProps {
 }
 
 function Mention({ text, word, message }: ReferenceProps & { readonly word: string }) {
-  const people = useMentioned(message, useContext(ListedContext) !== undefined);
+  const people = useMentioned(message);
   const mention = mentionAt(people, message, text, word);
   if (mention === undefined || !(mention.person || message.mentionsRoom)) return text;
   const { person, length } = mention;

@@ -8,6 +8,6 @@ export const notificationsOf = perChat(({ client, sync }) => {
     for (const event of events) own.apply(event);
   });
   sync.onReset(() => void own.load());
-  void own.load();
+  if (!sync.isReloading) void own.load();
   return own;
 });

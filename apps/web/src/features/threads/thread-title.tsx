@@ -7,7 +7,7 @@ import { useMentioned } from "../../ui/markdown/mentioned.ts";
 import { lineFor } from "../../ui/markdown/summary.tsx";
 import { t } from "./later-texts.ts";
 
-const NO_ROOT = { roomId: 0, mentions: [] };
+const NO_ROOT = { mentions: [] };
 
 /** A thread's first words. Empty if its root is unknown, deleted, or by somebody blocked. */
 export function useFirstWords(root: Message | null | undefined): string {

@@ -4,7 +4,7 @@ import { beginsWithName, foldName, whoIs } from "@parley/protocol/text";
 import { useEffect, useSyncExternalStore } from "react";
 import { useChat } from "../chat-context.ts";
 
-type Mentioning = Pick<Message, "roomId" | "mentions">;
+type Mentioning = Pick<Message, "mentions">;
 
 export interface Mention {
   /** Undefined for a word that means the whole room. */
@@ -32,22 +32,15 @@ export function mentionAt(
   return { person, length: 1 + length };
 }
 
-/**
- * Looks up the mentioned people, and renders again when more is known of them. In the open room it
- * `awaitsMembers`, who are most of them.
- */
-export function useMentioned({ roomId, mentions }: Mentioning, awaitsMembers = false): People {
+/** Looks up the mentioned people, and renders again when more is known of them. */
+export function useMentioned({ mentions }: Mentioning): People {
   const { people } = useChat();
   const names = useSyncExternalStore(people.subscribe, () =>
     mentions.map((id) => people.usernameOf(id) + people.nameOf(id)).join(),
   );
-  const mayAsk = useSyncExternalStore(
-    people.subscribe,
-    () => mentions.length > 0 && (!awaitsMembers || people.of(roomId).length > 0),
-  );
   // biome-ignore lint/correctness/useExhaustiveDependencies: a resync forgets the names
   useEffect(() => {
-    if (mayAsk) for (const id of mentions) void people.lookUp(id);
-  }, [people, mentions, mayAsk, names]);
+    for (const id of mentions) void people.lookUp(id);
+  }, [people, mentions, names]);
   return people;
 }

@@ -31,6 +31,28 @@ export interface GetAccountResponse {
   allFileBytesMax: number;
 }
 
+/**
+ * Returns the people whom a client is about to show. A node answers from memory, so this costs much
+ * less than ListMembers or a GetAccount for each.
+ */
+export interface GetPeopleRequest {
+  /** A room whose members are wanted; 0 = none. */
+  roomId: number;
+  /** At most 200. */
+  accountIds: number[];
+  consistency: Consistency;
+  minRevision: number;
+}
+
+export interface GetPeopleResponse {
+  /** Any 200 of the room's members, in the order of their ids. None unless the caller is one. */
+  members: Account[];
+  /** Those of `account_ids` that exist, deleted ones too. */
+  accounts: Account[];
+  revision: number;
+  staleMs: number;
+}
+
 /** Lists the accounts in the order of their usernames. */
 export interface ListAccountsRequest {
   /** Glob over usernames: `*` matches any characters, `?` exactly one; empty = all. */
@@ -248,6 +270,178 @@ export const GetAccountResponse: MessageFns<GetAccountResponse> = {
             }
 
             message.allFileBytesMax = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetPeopleRequest(): GetPeopleRequest {
+  return { roomId: 0, accountIds: [], consistency: 0, minRevision: 0 };
+}
+
+export const GetPeopleRequest: MessageFns<GetPeopleRequest> = {
+  encode(message: GetPeopleRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomId !== 0) {
+      writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.accountIds.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.accountIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    if (message.consistency !== 0) {
+      writer.uint32(24).int32(message.consistency);
+    }
+    if (message.minRevision !== 0) {
+      writeUint64(writer.uint32(32), message.minRevision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetPeopleRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetPeopleRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.roomId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag === 16) {
+              message.accountIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.accountIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.consistency = reader.int32() as any;
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.minRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetPeopleResponse(): GetPeopleResponse {
+  return { members: [], accounts: [], revision: 0, staleMs: 0 };
+}
+
+export const GetPeopleResponse: MessageFns<GetPeopleResponse> = {
+  encode(message: GetPeopleResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.members) {
+      Account.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.accounts) {
+      Account.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(24), message.revision);
+    }
+    if (message.staleMs !== 0) {
+      writeUint64(writer.uint32(32), message.staleMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetPeopleResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetPeopleResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.members.push(Account.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.accounts.push(Account.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.staleMs = readUint64(reader);
             continue;
           }
         }

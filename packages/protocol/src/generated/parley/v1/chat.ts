@@ -26,6 +26,8 @@ import {
   DeleteAccountResponse,
   GetAccountRequest,
   GetAccountResponse,
+  GetPeopleRequest,
+  GetPeopleResponse,
   ListAccountsRequest,
   ListAccountsResponse,
   UpdateProfileRequest,
@@ -245,6 +247,15 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): GetAccountRequest => GetAccountRequest.decode(value),
     responseSerialize: (value: GetAccountResponse): Buffer => Buffer.from(GetAccountResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): GetAccountResponse => GetAccountResponse.decode(value),
+  },
+  getPeople: {
+    path: "/parley.v1.Chat/GetPeople" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetPeopleRequest): Buffer => Buffer.from(GetPeopleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetPeopleRequest => GetPeopleRequest.decode(value),
+    responseSerialize: (value: GetPeopleResponse): Buffer => Buffer.from(GetPeopleResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetPeopleResponse => GetPeopleResponse.decode(value),
   },
   listAccounts: {
     path: "/parley.v1.Chat/ListAccounts" as const,
@@ -1060,6 +1071,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   session: handleBidiStreamingCall<ClientFrame, ServerFrame>;
   subscribe: handleServerStreamingCall<SubscribeRequest, Event>;
   getAccount: handleUnaryCall<GetAccountRequest, GetAccountResponse>;
+  getPeople: handleUnaryCall<GetPeopleRequest, GetPeopleResponse>;
   listAccounts: handleUnaryCall<ListAccountsRequest, ListAccountsResponse>;
   updateProfile: handleUnaryCall<UpdateProfileRequest, UpdateProfileResponse>;
   deleteAccount: handleUnaryCall<DeleteAccountRequest, DeleteAccountResponse>;
@@ -1170,6 +1182,21 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: GetAccountResponse) => void,
+  ): ClientUnaryCall;
+  getPeople(
+    request: GetPeopleRequest,
+    callback: (error: ServiceError | null, response: GetPeopleResponse) => void,
+  ): ClientUnaryCall;
+  getPeople(
+    request: GetPeopleRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetPeopleResponse) => void,
+  ): ClientUnaryCall;
+  getPeople(
+    request: GetPeopleRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetPeopleResponse) => void,
   ): ClientUnaryCall;
   listAccounts(
     request: ListAccountsRequest,

@@ -12,6 +12,8 @@ import {
   DeleteAccountResponse,
   GetAccountRequest,
   GetAccountResponse,
+  GetPeopleRequest,
+  GetPeopleResponse,
   ListAccountsRequest,
   ListAccountsResponse,
   UpdateProfileRequest,
@@ -371,6 +373,7 @@ export interface Request {
     | { $case: "listActivity"; value: ListActivityRequest }
     | { $case: "listThreads"; value: ListThreadsRequest }
     | { $case: "markActivityRead"; value: MarkActivityReadRequest }
+    | { $case: "getPeople"; value: GetPeopleRequest }
     | undefined;
 }
 
@@ -464,6 +467,7 @@ export interface Reply {
     | { $case: "listActivity"; value: ListActivityResponse }
     | { $case: "listThreads"; value: ListThreadsResponse }
     | { $case: "markActivityRead"; value: MarkActivityReadResponse }
+    | { $case: "getPeople"; value: GetPeopleResponse }
     | undefined;
 }
 
@@ -1422,6 +1426,9 @@ export const Request: MessageFns<Request> = {
       case "markActivityRead":
         MarkActivityReadRequest.encode(message.op.value, writer.uint32(794).fork()).join();
         break;
+      case "getPeople":
+        GetPeopleRequest.encode(message.op.value, writer.uint32(802).fork()).join();
+        break;
     }
     return writer;
   },
@@ -2148,6 +2155,14 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "markActivityRead", value: MarkActivityReadRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 100: {
+            if (tag !== 802) {
+              break;
+            }
+
+            message.op = { $case: "getPeople", value: GetPeopleRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2425,6 +2440,9 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "markActivityRead":
         MarkActivityReadResponse.encode(message.result.value, writer.uint32(794).fork()).join();
+        break;
+      case "getPeople":
+        GetPeopleResponse.encode(message.result.value, writer.uint32(802).fork()).join();
         break;
     }
     return writer;
@@ -3183,6 +3201,14 @@ export const Reply: MessageFns<Reply> = {
               $case: "markActivityRead",
               value: MarkActivityReadResponse.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 100: {
+            if (tag !== 802) {
+              break;
+            }
+
+            message.result = { $case: "getPeople", value: GetPeopleResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }
