@@ -42,8 +42,8 @@ interface Range {
 }
 
 /**
- * Yields the kind of its next step, while no transaction is open. Returns whether the file is whole:
- * its pages, its indexes against its rows, and its rows against the state hash.
+ * Yields the kind of its next step, while no transaction is open. Returns whether the file is
+ * whole: its pages, its indexes against its rows, and its rows against the state hash.
  */
 export function* checkGradually(database: ChatDatabase): Generator<Step, boolean> {
   const db = new Connection(database);

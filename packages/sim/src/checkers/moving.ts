@@ -105,7 +105,7 @@ export class Moving {
     this.#world.report({ property: LEAVES_SILENT_NODE, detail });
   }
 
-  /** Tabs in use dial in the first half of the time that the node named, hidden ones in the second. */
+  /** Tabs in use dial in the first half of the time that a node named, hidden ones after it. */
   #checkTurn(loss: Loss, { node, afterUs }: NonNullable<Loss["dial"]>, asked: number): void {
     const { name, link, isHidden, hasUnsent } = loss;
     const halfUs = link.takeoverMs * 500;
