@@ -22,8 +22,8 @@ export class ChatReader {
   }
 
   /**
-   * A bad query gets a `refused` answer. Throws only when the file fails. `hasTime` is asked between
-   * several queries.
+   * A bad query gets a `refused` answer. Throws only when the file fails. `hasTime` is asked
+   * between several queries.
    */
   read(query: ChatQuery, hasTime: () => boolean = () => true): ChatAnswer {
     this.#db.run("BEGIN");
