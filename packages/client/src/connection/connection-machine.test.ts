@@ -30,7 +30,7 @@ const EXPECTED: Record<ConnectionState, string> = {
   greeting:
     " .     .   .      o       b    b    b       .     .       .          .       .         .     .      .         c",
   online:
-    "   .     .   .      .       b    b    .       .     p       h          .       .         .     .      .         c",
+    "   .     .   .      .       b    b    b       .     p       h          .       .         .     .      .         c",
   probing:
     "  .     .   .      .       b    b    b       o     .       h          .       .         .     .      .         c",
   hedging:
@@ -57,6 +57,7 @@ test("an event that does not matter does nothing", () => {
       if (to === state && matters) {
         expect([
           "backoff reconsider",
+          "online heard",
           "hedging heard",
           "hedging silence",
           "racing heard",

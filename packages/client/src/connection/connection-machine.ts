@@ -135,6 +135,9 @@ export const TRANSITIONS: Readonly<Record<ConnectionState, Row>> = {
     ...stay("online"),
     lost: DROP,
     "auth-rejected": DROP,
+    // A probe that began beside a hedge goes on when the hedge has ended.
+    timeout: DROP,
+    heard: go("online", "disarm"),
     silence: go("probing", "ping", "arm-probe"),
     unanswered: go("hedging", "dial-hedge"),
     stop: go("closed", "disarm", "close", "notify-offline", "notify-closed"),
