@@ -7,6 +7,8 @@ import { inParallel, inTurn } from "../load.ts";
 import { seeded, textOfWords } from "../texts.ts";
 
 const AT_ONCE = 64;
+/** These join while the others write. So a room's history has a join for every twenty messages. */
+const LATECOMER_EVERY = 20;
 const PASSWORD = "benchmark-password";
 /** The length of what each has said in each room before the first round. */
 export const FIRST_WORDS = 12;
@@ -31,9 +33,13 @@ export function planCompany(people: number): Employee[] {
 export async function foundCompany(cluster: Cluster, people: number): Promise<Employee[]> {
   await cluster.skipPasswordHashing();
   const transport = grpcTransport({ tls: { ca: cluster.ca } });
-  const signUp = async (turn: number, username: string): Promise<ParleyClient> => {
-    const client = new ParleyClient({ servers: inTurn(cluster.addresses, turn), transport });
+  const connect = async (turn: number, token = ""): Promise<ParleyClient> => {
+    const client = new ParleyClient({ servers: inTurn(cluster.addresses, turn), transport, token });
     await client.start();
+    return client;
+  };
+  const signUp = async (turn: number, username: string): Promise<ParleyClient> => {
+    const client = await connect(turn);
     await client.register({ username, password: PASSWORD });
     return client;
   };
@@ -44,15 +50,25 @@ export async function foundCompany(cluster: Cluster, people: number): Promise<Em
     return room?.id ?? 0;
   });
   await owner.close();
-  return inParallel(planCompany(people), AT_ONCE, async (planned, at) => {
+  const company = await inParallel(planCompany(people), AT_ONCE, async (planned, at) => {
     const roomIds = planned.roomIds.map((rank) => inTurn(idsByRank, rank));
     const client = await signUp(at, `person-${at}`);
-    await Promise.all(roomIds.map((roomId) => client.call("joinRoom", { roomId })));
-    await Promise.all(roomIds.map((roomId) => client.send(roomId, textOfWords(FIRST_WORDS))));
+    if (at % LATECOMER_EVERY !== 0) await join(client, roomIds);
     const employee = { accountId: client.account?.id ?? 0, token: client.token, roomIds };
     await client.close();
     return employee;
   });
+  await inParallel(company, AT_ONCE, async ({ token, roomIds }, at) => {
+    const client = await connect(at, token);
+    if (at % LATECOMER_EVERY === 0) await join(client, roomIds);
+    await Promise.all(roomIds.map((roomId) => client.send(roomId, textOfWords(FIRST_WORDS))));
+    await client.close();
+  });
+  return company;
+}
+
+function join(client: ParleyClient, roomIds: readonly number[]): Promise<unknown> {
+  return Promise.all(roomIds.map((roomId) => client.call("joinRoom", { roomId })));
 }
 
 function membersOfRooms(people: number): Set<number>[] {

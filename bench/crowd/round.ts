@@ -1,13 +1,13 @@
 // One round of the crowd: people arrive, work and rest. Then they lose their leader, and all nodes.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { total, watchCpu } from "../cpu.ts";
+import { total, type Usage, watchCpu } from "../cpu.ts";
 import { latencyOf, within } from "../load.ts";
 import type { Options } from "../options.ts";
 import { Servers, WAIT_MS_MAX } from "../servers.ts";
 import { sum } from "../stats.ts";
 import { type Counts, Crowd, TYPING_MS } from "./crowd.ts";
-import type { Side, Venue } from "./person.ts";
+import type { Faults, Side, Venue } from "./person.ts";
 
 const BUSY_WINDOWS = 5;
 /** A call that a fault holds up fails after 10 s. */
@@ -23,6 +23,8 @@ export type Figure =
   | "arrivalCpuS"
   | "idlePercent"
   | "serversPercent"
+  | "threadPercent"
+  | "emptyThreadPercent"
   | "serversMiB"
   | "peoplePercent"
   | "frames"
@@ -87,7 +89,7 @@ class Round {
     }
     if (faults === undefined) return;
     await this.#suffer("failoverS", "failoverErrors", async () => {}, faults.killLeader);
-    await this.#suffer("restartS", "restartErrors", faults.heal, faults.restartAll);
+    await this.#suffer("restartS", "restartErrors", () => this.#heal(faults), faults.restartAll);
   }
 
   async #arrive(venue: Venue): Promise<void> {
@@ -111,10 +113,12 @@ class Round {
     await sleep(TYPING_MS + windowMs);
     const busy = this.#crowd.count();
     counts.push(busy);
-    const [serversPercent, peoplePercent] = [watchPercent(pids), watchPercent([process.pid])];
+    const [usage, peoplePercent] = [watchCpu(pids), watchPercent([process.pid])];
     await sleep(BUSY_WINDOWS * windowMs);
+    const usages = usage();
     Object.assign(this.figures, {
-      serversPercent: serversPercent(),
+      serversPercent: total(usages, "all") / 10_000,
+      threadPercent: busiestThreadPercent(usages),
       serversMiB: sum(pids.map(residentMiB)),
       peoplePercent: peoplePercent(),
       frames: busy.frames / busy.deliveries,
@@ -128,6 +132,15 @@ class Round {
     const deadlineMs = performance.now() + DELIVERY_MS_MAX;
     while (missing() > 0 && performance.now() < deadlineMs) await sleep(POLL_MS);
     this.figures.missing = missing();
+  }
+
+  /** The node that comes back has no sessions. It shows what more nodes would not divide. */
+  async #heal(faults: Faults): Promise<void> {
+    await faults.heal();
+    await sleep(this.#size.windowMs);
+    const usage = watchCpu(this.#servers.pids.slice(-1));
+    await sleep(this.#size.windowMs);
+    this.figures.emptyThreadPercent = busiestThreadPercent(usage());
   }
 
   async #suffer(
@@ -165,6 +178,10 @@ class Round {
 function watchPercent(pids: readonly number[]): () => number {
   const usage = watchCpu(pids);
   return () => total(usage(), "all") / 10_000;
+}
+
+function busiestThreadPercent(usages: readonly Usage[]): number {
+  return Math.max(...usages.flatMap(({ loop, chat }) => [loop, chat])) / 10_000;
 }
 
 function residentMiB(pid: number): number {

@@ -13,6 +13,8 @@ const TITLES: Record<Figure, string> = {
   arrivalCpuS: "the servers' processor time for that, s",
   idlePercent: "nobody acts: the servers together, % of a core",
   serversPercent: "at work: the servers together, % of a core",
+  threadPercent: "at work: the busiest thread, % of a core",
+  emptyThreadPercent: "at work: that of a node without sessions, % of a core",
   serversMiB: "at work: the servers' memory together, MiB",
   peoplePercent: "at work: the people's process, % of a core",
   frames: "frames for each delivered message",
