@@ -20,6 +20,8 @@ export interface Options {
   readonly windowMs: number;
   readonly failovers: number;
   readonly people: number;
+  /** Of the crowd, for the model of growth. Ascending. */
+  readonly sizes: readonly number[];
   readonly sessions: number;
   readonly messages: number;
   readonly writesDocs: boolean;
@@ -38,6 +40,7 @@ const FLAGS = {
   seconds: { type: "string" },
   failovers: { type: "string", default: "20" },
   people: { type: "string", default: "2000" },
+  sizes: { type: "string", default: "200,2000,5000" },
   sessions: { type: "string", default: "1000" },
   messages: { type: "string", default: "10000000" },
 } as const;
@@ -56,16 +59,16 @@ function parse(parts: readonly string[]): Options {
   const { values } = parseArgs({ options: FLAGS });
   const { quick, checkout, against } = values;
   const only = against === undefined ? values.only : (values.only ?? "crowd,versus");
-  const writers = (values.writers ?? (quick ? "16,256" : "1,16,256,1024")).split(",");
   return {
     parts: chosen(only ?? (quick ? "sends" : undefined), parts),
     program: programIn(checkout ?? ROOT),
     against: against === undefined ? undefined : programIn(against),
-    writers: writers.map((text) => count("writers", text)).sort((a, b) => a - b),
+    writers: counts("writers", values.writers ?? (quick ? "16,256" : "1,16,256,1024")),
     rounds: count("rounds", values.rounds ?? (quick ? "2" : "3")),
     windowMs: count("seconds", values.seconds ?? (quick ? "2" : "3")) * 1_000,
     failovers: count("failovers", values.failovers),
     people: count("people", values.people),
+    sizes: counts("sizes", values.sizes),
     sessions: count("sessions", values.sessions),
     messages: count("messages", values.messages),
     writesDocs: !quick && !values.print && checkout === undefined,
@@ -99,6 +102,11 @@ function chosen<Name extends string>(
     if (name === undefined) throw new Error(`"${text}" is not one of ${known.join(", ")}.`);
     return name;
   });
+}
+
+function counts(flag: string, list: string): number[] {
+  const all = list.split(",").map((text) => count(flag, text));
+  return all.sort((a, b) => a - b);
 }
 
 function count(flag: string, text: string): number {

@@ -9,6 +9,7 @@ import { crowd } from "./parts/crowd.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
 import { floods } from "./parts/floods.ts";
+import { growth } from "./parts/growth.ts";
 import { hostile } from "./parts/hostile.ts";
 import { idle } from "./parts/idle.ts";
 import { large } from "./parts/large.ts";
@@ -16,13 +17,13 @@ import { overload } from "./parts/overload.ts";
 import type { Part, Report } from "./parts/part.ts";
 import { sends } from "./parts/sends.ts";
 import { sessions } from "./parts/sessions.ts";
-import { team } from "./parts/team.ts";
 import { versus } from "./parts/versus.ts";
-import { saveCosts } from "./scaling/costs.ts";
+import { savePoints } from "./scaling/points.ts";
 import { writeScaling } from "./scaling/report.ts";
 
 const PARTS: Record<string, Part> = {
   crowd,
+  growth,
   sends,
   versus,
   overload,
@@ -34,7 +35,6 @@ const PARTS: Record<string, Part> = {
   fanout,
   large,
   sessions,
-  team,
 };
 
 // Servers are ended by handlers of `exit`, which a signal alone would not run.
@@ -57,19 +57,19 @@ for (const [name, part] of Object.entries(PARTS)) {
   }
   console.log(`\n${name} took ${((performance.now() - beganMs) / 1_000).toFixed(0)} s.`);
 }
-if (options.writesDocs) writeScaling();
 // Clients of a part that failed would go on dialling.
 process.exit();
 
-function publish({ sections, plot, costs, page = "performance" }: Report): void {
+function publish({ sections, plot, points }: Report): void {
   for (const [section, markdown] of Object.entries(sections)) {
-    if (page === "performance") {
-      writeSection(page, section, markdown);
-      writeRun(section, circumstances());
-    } else writeSection(page, section, `${markdown}\n\n<sub>${circumstances()}</sub>`);
+    writeSection("performance", section, markdown);
+    writeRun(section, circumstances());
   }
   if (plot !== undefined) writePlot("performance", plot);
-  if (costs !== undefined) saveCosts(costs);
+  if (points === undefined) return;
+  savePoints(points);
+  writeScaling();
+  writeRun("growth", circumstances());
 }
 
 /** Noted for each table, because parts can run on different days. */

@@ -15,6 +15,9 @@ const AFTER_FAULT_MS = 11_000;
 /** What has not come by then is missing. */
 const DELIVERY_MS_MAX = 30_000;
 const POLL_MS = 20;
+/** In a failover, a tab may try another node before it drops its connection. */
+const FILES_A_PERSON = 1.5;
+const FILES_SPARE = 256;
 
 /** A round that ends early lacks the later ones. A wait that reached its bound is infinite. */
 export type Figures = Partial<Record<Figure, number>>;
@@ -46,6 +49,7 @@ export function boundsOf(people: number): Figures & Record<Wait, number> {
 
 /** Throws only if the servers don't start. They run for this round alone. */
 export async function playRound(side: Side, size: Size): Promise<Figures> {
+  checkOpenFiles(size.people);
   // The servers go first. So they, not this process, hold the ports of closed connections.
   await using crowd = new Crowd();
   await using servers = new Servers();
@@ -186,4 +190,12 @@ function busiestThreadPercent(usages: readonly Usage[]): number {
 
 function residentMiB(pid: number): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_024;
+}
+
+/** Node has raised its limit as far as it may, and the servers inherit that. */
+function checkOpenFiles(people: number): void {
+  const limits = readFileSync("/proc/self/limits", "utf8");
+  const limit = Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1]);
+  const needed = Math.ceil(people * FILES_A_PERSON) + FILES_SPARE;
+  if (limit < needed) throw new Error(`${people} people need \`ulimit -n ${needed}\`.`);
 }

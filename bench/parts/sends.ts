@@ -12,7 +12,7 @@ import type { Plot } from "../plot.ts";
 import { Servers } from "../servers.ts";
 import { medianOf, sum, table, whole } from "../stats.ts";
 import type { Report } from "./part.ts";
-import { costsOf, type Sample, threadsTable } from "./threads.ts";
+import { type Sample, threadsTable } from "./threads.ts";
 
 /** The number of writers at which latency and CPU time are reported. */
 const BUSY = 256;
@@ -66,7 +66,6 @@ export async function sends(options: Options): Promise<Report> {
   return {
     sections: { sends: `${rates}\n\n${busyTable(all)}`, threads: threadsTable(shared, sdk) },
     plot,
-    costs: costsOf(shared, sdk),
   };
 }
 

@@ -38,8 +38,7 @@ export async function sessions(options: Options): Promise<Report> {
     row("the loop's time for a single delivery, µs", "deliveryUs"),
   ];
   const header = [`one of ${whole(2 * options.sessions)} sessions`, "gRPC", "WebSocket"];
-  const { heapKiB: _, ...costs } = page;
-  return { sections: { sessions: table(header, rows) }, costs };
+  return { sections: { sessions: table(header, rows) } };
 }
 
 async function measure(kind: "grpc" | "webSocket", options: Options): Promise<Session> {

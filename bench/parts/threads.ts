@@ -1,7 +1,6 @@
 // Where the processor time of one message goes, worked out from the samples of sends.ts.
 import { total } from "../cpu.ts";
 import type { Throughput } from "../load.ts";
-import type { Costs } from "../scaling/costs.ts";
 import { NODES } from "../servers.ts";
 import { medianOf, roughly, table } from "../stats.ts";
 
@@ -35,18 +34,6 @@ export function threadsTable(shared: readonly Sample[], sdk: readonly Sample[]):
   });
   rows.push(["**sends a second with one node a machine, estimated**", ...ceilings]);
   return table(["µs a message", "shared", "sdk"], rows);
-}
-
-/** What `sdk` costs the three loops beyond `shared` is the price of a send in its own frame. */
-export function costsOf(shared: readonly Sample[], sdk: readonly Sample[]): Partial<Costs> {
-  const loopsUs = (samples: readonly Sample[]): number =>
-    us(samples, "leader") + (NODES - 1) * us(samples, "follower");
-  return {
-    leaderUs: us(shared, "leader"),
-    followerUs: us(shared, "follower"),
-    applyUs: us(shared, "chat"),
-    requestUs: Math.max(0, loopsUs(sdk) - loopsUs(shared)),
-  };
 }
 
 function us(samples: readonly Sample[], share: Share): number {

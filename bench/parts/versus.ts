@@ -7,7 +7,13 @@ import { Servers } from "../servers.ts";
 import { median, sum, table } from "../stats.ts";
 import type { Report } from "./part.ts";
 
-const WRITERS = 256;
+/** Each writer of `sdk` has a connection. With few writers, that is the same as `shared`. */
+const LOADS = [
+  ["shared", 1],
+  ["shared", 16],
+  ["shared", 256],
+  ["sdk", 256],
+] as const;
 /** V8 compiles the hot code for about so many windows. */
 const WARM_UP_WINDOWS = 6;
 /** In each, both clusters have the machine to themselves twice, in the order A B B A. */
@@ -24,25 +30,25 @@ interface Ratios {
 export async function versus({ program, against, rounds, windowMs }: Options): Promise<Report> {
   if (against === undefined) return { sections: {} };
   const rows: string[][] = [];
-  for (const mode of ["shared", "sdk"] as const) {
+  for (const [mode, count] of LOADS) {
+    const name = `${mode}, ${count}`;
     const all: Ratios[] = [];
     for (let round = 0; round < rounds; round += 1) {
       await using stack = new AsyncDisposableStack();
       const start = async (binary: string): Promise<Load> => {
         const servers = stack.use(new Servers());
         const { connect } = await startParley(servers, binary, mode);
-        const writers = stack.use(await connect(WRITERS));
+        const writers = stack.use(await connect(count));
         const { pids } = servers;
-        return (warmUpMs, windowMs) =>
-          closedLoop(writers, { count: WRITERS, warmUpMs, windowMs, pids });
+        return (warmUpMs, windowMs) => closedLoop(writers, { count, warmUpMs, windowMs, pids });
       };
       const ratios = await compare(await start(program), await start(against), windowMs);
-      console.error(`${mode}: sends ${ratios.sends.toFixed(3)}, time ${ratios.time.toFixed(3)}`);
+      console.error(`${name}: sends ${ratios.sends.toFixed(3)}, time ${ratios.time.toFixed(3)}`);
       all.push(ratios);
     }
-    rows.push([mode, spread(all.map(({ sends }) => sends)), spread(all.map(({ time }) => time))]);
+    rows.push([name, spread(all.map(({ sends }) => sends)), spread(all.map(({ time }) => time))]);
   }
-  const title = `this : the other, median of ${rounds} (range)`;
+  const title = `writers; this : the other, median of ${rounds} (range)`;
   return { sections: { versus: table([title, "sends a second", "servers' time a send"], rows) } };
 }
 

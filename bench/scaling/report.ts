@@ -1,75 +1,71 @@
-// `npm run bench:scaling`: runs the model on the benchmark's last costs.
+// `npm run bench:scaling`: writes the measured points, and what the model makes of them.
+import { TITLES } from "../crowd/titles.ts";
 import { writePlot, writeSection } from "../pages.ts";
 import type { Line, Plot } from "../plot.ts";
+import { NODES } from "../servers.ts";
 import { roughly, table, whole } from "../stats.ts";
-import { COST_NAMES, type Costs, loadCosts } from "./costs.ts";
-import {
-  capacity,
-  type Layout,
-  machinesOf,
-  plan,
-  SENDS_PER_PERSON_SECOND,
-  simulate,
-} from "./model.ts";
+import { capacity, type Model, modelOf, threadPercent } from "./model.ts";
+import { loadPoints, POINT_FIGURES, type Point } from "./points.ts";
 
-const MILLION = 1_000_000;
+const REPLICAS = [0, 2, 6];
+const TEAM = 200;
 
 if (import.meta.main) writeScaling();
 
-/** Rewrites the tables and the plot of docs/scaling.md. */
+/** Rewrites the figures of docs/scaling.md and docs/operating/two-hundred-people.md. */
 export function writeScaling(): void {
-  const costs = loadCosts();
-  const rows = Object.entries(COST_NAMES).map(([cost, name]) => [
-    name,
-    costs[cost as keyof Costs].toFixed(1),
-  ]);
-  writeSection("scaling", "costs", table(["cost", "measured"], rows));
-  writeSection("scaling", "group", groupTable(costs));
-  writeSection("scaling", "spread", spreadTable(costs));
-  writePlot("scaling", plotOf(costs));
+  const points = loadPoints();
+  const model = modelOf(points);
+  writeSection("scaling", "points", pointsTable(points, model));
+  writeSection("scaling", "capacity", capacityTable(model));
+  writePlot("scaling", plotOf(points, model));
+  const team = points.find(({ people }) => people === TEAM);
+  if (team) writeSection("operating/two-hundred-people", "team", teamTable(team));
 }
 
-function groupTable(costs: Costs): string {
-  const rows = [0, 2, 6, 12, 24].map((replicas) => {
-    const people = capacity(costs, replicas);
-    const sessions = people / machinesOf({ kind: "one", replicas });
-    const memoryMiB = (sessions * costs.sessionKiB) / 1_024;
-    return [replicas, people, people * SENDS_PER_PERSON_SECOND, sessions, memoryMiB].map(roughly);
-  });
-  return table(
-    ["read replicas", "people online", "messages a second", "sessions a node", "their memory, MiB"],
-    rows,
-  );
+export function pointsTable(points: readonly Point[], model?: Model): string {
+  const rows = POINT_FIGURES.map((name) => [TITLES[name], ...points.map((one) => text(one[name]))]);
+  if (model !== undefined) {
+    const modelled = points.map(({ people }) => text(threadPercent(model, people, NODES)));
+    rows.push(["the model's busiest thread, % of a core", ...modelled]);
+  }
+  return table(["people online", ...points.map(({ people }) => whole(people))], rows);
 }
 
-function spreadTable(costs: Costs): string {
-  const rows = [100_000, 300_000, MILLION].map((people) => {
-    const layout = plan(costs, people);
-    const counts = [layout.groups, layout.gateways, machinesOf(layout)];
-    return [whole(people), roughly(people * SENDS_PER_PERSON_SECOND), ...counts.map(whole)];
+function capacityTable(model: Model): string {
+  const rows = REPLICAS.map((replicas) => {
+    const nodes = NODES + replicas;
+    return [whole(replicas), roughly(capacity(model, nodes)), roughly(capacity(model, nodes - 1))];
   });
-  return table(["people online", "messages a second", "groups", "gateways", "processes"], rows);
+  return table(["read replicas", "people online", "with one node lost"], rows);
 }
 
-function plotOf(costs: Costs): Plot {
-  const crowds = Array.from({ length: 19 }, (_, at) => 1_000 * 10 ** (at / 6));
-  const line = (name: string, layout: Layout): Line => ({
-    name,
-    points: crowds.map((people) => {
-      const { nodes, gateways } = simulate(costs, people, layout);
-      return { x: people, y: 100 * Math.max(nodes, gateways) };
-    }),
+function teamTable(point: Point): string {
+  const rows = [
+    ["a node's processor, % of a core", text(point.serversPercent / NODES)],
+    ["a node's memory, MiB", text(point.serversMiB / NODES)],
+    ["from a send to a screen, for 99 of 100, ms", text(point.p99Ms)],
+    ["the leader is killed: until all are served, s", text(point.failoverS)],
+  ];
+  return table([`${TEAM} people at work`, "measured"], rows);
+}
+
+function plotOf(points: readonly Point[], model: Model): Plot {
+  const sizes = Array.from({ length: 19 }, (_, at) => 100 * 10 ** (at / 6));
+  const modelled = (replicas: number): Line => ({
+    name: `model, ${replicas} read replicas`,
+    points: sizes.map((x) => ({ x, y: threadPercent(model, x, NODES + replicas) })),
   });
-  const spread = plan(costs, MILLION);
+  const measured = points.map((point) => ({ x: point.people, y: point.threadPercent }));
   return {
-    title: "The busiest thread, % of a core (simulated)",
+    title: "The busiest thread, % of a core",
     xLabel: "people online",
-    xTicks: [1_000, 10_000, 100_000, MILLION],
+    xTicks: [100, 1_000, 10_000, 100_000],
     yMax: 100,
-    lines: [
-      line("3 nodes", { kind: "one", replicas: 0 }),
-      line("3 nodes, 12 read replicas", { kind: "one", replicas: 12 }),
-      line(`groups: ${spread.groups}, gateways: ${spread.gateways}`, spread),
-    ],
+    lines: [...REPLICAS.map(modelled), { name: "measured, 0 read replicas", points: measured }],
   };
+}
+
+function text(figure: number): string {
+  return figure < 20 && figure !== 0 ? figure.toFixed(1) : whole(figure);
 }
