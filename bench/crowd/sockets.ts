@@ -3,6 +3,9 @@ import { get } from "node:https";
 import { createSecureContext } from "node:tls";
 import { WebSocket } from "ws";
 
+/** As browsers offer. With Node's default, a handshake costs the people nearly twice as much. */
+const KEY_EXCHANGES = "X25519MLKEM768:X25519";
+
 /** As the SDK's `webSocketTransport` takes them. */
 export interface SocketOptions {
   readonly secure: true;
@@ -11,7 +14,8 @@ export interface SocketOptions {
 }
 
 export function socketsTrusting(ca: string): SocketOptions {
-  const tls = { secureContext: createSecureContext({ ca }), perMessageDeflate: false };
+  const secureContext = createSecureContext({ ca, ecdhCurve: KEY_EXCHANGES });
+  const tls = { secureContext, perMessageDeflate: false };
   return {
     secure: true,
     // A browser reports each failure as a close too.
