@@ -115,11 +115,30 @@ test("who sends, calls or looks does not wait for a turn; nor does a client that
   }
 });
 
+test("while no node answers, a crowd spreads over twice the time, and then four times", async () => {
+  const world = await quietWorld();
+  const { client, clock, cluster } = world;
+  client.setHidden(true);
+  await crowd(world);
+  let lastMs = clock.monotonicMs();
+  for (const node of cluster.nodes) node.kill();
+  await clock.advance(60_000);
+  const halves = cluster.dials.slice(1, 5).map(({ atMs }) => {
+    const waitedMs = atMs - lastMs;
+    lastMs = atMs;
+    return [8_000, 4_000, 2_000].find((halfMs) => waitedMs >= halfMs && waitedMs < 2 * halfMs);
+  });
+  expect(halves).toEqual([2_000, 4_000, 8_000, 8_000]);
+});
+
 test("P11: no node can make its clients wait for more than 30 s", async () => {
   const world = await quietWorld();
   await crowd(world, 2 ** 32 - 1);
   expect(await redialMs(world)).toBeLessThan(30_000);
 });
+
+const hedgedAtMs = ({ cluster: { dials } }: ClientWorld) =>
+  (dials[1]?.atMs ?? 0) - (dials[0]?.atMs ?? 0);
 
 test("in a crowd a slow read dials a second node later than a slow send", async () => {
   const [reading, sending] = [await quietWorld(), await quietWorld()];
@@ -127,7 +146,16 @@ test("in a crowd a slow read dials a second node later than a slow send", async 
   void reading.client.call("listRooms").catch(() => {});
   void sending.client.send(1, "slow");
   for (const { clock } of [reading, sending]) await clock.advance(2_800);
-  const hedgedAtMs = ({ cluster: { dials } }: ClientWorld) =>
-    (dials[1]?.atMs ?? 0) - (dials[0]?.atMs ?? 0);
   expect([reading, sending].map(hedgedAtMs)).toEqual([2_700, 700]);
+});
+
+test("that patience fades slowly when a node tells of no crowd, as one does that has just started", async () => {
+  const worlds = [await quietWorld(), await quietWorld()];
+  for (const [at, world] of worlds.entries()) {
+    await crowd(world);
+    for (let beat = 0; beat < 1 + 100 * at; beat += 1) await crowd(world, 0);
+    void world.client.call("listRooms").catch(() => {});
+    await world.clock.advance(2_800);
+  }
+  expect(worlds.map(hedgedAtMs)).toEqual([2_500, 700]);
 });

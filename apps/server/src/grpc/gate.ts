@@ -112,7 +112,7 @@ export class Gate {
   }
 
   async listen(host: string, port: number): Promise<number> {
-    const bound = await listenOn(this.#server, { host, port, backlog: 4_096 });
+    const bound = await listenOn(this.#server, { host, port });
     this.#server.on("error", ({ message }) =>
       this.#warnings.warn("accept", { error: message }, "cannot accept gRPC connections"),
     );

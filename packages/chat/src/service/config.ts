@@ -17,7 +17,7 @@ export const DEFAULT_TUNING = {
   /** So many sessions may all move to other nodes at once, */
   sessionsMovingAtOnce: 100,
   /** and each further one is given so long. Most of its cost is the TLS handshake. */
-  takeoverMsPerSession: 3,
+  takeoverMsPerSession: 5,
   /** A fixed lifetime of sign-ins. 0 = use prolongs them, as the next three say. */
   tokenTtlMs: 0,
   /** A sign-in ends when it was not used for so long, */

@@ -202,7 +202,7 @@ test("a node with many sessions tells them how long the others need to take them
   await world.clock.advance(2_000);
   expect([first, last].map(({ frames }) => frames[0]?.welcome?.takeoverMs)).toEqual([
     undefined,
-    153,
+    255,
   ]);
-  expect(unasked(first).at(-1)?.pong?.takeoverMs).toBe(153);
+  expect(unasked(first).at(-1)?.pong?.takeoverMs).toBe(255);
 });

@@ -98,7 +98,10 @@ export class Connection implements LinkListener {
 
   readonly #effects: Readonly<Record<ConnectionEffect, () => void>> = {
     choose: () => this.#choose(),
-    dial: () => this.#use(this.dial(this.#candidate, true)),
+    dial: () => {
+      this.pace.dialled();
+      this.#use(this.dial(this.#candidate, true));
+    },
     "arm-dial": () => this.#arm(this.dialMs(this.#address)),
     "arm-greet": () => this.#arm(this.dialMs(this.#address)),
     "arm-probe": () => this.#arm(TIMING.probeMs),
@@ -336,7 +339,7 @@ export class Connection implements LinkListener {
   #nowOnline(): void {
     const { link } = this;
     if (link?.welcome === undefined) return;
-    this.pace.isHurried = false;
+    this.pace.online();
     // The parts will set their goals again if this node does not suit them.
     this.hedging.dropGoal();
     this.#listener.onWelcome(link, link.welcome);

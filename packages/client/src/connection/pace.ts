@@ -5,12 +5,21 @@ import type { Random } from "../ports.ts";
 import { TIMING } from "../timing.ts";
 import type { OwnFocus } from "./own-focus.ts";
 
+/** Each failed dial doubles the time over which the crowd spreads, up to this factor. */
+const WIDENING_MAX = 4;
+/** What each sign of life keeps of a larger crowd. A node that has just started knows of none. */
+const CROWD_KEPT = 0.9;
+
 export class Pace {
   readonly #random: Random;
   readonly #focus: Pick<OwnFocus, "current">;
   /** The application waits for a node, so the client skips its turn. */
   isHurried = false;
   #takeoverMs = 0;
+  /** The same for the largest crowd of late. */
+  #crowdMs = 0;
+  /** Since the client was last online. */
+  #dials = 0;
 
   constructor(random: Random, focus: Pick<OwnFocus, "current">) {
     this.#random = random;
@@ -22,16 +31,27 @@ export class Pace {
     const told = pong ?? welcome;
     if (told === undefined || this.#focus.current === undefined) return;
     this.#takeoverMs = Math.min(told.takeoverMs ?? 0, TIMING.takeoverMsMax);
+    this.#crowdMs = Math.max(this.#takeoverMs, Math.floor(this.#crowdMs * CROWD_KEPT));
+  }
+
+  dialled(): void {
+    this.#dials += 1;
+  }
+
+  online(): void {
+    this.isHurried = false;
+    this.#dials = 0;
   }
 
   /** How much longer than usual a dial or a call may take before another node is tried. */
   get patienceMs(): number {
-    return Math.min(this.#takeoverMs / 2, TIMING.crowdPatienceMsMax);
+    return Math.min(this.#crowdMs / 2, TIMING.crowdPatienceMsMax);
   }
 
-  /** How long to wait before the next dial. */
+  /** How long to wait before the next dial. If one has failed, other nodes' crowds may come too. */
   drawWaitMs(): number {
-    const halfMs = Math.floor(this.#takeoverMs / 2);
+    const spreadMs = this.#takeoverMs * Math.min(2 ** this.#dials, WIDENING_MAX);
+    const halfMs = Math.floor(Math.min(spreadMs, TIMING.takeoverMsMax) / 2);
     if (halfMs === 0 || this.isHurried) return 0;
     return this.#random.int(halfMs) + (this.#focus.current?.hidden ? halfMs : 0);
   }

@@ -6,6 +6,8 @@ import type { LinkEnd, Transport, TransportEvents, TransportLink } from "../port
 export const SESSION_PATH = "/session";
 
 const ALIVE_PATH = "/livez";
+/** A knock costs the node a handshake of its own, so it begins after so many refusals in a row. */
+const KNOCK_AFTER = 4;
 
 export type OpenWebSocket = (url: string) => WebSocket;
 
@@ -20,15 +22,15 @@ export interface WebSocketTransportOptions {
 }
 
 /**
- * A transport whose addresses are origins, such as `https://one.example:8443`. After a failed dial,
- * it knocks with a plain request first. Chromium delays a page's WebSockets by 1–5 s once about 16
- * have failed, which would slow down recovery.
+ * A transport whose addresses are origins, such as `https://one.example:8443`. After some failed
+ * dials, it knocks with a plain request first. Chromium delays a page's WebSockets by 1–5 s once
+ * about 16 have failed, which would slow down recovery.
  */
 export function webSocketTransport(options: WebSocketTransportOptions = {}): Transport {
   const secure = options.secure ?? globalThis.location?.protocol === "https:";
   const open = options.open ?? ((url) => new WebSocket(url));
   const knock = options.knock ?? ((url, signal) => fetch(url, { ...KNOCK, signal }));
-  let knocksFirst = false;
+  let refusals = 0;
 
   function dial(address: string, events: TransportEvents): TransportLink {
     const life = new AbortController();
@@ -49,11 +51,11 @@ export function webSocketTransport(options: WebSocketTransportOptions = {}): Tra
     const end = (kind: LinkEnd, detail: string) => {
       if (signal.aborted) return;
       close();
-      knocksFirst ||= kind === "refused";
+      if (kind === "refused") refusals += 1;
       events.onEnd(kind, detail);
     };
     const connect = async () => {
-      if (knocksFirst) await knock(`${address}${ALIVE_PATH}`, signal);
+      if (refusals >= KNOCK_AFTER) await knock(`${address}${ALIVE_PATH}`, signal);
       if (signal.aborted) return;
       socket = open(sessionUrl(address));
       socket.binaryType = "arraybuffer";
@@ -61,7 +63,7 @@ export function webSocketTransport(options: WebSocketTransportOptions = {}): Tra
         if (signal.aborted) return;
         const frames = early;
         early = undefined;
-        knocksFirst = false;
+        refusals = 0;
         frames?.forEach(send);
         events.onOpen();
       };
