@@ -88,7 +88,7 @@ test("a refused connection is reported as such", async () => {
   await expect.poll(() => dial(`http://${address}`)).toMatchObject({ end: "refused" });
 });
 
-test("P7: while nothing answers, no more WebSockets are opened: browsers delay those of a page whose last ones failed", async () => {
+test("P7: while nothing answers, only four WebSockets are opened: browsers delay those of a page whose last ones failed", async () => {
   const [dead, kill] = await serve(() => {});
   kill();
   const opened: string[] = [];
@@ -108,11 +108,12 @@ test("P7: while nothing answers, no more WebSockets are opened: browsers delay t
       });
       cleanups.push(() => link.close());
     });
-  for (let dials = 0; dials < 5; dials += 1) expect(await outcome(dead)).toBe("refused");
-  expect(opened).toHaveLength(1);
+  for (let dials = 0; dials < 8; dials += 1) expect(await outcome(dead)).toBe("refused");
+  expect(opened).toHaveLength(4);
   const [alive] = await serve(() => {});
   expect(await outcome(alive)).toBe("open");
-  expect(opened).toHaveLength(2);
+  expect(await outcome(dead)).toBe("refused");
+  expect(opened).toHaveLength(6);
 });
 
 test("what is no address is refused, not thrown", async () => {
