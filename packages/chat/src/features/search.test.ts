@@ -413,7 +413,10 @@ function passSegments(world: World, count: number): void {
   while (world.machine.indexingDue) world.machine.index();
 }
 
-test("in rooms with few messages, a search skips the segments that have none of them", () => {
+test.each([
+  { few: "its rooms", query: "needle", moreMessages: 0 },
+  { few: "its author", query: "needle from:anna", moreMessages: 100_000 },
+])("a search skips the segments that have none of the few messages of $few", (row) => {
   const { world, anna, roomId } = trio();
   world.send(anna, roomId, "needle one");
   passSegments(world, 2);
@@ -421,9 +424,10 @@ test("in rooms with few messages, a search skips the segments that have none of 
   world.send(anna, roomId, "hay");
   passSegments(world, 60);
   world.send(anna, roomId, "needle three");
+  world.db.exec(`UPDATE rooms SET last_seq = last_seq + ${row.moreMessages}`);
   const get = vi.spyOn(StatementSync.prototype, "get");
   onTestFinished(() => get.mockRestore());
-  expect(bodiesOf(world, anna, "needle")).toEqual(["needle three", "needle two", "needle one"]);
+  expect(bodiesOf(world, anna, row.query)).toEqual(["needle three", "needle two", "needle one"]);
   const statements = get.mock.contexts as StatementSync[];
   expect(statements.filter((one) => one.sourceSQL.includes("buckets")).length).toBeLessThan(40);
 });

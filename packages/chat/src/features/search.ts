@@ -24,8 +24,8 @@ const CHARACTERS_MAX = 1024 * 1024;
 const SEGMENTS_MAX = 8_192;
 const WORDS_ASKED_MAX = 8;
 /**
- * If so many segments have not filled the page, and the rooms have no more messages than this, only
- * the segments that hold one of those are asked.
+ * If so many segments have not filled the page, and the rooms or the authors have no more messages
+ * than this, only the segments that hold one of those are asked.
  */
 const SEGMENTS_BEFORE_SKIPPING = 32;
 const FEW_MESSAGES_MAX = 32_768;
@@ -40,11 +40,13 @@ const FIRST_FROM = query<[number, number]>(
   "SELECT id, sent_at_ms FROM messages WHERE id >= ? ORDER BY id LIMIT 1",
 );
 const ID_AT = scalar("SELECT id FROM messages WHERE room_id = ? AND seq = ?");
-const IN_ROOMS = "IN (SELECT value FROM json_each(?))";
-const MESSAGE_COUNT = scalar(`SELECT sum(last_seq) FROM rooms WHERE id ${IN_ROOMS}`);
-const ALL_IDS = scalar<string>(
-  `SELECT json_group_array(id) FROM messages WHERE room_id ${IN_ROOMS}`,
-);
+const LISTED = "IN (SELECT value FROM json_each(?))";
+const MESSAGE_COUNT = scalar(`SELECT sum(last_seq) FROM rooms WHERE id ${LISTED}`);
+const idsWhere = (column: string) =>
+  scalar<string>(`SELECT json_group_array(id) FROM
+    (SELECT id FROM messages WHERE ${column} ${LISTED} LIMIT ${FEW_MESSAGES_MAX + 1})`);
+const IDS_IN_ROOMS = idsWhere("room_id");
+const IDS_BY_AUTHORS = idsWhere("author_id");
 const LIKE = "replace(body, '''', '') LIKE ?";
 // The pluses keep SQLite from the indexes by room and author, which have all messages.
 const SIFT = query<[id: number, roomId: number]>(
@@ -218,11 +220,16 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
   yield* sift(fromId, beforeId);
 }
 
-/** The ids of all messages in the rooms, ascending; undefined if there are many. */
-function fewIds({ db }: ReadContext, { rooms }: Search): Float64Array | undefined {
+/** The ids of all messages in the rooms, or by the authors, ascending; undefined if many. */
+function fewIds({ db }: ReadContext, { rooms, authorIds }: Search): Float64Array | undefined {
   const roomIds = JSON.stringify([...rooms.keys()]);
-  if (db.number(MESSAGE_COUNT, roomIds) > FEW_MESSAGES_MAX) return undefined;
-  return Float64Array.from(JSON.parse(db.get(ALL_IDS, roomIds) ?? "[]")).sort();
+  const areRoomsSmall = db.number(MESSAGE_COUNT, roomIds) <= FEW_MESSAGES_MAX;
+  if (!areRoomsSmall && authorIds.length === 0) return undefined;
+  const list = areRoomsSmall
+    ? db.get(IDS_IN_ROOMS, roomIds)
+    : db.get(IDS_BY_AUTHORS, JSON.stringify(authorIds));
+  const ids = Float64Array.from(JSON.parse(list ?? "[]"));
+  return ids.length > FEW_MESSAGES_MAX ? undefined : ids.sort();
 }
 
 /** Finds one page's candidates in ranges that the index lacks. */
