@@ -72,4 +72,7 @@ function tuneForServing(): void {
   // them, which makes a send 5 % dearer. Not set earlier, because cached code is valid only for the
   // flags it was made with.
   setFlagsFromString("--no-allocation-site-pretenuring");
+  // The ring of recent events outlives the young heap. By default, V8 would collect the whole of a
+  // heap this small so often that a send is 3 % dearer.
+  setFlagsFromString("--heap-growing-percent=200");
 }

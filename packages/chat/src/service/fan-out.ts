@@ -22,8 +22,8 @@ export const DEFAULT_FAN_OUT_LIMITS = {
   waitingEntriesMax: 10_000,
   waitingBytesMax: 32 * 1024 * 1024,
   ringBytesMax: 8 * 1024 * 1024,
-  /** A hidden tab's cursor can be half a minute old, and a crowd writes hundreds a second. */
-  ringEntriesMax: 20_000,
+  /** A hidden tab's cursor can be half a minute old, and a crowd writes a hundred a second. */
+  ringEntriesMax: 8_000,
   /** One page of a catch-up from the chat file. */
   pageBytes: 256 * 1024,
   /** The most that the step from the ring to live may add at once; more comes in pages. */
