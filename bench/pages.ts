@@ -18,20 +18,31 @@ export function writeSection(page: Page, section: string, markdown: string): voi
   writeFileSync(path, `${text.slice(0, from)}${opening}\n\n${markdown}\n\n${text.slice(to)}`);
 }
 
-/** Notes how a table of performance.md was measured. Tables of the same run share a line. */
-export function writeRun(section: string, circumstances: string): void {
+/** How a table was measured. */
+export interface Run {
+  readonly machine: string;
+  /** The day and the command. */
+  readonly occasion: string;
+}
+
+/** Notes a run in performance.md. Each machine is named once. Tables of one run share a line. */
+export function writeRun(section: string, run: Run): void {
   const text = readFileSync(join(ROOT, "docs/performance.md"), "utf8");
   const list = text.slice(text.indexOf("<!-- runs -->"), text.indexOf("<!-- /runs -->"));
-  const runs = new Map<string, string>();
-  for (const [, sections = "", run = ""] of list.matchAll(/^- ([\w, ]+): (.*)$/gm)) {
-    for (const name of sections.split(", ")) runs.set(name, run);
+  const runs = new Map<string, Run>();
+  for (const [, machine = "", lines = ""] of list.matchAll(/^On (.*):\n\n((?:- .*\n)+)/gm)) {
+    for (const [, sections = "", occasion = ""] of lines.matchAll(/^- ([\w, ]+): (.*)$/gm)) {
+      for (const name of sections.split(", ")) runs.set(name, { machine, occasion });
+    }
   }
-  runs.set(section, circumstances);
-  const lines = [...new Set(runs.values())].map((run) => {
-    const sections = [...runs.keys()].filter((name) => runs.get(name) === run);
-    return `- ${sections.join(", ")}: ${run}`;
+  runs.set(section, run);
+  const blocks = [...Map.groupBy(runs, ([, { machine }]) => machine)].map(([machine, its]) => {
+    const lines = [...Map.groupBy(its, ([, { occasion }]) => occasion)].map(
+      ([occasion, tables]) => `- ${tables.map(([name]) => name).join(", ")}: ${occasion}`,
+    );
+    return `On ${machine}:\n\n${lines.join("\n")}`;
   });
-  writeSection("performance", "runs", lines.join("\n"));
+  writeSection("performance", "runs", blocks.join("\n\n"));
 }
 
 /** Each page has one plot, which bears its name. */

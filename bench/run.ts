@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpus, totalmem, type } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./options.ts";
-import { ROOT, writePlot, writeRun, writeSection } from "./pages.ts";
+import { ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
 import { crowd } from "./parts/crowd.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
@@ -63,22 +63,22 @@ process.exit();
 function publish({ sections, plot, points }: Report): void {
   for (const [section, markdown] of Object.entries(sections)) {
     writeSection("performance", section, markdown);
-    writeRun(section, circumstances());
+    writeRun(section, thisRun());
   }
   if (plot !== undefined) writePlot("performance", plot);
   if (points === undefined) return;
   savePoints(points);
   writeScaling();
-  writeRun("growth", circumstances());
+  writeRun("growth", thisRun());
 }
 
 /** Noted for each table, because parts can run on different days. */
-function circumstances(): string {
+function thisRun(): Run {
   const args = process.argv.slice(2);
-  return [
-    new Date().toISOString().slice(0, 10),
-    `${cpus().length} × ${cpus()[0]?.model}, ${(totalmem() / 2 ** 30).toFixed(0)} GiB`,
-    `${type()}, Node ${process.versions.node}`,
-    `\`npm run bench${args.length === 0 ? "" : ` -- ${args.join(" ")}`}\``,
-  ].join(" · ");
+  const command = `npm run bench${args.length === 0 ? "" : ` -- ${args.join(" ")}`}`;
+  const hardware = `${cpus().length} × ${cpus()[0]?.model}, ${(totalmem() / 2 ** 30).toFixed(0)} GiB`;
+  return {
+    machine: `${hardware}, ${type()}, Node ${process.versions.node}`,
+    occasion: `${new Date().toISOString().slice(0, 10)}, \`${command}\``,
+  };
 }

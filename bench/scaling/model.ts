@@ -1,5 +1,5 @@
-// The model of docs/scaling.md. A node's busiest thread has a fixed load, one for each person online
-// anywhere, and one for each person online on this node. More nodes divide only the last.
+// The model of docs/scaling.md. A node's busiest thread has a fixed load, one for each person
+// online anywhere, and one for each online on this node. More nodes divide only the last.
 import { NODES } from "../servers.ts";
 import { sum } from "../stats.ts";
 import type { Point } from "./points.ts";
