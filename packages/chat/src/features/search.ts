@@ -42,11 +42,8 @@ const FIRST_FROM = query<[number, number]>(
 const ID_AT = scalar("SELECT id FROM messages WHERE room_id = ? AND seq = ?");
 const LISTED = "IN (SELECT value FROM json_each(?))";
 const MESSAGE_COUNT = scalar(`SELECT sum(last_seq) FROM rooms WHERE id ${LISTED}`);
-const idsWhere = (column: string) =>
-  scalar<string>(`SELECT json_group_array(id) FROM
-    (SELECT id FROM messages WHERE ${column} ${LISTED} LIMIT ${FEW_MESSAGES_MAX + 1})`);
-const IDS_IN_ROOMS = idsWhere("room_id");
-const IDS_BY_AUTHORS = idsWhere("author_id");
+const IDS_IN_ROOMS = scalar(`SELECT id FROM messages WHERE room_id ${LISTED}`);
+const IDS_BY_AUTHORS = scalar(`SELECT id FROM messages WHERE author_id ${LISTED} LIMIT ?`);
 const LIKE = "replace(body, '''', '') LIKE ?";
 // The pluses keep SQLite from the indexes by room and author, which have all messages.
 const SIFT = query<[id: number, roomId: number]>(
@@ -225,11 +222,10 @@ function fewIds({ db }: ReadContext, { rooms, authorIds }: Search): Float64Array
   const roomIds = JSON.stringify([...rooms.keys()]);
   const areRoomsSmall = db.number(MESSAGE_COUNT, roomIds) <= FEW_MESSAGES_MAX;
   if (!areRoomsSmall && authorIds.length === 0) return undefined;
-  const list = areRoomsSmall
-    ? db.get(IDS_IN_ROOMS, roomIds)
-    : db.get(IDS_BY_AUTHORS, JSON.stringify(authorIds));
-  const ids = Float64Array.from(JSON.parse(list ?? "[]"));
-  return ids.length > FEW_MESSAGES_MAX ? undefined : ids.sort();
+  const ids = areRoomsSmall
+    ? db.all(IDS_IN_ROOMS, roomIds)
+    : db.all(IDS_BY_AUTHORS, JSON.stringify(authorIds), FEW_MESSAGES_MAX + 1);
+  return ids.length > FEW_MESSAGES_MAX ? undefined : Float64Array.from(ids).sort();
 }
 
 /** Finds one page's candidates in ranges that the index lacks. */
