@@ -8,7 +8,7 @@ import { bodies, delivered } from "../steps/messages.ts";
 
 /** Makes rendering throw for the text named in `sessionStorage`. */
 function breakable(): void {
-  for (const name of ["split", "match"] as const) {
+  for (const name of ["split", "match", "includes"] as const) {
     const original = String.prototype[name];
     Object.assign(String.prototype, {
       [name](this: string, ...rest: [string]) {

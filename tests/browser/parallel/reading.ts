@@ -137,6 +137,9 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await expect.poll(() => page.locator(".unread-line").count()).toBe(0);
     await page.goto(`${stage.originOf(1)}/r/${roomId}/30`);
     const marked = page.locator('.message[data-seq="30"]');
+    // The row moves until it is in the middle, and would slip from under the pointer.
+    const middleOf = (row: Element) => row.getBoundingClientRect().top / innerHeight;
+    await expect.poll(() => marked.evaluate(middleOf)).toSatisfy((at) => Math.abs(at - 0.5) < 0.15);
     await actOn(marked, "Mark unread");
     await to("porch");
     await to("stacks");

@@ -13,12 +13,6 @@ const BLOCKED = 3;
 const PUBLIC = 1;
 const DIRECT = 3;
 
-vi.mock("../../ui/route.ts", async (original) => ({
-  ...(await original<typeof import("../../ui/route.ts")>()),
-  navigate: ({ roomId, seq }: { roomId: number; seq: number }) =>
-    opened.push(`/r/${roomId}/${seq}`),
-}));
-
 const ROOMS = [
   messageOf(Room, { id: 1, name: "lobby", visibility: PUBLIC }),
   messageOf(Room, { id: 2, name: "noisy", visibility: PUBLIC, muted: true }),
@@ -73,7 +67,8 @@ beforeEach(() => {
   pageIsSeen = false;
   vi.stubGlobal("isSecureContext", true);
   vi.stubGlobal("BroadcastChannel", undefined);
-  vi.stubGlobal("location", { hostname: "localhost" });
+  vi.stubGlobal("location", { hostname: "localhost", pathname: "/", search: "" });
+  vi.stubGlobal("history", { pushState: (_: number, __: string, to: string) => opened.push(to) });
   vi.stubGlobal("document", {
     cookie: "",
     get visibilityState() {
