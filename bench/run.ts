@@ -79,6 +79,6 @@ function thisRun(): Run {
   const hardware = `${cpus().length} × ${cpus()[0]?.model}, ${(totalmem() / 2 ** 30).toFixed(0)} GiB`;
   return {
     machine: `${hardware}, ${type()}, Node ${process.versions.node}`,
-    occasion: `${new Date().toISOString().slice(0, 10)}, \`${command}\``,
+    occasion: `${new Date().toISOString().slice(0, 10)}, \`${command}\`.`,
   };
 }
