@@ -68,6 +68,18 @@ test("P7: a tab that is seen again leaves a silent node within a second", async 
   expect(client.state).toMatchObject({ phase: "online", nodeId: expect.toBeOneOf([2, 3]) });
 });
 
+test("P7: changing rooms does not put off leaving a silent node while another is tried", async () => {
+  const { client, clock, cluster } = await quietWorld();
+  for (const node of cluster.nodes) node.mode = "stopped";
+  await clock.advance(2_000);
+  void client.send(1, "unanswered");
+  for (let roomId = 1; roomId <= 10; roomId += 1) {
+    client.show({ roomId });
+    await clock.advance(200);
+  }
+  expect(client.state.phase).toBe("connecting");
+});
+
 async function crowd({ clock, node }: ClientWorld, takeoverMs = 4_000) {
   node(1).session.send({ pong: { nonce: 0, serverTimeMs: node(1).wallMs(), takeoverMs } });
   await clock.advance(0);

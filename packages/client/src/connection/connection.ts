@@ -104,7 +104,10 @@ export class Connection implements LinkListener {
     },
     "arm-dial": () => this.#arm(this.dialMs(this.#address)),
     "arm-greet": () => this.#arm(this.dialMs(this.#address)),
-    "arm-probe": () => this.#arm(TIMING.probeMs),
+    // A probe that is under way keeps its deadline (P7).
+    "arm-probe": () => {
+      if (!this.#stateAlarm.isSet) this.#arm(TIMING.probeMs);
+    },
     disarm: () => this.#stateAlarm.cancel(),
     ping: () => this.link?.post({ ping: { nonce: ++this.#nonce } }),
     close: () => {
